@@ -70,6 +70,10 @@ type Fate struct {
 
 	To           smr.NodeID // the receiver, if the bandwidth is limited
 	Transmission smr.Time   // how long the frame occupies the link
+
+	// BufferWait is how long a TCP connection would need for the bytes of the frame that exceed [TCPBuffer] in
+	// the current round trip. It does not delay the frame.
+	BufferWait smr.Time
 }
 
 // Line applies a Link to the frames of one directed link. It holds the link's random number
@@ -81,6 +85,9 @@ type Line struct {
 	rng  *rand.Rand
 	free smr.Time // when the sender finishes transmitting the queued bytes
 	last smr.Time // when the last in-order frame is due
+
+	roundEnd   smr.Time // when the current round trip ends
+	roundBytes int64    // the bytes that were sent in it
 }
 
 // NewLine returns a perfect line. Its random decisions depend only on seed, from, to and
@@ -162,6 +169,13 @@ func (l *Line) Send(now smr.Time, size int) (f Fate) {
 		sent += smr.Time(length)
 		l.free = sent
 		f.To, f.Transmission = l.to, smr.Time(length)
+	}
+	if sent >= l.roundEnd {
+		l.roundEnd, l.roundBytes = sent+2*k.Delay.Base, 0
+	}
+	l.roundBytes += int64(size)
+	if excess := min(int64(size), l.roundBytes-TCPBuffer); excess > 0 {
+		f.BufferWait = max(smr.Time(float64(excess)/TCPBuffer*float64(2*k.Delay.Base))-f.Transmission, 0)
 	}
 	f.Copies = 1
 	if k.Duplicate > 0 && l.rng.Float64() < k.Duplicate {

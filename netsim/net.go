@@ -138,6 +138,7 @@ type Stats struct {
 	Duplicated                    uint64 // extra copies created by the link model
 	Dropped                       [Reasons]uint64
 	Delay, Waited                 uint64 // sums of [Fate.Delay] and [Fate.Waited] over the frames sent, in nanoseconds
+	BufferWait                    uint64 // the same for [Fate.BufferWait]
 
 	// Transmitting holds the sum of [Fate.Transmission] for the link to each replica, by its ID.
 	Transmitting [smr.MaxNodes + 1]uint64
@@ -148,6 +149,7 @@ func (s *Stats) Count(f *Fate) {
 	s.Duplicated += uint64(f.Copies - 1)
 	s.Delay += uint64(f.Delay)
 	s.Waited += uint64(f.Waited)
+	s.BufferWait += uint64(f.BufferWait)
 	if f.To <= smr.MaxNodes {
 		s.Transmitting[f.To] += uint64(f.Transmission)
 	}
@@ -162,6 +164,7 @@ func (s *Stats) Add(t Stats) {
 	s.Duplicated += t.Duplicated
 	s.Delay += t.Delay
 	s.Waited += t.Waited
+	s.BufferWait += t.BufferWait
 	for i, n := range t.Dropped {
 		s.Dropped[i] += n
 	}

@@ -82,9 +82,7 @@ var (
 			instead("add --packets cubic, or use a fault such as delay, slow, cut or isolate instead"))
 
 	// Packets are links that carry IP packets below TCP.
-	Packets = define(InProcess|LiveProgram|StartedServers,
-		refused(Simulation, "does not model TCP").instead(useTCP),
-		refused(SimulatedProgram, "has no TCP connections in simulation").instead("use --network inproc"),
+	Packets = define(oneProcess|Programs|StartedServers,
 		refused(separate, "cannot intercept the packets of its replicas").instead(useOneProcess),
 		refused(Library, ownNetwork),
 		refused(ExistingServers, ownNetwork).instead(useStart),

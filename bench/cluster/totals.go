@@ -23,6 +23,7 @@ func (t *Totals) AddReplica(c *replica.Counters, l wal.Stats, n *netsim.Stats) {
 	t.Snapshots += l.Snapshots
 	t.LinkDelay += n.Delay
 	t.OrderWait += n.Waited
+	t.BufferWait += n.BufferWait
 	t.Overflowed += n.Dropped[netsim.DropFull]
 	t.Dropped += n.DroppedFrames() - n.Dropped[netsim.DropFull]
 }

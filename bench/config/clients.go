@@ -97,7 +97,7 @@ func (c *Config) CanSaturate() bool { return len(c.Endpoints) == 0 && c.hasCapac
 // with group commit cannot, because one sync covers any number of commands.
 func (c *Config) hasCapacity() bool {
 	syncsEachEntry := c.SyncLatency > 0 && c.Policy() == wal.Always
-	return c.RanksThroughput() || c.ApplyLatency > 0 || c.DiskBandwidth > 0 || syncsEachEntry
+	return c.RanksThroughput() || c.Packets != "" || c.ApplyLatency > 0 || c.DiskBandwidth > 0 || syncsEachEntry
 }
 
 // RefuseSearch returns an error if c has --clients max, for a command that needs a fixed load.

@@ -13,7 +13,7 @@ import (
 var packetsSetting = Setting{
 	Name: "packets", Group: "Network", Key: "network.packets",
 	Help: "apply delay, loss, bandwidth and link faults to IP packets instead of whole messages, " +
-		"and use this TCP congestion control; a live run needs Linux (see docs/packets.md)",
+		"and use this TCP congestion control; a simulation models cubic, and a live run needs Linux (see docs/packets.md)",
 	Kind: "none|cubic|bbr|reno", Common: []string{noPackets, "cubic", "bbr", "reno"},
 	Example: "cubic", Default: noPackets,
 	Field: func(c *Config) any { return (*congestionControl)(&c.Packets) },
@@ -22,6 +22,9 @@ var packetsSetting = Setting{
 
 // noPackets is the value of --packets with which links carry whole messages.
 const noPackets = "none"
+
+// SimulatedPackets is the only congestion control that a simulation models.
+const SimulatedPackets = "cubic"
 
 // congestionControl is the value of --packets. Only the kernel knows which names exist.
 type congestionControl string
@@ -47,11 +50,13 @@ func (*congestionControl) Type() string     { return "name" }
 // RealPackets reports whether the links of the run act below the TCP of the kernel.
 func (c *Config) RealPackets() bool { return c.Packets != "" && c.Network != NetworkSim }
 
-// validatePackets refuses --packets for replicas that have no TCP connections.
+// validatePackets refuses --packets for replicas that have no TCP connections, or no model of them.
 func (c *Config) validatePackets(v *validation, known []smr.Protocol) {
 	if c.Packets == "" {
 		return
 	}
+	v.refuse(!c.RealPackets() && c.Packets != SimulatedPackets, "packets",
+		"a simulation models only %s; for %s, use a live run on Linux with --network tcp", SimulatedPackets, c.Packets)
 	v.refuse(c.RealPackets() && c.Listen != "", "listen",
 		"cannot be combined with --packets, whose replicas are in a private network; remove it")
 	for _, system := range c.Systems(known) {

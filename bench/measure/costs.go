@@ -15,6 +15,7 @@ type Costs struct {
 	Overflowed uint64               // messages dropped because a queue was full
 	LinkDelay  uint64               // nanoseconds of modelled delay, summed over all messages
 	OrderWait  uint64               // further nanoseconds for which they waited for earlier messages
+	BufferWait uint64               // nanoseconds that the links would have lost to a default TCP socket buffer
 
 	LogRecords uint64
 	LogBytes   uint64 // head and body of records
@@ -39,6 +40,7 @@ func (c *Costs) each(o *Costs, f func(*uint64, uint64)) {
 	f(&c.Overflowed, o.Overflowed)
 	f(&c.LinkDelay, o.LinkDelay)
 	f(&c.OrderWait, o.OrderWait)
+	f(&c.BufferWait, o.BufferWait)
 	f(&c.LogRecords, o.LogRecords)
 	f(&c.LogBytes, o.LogBytes)
 	f(&c.Fsyncs, o.Fsyncs)

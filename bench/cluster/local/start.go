@@ -20,6 +20,9 @@ func NewSimulated(o Options, seed uint64) (*Cluster, error) {
 	o.Lean = o.Lean || o.Nodes >= LargeCluster
 	sim := netsim.NewSim()
 	network := netsim.NewVirtual(sim, seed, o.Link)
+	if o.Packets != "" {
+		network.UseTCP()
+	}
 	if o.Tell != nil {
 		network.Lost = func(from, to smr.NodeID, why netsim.Reason, head, body []byte) {
 			o.Tell(&watch.Event{Kind: watch.Dropped, Node: from, Peer: to, At: sim.Now(), Clock: sim.Now(), Data: slices.Concat(head, body), Text: why.String()})

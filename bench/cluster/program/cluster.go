@@ -110,7 +110,11 @@ func New(o Options) (*Cluster, error) {
 	actors, seed := o.Nodes+o.Clients.Workers+1, o.Replica.Core.Seed
 	if o.Simulated {
 		sim = netsim.NewSim()
-		d, network = driver.NewSimulated(sim, actors), netsim.NewVirtual(sim, seed, o.Link)
+		virtual := netsim.NewVirtual(sim, seed, o.Link)
+		if o.Packets != "" {
+			virtual.UseTCP()
+		}
+		d, network = driver.NewSimulated(sim, actors), virtual
 	} else {
 		hasDeadlines := o.OpenLoop() || o.NeedsNetwork || o.TakesTime()
 		d = driver.NewShared(park.NewClock(), actors, hasDeadlines && !o.Explore)
@@ -255,7 +259,7 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 	case c.Uses(Transport) || c.Uses(Proxy):
 		c.checkTransport()
 	case o.Packets != "" && !o.Simulated:
-		c.refuse("--packets: "+lacks+"it has no TCP connections of its own; remove the flag", Transport)
+		c.refuse("--packets: "+lacks+"it has no TCP connections of its own; use --network sim", Transport)
 	}
 	return nil
 }

@@ -171,6 +171,7 @@ func (c *Cluster) addProxyStats(t *cluster.Totals) {
 	t.FrameBytes[smr.Replication] += stats.SentBytes
 	t.LinkDelay += stats.Delay
 	t.OrderWait += stats.Waited
+	t.BufferWait += stats.BufferWait
 }
 
 // proxied reports whether all known connections between the nodes have passed through the proxy.

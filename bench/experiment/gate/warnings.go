@@ -14,7 +14,7 @@ import (
 // suiteWarnings follow from the design of the standard workloads, which users cannot change.
 var suiteWarnings = []result.WarningCode{
 	result.WarnNoConflicts, result.WarnLinkOrder, result.WarnImprecise, result.WarnTooShort, result.WarnSaturated,
-	result.FindingOverloaded, result.FindingFellBehind, result.FindingDegraded,
+	result.WarnSocketBuffer, result.FindingOverloaded, result.FindingFellBehind, result.FindingDegraded,
 }
 
 // liveSuiteWarnings follow from the default load and duration of live runs.

@@ -190,6 +190,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	run.Warn(result.WarnLateFault, r.lateFaults())
 	run.Warn(result.WarnSaturated, r.saturation(run))
 	run.Warn(result.WarnLinkOrder, r.ordering()...)
+	run.Warn(result.WarnSocketBuffer, r.socketBuffer(run)...)
 	if n := run.Totals.Overflowed; n > 0 {
 		warn(result.WarnQueueFull, "%s messages were dropped because a queue was full", workload.Count(n))
 	}

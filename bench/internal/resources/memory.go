@@ -143,6 +143,8 @@ func logMemory(c plan.Plan) int64 {
 		return liveReplicaMemory
 	case c.Storage != config.StorageMemory || c.Loss > 0 || c.Cost != "" || c.Proposers == "all" || c.Groups > 1: // the throughput of a group is unknown
 		return 0
+	case c.Packets != "": // TCP may allow far less than the window.
+		return 0
 	}
 	size := float64(command.Size(int(c.MeanSize())))
 	healthy, offered := c.Warmup, float64(float64(c.OpeningRate())*c.Warmup.Seconds())

@@ -32,6 +32,8 @@ const (
 	FreeWork                               // the sides differ in how much work they do, which takes no time
 	FreeGroupWork                          // the same with several groups, which rule out a cost model
 	FreeBandwidth                          // the sides differ in how many bytes they send, which takes no time
+	MessageLoss                            // the links lose whole messages instead of packets
+	OnlyCubic                              // the links lose packets, and the simulation has no other congestion control
 	HiddenByClosedLoop                     // the clients limit all sides, which differ in a setting for capacity
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
 	NoPauses                               // the sides differ in their election timeouts, which simulated replicas never miss by accident
@@ -104,6 +106,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		out = append(out, modelLimits(configs, c.Sides)...)
 	} else {
 		add(DrawnSyncs, slices.ContainsFunc(configs, drawsSyncs))
+		out = append(out, LossCaveats(configs...)...)
 	}
 	isFree := func(c Caveat) bool { return c.Kind == FreeSyncs || c.Kind == FreeWork || c.Kind == FreeGroupWork }
 	if !slices.ContainsFunc(out, isFree) { // Otherwise an open loop would not show the effect either.

@@ -82,6 +82,8 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	sides := lists.Map(namedPoints(s), namedPoint.Side)
 	if s.Exact {
 		f.Caveats = modelLimits(configs, sides)
+	} else {
+		f.Caveats = append(f.Caveats, LossCaveats(configs...)...)
 	}
 	f.MissesCapacity = missesCapacity(configs, sides)
 	if haveOwnLoads(configs) {

@@ -17,7 +17,7 @@ import (
 // confirmedSettings are the settings of a recommendation that also apply to real etcd servers.
 var confirmedSettings = []string{
 	"start", "election-timeout", "heartbeat", "pre-vote",
-	"topology", "replica-regions", "client-regions", "leader", "delay", "jitter", "bandwidth",
+	"topology", "replica-regions", "client-regions", "leader", "delay", "jitter", "loss", "bandwidth", "packets",
 	"rate", "arrival", "clients", "inflight", "size", "mix", "read-ratio", "read-mode", "key-distribution", "conflicts", "keys",
 	"sync-latency", "duration", "fault", "probe-interval",
 }
@@ -51,8 +51,9 @@ func (t *report) confirmation(option *finding.Option, timers *result.AdvisedTime
 		differences = append(differences, fmt.Sprintf("etcd has no %s reads", cmp.Or(cfg.ReadMode, smr.ReadLog)))
 		cfg.ReadMode = smr.ReadIndex
 	}
-	if cfg.Loss > 0 {
+	if cfg.Loss > 0 && cfg.Packets == "" {
 		differences = append(differences, "its TCP connections lose nothing")
+		cfg.Loss = 0
 	}
 	if cfg.DiskBandwidth > 0 {
 		differences = append(differences, "it has no --disk-bandwidth")

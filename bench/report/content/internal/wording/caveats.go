@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -25,6 +26,8 @@ var caveats = map[finding.CaveatKind]string{
 	finding.FreeWork:             "CPU time is not simulated here, so the cost of more messages or entries is missing. Add --cost epyc, or use --network tcp.",
 	finding.FreeGroupWork:        "CPU time is not simulated for groups, so the cost of more messages and the gain from more CPUs are missing. Use --network tcp.",
 	finding.FreeBandwidth:        "Bandwidth is unlimited here, so the cost of sending more bytes is missing. Set --bandwidth.",
+	finding.MessageLoss:          "Whole messages are lost here. Packet loss can cost TCP far more; add --packets cubic.",
+	finding.OnlyCubic:            "This models Linux's default TCP, CUBIC. BBR suffers much less from random loss; measure it with run --network tcp --packets bbr.",
 	finding.HiddenByClosedLoop:   "The closed loop hides the effect of --{setting}: its clients wait for responses and send together, so they never reach the capacity of a side. Use --rate, or --clients max.",
 	finding.LiveOnlySetting:      "--gogc and --verify-all do not affect simulated time. Use --network tcp to see what they cost.",
 	finding.NoPauses:             "Real machines pause, so a short election timeout causes needless elections that are missing here. See consbench advise.",
@@ -57,6 +60,12 @@ var caveats = map[finding.CaveatKind]string{
 	finding.PartialOutages:       "An outage counts only the time in which no client was served. See response.max for how long the clients of a failed replica waited.",
 	finding.Executes:             "In {sides}, a committed command may wait for others before it is executed. The commit latency of the other sides includes execution, and is also shown as their execution latency.",
 	finding.UnlikeElections:      "\"consbench elections\" can give another ranking, because it measures an idle cluster, without pre-vote, whose client has no delay to the new leader.",
+}
+
+// LossModel says how the links of the configurations lose data. It is empty if that needs no caveat.
+func LossModel(configs ...config.Config) doc.Facts {
+	texts := lists.Map(finding.LossCaveats(configs...), func(c finding.Caveat) string { return caveats[c.Kind] })
+	return LabeledLines("Model", doc.Doubt, texts)
 }
 
 // CaveatText returns the sentences for a caveat of f.
