@@ -5,11 +5,13 @@ package cmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/report/content/runreport"
@@ -68,7 +70,8 @@ func (in *invocation) flagsAfterSearch(cfg *config.Config) []config.Flag {
 	for _, name := range []string{"clients", "duration", "warmup", "keys"} {
 		setting := config.RunSettings.Find(name)
 		before, _ := fixed.Resolve()
-		if value := setting.Value(cfg).String(); value != setting.Value(&before).String() {
+		replacesSaved := name != "keys" && in.scenario != nil && in.scenario.Result != nil // See searchAgain.
+		if value := setting.Value(cfg).String(); replacesSaved || value != setting.Value(&before).String() {
 			fixed = fixed.With(name, value)
 		}
 	}
@@ -95,4 +98,69 @@ func (k *comparing) saturateSides(ctx context.Context, ex *execution, c *invocat
 		sweep.SuitPeak(&s.Config, found, k.anyDuration, k.anyWarmup)
 	}
 	return nil
+}
+
+// keepsPeak lists the settings that change neither the cluster nor the load that a search saturates.
+var keepsPeak = []string{"seed", "repeat", "duration", "warmup", "fault", "propose", "cold-start", "timeout"}
+
+// inheritsPeak reports whether settings take their clients from a result of --clients max. s may be nil.
+func inheritsPeak(s *scenario.Scenario, settings *config.Input) bool {
+	if s == nil || s.Result == nil || !s.Result.Searched || settings.Origin("clients").Source > config.FromFile {
+		return false
+	}
+	cfg, _ := settings.Resolve()
+	return cfg.Rate == 0 && !cfg.LoadVaries()
+}
+
+// outdatesPeak reports whether settings inherit the clients of a search, but change its cluster or its load.
+func outdatesPeak(s *scenario.Scenario, settings *config.Input) bool {
+	if !inheritsPeak(s, settings) {
+		return false
+	}
+	saved := &s.Result.Config
+	cfg, _ := settings.Resolve()
+	return slices.ContainsFunc(config.RunSettings, func(setting config.Setting) bool {
+		isGiven := settings.Origin(setting.Name).Source > config.FromFile
+		switch {
+		case !isGiven || setting.Aside || slices.Contains(keepsPeak, setting.Name):
+			return false
+		case setting.Name == "protocol":
+			return slices.ContainsFunc(cfg.Protocols, func(name string) bool { return !slices.Contains(saved.Protocols, name) })
+		}
+		return setting.Value(&cfg).String() != setting.Value(saved).String()
+	})
+}
+
+// searchAgain replaces what settings inherit from the search of the result s with --clients max, and says so.
+func (in *invocation) searchAgain(s *scenario.Scenario, settings *config.Input) {
+	saved := &s.Result.Config
+	if cfg, _ := settings.Resolve(); !cfg.CanSaturate() {
+		in.warn("--clients max does not work with the changed settings, so they keep the clients of " + s.Name +
+			", and their throughput is not a peak")
+		return
+	}
+	settings.Unset("clients")
+	settings.Assign(config.Assignment{Name: "clients", Value: "max", Origin: config.Origin{Source: config.FromFile, Text: s.Name}})
+	hasSchedule := len(saved.Faults) > 0 || len(saved.Propose) > 0 || saved.Cold
+	for _, name := range []string{"duration", "warmup"} {
+		if settings.Origin(name).Source == config.FromFile && !hasSchedule {
+			settings.Unset(name)
+		}
+	}
+	in.warn(fmt.Sprintf("%s is a result of --clients max, so the search is repeated for the changed settings; "+
+		"to keep its clients, add --clients %d", s.Name, saved.Clients))
+}
+
+// searchSidesAgain repeats the searches of all saved results among the sides if one side outdates its own. Peaks can
+// only be compared with each other. inputs holds the settings of each side.
+func (in *invocation) searchSidesAgain(sides []sideArg, inputs []*config.Input) {
+	isOutdated := false
+	for i, side := range sides {
+		isOutdated = isOutdated || outdatesPeak(side.scenario, inputs[i])
+	}
+	for i, side := range sides {
+		if isOutdated && inheritsPeak(side.scenario, inputs[i]) {
+			in.searchAgain(side.scenario, inputs[i])
+		}
+	}
 }

@@ -86,6 +86,9 @@ func (p program) runCommand() command {
 			return unexpectedArgument(args, p.protocols)
 		},
 		prepare: func(in *invocation) (action, error) {
+			if outdatesPeak(in.scenario, in.Input) {
+				in.searchAgain(in.scenario, in.Input)
+			}
 			config.ShareNetwork(in.protocols, in.Input)
 			cfg, err := in.runConfig(in.CheckDir(), out.check(in.Input), checkTranscript(in, transcript, out))
 			if err == nil {

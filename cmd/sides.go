@@ -140,6 +140,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 			k.results = append(k.results, n.scenario.Name)
 		}
 	}
+	c.searchSidesAgain(all, inputs)
 	fresh := slices.DeleteFunc(slices.Clone(inputs), func(in *config.Input) bool { return in == nil })
 	k.anyDuration = stored == nil && !slices.ContainsFunc(fresh, func(in *config.Input) bool {
 		return slices.ContainsFunc(scheduleSettings, in.IsSet)

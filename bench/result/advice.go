@@ -152,6 +152,7 @@ type AdvisedLoad struct {
 
 	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // at Rate
 	Fresh      *FreshRuns  `json:"fresh,omitempty"`      // as in [SweepFound]
+	Uncertain  *Need       `json:"uncertain,omitempty"`  // as in [SweepFound]
 }
 
 // AdvisedEtcd holds the runs that predict real etcd servers.

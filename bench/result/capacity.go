@@ -1,6 +1,10 @@
 package result
 
-import "github.com/consbench/consbench/bench/support/lists"
+import (
+	"time"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
 
 // Capacity is the result of the search of --clients max. The figures of a result come from later runs with the
 // chosen clients, and not from the probes.
@@ -10,6 +14,35 @@ type Capacity struct {
 	// lower bound on the capacity.
 	AtLeast string          `json:"at_least,omitempty"`
 	Probes  []CapacityProbe `json:"probes"` // ascending by clients; empty if the first one failed
+
+	Need    Need          `json:"need,omitzero"` // the peak of a shorter run is uncertain; older files have none
+	Planned time.Duration `json:"-"`             // the part of that duration that the budget of the search allows
+}
+
+// Need is the duration that a run needs for its throughput to hold in longer runs and with other seeds.
+type Need struct {
+	Duration time.Duration `json:"duration_ns"`
+	Cause    NeedCause     `json:"cause"`
+}
+
+// NeedCause says what a run that is too short fails to represent.
+type NeedCause string
+
+// The causes of a [Need].
+const (
+	NeedSizes     NeedCause = "sizes"     // the mix of sizes
+	NeedSnapshots NeedCause = "snapshots" // the snapshots that share a disk with the log
+	NeedDatabase  NeedCause = "database"  // the commits of the database
+	NeedSyncs     NeedCause = "syncs"     // the distribution of the sync latency
+	NeedRounds    NeedCause = "rounds"    // the rounds in which clients get their responses
+	NeedVariation NeedCause = "variation" // a variation that was measured, whatever its cause is
+	NeedSeeds     NeedCause = "seeds"     // a difference between seeds that longer runs do not remove
+)
+
+// IsUnmet reports whether the throughput of a run of the given duration is uncertain. A need is an estimate that
+// changes a little with each search, so three quarters of it are enough.
+func (n Need) IsUnmet(duration time.Duration) bool {
+	return n.Cause == NeedSeeds || duration < n.Duration/4*3
 }
 
 // CapacityProbe is a short, correct run without faults.

@@ -131,6 +131,8 @@ type SweepFound struct {
 	// Fresh is the test of Value on seeds that had no part in choosing it. It is nil if the runs are not random,
 	// and in older files.
 	Fresh *FreshRuns `json:"fresh,omitempty"`
+	// Uncertain is set if the runs were too short to show that the cluster can sustain Value.
+	Uncertain *Need `json:"uncertain,omitempty"`
 }
 
 // FreshRuns says how the result of a search did in further runs.

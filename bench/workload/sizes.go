@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"math"
 	"math/bits"
 	"slices"
 
@@ -38,6 +39,17 @@ func (s Sizes) MeanOr(single int) float64 {
 	}
 	doubled := lists.SumOf(s, func(c SizeClass) int64 { return int64(c.Min+c.Max) * int64(c.Weight) })
 	return float64(doubled) / (2 * TotalWeight)
+}
+
+// Deviation returns the standard deviation of the sizes in bytes.
+func (s Sizes) Deviation() float64 {
+	mean := s.MeanOr(0)
+	variance := lists.SumOf(s, func(c SizeClass) float64 {
+		low, high := float64(c.Min)-mean, float64(c.Max)-mean
+		meanSquare := (float64(low*low) + float64(low*high) + float64(high*high)) / 3
+		return meanSquare * float64(c.Weight) / TotalWeight
+	})
+	return math.Sqrt(variance)
 }
 
 // Within reports whether s is a valid distribution without sizes above largest.

@@ -3,6 +3,8 @@
 package main
 
 import (
+	"math"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -23,4 +25,33 @@ func TestLongThroughputIsRankedByItsLimit(t *testing.T) {
 // also passes on a busy machine.
 func TestIntegrationLiveCapacity(t *testing.T) {
 	expectOutput(t, 0, words("run --network tcp --clients max -d 100ms --warmup 20ms --quiet"), "Peak throughput was", "CORRECT")
+}
+
+// TestLongPeakCanBeSustained checks loads whose short runs give a wrong peak.
+func TestLongPeakCanBeSustained(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const rareLarge = "--bandwidth 100Mbit/s --size 200B=99.9%,1MiB=0.1%"
+	for flags, want := range map[string]float64{
+		rareLarge:               10_000, // The link carries 12.5 MB/s, and the mean size is 1,248 B.
+		rareLarge + " --seed 4": 10_000,
+		// Snapshots take half of the bandwidth, and half of the commands are writes.
+		"--disk-bandwidth 20MB/s --mix ycsb-a --keys 100000 --size 1KB --sync-latency 1ms": 20_000,
+		"--apply-latency 1ms --think-time 1s":                                              1000,
+	} {
+		if got := runPeak(t, flags, "peak.json").Throughput; math.Abs(got/want-1) > 0.1 {
+			t.Errorf("%s: the peak is %.0f/s, want %.0f/s within 10%%", flags, got, want)
+		}
+		checkOutput(t, words("report peak.json"), "Peak throughput", "!UNCERTAIN", "!UNSTEADY")
+	}
+}
+
+// TestLongComparisonOfChangedPeak has a disk that is four times as fast. The saved clients would use half of it.
+func TestLongComparisonOfChangedPeak(t *testing.T) {
+	t.Chdir(t.TempDir())
+	runPeak(t, "--disk-bandwidth 125MB/s --size 4KiB", "c.json")
+	text := expectOutput(t, 0, words("compare c.json c.json:disk-bandwidth=500MB/s --pairs 1"),
+		"the search is repeated", "AT THE PEAK")
+	if !regexp.MustCompile(`throughput (3\.[5-9]|4\.0)x higher`).MatchString(text) {
+		t.Errorf("the ratio is not between 3.5 and 4:\n%s", text)
+	}
 }

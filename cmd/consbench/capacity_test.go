@@ -103,3 +103,47 @@ func TestMaxClientsReports(t *testing.T) {
 		}
 	}
 }
+
+func TestShortRunsMakeAPeakUncertain(t *testing.T) {
+	const load = " --bandwidth 10Mbit/s --size 200B=95%,16KiB=5% -d 1s --quiet"
+	const why = "may not hold, because the measurement was too short to include enough large commands; use -d "
+	expectOutput(t, 0, words("run --clients max"+load), "commands per second (uncertain).", why)
+	expectOutput(t, 0, words("compare raft multipaxos --pairs 1 --clients max"+load), "raft and multipaxos "+why)
+	expectOutput(t, 0, words("sweep --find-max 'p50<=1s' --over rate=500..2k --precision 50% --arrival constant"+load), why)
+}
+
+func TestChangedPeakIsSearchedAgain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	runPeak(t, "--apply-latency 1ms", "peak.json")
+	for flags, searches := range map[string]bool{
+		"":                                 false,
+		"--seed 7 -d 1s":                   false,
+		"--apply-latency 1ms -p raft":      false,
+		"--apply-latency 2ms --clients 4":  false,
+		"--apply-latency 2ms --rate 100/s": false,
+		"--apply-latency 0s":               false, // Nothing limits this cluster.
+		"--apply-latency 2ms":              true,
+		"--size 1KiB":                      true,
+		"-p multipaxos":                    true,
+	} {
+		if run := runAndRead(t, "run peak.json "+flags, "again.json"); (run.Capacity != nil) != searches {
+			t.Errorf("with %q, the search is %+v", flags, run.Capacity)
+		}
+	}
+}
+
+// runPeak runs --clients max with the given flags, and saves the result in path.
+func runPeak(t *testing.T, flags, path string) *result.Run {
+	t.Helper()
+	return runAndRead(t, "run --clients max "+flags, path)
+}
+
+func runAndRead(t *testing.T, command, path string) *result.Run {
+	t.Helper()
+	succeeds(t, append(words(command), "-o", path)...)
+	file, err := result.Load(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &file.Runs[0]
+}

@@ -74,6 +74,7 @@ func allParts() []part {
 		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 1000, 100},
 		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1},
 		{"capacity", "bench/experiment/sweep", "TestCapacityOfDrawnSimulations", sampleFlags, 200, 15},
+		{"peaks", "bench/experiment/sweep", "TestLongPeaksHold", sampleFlags, 200, 8},
 		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 250, 10},
 	}...)
 }

@@ -30,6 +30,7 @@ type Result struct {
 	Version     string   // of the build that wrote it, with its commit if that is known
 	Definitions int      // the version of that build's metric definitions
 	Ignored     []string // the keys of its configuration that this build cannot apply
+	Searched    bool     // --clients max chose its clients
 
 	skipped map[string][]string // by protocol, the settings that applied only to others
 }
@@ -44,8 +45,9 @@ type resultFile struct {
 		Definitions int    `json:"definitions"`
 	} `json:"environment"`
 	Runs []struct {
-		Protocol string   `json:"protocol"`
-		Skipped  []string `json:"skipped_settings"`
+		Protocol string    `json:"protocol"`
+		Skipped  []string  `json:"skipped_settings"`
+		Capacity *struct{} `json:"capacity"`
 	} `json:"runs"`
 }
 
@@ -80,6 +82,7 @@ func parseResult(name string, text []byte) (*Scenario, error) {
 	}
 	for _, run := range file.Runs {
 		r.skipped[run.Protocol] = run.Skipped
+		r.Searched = r.Searched || run.Capacity != nil
 	}
 	return &Scenario{Name: name, Doc: "The settings of a saved run.", Result: r, Text: r.yaml()}, nil
 }

@@ -75,7 +75,7 @@ func (a *advisor) load() error {
 			return err
 		}
 		load.Rate = v.Number
-		load.Fresh = found.Fresh
+		load.Fresh, load.Uncertain = found.Fresh, found.Uncertain
 		a.atMaxLoad = curve.PointAt(found.Value)
 		if found.Fresh != nil && !found.Fresh.Holds {
 			a.advice.Notes = append(a.advice.Notes, "Runs with fresh seeds did not confirm the maximum load.")
@@ -88,7 +88,10 @@ func (a *advisor) load() error {
 	}
 	load.More = config.Command("run", config.RerunFlags(cfg))
 	if load.Found {
-		flags := slices.DeleteFunc(config.RerunFlags(cfg), func(f config.Flag) bool { return f.Setting.Name == "rate" })
+		mayBeLengthened := cfg.Sizes != "" || cfg.DiskBandwidth > 0 || cfg.DatabaseSync > 0 // --duration would prevent that.
+		flags := slices.DeleteFunc(config.RerunFlags(cfg), func(f config.Flag) bool {
+			return f.Setting.Name == "rate" || f.Setting.Name == "duration" && mayBeLengthened
+		})
 		load.More = append(config.Command("sweep", flags), "--find-max "+config.Quote(limit.String()),
 			"--over "+config.Quote("rate="+from.Text+".."+to.Text), "--precision "+workload.Probability(precision).String())
 	}
@@ -105,7 +108,8 @@ func (a *advisor) search(at func(sweep.Value) (bench.Config, error), from, to sw
 	s, err := sweep.Run(a.ctx, sweep.Options{
 		Base: base, Over: []sweep.Axis{{Setting: "rate", Kind: sweep.Rate, From: from, To: to}},
 		Curves: []sweep.Curve{{Protocol: base.Protocols[0], Config: at}},
-		Repeat: 1, Jobs: 1, Objective: []stat.Threshold{limit}, Precision: precision, EndFirst: true, Run: a.carryOut,
+		Repeat: 1, Jobs: 1, Objective: []stat.Threshold{limit}, Precision: precision, EndFirst: true,
+		ChooseDuration: true, Run: a.carryOut,
 	})
 	if err != nil {
 		return nil, err

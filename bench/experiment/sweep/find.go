@@ -51,6 +51,7 @@ func (r *runner) search(ctx context.Context) error {
 		c := &r.file.Curves[i]
 		c.Found = &result.SweepFound{
 			Value: o.best.Text, Above: o.above.Text, Unsettled: o.unsettled, Doubts: s.doubts(), Tries: len(s.tried), Fresh: fresh,
+			Uncertain: unmetNeed(c.PointAt(o.best.Text)),
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -168,7 +169,7 @@ func (r *runner) onlyOverloaded(curve int, v Value) bool {
 // searchNotes returns the caveats about the length of the runs of a search.
 func (r *runner) searchNotes() (out []string) {
 	if r.longest > 0 {
-		out = append(out, fmt.Sprintf("Runs with too few commands to decide the objective were lengthened, to at most %s.", workload.FormatDuration(r.longest)))
+		out = append(out, fmt.Sprintf("Runs that were too short to decide the objective were lengthened, to at most %s.", workload.FormatDuration(r.longest)))
 	}
 	if r.o.Over[0].Setting != "rate" || r.o.Base.Arrival == workload.ArrivalConstant {
 		return out

@@ -49,10 +49,13 @@ type Options struct {
 	EndFirst  bool             // a search tries the end of the range first, because that is likely to meet the objective
 	Metrics   []measure.Metric // get verdicts in addition to the key metrics
 	// ChooseSeeds and ChooseDuration let a simulated sweep add seeds and lengthen runs, as far as its budget
-	// allows. ChooseDuration is only for runs without a schedule. A search uses it only for stalls of the disk.
+	// allows. ChooseDuration is only for runs without a schedule. A search uses it only for mixed sizes, for
+	// background work and for stalls of the disk.
 	ChooseSeeds, ChooseDuration bool
 	// ChooseWarmup lets --clients max set the warm-up of each point; see [SuitPeak].
 	ChooseWarmup bool
+	// Budget limits the work of a run that a search lengthens; 0 selects [defaultBudget].
+	Budget float64
 	// Run executes one run, as [bench.Run] does.
 	Run      func(context.Context, bench.Config, bench.Progress) (*result.File, error)
 	Progress func(Progress)
@@ -380,10 +383,16 @@ func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep
 	if stretch && r.virtual && r.o.Over[0].Setting == "rate" {
 		cfg.Duration = preciseDuration(cfg)
 	}
+	if stretch {
+		cfg.Duration = r.sustainedDuration(cfg, cfg.Rate)
+	}
 	run, err := r.execute(ctx, name, *cfg)
 	const retries = 2 // the first estimate may rest on very few samples
 	for try := 0; try < retries && stretch && err == nil && run.Err() == nil && overload.Evidence(run, cfg) == ""; try++ {
 		longer := sampledDuration(run, cfg, r.o.Objective)
+		if try == 0 { // The rate of a closed loop was not known before.
+			longer = max(longer, r.sustainedDuration(cfg, compare.LoadOf(run, cfg)))
+		}
 		if r.virtual && r.o.ChooseDuration {
 			longer = max(longer, cfg.DurationForStalls(compare.LoadOf(run, cfg)))
 		}
@@ -415,8 +424,14 @@ func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep
 // settleOverload decides whether the rate of a simulated run is sustainable. If the run itself
 // leaves that open, a probe decides.
 func (r *runner) settleOverload(ctx context.Context, name string, s *result.SweepSample, run *result.Run, cfg *bench.Config) error {
-	switch search := len(r.o.Objective) > 0; {
-	case s.Overload != "" && time.Duration(run.Measured) >= settling(run):
+	search := len(r.o.Objective) > 0
+	var sustained time.Duration // the part of the run that mixed sizes and background work call for
+	if search {
+		sustained = min(cfg.Duration, steadyLoad{cfg, cfg.Rate}.need(boundAccuracy).Duration)
+	}
+	mayEndInPause := sustained > settling(run) // The backlog of a pause looks like overload.
+	switch {
+	case s.Overload != "" && time.Duration(run.Measured) >= settling(run) && !mayEndInPause:
 		return nil
 	case s.Overload != "" && len(cfg.Faults) > 0: // a probe has no faults, so it cannot refute this
 		return nil
@@ -431,6 +446,7 @@ func (r *runner) settleOverload(ctx context.Context, name string, s *result.Swee
 		return nil
 	}
 	c := probeFor(run, *cfg)
+	c.Duration = max(c.Duration, sustained)
 	probe, err := r.execute(ctx, name, c)
 	if err != nil {
 		return err

@@ -51,8 +51,8 @@ func (e *IncorrectProbe) Error() string {
 func (e *IncorrectProbe) Unwrap() error { return e.File.Runs[0].Err() }
 
 // FindCapacities runs the search of --clients max for each configuration, which must have one protocol. names label
-// the searches in progress reports. It uses only Run, Progress and Jobs of o. The error is an [IncorrectProbe] or
-// [bench.ErrInterrupted].
+// the searches in progress reports. It uses only Run, Progress, Jobs and Budget of o. The error is an
+// [IncorrectProbe] or [bench.ErrInterrupted].
 func FindCapacities(ctx context.Context, o Options, names []string, configs []bench.Config) ([]*result.Capacity, error) {
 	r := &runner{o: o, virtual: configs[0].Network == bench.NetworkSim, file: &result.Sweep{}}
 	r.limiter = parallel.NewLimiter(r.workers())
@@ -76,14 +76,19 @@ type capacitySearch struct {
 	name   string
 	config bench.Config // of the probes, except for their clients and their length
 	probes []result.CapacityProbe
+
+	eventRates map[int]float64      // simulated events per second, by the clients of the probe
+	shortest   time.Duration        // the least duration of a probe, once lengthenProbes has set it
+	lengthened result.CapacityProbe // the first probe of that duration, which the search need not repeat
 }
 
 // findCapacity searches for the clients that saturate cfg. A probe that fails only ends the search, because the run
 // that follows reports any problem that does not come from the load.
 func (r *runner) findCapacity(ctx context.Context, name string, cfg bench.Config) (*result.Capacity, error) {
 	s := &capacitySearch{runner: r, name: name, config: withoutEvents(cfg), probes: []result.CapacityProbe{}}
+	s.eventRates = map[int]float64{}
 	found := &result.Capacity{Clients: max(cfg.FewestClients(), len(cfg.Generators))}
-	saturated, err := s.climb(ctx, found.Clients)
+	saturated, err := s.climbSustained(ctx, found.Clients)
 	if !saturated {
 		found.AtLeast = err.Error()
 	}
@@ -96,6 +101,9 @@ func (r *runner) findCapacity(ctx context.Context, name string, cfg bench.Config
 	found.Probes = s.probes
 	if len(s.probes) > 0 {
 		found.Clients = s.chosen().Clients
+		if err := s.planFinalRun(ctx, found); isFatal(err) {
+			return nil, err
+		}
 	}
 	if saturated && s.best().Limit == result.ResourceGenerator {
 		found.AtLeast = "the load generator was saturated first"
@@ -118,10 +126,28 @@ func withoutEvents(cfg bench.Config) bench.Config {
 	return cfg
 }
 
+// climbSustained is like climb, but repeats the steps near the peak if their probes turn out to be too short.
+func (s *capacitySearch) climbSustained(ctx context.Context, clients int) (saturated bool, err error) {
+	saturated, err = s.climb(ctx, clients)
+	if len(s.probes) == 0 || isFatal(err) {
+		return saturated, err
+	}
+	switch resume, failure := s.lengthenProbes(ctx); {
+	case failure != nil:
+		return saturated, failure
+	case resume > 0:
+		return s.climb(ctx, resume)
+	}
+	return saturated, err
+}
+
 // climb multiplies the clients until the throughput stops growing or a probe fails, as one with more clients than
 // a run allows does. It reports whether the last step showed the cluster to be saturated. If not, err says why.
 func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool, err error) {
 	best := 0.0
+	if len(s.probes) > 0 {
+		best = s.best().Throughput
+	}
 	for ; ; clients *= clientStep {
 		p, err := s.probe(ctx, clients)
 		if err != nil {
@@ -194,7 +220,7 @@ func (s *capacitySearch) probe(ctx context.Context, clients int) (result.Capacit
 	duration := probeLength(&s.config, expected)
 	p, err := s.measure(ctx, clients, duration)
 	// Only the first probe has nothing to estimate its length from.
-	if needed := probeLength(&s.config, p); err == nil && at == 0 && needed > clientStep*duration {
+	if needed := probeLength(&s.config, p); err == nil && at == 0 && needed > clientStep*max(duration, s.shortest) {
 		p, err = s.measure(ctx, clients, needed)
 	}
 	if err == nil && s.mayBeCold(p) {
@@ -209,41 +235,25 @@ func (s *capacitySearch) probe(ctx context.Context, clients int) (result.Capacit
 // mayBeCold reports whether a live probe is worth repeating before it counts as flat. The first run with more clients
 // pays for touching new memory, which can halve the throughput of a short run.
 func (s *capacitySearch) mayBeCold(p result.CapacityProbe) bool {
-	if s.virtual || len(s.probes) == 0 || time.Duration(p.Response) >= longResponse {
+	if s.virtual || s.shortest > 0 || len(s.probes) == 0 || time.Duration(p.Response) >= longResponse {
 		return false
 	}
 	hasMostClients := p.Clients > s.probes[len(s.probes)-1].Clients
 	return hasMostClients && p.Throughput < leastGrowth*s.best().Throughput
 }
 
-// measure executes one probe. Its errors are worded for [result.Capacity.AtLeast], unless they are fatal.
+// measure executes one probe, which lasts for at least the given duration.
 func (s *capacitySearch) measure(ctx context.Context, clients int, duration time.Duration) (p result.CapacityProbe, _ error) {
+	if clients == s.lengthened.Clients {
+		return s.lengthened, nil
+	}
 	cfg := s.config
-	cfg.Clients, cfg.Duration, cfg.Warmup = clients, duration, duration/warmupDivisor
-	load := "--clients " + workload.Count(uint64(clients))
-	status := s.name + "  finding the peak: " + load
-	if len(s.probes) > 0 {
-		status += ", best so far " + workload.Count(uint64(s.best().Throughput)) + "/s"
+	cfg.Clients, cfg.Duration, cfg.Warmup = clients, max(duration, s.shortest), duration/warmupDivisor
+	run, err := s.runProbe(ctx, cfg)
+	if err != nil {
+		return p, err
 	}
-	file, err := s.executeFile(ctx, status, cfg)
-	_, lacksMemory := errors.AsType[*machine.MemoryError](err)
-	refusal, isRefused := errors.AsType[*config.FieldError](err)
-	switch {
-	case err == nil && file.Runs[0].Outcome() == result.OutcomeIncorrect:
-		return p, &IncorrectProbe{cfg, file}
-	case ctx.Err() != nil:
-		return p, bench.ErrInterrupted
-	case lacksMemory:
-		return p, fmt.Errorf("%s needs more memory than this machine has", load)
-	case isRefused:
-		return p, fmt.Errorf("%s is not possible (%w)", load, refusal)
-	case err != nil:
-		return p, fmt.Errorf("the probe with %s failed (%w)", load, err)
-	}
-	run := &file.Runs[0]
-	if run.Err() != nil || run.Latency.Response.Mean == nil {
-		return p, fmt.Errorf("the probe with %s has no valid result (%s)", load, cmp.Or(run.Reason(), "no response"))
-	}
+	s.eventRates[clients] = float64(run.Totals.Events) / cfg.Duration.Seconds()
 	p = result.CapacityProbe{
 		Clients: clients, Measured: run.Measured, Throughput: run.Throughput,
 		Response: *run.Latency.Response.Mean, Limit: run.Limit.Resource,
@@ -253,4 +263,33 @@ func (s *capacitySearch) measure(ctx context.Context, clients int, duration time
 		p.Limit = result.ResourceGenerator
 	}
 	return p, nil
+}
+
+// runProbe returns a valid run of cfg. Its errors are worded for [result.Capacity.AtLeast], unless they are fatal.
+func (s *capacitySearch) runProbe(ctx context.Context, cfg bench.Config) (*result.Run, error) {
+	load := "--clients " + workload.Count(uint64(cfg.Clients))
+	status := s.name + "  finding the peak: " + load
+	if len(s.probes) > 0 {
+		status += ", best so far " + workload.Count(uint64(s.best().Throughput)) + "/s"
+	}
+	file, err := s.executeFile(ctx, status, cfg)
+	_, lacksMemory := errors.AsType[*machine.MemoryError](err)
+	refusal, isRefused := errors.AsType[*config.FieldError](err)
+	switch {
+	case err == nil && file.Runs[0].Outcome() == result.OutcomeIncorrect:
+		return nil, &IncorrectProbe{cfg, file}
+	case ctx.Err() != nil:
+		return nil, bench.ErrInterrupted
+	case lacksMemory:
+		return nil, fmt.Errorf("%s needs more memory than this machine has", load)
+	case isRefused:
+		return nil, fmt.Errorf("%s is not possible (%w)", load, refusal)
+	case err != nil:
+		return nil, fmt.Errorf("the probe with %s failed (%w)", load, err)
+	}
+	run := &file.Runs[0]
+	if run.Err() != nil || run.Latency.Response.Mean == nil {
+		return nil, fmt.Errorf("the probe with %s has no valid result (%s)", load, cmp.Or(run.Reason(), "no response"))
+	}
+	return run, nil
 }

@@ -24,46 +24,55 @@ const (
 	sampleCommands = 2000
 	// mostCommands take about ten seconds to simulate. A slow protocol does not lengthen the runs of a fast one further.
 	mostCommands = 5e6
+	// longestNamed keeps an estimated duration within the range of --duration.
+	longestNamed = 20 * time.Hour
 )
+
+// roundOf returns the mean nanoseconds between two commands of a client in a probe.
+func roundOf(cfg *bench.Config, p result.CapacityProbe) float64 {
+	return p.Response + float64(cfg.MeanPause())
+}
 
 // probeLength returns the duration of a probe of cfg that is expected to resemble p, which may be empty.
 func probeLength(cfg *bench.Config, p result.CapacityProbe) time.Duration {
 	if cfg.Network != bench.NetworkSim {
-		return twoDigits(max(liveRounds*p.Response, float64(min(shortestLiveProbe, cfg.Duration))))
+		return twoDigits(max(liveRounds*roundOf(cfg, p), float64(min(shortestLiveProbe, cfg.Duration))))
 	}
 	sampling := shortestLiveProbe.Seconds()
 	if p.Throughput > 0 {
 		sampling = min(sampleCommands/p.Throughput, 1)
 	}
 	commits := 2 * cfg.DatabaseSync // A shorter probe could miss the pauses of the database.
-	return twoDigits(max(simulatedRounds*p.Response, sampling*float64(time.Second), float64(commits)))
+	length := twoDigits(max(simulatedRounds*roundOf(cfg, p), sampling*float64(time.Second), float64(commits)))
+	return min(length, longestSimulated)
 }
 
 // twoDigits rounds nanoseconds up to whole milliseconds with two significant digits, so that they read well as a flag.
 func twoDigits(nanoseconds float64) time.Duration {
+	nanoseconds = min(nanoseconds, float64(longestNamed))
 	unit := time.Millisecond
 	for nanoseconds > float64(100*unit) {
 		unit *= 10
 	}
-	return min(time.Duration(math.Ceil(nanoseconds/float64(unit)))*unit, longestSimulated)
+	return time.Duration(math.Ceil(nanoseconds/float64(unit))) * unit
 }
 
 // SuitPeak sets the duration and the warm-up of cfg, if each may be chosen, to suit the results of all searches.
 // A saturated simulation usually needs far less than the defaults. Live runs are only lengthened.
 func SuitPeak(cfg *bench.Config, found []*result.Capacity, chooseDuration, chooseWarmup bool) {
-	var needed time.Duration
+	var needed, planned time.Duration
 	affordable := longestSimulated
 	for _, c := range found {
 		p := c.Chosen()
 		if p == nil || p.Throughput == 0 {
 			continue
 		}
-		own := twoDigits(finalFactor * liveRounds * p.Response)
+		own := twoDigits(finalFactor * liveRounds * roundOf(cfg, *p))
 		if cfg.Network == bench.NetworkSim {
 			own = finalFactor * probeLength(cfg, *p)
-			affordable = min(affordable, max(own, twoDigits(mostCommands/p.Throughput*float64(time.Second))))
+			affordable = min(affordable, max(own, c.Planned, twoDigits(mostCommands/p.Throughput*float64(time.Second))))
 		}
-		needed = max(needed, own)
+		needed, planned = max(needed, own), max(planned, c.Planned)
 	}
 	duration := min(needed, affordable)
 	warmup := twoDigits(float64(duration / warmupDivisor))
@@ -71,7 +80,7 @@ func SuitPeak(cfg *bench.Config, found []*result.Capacity, chooseDuration, choos
 		duration, warmup = max(duration, cfg.Duration), max(warmup, cfg.Warmup)
 	}
 	if chooseDuration {
-		cfg.Duration = duration
+		cfg.Duration = max(duration, min(planned, affordable))
 	}
 	if chooseWarmup && !cfg.Cold {
 		cfg.Warmup = warmup

@@ -190,6 +190,9 @@ func (t *report) estimates(verbose bool) (out doc.Facts) {
 			seeds = fmt.Sprintf("%d of %d seeds", l.Fresh.Met, l.Fresh.Runs)
 		}
 		items := []string{fmt.Sprintf("%s%s with p99 under %s (--cost %s, %s)", whose, rate, doc.Duration(float64(l.Limit)), l.Cost, seeds)}
+		if need := l.Uncertain; need != nil {
+			items = append(items, "this is uncertain, because "+wording.WhyUncertain(*need)+" with sweep --find-max")
+		}
 		if b := l.Bottleneck; b != nil && (l.Found || verbose) {
 			items = append(items, wording.Limit(b))
 		}

@@ -51,6 +51,9 @@ func peakSentence(runs []namedRun) string {
 		if len(families) > 1 {
 			text += " for " + runsName(family)
 		}
+		if family[0].Capacity.Need.IsUnmet(family[0].file.config.Duration) {
+			text += " (uncertain)"
+		}
 		parts = append(parts, text)
 	}
 	return "Peak throughput was " + doc.And(parts) + "."

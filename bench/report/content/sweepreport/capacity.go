@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -22,4 +23,16 @@ func peaksOf(s *result.Sweep) wording.Peaks {
 		}
 	}
 	return wording.PeaksOf(sides, func(i int) string { return sides[i].Name })
+}
+
+// uncertainBounds names the results of --find-max whose runs were too short.
+func uncertainBounds(s *result.Sweep) doc.Facts {
+	var lines []string
+	for _, c := range s.Curves {
+		if c.Found != nil && c.Found.Uncertain != nil {
+			why := wording.WhyUncertain(*c.Found.Uncertain)
+			lines = append(lines, "The result for "+s.CurveName(&c)+" may not hold, because "+why+".")
+		}
+	}
+	return wording.LabeledLines("Uncertain", doc.Doubt, lines)
 }

@@ -41,7 +41,8 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 		f.Headline.Warnings = s.CountWarnings(false)
 	}
 	peaks := peaksOf(s)
-	top.Add(headline(f, sweepConclusion(s, f), slices.Concat(overloads(s, verbose), stalls(s), peaks.Caveats()))...)
+	caveats := slices.Concat(uncertainBounds(s), overloads(s, verbose), stalls(s), peaks.Caveats())
+	top.Add(headline(f, sweepConclusion(s, f), caveats)...)
 	if len(metrics) == 0 {
 		metrics = curveMetrics(s)
 	}

@@ -3,6 +3,7 @@ package wording
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/cost"
@@ -26,6 +27,28 @@ type Peak struct {
 // isMeasured reports whether the runs after the search show the peak. With faults or a cold start, only the probes do.
 func (p Peak) isMeasured() bool {
 	return len(p.Config.Faults) == 0 && !p.Config.Cold && len(p.Responses) > 0
+}
+
+// isUncertain reports whether the runs after the search were too short to show a peak that can be sustained.
+func (p Peak) isUncertain() bool { return p.isMeasured() && p.Search.Need.IsUnmet(p.Config.Duration) }
+
+// needCauses completes the clause "the measurement was too short".
+var needCauses = map[result.NeedCause]string{
+	result.NeedSizes:     " to include enough large commands",
+	result.NeedSnapshots: " to include enough snapshots",
+	result.NeedDatabase:  " to include enough commits of the database",
+	result.NeedSyncs:     " to include enough slow syncs",
+	result.NeedRounds:    " for each client to get enough responses",
+	result.NeedVariation: " for a throughput that varies so much",
+}
+
+// WhyUncertain returns a clause that says why a throughput is uncertain, and which flags measure it better.
+func WhyUncertain(need result.Need) string {
+	flag := doc.Keep("-d " + workload.FormatDuration(need.Duration))
+	if need.Cause == result.NeedSeeds {
+		return "it depends on the seed; try several seeds with " + flag
+	}
+	return "the measurement was too short" + needCauses[need.Cause] + "; use " + flag
 }
 
 // unsteadyShare is the share of its probe's throughput below which a peak is doubtful. The noise of a quiet machine
@@ -78,10 +101,17 @@ func (all Peaks) Table() doc.Block {
 	return t
 }
 
-// Caveats says which peaks are only lower bounds or unsteady, and what a modelled peak is the capacity of.
+// Caveats says which peaks are only lower bounds, uncertain or unsteady, and what a modelled peak is the capacity of.
 func (all Peaks) Caveats() doc.Facts {
-	var bounds, unsteady, models []string
-	for _, p := range lists.Filter(all, Peak.isMeasured) {
+	var bounds, uncertain, unsteady, models []string
+	tooShort := lists.Filter(all, Peak.isUncertain)
+	for _, g := range lists.GroupBy(tooShort, func(p Peak) result.NeedCause { return p.Search.Need.Cause }) {
+		names := doc.And(FewOrCount(lists.Map(g.Values, func(p Peak) string { return p.Name }), MaxNamed, "configuration"))
+		longest := slices.Max(lists.Map(g.Values, func(p Peak) time.Duration { return p.Search.Need.Duration }))
+		why := WhyUncertain(result.Need{Duration: longest, Cause: g.Key})
+		uncertain = append(uncertain, "The peak of "+names+" may not hold, because "+why+".")
+	}
+	for _, p := range lists.Filter(all, func(p Peak) bool { return p.isMeasured() && !p.isUncertain() }) {
 		if probed := p.Search.Chosen().Throughput; stat.Summarize(p.Throughputs).Median < unsteadyShare*probed {
 			unsteady = append(unsteady,
 				"A probe of "+p.Name+" reached "+doc.Number(doc.FourDigits(probed))+"/s with the same clients, so its peak varies.")
@@ -96,8 +126,8 @@ func (all Peaks) Caveats() doc.Facts {
 	for _, g := range lists.GroupBy(simulated, func(p Peak) string { return p.Config.Cost }) {
 		models = append(models, whoseCapacity(g.Values))
 	}
-	return slices.Concat(LabeledLines("At least", doc.Doubt, bounds), LabeledLines("Unsteady", doc.Doubt, unsteady),
-		LabeledLines("Model", doc.Doubt, models))
+	return slices.Concat(LabeledLines("Uncertain", doc.Doubt, uncertain), LabeledLines("At least", doc.Doubt, bounds),
+		LabeledLines("Unsteady", doc.Doubt, unsteady), LabeledLines("Model", doc.Doubt, models))
 }
 
 // whoseCapacity says what the cost model that the peaks share describes.

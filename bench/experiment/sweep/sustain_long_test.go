@@ -1,0 +1,132 @@
+//go:build long
+
+package sweep_test
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/sweep"
+	"github.com/consbench/consbench/bench/support/sample"
+)
+
+// peakSettings lists the settings that drawPeak draws, each with its probability and its values. The resources are
+// slow and the states small, so that a case takes seconds.
+var peakSettings = []struct {
+	name   string
+	chance float64
+	values string
+}{
+	{"protocol", 1, "raft|multipaxos|paxos|mencius|epaxos"},
+	{"nodes", 0.25, "5"},
+	{"groups", 0.1, "2|8"},
+	{"batch", 0.15, "1|16"},
+	{"window", 0.3, "256KiB|1MiB"},
+
+	{"size", 1, "200B|1KiB|4KiB|100B-4KiB|200B=90%,8KiB=10%|200B=99%,32KiB=1%|500B=99.9%,128KiB=0.1%"},
+	{"inflight", 0.15, "2|8"},
+	{"think-time", 0.25, "0s-10us|1ms|0s-20ms|100ms"},
+	{"mix", 0.3, "ycsb-a|ycsb-b|ycsb-d|ycsb-f"},
+	{"read-ratio", 0.15, "0%|30%|80%"},
+	{"read-mode", 0.15, "log|index|lease|follower|stale"},
+	{"keys", 0.35, "100|1000|3000"},
+	{"key-distribution", 0.1, "uniform|zipfian|latest"},
+	{"conflicts", 0.1, "2%|50%"},
+	{"apply-latency", 0.2, "100us|1ms"},
+	{"cost", 0.15, "epyc"},
+
+	{"disk-bandwidth", 0.45, "1MB/s|2MB/s|5MB/s"},
+	{"retain", 0.8, "256KiB|1MiB"},
+	{"sync-latency", 0.6, "200us|2ms|10ms|1ms-8ms|p0=1ms p99=4ms p100=80ms"},
+	{"storage", 0.3, "disk"},
+	{"fsync", 0.15, "always|off"},
+	{"blocking-sync", 0.15, "true"},
+	{"db-sync-interval", 0.15, "100ms|1s"},
+
+	{"bandwidth", 0.5, "5Mbit/s|20Mbit/s|50Mbit/s"},
+	{"delay", 0.5, "100us|500us|5ms"},
+	{"jitter", 0.3, "0s|100us|2ms"},
+	{"loss", 0.25, "0.1%|1%|5%"},
+	{"client-delay", 0.15, "100us|2ms"},
+	{"topology", 0.15, "wan5"},
+}
+
+// drawPeak returns a valid simulation with --clients max, in which a slow resource limits the writes.
+func drawPeak(seed uint64) bench.Config {
+	rng := rand.New(rand.NewPCG(seed, 0))
+	for {
+		in := config.NewInput(config.RunSettings).With("clients", "max", "seed", fmt.Sprint(seed))
+		for _, s := range peakSettings {
+			if values := strings.Split(s.values, "|"); rng.Float64() < s.chance {
+				in.AssignFlag(s.name, values[rng.IntN(len(values))])
+			}
+		}
+		cfg, err := in.Config(protocols)
+		isSlow := cfg.Bandwidth > 0 || cfg.DiskBandwidth > 0 && cfg.Durable() || cfg.ApplyLatency > 0
+		if err == nil && isSlow && cfg.ReadRatio < 1 {
+			return cfg
+		}
+	}
+}
+
+// peak is the outcome of run --clients max.
+type peak struct {
+	config      bench.Config // of the final run
+	throughput  float64
+	isUncertain bool
+}
+
+// findPeak searches with a sixteenth of the usual budget, so more of its peaks are uncertain than those of users.
+func findPeak(t *testing.T, cfg bench.Config) peak {
+	t.Helper()
+	o := sweep.Options{Run: carryOut, Budget: 1e6}
+	found, err := sweep.FindCapacities(t.Context(), o, cfg.Protocols, []bench.Config{cfg})
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg.Clients = found[0].Clients
+	sweep.SuitPeak(&cfg, found, true, true)
+	p := peak{cfg, throughputOf(t, cfg), found[0].Need.IsUnmet(cfg.Duration) || found[0].IsLowerBound()}
+	t.Logf("seed %d: %.0f/s with %d clients in %v; it needs %v; uncertain: %v %s",
+		cfg.Seed, p.throughput, cfg.Clients, cfg.Duration, found[0].Need, p.isUncertain, found[0].AtLeast)
+	return p
+}
+
+// TestLongPeaksHold checks that a peak is within 10% of that of another seed and of a run that is ten times as long,
+// unless it is marked as uncertain. Replay a seed with -sample.first SEED -sample.seeds 1.
+func TestLongPeaksHold(t *testing.T) {
+	holds := sample.Share{Name: "a peak without a mark holds within 10%", Limit: 0.05}
+	certain := sample.Share{Name: "a peak is not marked as uncertain", Limit: 0.4}
+	for _, seed := range sample.Seeds(3) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			cfg := drawPeak(seed)
+			t.Log(strings.Join(config.Command("run", config.RerunFlags(cfg)), " "))
+			first := findPeak(t, cfg)
+			certain.Cases++
+			if first.isUncertain {
+				certain.Misses++
+				return
+			}
+			cfg.Seed += 1000 // The search itself has tried the next seed.
+			ofSeed := first.throughput/findPeak(t, cfg).throughput - 1
+			first.config.Duration *= 10
+			ofLength := first.throughput/throughputOf(t, first.config) - 1
+			t.Logf("the peak differs by %+.1f%% from another seed, and by %+.1f%% from a longer run", 100*ofSeed, 100*ofLength)
+			worst := max(math.Abs(ofSeed), math.Abs(ofLength))
+			holds.Cases++
+			if worst > 0.1 {
+				holds.Misses++
+			}
+			if worst > 0.3 {
+				t.Error("the peak is off by more than 30%, and has no mark")
+			}
+		})
+	}
+	sample.Judge(t, holds)
+	sample.Judge(t, certain)
+}
