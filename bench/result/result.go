@@ -175,8 +175,8 @@ type Run struct {
 	Periods         []Period `json:"periods,omitempty"`
 	CombinedPeriods []Period `json:"combined_periods,omitempty"`
 
-	// Slowest holds the few slowest moments of a simulation, the slowest first. It is empty if none stands out.
-	Slowest []SlowMoment `json:"slowest,omitempty"`
+	// SlowMoments holds the few slowest moments of a simulation, the slowest first. It is empty if none stands out.
+	SlowMoments []SlowMoment `json:"slow_moments,omitempty"`
 
 	// Overloads are the times in which the cluster was behind a varying load. Older files mark only their periods.
 	Overloads []Overload `json:"overloads,omitempty"`
