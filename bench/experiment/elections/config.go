@@ -131,6 +131,11 @@ func checkOptions(c *Config, p *smr.Protocol) error {
 	require(c.Q2 != 0, "q2", capability.FlexibleQuorums)
 	require(c.BlockingSync, "blocking-sync", capability.ServerModels)
 	require(c.Packets != "", "packets", capability.Packets)
+	if c.Packets != "" && c.Packets != config.SimulatedPackets {
+		errs = append(errs, &bench.FieldError{Flag: "packets", Msg: fmt.Sprintf(
+			"a simulation models only %s; for %s, use consbench run --network tcp --fault 'crash leader at 2s' on Linux",
+			config.SimulatedPackets, c.Packets)})
+	}
 	if len(errs) == 0 {
 		errs = run.ValidateQuorums()
 	}

@@ -28,6 +28,26 @@ func TestLossFailsRounds(t *testing.T) {
 	}
 }
 
+// TCP repeats a lost vote or request after 200 ms and a round trip, which is long before the next election timeout.
+func TestTCPRepeatsLostVotes(t *testing.T) {
+	const trip, timeout = smr.Time(40 * time.Millisecond), smr.Time(240 * time.Millisecond)
+	c := setting(func(c *elections.Config) {
+		c.Nodes, c.Trials, c.Loss, c.Packets = 3, 400, .1, "cubic"
+		c.DelayMin, c.DelayMax = 20*time.Millisecond, 20*time.Millisecond
+		c.ElectionMin, c.ElectionMax, c.GiveUp = 10*time.Second, 20*time.Second, 10*time.Minute
+		c.Heartbeat = 2 * time.Second // The candidate repeats its request at this interval.
+	})
+	samples := run(t, c, raft.Protocol)
+	for took, want := range map[smr.Time]float64{trip: .9 * .9, trip + timeout: 2 * .1 * .9 * .9} {
+		count := lists.Count(samples, func(s elections.Sample) bool {
+			return s.Elected-s.Detected >= took && s.Elected-s.Detected < took+trip/4
+		})
+		if got := float64(count) / float64(c.Trials); math.Abs(got-want) > .06 {
+			t.Errorf("%.3f of the elections took %v, want about %.2f", got, took, want)
+		}
+	}
+}
+
 func TestJitterAndBandwidth(t *testing.T) {
 	for _, p := range []smr.Protocol{raft.Protocol, paxos.Multi} {
 		for _, topology := range []string{"", "wan5"} {

@@ -72,7 +72,8 @@ type runner struct {
 
 	// The state of the current trial.
 	cluster   system
-	sim       *netsim.Sim // nil in a live trial
+	sim       *netsim.Sim     // nil in a live trial
+	network   *netsim.Virtual // likewise
 	rng       *rand.Rand
 	pcg       rand.PCG
 	order     []*node     // by increasing log length; the last one is the first leader
@@ -141,7 +142,11 @@ func (r *runner) newNetwork(seed uint64) (driver.Driver, netsim.Network, error) 
 	switch r.cfg.Network {
 	case NetworkSim:
 		r.sim = netsim.NewSim()
-		return driver.Stepped{Simulated: driver.NewSimulated(r.sim, r.cfg.Nodes)}, netsim.NewVirtual(r.sim, seed, netsim.Link{}), nil
+		r.network = netsim.NewVirtual(r.sim, seed, netsim.Link{})
+		if r.cfg.Packets != "" {
+			r.network.UseTCP()
+		}
+		return driver.Stepped{Simulated: driver.NewSimulated(r.sim, r.cfg.Nodes)}, r.network, nil
 	case NetworkInproc:
 		return driver.NewInline(park.NewClock(), r.cfg.Nodes), inproc.New(inproc.Options{Seed: seed}), nil
 	case NetworkTCP:
@@ -176,6 +181,9 @@ func (r *runner) delayLinks() {
 	}
 	r.delayed = true
 	r.impairLinks(r.delayOf)
+	if r.network != nil {
+		r.network.SettleTCP()
+	}
 }
 
 // delayOf returns the delay of a link. As in a run, the jitter is limited so that no delay is negative.

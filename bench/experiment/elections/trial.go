@@ -164,6 +164,9 @@ func (r *runner) crashLeader(leader *node, down []*node) error {
 		}
 	}
 	now := r.cluster.Now() // read first, because closing sockets takes time
+	if r.cfg.Packets != "" {
+		r.delayLinks() // The resets of the leader's connections must take time too.
+	}
 	leader.crash()
 	r.measure(now)
 	return nil
