@@ -46,7 +46,7 @@ type command struct {
 	settings config.Settings // in the order of the help
 	output   *output         // where the result goes; its settings are among the others
 
-	takesScenario bool                      // the argument is a scenario that supplies settings
+	takesScenario bool                      // the arguments are scenarios that supply settings
 	allByDefault  bool                      // without --protocol or a scenario, the command uses all protocols that apply
 	checkArgs     func(args []string) error // may be nil
 	completeArgs  completion                // nil if the command takes no arguments or a scenario
@@ -55,6 +55,9 @@ type command struct {
 	settingsUse config.Use                                // selects the exclusions that the settings declare
 	ignores     func(*invocation, config.Assignment) bool // reports the variables and keys that its flags leave unused
 	varies      func(setting string) bool                 // reports the settings to which a flag gives several values
+
+	// separatesScenarios reports whether the command reads each scenario by itself, instead of combining them.
+	separatesScenarios func() bool
 
 	// Exactly one of prepare and run is set. Both return all errors in the command line at once.
 	prepare func(*invocation) (action, error) // for long-running commands; see [program.execute]
@@ -145,7 +148,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 				return err
 			}
 			in.warnOfMisreadings(in.Input)
-			in.warnOfResult(in.scenario, in.Input)
+			in.warnOfScenario(in.scenario, in.Input)
 			in.expandAll(&k)
 			if k.run != nil {
 				in.warnOfUnused(k.name())
@@ -226,8 +229,10 @@ func (in *invocation) files() (names []string) {
 			if i < len(arg) && arg[i] != ':' {
 				continue
 			}
-			if name := arg[:i]; config.Find(in.protocols, name) == nil && scenario.Builtin(name) == nil {
-				names = append(names, name)
+			for _, name := range scenario.Split(arg[:i]) {
+				if config.Find(in.protocols, name) == nil && scenario.Builtin(name) == nil {
+					names = append(names, name)
+				}
 			}
 		}
 	}

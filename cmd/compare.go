@@ -18,7 +18,9 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/comparereport"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -44,7 +46,9 @@ func hasFaults(c *config.Config) bool { return len(c.Faults) > 0 }
 type comparing struct {
 	pairs        int
 	all, verbose bool
-	scenarioList string // the value of --scenarios
+	metrics      []string
+	scenarioList string    // the value of --scenarios
+	tableSides   []sideArg // with --scenarios, the parsed arguments
 
 	scenarios   bool // at least one side is a scenario
 	repeat      int  // the highest repeat count of any side
@@ -65,9 +69,13 @@ func (p program) compareCommand() command {
 		output:       out,
 		settings:     slices.Concat(k.runSettings(), out.settings(), k.settings()),
 		completeArgs: p.completeSides,
+		settingsUse:  config.InCompare,
 		prepare: func(c *invocation) (action, error) {
 			if c.meansAll(c.args) && !scenario.Is(c.args[0]) {
 				c.args = c.ableProtocols(c.Input)
+			}
+			if err := k.readMetrics(c); err != nil {
+				return nil, err
 			}
 			if c.IsSet("scenarios") {
 				return k.prepareTable(c, out)
@@ -79,6 +87,9 @@ func (p program) compareCommand() command {
 				return k.elections(c, trials), errors.Join(err, out.check(c.Input))
 			}
 			sides, err := k.sides(c)
+			if err == nil {
+				err = k.checkMetrics(c, sides)
+			}
 			if c.HasFlag("dir") {
 				err = errors.Join(err, c.CheckDir())
 			}
@@ -96,7 +107,7 @@ func (p program) compareCommand() command {
 func (k *comparing) runSettings() config.Settings {
 	return config.RunSettings.With(func(s *config.Setting) {
 		switch s.Name {
-		case "listen", "repeat": // sides would share the ports
+		case "repeat": // Only a scenario or a variable can set it.
 			s.Hidden = true
 		case "protocol":
 			s.Help, s.DefaultHelp = "comma-separated protocols to run a scenario with", "from the scenario"
@@ -125,6 +136,12 @@ func (k *comparing) settings() config.Settings {
 			Help: "compare the sides in each of these comma-separated scenarios, and show one row for each. \"standard\" stands for a set of loads and faults that suits all protocols",
 			Kind: "list", Example: scenario.StandardName,
 			Var: &k.scenarioList,
+		},
+		{
+			Name: "metrics", FlagOnly: true,
+			Help: "metrics to compare instead of the usual ones, such as p99@during; the report starts with the first",
+			Kind: "names", Example: "p99,messages/commit",
+			Var: &k.metrics,
 		},
 		verboseSetting(&k.verbose,
 			"add the ratios with their intervals, the other latencies of each region, the method and the machine"),
@@ -158,7 +175,7 @@ const compareExamples = `  consbench compare raft multipaxos paxos
   consbench compare raft raft:batch=1,heartbeat=20ms --network inproc
   consbench compare raft multipaxos --fault 'crash leader every 1s for 300ms'
   consbench compare leader-crash --protocol raft,multipaxos
-  consbench compare mine.yaml mine.yaml:batch=1
+  consbench compare mine.yaml mine.yaml:nodes=5 --scenarios standard
   consbench compare old.json new.json -o comparison.json`
 
 const compareSides = `
@@ -170,6 +187,7 @@ Sides:
   exec=./my-node               your own implementation (see --exec)
   leader-crash, mine.yaml      a built-in scenario or a scenario file
   mine.yaml:raft,batch=1       a scenario with another protocol or settings
+  mine.yaml+leader-crash       a built-in scenario on the cluster of a file
   result.json                  a result saved with consbench run -o
   result.json:paxos            one protocol from a result that has several
   result.json:nodes=5          its settings with a change, such as this one or
@@ -194,9 +212,33 @@ func (k *comparing) check(c *invocation) error {
 	var errs flagErrors
 	errs.addIf(c.IsSet("pairs") && (k.pairs < 1 || k.pairs > maxPairs), "pairs", "%d is out of range: use 1 to %d", k.pairs, maxPairs)
 	errs.addIf(c.HasFlag("protocol") && !k.scenarios, "protocol", "applies only to scenarios; give protocols as arguments, as in consbench compare raft multipaxos")
-	errs.addIf(c.HasFlag("listen"), "listen", "is not supported by compare, because each run picks free ports")
 	errs.addIf(c.HasFlag("repeat"), "repeat", "is not supported by compare; use --pairs to set the number of runs or seeds")
 	return errors.Join(errs...)
+}
+
+// readMetrics checks --metrics, and gives its metrics their full names.
+func (k *comparing) readMetrics(c *invocation) error {
+	if !c.IsSet("metrics") {
+		return nil
+	}
+	var errs flagErrors
+	for i, name := range k.metrics {
+		m, err := measure.Find(name)
+		errs.addIf(err != nil, "metrics", "%v", err)
+		k.metrics[i] = m.Name
+	}
+	k.metrics = lists.Unique(k.metrics)
+	errs.addIf(areSweeps(c.args), "metrics", "does not apply to two sweeps; use consbench report FILE --metrics for each")
+	errs.addIf(c.IsSet("scenarios") && len(k.metrics) > 1, "metrics", "a row of --scenarios has one metric; name only one")
+	return errors.Join(errs...)
+}
+
+// checkMetrics refuses a region or a period in --metrics that the first side will not have.
+func (k *comparing) checkMetrics(c *invocation, sides []compare.Side) error {
+	if len(sides) == 0 {
+		return nil
+	}
+	return c.checkRegions("metrics", &sides[0].Config, nil, finding.MetricsNamed(k.metrics...)...)
 }
 
 // run runs the comparison and builds its report.
@@ -217,12 +259,13 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 		}
 	}
 	jobs := runtime.GOMAXPROCS(0)
-	if k.all || c.IsSet("pairs") { // these compare allocations, which are counted for the whole process
+	isProcessWide := func(name string) bool { return !measure.Lookup(name).Exact }
+	if k.all || c.IsSet("pairs") || slices.ContainsFunc(k.metrics, isProcessWide) { // these compare allocations, which are counted for the whole process
 		jobs = 1
 	}
 	file, err := compare.Run(ctx, sides, compare.Options{
 		Pairs: k.pairs, ChooseSeeds: !c.IsSet("pairs"), ChooseDuration: k.anyDuration, Jobs: jobs,
-		Differences: differences(sides), Progress: ex.progress.update,
+		Differences: differences(sides), Metrics: k.metrics, Progress: ex.progress.update,
 		Run: ex.runner(c.protocols),
 	})
 	if file == nil {
@@ -291,11 +334,17 @@ func (p problems) addUncompared(c *result.Comparison) {
 	p.add(result.OutcomeFailed, "nothing could be compared")
 }
 
+// rerunOfSaved returns the command that repeats a comparison of saved results.
+func (k *comparing) rerunOfSaved(c *invocation) []string {
+	isMetrics := func(f config.Flag) bool { return f.Setting.Name == "metrics" }
+	return c.commandLine("compare", lists.Filter(c.CommandFlags(), isMetrics))
+}
+
 // rerun returns the command that repeats a comparison.
 func (k *comparing) rerun(c *invocation, sides []compare.Side) []string {
 	fresh := slices.IndexFunc(sides, func(s compare.Side) bool { return s.File == nil })
 	if fresh < 0 {
-		return c.commandLine("compare")
+		return k.rerunOfSaved(c)
 	}
 	flags := c.RunFlags()                 // even a flag with its default value, such as --clients 64, keeps compare from choosing one
 	if !k.scenarios && !c.IsSet("seed") { // the default may differ in another version

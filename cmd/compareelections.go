@@ -68,7 +68,8 @@ func (k *comparing) elections(c *invocation, sides []compare.Electing) action {
 		if err != nil {
 			return nil, err
 		}
-		o := k.outcome(file, c.commandLine("compare"))
+		file.Metrics = k.metrics
+		o := k.outcome(file, k.rerunOfSaved(c))
 		if len(file.Against[0].Lines) == 0 {
 			o.status, o.messages = exitFailed, []error{errors.New("nothing could be compared: the sides have no setting in common")}
 		}

@@ -36,6 +36,7 @@ type plannedRow struct {
 // prepareTable checks the command line of compare --scenarios, and plans its rows.
 func (k *comparing) prepareTable(c *invocation, out *output) (action, error) {
 	scenarios, err := loadScenarios(k.scenarioList)
+	err = errors.Join(err, k.readTableSides(c))
 	if err = errors.Join(err, c.Locate(k.checkTable(c), k.check(c), out.check(c.Input))); err != nil {
 		return nil, err
 	}
@@ -49,7 +50,7 @@ func (k *comparing) prepareTable(c *invocation, out *output) (action, error) {
 		earlier := lists.Count((*first).errs[:i], func(err error) bool { return err == nil })
 		sides[i] = compare.Side{Name: config.RedactSide(arg), Config: (*first).sides[earlier].Config}
 	}
-	for _, row := range rows {
+	for _, row := range lists.Filter(rows, (*plannedRow).canRun) {
 		c.noEffect = append(c.noEffect, row.call.noEffect...)
 	}
 	return func(ctx context.Context, ex *execution) (*outcome, error) { return k.runTable(ctx, ex, c, sides, rows) }, nil
@@ -84,21 +85,48 @@ func (k *comparing) checkTable(c *invocation) error {
 	if len(c.args) < 2 {
 		errs = append(errs, compare.Check(nil))
 	}
-	for _, arg := range c.args {
-		side, err := parseSide(arg, c.protocols, c.runsResultsAgain())
-		if err == nil && (side.scenario != nil || side.recorded != nil) {
-			err = fmt.Errorf("%s: with --scenarios, each side must be a protocol or a program, such as raft:batch=1", arg)
-		}
-		errs = append(errs, err)
-	}
 	return errors.Join(errs...)
+}
+
+// readTableSides reads the sides of compare --scenarios into k.tableSides. If the only argument is a file, each of its
+// protocols becomes an argument.
+func (k *comparing) readTableSides(c *invocation) error {
+	var errs []error
+	for _, arg := range c.args {
+		side, err := parseSide(arg, c.protocols, true)
+		sides := []sideArg{side}
+		switch s := side.scenario; {
+		case err != nil:
+		case side.recorded != nil || (s != nil && (s.Builtin || s.Test() != nil)):
+			err = fmt.Errorf("%s: with --scenarios, each side must be a protocol, a program or a file that describes "+
+				"a cluster, such as raft:batch=1 or cluster.yaml:nodes=5", arg)
+		case s != nil && side.protocol == "":
+			sides, err = sidePerProtocol(c, side)
+		}
+		k.tableSides, errs = append(k.tableSides, sides...), append(errs, err)
+	}
+	file := lists.Find(k.tableSides, func(s sideArg) bool { return s.scenario != nil })
+	plain := lists.Find(k.tableSides, func(s sideArg) bool { return s.scenario == nil })
+	k.scenarios = file != nil
+	if err := errors.Join(errs...); err != nil {
+		return err
+	}
+	if file != nil && plain != nil {
+		return fmt.Errorf("%s would run on each scenario's own cluster, and %s on yours; write %s",
+			plain.arg, file.arg, config.Quote(sideInScenario(file.scenario, *plain)))
+	}
+	c.args = lists.Map(k.tableSides, func(s sideArg) string { return s.arg })
+	return nil
 }
 
 // planRow finds the sides that can run a scenario. unsized lists the programs that are known to have only integer values.
 func (k *comparing) planRow(c *invocation, s *scenario.Scenario, unsized []string) *plannedRow {
 	row := &plannedRow{source: s, errs: make([]error, len(c.args))}
 	row.Scenario, row.Doc = s.Name, s.Doc
-	args := lists.Map(c.args, func(arg string) string { return sideInScenario(s, arg) })
+	args := lists.Map(k.tableSides, func(side sideArg) string { return sideInScenario(s, side) })
+	if k.scenarios && s.Builtin { // Its description is about its own cluster.
+		row.Doc = ""
+	}
 	// prepare reads the sides with the given arguments, as the command of the row would.
 	prepare := func(args ...string) (err error) {
 		row.options, row.call = *k, *c
@@ -106,7 +134,7 @@ func (k *comparing) planRow(c *invocation, s *scenario.Scenario, unsized []strin
 		row.sides, err = row.options.sides(&row.call)
 		c.warned = row.call.warned
 		if err = c.Locate(err); err == nil && len(args) > 1 {
-			err = compare.Check(row.sides)
+			err = errors.Join(compare.Check(row.sides), k.checkMetrics(c, row.sides))
 		}
 		lacksSizes := func(s compare.Side) bool { return needsSizedValues(s) && slices.Contains(unsized, s.Config.Exec) }
 		if err == nil && slices.ContainsFunc(row.sides, lacksSizes) {
@@ -135,8 +163,14 @@ func (k *comparing) planRow(c *invocation, s *scenario.Scenario, unsized []strin
 	own := config.NewInput(config.RunSettings)
 	s.Assign(own)
 	cfg, _ := own.Resolve()
+	if k.scenarios && len(row.sides) > 0 { // The file of a side may supply the faults.
+		cfg.Faults = row.sides[0].Config.Faults
+	}
 	cfg.Saturate = len(row.sides) > 0 && row.sides[0].Config.Saturate // A flag may replace the load of the scenario.
 	row.Outcome = compare.Outcome(s.Outcome, &cfg)
+	if len(k.metrics) > 0 {
+		row.Outcome = k.metrics[0]
+	}
 	if scaled := row.scaleForPrograms(c, able); scaled != nil {
 		if err := prepare(scaled...); err != nil {
 			row.refuse(err)
@@ -170,7 +204,12 @@ func (row *plannedRow) unsizedPrograms(ctx context.Context) (commands []string) 
 }
 
 // sideInScenario returns the argument that runs a side in a scenario, such as wan:raft,batch=1 for raft:batch=1.
-func sideInScenario(s *scenario.Scenario, side string) string {
+func sideInScenario(s *scenario.Scenario, n sideArg) string {
+	if n.scenario != nil {
+		settings := append([]string{n.protocol}, n.settings...)
+		return n.scenario.Name + scenario.Separator + s.Name + ":" + strings.Join(settings, ",")
+	}
+	side := n.arg
 	if strings.HasPrefix(side, "exec=") {
 		return s.Name + ":" + side
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/electionreport"
 	"github.com/consbench/consbench/bench/report/content/runreport"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
@@ -78,6 +79,21 @@ func missed(list []result.Expectation) (errs []error) {
 	return errs
 }
 
+// explainBuiltinLimits says which of the missed expectations are not the user's, if flags or variables have changed a
+// built-in scenario. Otherwise it returns nil.
+func (in *invocation) explainBuiltinLimits(file *result.File) error {
+	if in.scenario == nil || !in.scenario.Builtin || len(in.RunFlags()) == 0 {
+		return nil
+	}
+	unmet := lists.Filter(evaluate(in.scenario.Expect, file), func(x result.Expectation) bool { return !x.Met })
+	if len(unmet) == 0 {
+		return nil
+	}
+	limits := lists.Distinct(unmet, func(x result.Expectation) string { return x.Threshold })
+	return fmt.Errorf("%s expects %s with its own settings, which you have changed; to leave out its limits, add --no-expect",
+		in.scenario.Name, doc.And(limits))
+}
+
 // unmatched returns an error for each expectation that names an unknown protocol. A known protocol
 // is accepted even if it does not run, because a flag can select it.
 func unmatched(sc *scenario.Scenario, protocols []smr.Protocol) (errs []error) {
@@ -88,7 +104,7 @@ func unmatched(sc *scenario.Scenario, protocols []smr.Protocol) (errs []error) {
 	for _, e := range sc.Expect {
 		for _, name := range e.Protocols {
 			if !slices.Contains(names, name) {
-				errs = append(errs, fmt.Errorf("%s:%d:%d: expect: unknown protocol %q%s", sc.Name, e.Line, e.Column, name, suggest.Hint(name, names)))
+				errs = append(errs, fmt.Errorf("%s:%d:%d: expect: unknown protocol %q%s", e.File, e.Line, e.Column, name, suggest.Hint(name, names)))
 			}
 		}
 	}
@@ -109,7 +125,7 @@ func (in *invocation) checkExpectedRegions() error {
 			c.Protocols = e.Protocols
 		}
 		if err := in.checkRegion(e.Threshold.Metric, &c); err != nil {
-			errs = append(errs, fmt.Errorf("%s:%d:%d: expect: %w", in.scenario.Name, e.Line, e.Column, err))
+			errs = append(errs, fmt.Errorf("%s:%d:%d: expect: %w", e.File, e.Line, e.Column, err))
 		}
 	}
 	return errors.Join(errs...)

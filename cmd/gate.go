@@ -41,7 +41,7 @@ type gating struct {
 func (p program) gateCommand() command {
 	k, out := &gating{inconclusive: "fail", changes: "fail", options: gate.Options{Budget: gate.DefaultBudget, Pairs: livePairs}}, &output{saves: "the verdict"}
 	return command{
-		use: "gate --save DIR | --baseline DIR | --against REV [SCENARIO]", short: "check for regressions against a baseline or a git revision",
+		use: "gate --save DIR | --baseline DIR | --against REV [SCENARIO ...]", short: "check for regressions against a baseline or a git revision",
 		about: gateAbout, examples: gateExamples, ending: gateEnding,
 		groups:        append([]string{"Gate", "Output"}, config.Groups...),
 		output:        out,
@@ -51,25 +51,27 @@ func (p program) gateCommand() command {
 			switch {
 			case len(args) == 0:
 				return nil
-			case len(args) > 1 && isScenario(args[0]):
-				return fmt.Errorf("unexpected argument %q: gate takes at most one scenario", args[1])
-			case isScenario(args[0]) && k.save != "":
-				return fmt.Errorf("%s: --save runs only the standard suite; to create a baseline from a scenario, use consbench run %s -o baseline.json", args[0], config.Quote(args[0]))
-			case isScenario(args[0]) && !k.live():
-				return fmt.Errorf("%s: a scenario needs --against, because a baseline contains its own configuration; to create a baseline from it, use consbench run %s -o baseline.json", args[0], config.Quote(args[0]))
-			case isScenario(args[0]), len(args) == 1 && k.live() && isRunResult(args[0]):
-				return nil
+			case (k.live() || k.save != "") && (isScenario(args[0]) || isRunResult(args[0])):
+				return p.checkScenarios(args)
+			case isScenario(args[0]):
+				return fmt.Errorf("%s: a scenario needs --against, because a baseline contains its own configuration; to create a baseline from it, use consbench gate --save DIR %s", args[0], config.Quote(args[0]))
 			case suggest.Of(args[0], scenario.Names()) != "":
 				return fmt.Errorf("unexpected argument %q: did you mean the scenario %s?", args[0], suggest.Of(args[0], scenario.Names()))
 			}
 			return fmt.Errorf("unexpected argument %q: did you mean --baseline %s?", args[0], config.Quote(args[0]))
 		},
-		settings:    slices.Concat(k.runSettings(), out.settings(), k.settings()),
-		settingsUse: config.InGate,
+		settings:           slices.Concat(k.runSettings(), out.settings(), k.settings()),
+		settingsUse:        config.InGate,
+		separatesScenarios: func() bool { return k.save != "" },
 		// A baseline and the standard suite contain their own settings.
 		ignores: func(in *invocation, _ config.Assignment) bool { return !k.live() && len(in.args) == 0 },
 		prepare: func(c *invocation) (action, error) {
 			k.invocation = c
+			if k.savesScenarios() {
+				if err := k.readScenarios(); err != nil {
+					return nil, err
+				}
+			}
 			if c.scenario != nil { // as in consbench run, a scenario defaults to simulation
 				c.Assign(config.Assignment{Name: "network", Value: bench.NetworkSim})
 			}
@@ -127,7 +129,7 @@ func (k *gating) settings() config.Settings {
 		},
 		{
 			Name: "save", FlagOnly: true,
-			Help: "run the standard suite and save it in this directory as baselines, one file for each workload",
+			Help: "run the standard suite, or each SCENARIO, and save the baselines in this directory, one file for each workload",
 			Kind: "directory", Example: "results/baseline",
 			Var: &k.save,
 		},

@@ -69,7 +69,8 @@ func (k *gating) checkSave() (errs flagErrors) {
 		errs.addIf(k.HasFlag(flag), "save", "cannot be combined with --%s, because it compares nothing", flag)
 	}
 	own := k.ownWorkload()
-	errs.addIf(len(own) > 0, "save", "runs only the standard suite; remove %s, or save that workload with consbench run -o FILE",
+	errs.addIf(len(own) > 0 && !k.savesScenarios(),
+		"save", "runs only the standard suite; remove %s, or give that workload as a scenario file",
 		strings.Join(own, ", "))
 	return errs
 }
@@ -96,10 +97,18 @@ func (k *gating) checkAllow(cfg *bench.Config) (errs flagErrors) {
 	return errs
 }
 
+// ownConfig returns the configuration of the flags. Beside the scenarios of --save, those need not be valid alone.
+func (k *gating) ownConfig() (bench.Config, error) {
+	if k.savesScenarios() {
+		return k.options.Scenarios[0].Config, k.Check()
+	}
+	k.noEffect = config.NoEffect(k.protocols, k.Input)
+	return k.Config(k.protocols)
+}
+
 // check validates the flags and returns the configuration for --against and --self-test.
 func (k *gating) check(out *output) (bench.Config, error) {
-	cfg, err := k.Config(k.protocols)
-	k.noEffect = config.NoEffect(k.protocols, k.Input)
+	cfg, err := k.ownConfig()
 	if err == nil && (k.options.Against != "" || k.options.SelfTest) {
 		err = bench.CheckMemory(cfg, k.protocols)
 	}
@@ -123,7 +132,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	errs.addIf(k.IsSet("seeds") && !validSeeds, "seeds", "%d is out of range: use %d to %d, or 1 to detect changes without judging them",
 		k.options.Seeds, stat.MinPairs, gate.MaxSeeds)
 	for _, flag := range []string{"pairs", "budget"} {
-		errs.addIf(!k.live() && k.IsSet(flag) && !k.IsSet("against"), flag, "applies only to --against and --self-test")
+		errs.addIf(!k.live() && k.HasFlag(flag) && !k.IsSet("against"), flag, "applies only to --against and --self-test")
 	}
 	errs.addIf(k.options.Pairs < stat.MinPairs || k.options.Pairs > maxPairs, "pairs", "%d is out of range: use %d to %d (fewer pairs cannot separate a change from noise)", k.options.Pairs, stat.MinPairs, maxPairs)
 	errs.addIf(k.options.Budget <= 0, "budget", "must be positive, not %v", k.options.Budget)
@@ -212,7 +221,8 @@ of a protocol, such as reads, groups, failover and snapshots. --against runs it
 by default, and --save writes it to a directory of baselines. --protocol and
 --storage narrow the suite, and --network selects the network of the live runs.
 Longer timers lengthen its faults. A SCENARIO or any other flag that describes
-the load or the cluster replaces the suite.
+the load or the cluster replaces the suite. --save writes one baseline for each
+SCENARIO, and --against combines them as consbench run does.
 
 --baseline repeats the simulated runs in a result file or directory, with their
 own settings. --protocol selects some of them, unless --against is set. Most simulated metrics depend only on the code and
@@ -261,6 +271,7 @@ default. A new default that makes a metric worse can therefore fail the gate.
 The other flags of consbench run apply only to --against and --self-test.`
 
 const gateExamples = `  consbench gate --save baselines
+  consbench gate --save baselines mine.yaml mine.yaml+leader-crash
   consbench gate --baseline baselines --changes warn
   consbench gate --baseline baselines --update
   consbench gate --against main

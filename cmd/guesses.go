@@ -23,7 +23,7 @@ var guesses = []struct {
 	{[]string{"c", "concurrency", "connections", "conns", "threads", "vus"}, []string{"clients"}},
 	{[]string{"R", "qps", "rps", "tps"}, []string{"rate, as in --rate 1000/s"}},
 	{[]string{"json"}, []string{"format json", "to jsonl"}},
-	{[]string{"runs", "seeds", "iterations", "trials", "pairs", "repeat"}, []string{"trials", "pairs", "repeat", "seeds"}},
+	{[]string{"runs", "seeds", "iterations", "trials", "pairs", "repeat"}, countFlags},
 	{[]string{"rtt"}, []string{"delay, which is half the round-trip time"}},
 	{[]string{"latency"}, []string{"delay"}},
 	{[]string{"replicas", "servers"}, []string{"nodes"}},
@@ -58,7 +58,7 @@ func guessHint(c *cobra.Command, name string) string {
 			return "; did you mean --" + flag.Name + " " + value + "?"
 		}
 	}
-	if slices.Contains([]string{"scenario", "config", "file", "from", "f"}, name) && strings.Contains(c.Use, "[SCENARIO]") {
+	if slices.Contains([]string{"scenario", "config", "file", "from", "f"}, name) && strings.Contains(c.Use, "[SCENARIO") {
 		return "; give the scenario or result as an argument, without a flag"
 	}
 	for _, g := range guesses {

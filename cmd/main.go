@@ -81,6 +81,9 @@ func Main(protocols []smr.Protocol, args []string, stdout, stderr io.Writer) int
 		status = f.status
 	}
 	mistakes := flatten(err)
+	if status == exitUsage {
+		mistakes = append(mistakes, flatten(correction(root, args))...)
+	}
 	secrets := config.SecretsIn(args, os.Environ())
 	for _, e := range mistakes[:min(len(mistakes), maxMistakes)] {
 		say(stderr, secrets.Redact(e.Error()))

@@ -185,7 +185,7 @@ func (k *playing) what() (w played, err error) {
 			return w, err
 		}
 		k.scenario.Assign(k.Input)
-		k.warnOfResult(k.scenario, k.Input)
+		k.warnOfScenario(k.scenario, k.Input)
 	default:
 		return k.ofResult(k.args[0])
 	}

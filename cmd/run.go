@@ -22,6 +22,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
+	"github.com/consbench/consbench/bench/topology"
 )
 
 // benchFunc has the signature of [bench.Run].
@@ -45,9 +46,11 @@ faults. The report shows latency, throughput, failover times and the result of
 the correctness checks. --verbose adds a timeline and the cost of each commit.
 
 SCENARIO is a built-in scenario, a scenario file or a result that was saved with
--o. Flags override its settings.`
+-o. Flags override its settings. If you give several, they are combined: a
+built-in scenario then runs on the cluster that your files describe.`
 
 const runExamples = `  consbench run
+  consbench run cluster.yaml rolling-upgrade --threshold 'p99.9<=100ms'
   consbench run -p raft,paxos -n 5 -d 30s --fault 'crash leader every 3s for 1s'
   consbench run -p raft,multipaxos --network tcp --clients max
   consbench run --network tcp --rate 10k/s -d 10s -o result.json
@@ -62,16 +65,18 @@ expectation was missed, 130 interrupted.
 
 func (p program) runCommand() command {
 	var transcript string
-	var verbose bool
+	var verbose, noExpect bool
 	var limits limitsValue
 	verboseFlag := verboseSetting(&verbose, "print the full report of each run, with its timeline, its costs and the machine")
 	verboseFlag.Group = "Output"
+	noExpectFlag := switchSetting(&noExpect, "no-expect", "leave out the expectations of the scenario; --threshold still applies")
+	noExpectFlag.Group = "Output"
 	out := &output{hasPlots: true, hasCharts: true}
 	return command{
-		use: "run [SCENARIO] [flags]", short: "run a benchmark with a workload and optional faults",
+		use: "run [SCENARIO ...] [flags]", short: "run a benchmark with a workload and optional faults",
 		about: runAbout, examples: runExamples, intro: p.listProtocols, ending: runEnding,
 		groups: append(slices.Clone(config.Groups), "Output"),
-		settings: slices.Concat(config.RunSettings, out.settings(), config.Settings{limits.setting(), verboseFlag, {
+		settings: slices.Concat(config.RunSettings, out.settings(), config.Settings{limits.setting(), noExpectFlag, verboseFlag, {
 			Name: "transcript", Group: "Output", FlagOnly: true, Aside: true,
 			Help: "write every message and event of a simulated run to this file (- for standard output)",
 			Kind: "file", Example: "run.txt", Writes: true,
@@ -79,13 +84,11 @@ func (p program) runCommand() command {
 		}}),
 		output:        out,
 		takesScenario: true,
-		checkArgs: func(args []string) error {
-			if len(args) == 1 && scenario.Is(args[0]) {
-				return nil
-			}
-			return unexpectedArgument(args, p.protocols)
-		},
+		checkArgs:     p.checkScenarios,
 		prepare: func(in *invocation) (action, error) {
+			if noExpect && in.scenario != nil {
+				in.scenario.Expect = nil
+			}
 			if outdatesPeak(in.scenario, in.Input) {
 				in.searchAgain(in.scenario, in.Input)
 			}
@@ -105,6 +108,9 @@ func (p program) runCommand() command {
 // runConfig returns the configuration of a run and all errors in the command line. others are
 // errors that the command has already found.
 func (in *invocation) runConfig(others ...error) (config.Config, error) {
+	if err := in.scenario.Check(in.Input); err != nil {
+		return config.Config{}, err
+	}
 	in.noEffect = config.NoEffect(in.protocols, in.Input)
 	others = append(others, unmatched(in.scenario, in.protocols)...)
 	return in.Config(in.known(), append(others, in.checkExpectedRegions())...)
@@ -188,6 +194,7 @@ func (in *invocation) executeRun(
 		}
 		r.Findings = finding.Serious(&cfg, r)
 	}
+	file.Followed = in.followed()
 	file.Expectations = evaluate(expected, file)
 	file.Rerun = config.Command("run", config.RerunFlags(cfg), in.CommandFlags())
 	// Flags can repeat a result without it, unless it has supplied the contents of a file.
@@ -211,6 +218,9 @@ func (in *invocation) executeRun(
 		}
 	}
 	o.status, o.messages = judge(file, interrupted, ex.status())
+	if o.status == exitGate {
+		o.messages = append(o.messages, in.explainBuiltinLimits(file))
+	}
 	return o, nil
 }
 
@@ -242,6 +252,8 @@ func unexpectedArgument(args []string, protocols []smr.Protocol) error {
 		hint = "a boolean flag takes its value after =, as in --pre-vote=false"
 	case config.Find(protocols, word) != nil:
 		hint = "did you mean --protocol " + word + "?"
+	case topology.Builtin(word) != nil:
+		hint = "did you mean --topology " + word + "?"
 	case len(args) > 2 && slices.Contains(args, "at") || slices.Contains(args, "every"):
 		hint = "put a fault in quotes: --fault 'crash leader at 2s for 1s'"
 	case suggest.Of(word, scenario.Names()) != "":

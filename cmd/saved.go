@@ -45,6 +45,25 @@ func (in *invocation) warnOfResult(s *scenario.Scenario, settings *config.Input)
 	}
 }
 
+// followed returns the value of [result.File.Followed].
+func (in *invocation) followed() []result.Difference {
+	if in.scenario == nil || in.scenario.Builtin {
+		return nil
+	}
+	// Only flags can name a program or servers, so those are not changes.
+	var same []string
+	for _, f := range in.RunFlags() {
+		if f.Setting.Key == "" {
+			same = append(same, f.Setting.Name, f.Value)
+		}
+	}
+	before := config.NewInput(in.Settings).With(same...)
+	in.scenario.Assign(before)
+	return lists.Map(in.Followed(before), func(d config.Difference) result.Difference {
+		return result.Difference{Option: d.Name, Values: []string{d.Old, d.New}}
+	})
+}
+
 // checkRestoredFiles returns an error for each input file of which only a result has the contents. It is for the
 // commands that pass their settings to another program as flags, which cannot hold a topology or a cost model.
 func (in *invocation) checkRestoredFiles() error {

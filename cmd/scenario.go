@@ -50,6 +50,7 @@ const scenarioExamples = `  consbench scenario ls
   consbench scenario show leader-crash > mine.yaml
   consbench scenario validate mine.yaml
   consbench scenario explain mine.yaml --nodes 7
+  consbench scenario explain mine.yaml rolling-upgrade
   consbench run mine.yaml`
 
 func listScenarios(in *invocation) error {
@@ -58,7 +59,7 @@ func listScenarios(in *invocation) error {
 }
 
 func showScenario(in *invocation) error {
-	if len(in.args) != 1 {
+	if len(in.args) != 1 || len(scenario.Split(in.args[0])) > 1 {
 		return errors.New("show: needs one scenario, such as consbench scenario show leader-crash")
 	}
 	s, err := scenario.Load(in.args[0])
@@ -76,7 +77,7 @@ func validateScenarios(in *invocation) error {
 	for _, arg := range in.args {
 		s, err := scenario.Load(arg)
 		if err == nil {
-			in.warnOfResult(s, in.Input)
+			in.warnOfScenario(s, in.Input)
 			err = check(s, in.protocols)
 		}
 		if err != nil {
@@ -92,9 +93,8 @@ func validateScenarios(in *invocation) error {
 
 func (p program) explainCommand() command {
 	return command{
-		use: "explain NAME|FILE [flags of run]", short: "show each setting of a run and where it came from",
+		use: "explain NAME|FILE ... [flags of run]", short: "show each setting of a run and where it came from",
 		groups: config.Groups, settings: config.RunSettings, takesScenario: true,
-		checkArgs: atMostOneArg("explain: unexpected argument %q"),
 		run: func(c *invocation) error {
 			cfg, err := c.runConfig()
 			if err != nil {
@@ -154,7 +154,7 @@ func (c *invocation) explain(cfg *config.Config) error {
 	}
 	if c.scenario != nil {
 		for _, e := range c.scenario.Expect {
-			fmt.Fprintf(&out, "%-*s  %-*s  %s:%d:%d (%s)\n", wide[0], "expect", wide[1], e.Threshold, c.scenario.Name, e.Line, e.Column, cmp.Or(strings.Join(e.Protocols, ", "), "every protocol"))
+			fmt.Fprintf(&out, "%-*s  %-*s  %s:%d:%d (%s)\n", wide[0], "expect", wide[1], e.Threshold, e.File, e.Line, e.Column, cmp.Or(strings.Join(e.Protocols, ", "), "every protocol"))
 		}
 	}
 	return printText(c.stdout, out.String())

@@ -20,9 +20,6 @@ import (
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
-// sharedSettings are the settings that all sides share.
-var sharedSettings = []string{"protocol", "repeat", "seed", "listen", "dir"}
-
 // sideArg is a parsed argument of consbench compare.
 type sideArg struct {
 	arg      string
@@ -88,6 +85,9 @@ func separate(arg string) (name string, settings []string) {
 
 // isScenario reports whether name is a scenario and not a result file.
 func isScenario(name string) bool {
+	if len(scenario.Split(name)) > 1 {
+		return true
+	}
 	return strings.HasSuffix(name, ".yaml") || strings.HasSuffix(name, ".yml") || scenario.Builtin(name) != nil
 }
 
@@ -134,7 +134,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 		} else {
 			inputs[i], own[i] = c.sideInput(n, seed)
 			c.warnOfMisreadings(inputs[i])
-			c.warnOfResult(n.scenario, inputs[i])
+			c.warnOfScenario(n.scenario, inputs[i])
 		}
 		if n.scenario != nil && n.scenario.Result != nil {
 			k.results = append(k.results, n.scenario.Name)
@@ -160,6 +160,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 			continue
 		}
 		cfg, err := inputs[i].Config(c.protocols)
+		err = cmp.Or(n.scenario.Check(inputs[i]), err)
 		if n.protocol != "" {
 			cfg = cfg.Only(c.protocols, n.protocol) // --system would add another one
 		}
@@ -261,10 +262,10 @@ func (c *invocation) sideInput(n sideArg, seed uint64) (_ *config.Input, errs []
 	for _, s := range n.settings {
 		name, value, valued := config.CutSetting(s)
 		switch s := config.RunSettings.Find(name); {
-		case slices.Contains(sharedSettings, name):
+		case s != nil && s.ExcludedFrom(config.InSide) != nil:
 			errs = append(errs, fmt.Errorf("%s must be the same for all sides: set it with --%s", name, name))
 		case s == nil:
-			names := slices.DeleteFunc(config.RunSettings.Names(), func(name string) bool { return slices.Contains(sharedSettings, name) })
+			names := config.RunSettings.UsableIn(config.InSide).Names()
 			errs = append(errs, fmt.Errorf("%q is not a setting%s", name, cmp.Or(suggest.Hint(name, names), ": use the name of a flag of run, such as batch=1")))
 		case slices.Contains(seen, name) && name != "fault":
 			errs = append(errs, fmt.Errorf("%s is given twice", name))

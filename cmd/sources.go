@@ -51,17 +51,39 @@ func (in *invocation) readLowerSources(k *command) (err error) {
 	if slices.ContainsFunc(in.Settings, func(s config.Setting) bool { return !s.FlagOnly }) {
 		in.AssignExcept(skip, func(*config.Input) { in.readVariables(k) })
 	}
-	if !k.takesScenario || len(in.args) == 0 {
+	isSeparate := k.separatesScenarios != nil && k.separatesScenarios()
+	if !k.takesScenario || len(in.args) == 0 || isSeparate {
 		return nil
 	}
-	if in.scenario, err = scenario.Load(in.args[0]); err != nil {
+	if in.scenario, err = scenario.LoadAll(in.args); err != nil {
 		return err
+	}
+	if test := in.scenario.Test(); test != nil && in.Settings.Find("fault").ExcludedFrom(k.settingsUse) != nil {
+		return fmt.Errorf("%s chooses its own faults, so it cannot run %s; remove that, or use: %s",
+			k.name(), test.Name, strings.Join(in.commandLine("run"), " "))
 	}
 	in.AssignExcept(skip, in.scenario.Assign)
 	if len(in.scenario.Expect) > 0 && k.settingsUse&withoutExpectations != 0 {
 		in.unused = append(in.unused, "expect")
 	}
-	return nil
+	if k.varies != nil { // The command checks each of its configurations.
+		return nil
+	}
+	return in.scenario.Check(in.Input)
+}
+
+// warnOfScenario says where a run with the given settings differs from what the files of s describe. s may be nil.
+func (in *invocation) warnOfScenario(s *scenario.Scenario, settings *config.Input) {
+	if s == nil || s.Check(settings) != nil {
+		return
+	}
+	in.warnOfResult(s, settings)
+	for _, file := range s.Files() {
+		in.warnOfResult(file, settings)
+	}
+	if keys := s.Replaced(); keys != nil {
+		in.warn(fmt.Sprintf("%s replaces your %s", s.Test().Name, doc.And(keys)))
+	}
 }
 
 // withoutExpectations are the commands whose runs are not those for which the expectations of a scenario were written.

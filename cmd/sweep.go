@@ -112,6 +112,9 @@ func (p program) sweepCommand() command {
 		ignores:       k.replaces,
 		prepare: func(c *invocation) (action, error) {
 			k.invocation = c
+			if inheritsPeak(c.scenario, c.Input) {
+				c.searchAgain(c.scenario, c.Input)
+			}
 			o, err := k.options(out)
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, o) }, err
 		},

@@ -172,7 +172,9 @@ func (k *sweeping) curves(over []sweep.Axis) (curves []sweep.Curve) {
 		if len(base.Protocols) > 1 {
 			own = append(own, "protocol", protocol)
 		}
-		return k.Variant(own...)
+		in := k.Variant(own...)
+		k.scenario.Adapt(in)
+		return in
 	}
 	first, last := over[0].From, over[0].To
 	if values := over[0].Values; !over[0].Ranged() {
@@ -190,6 +192,9 @@ func (k *sweeping) curves(over []sweep.Axis) (curves []sweep.Curve) {
 			curves = append(curves, sweep.Curve{Protocol: protocol, At: at.Text, Config: func(v sweep.Value) (bench.Config, error) {
 				// A search does not know its values in advance, so the two ends stand for the other points.
 				in := variant(protocol, v, at)
+				if err := k.scenario.Check(in); err != nil {
+					return bench.Config{}, err
+				}
 				all := []*config.Input{variant(base.Protocols[0], first, second[0]), variant(protocol, last, second[len(second)-1]), in}
 				for _, other := range base.Protocols {
 					if other != protocol {

@@ -218,6 +218,11 @@ alternative settings in the file: --clients replaces its rate or phases, --delay
 replaces its topology, and --fault replaces all of its faults. To see where each
 value comes from, run consbench scenario explain NAME|FILE.
 
+run, compare, sweep, elections, advise and gate all take scenarios. Several are
+combined, as in consbench run cluster.yaml rolling-upgrade. Among files, the
+later one wins. A built-in scenario adds what defines it, such as its faults and
+its duration, but not its cluster or its expectations.
+
 Phases are an open-loop workload, and together they form the measured period. A
 ramp may start or end at 0/s. With --arrival constant, the k-th command arrives
 exactly when the rate has added up to k commands; otherwise arrivals are a Poisson

@@ -33,6 +33,22 @@ func Differences(old, now Config) (all []Difference) {
 	return all
 }
 
+// Followed returns the defaults that differ from those of before, because in has further flags or variables. It leaves
+// out the settings that those replace, and the sessions that carry an open loop.
+func (in *Input) Followed(before *Input) []Difference {
+	old, _ := before.Resolve()
+	now, _ := in.Resolve()
+	// The default regions of the clients are not stored, because they follow from those of the replicas.
+	old.ClientRegions, now.ClientRegions = old.clientRegionList(), now.clientRegionList()
+	return slices.DeleteFunc(Differences(old, now), func(d Difference) bool {
+		isGiven := slices.ContainsFunc(in.assigned, func(a Assignment) bool {
+			return in.Settings.Find(a.Name).Overrides(d.Name)
+		})
+		isSearched := now.Saturate && (d.Name == "duration" || d.Name == "warmup")
+		return isGiven || isSearched || d.Name == "inflight" || d.Name == "protocol"
+	})
+}
+
 // WithDefaults returns the configuration that this build gives a run in which only the named settings
 // are set, to the values that they have in c. It always keeps the protocols, the network and the seeds.
 func (c Config) WithDefaults(named []string) (Config, error) {

@@ -40,6 +40,9 @@ type Comparison struct {
 
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
 
+	// Metrics lists the metrics that the user asked for. They count as key metrics, and the report is about them.
+	Metrics []string `json:"metrics,omitempty"`
+
 	// Matched is the command that gives all sides the settings of the saved one. It is set if a side has dropped any.
 	Matched []string `json:"matched,omitempty"`
 

@@ -35,6 +35,10 @@ type File struct {
 	Expectations []Expectation `json:"expectations,omitempty"`
 	Rerun        []string      `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
 
+	// Followed lists the defaults that changed because flags changed a scenario file or a result. Each has the value
+	// without those flags, and then the one that ran.
+	Followed []Difference `json:"followed,omitempty"`
+
 	// Only the baselines that consbench gate writes have these fields.
 	Seeds   []SeedFigures `json:"seeds,omitempty"`
 	Unsaved []GateFeature `json:"unsaved,omitempty"` // the workloads of the suite that did not complete

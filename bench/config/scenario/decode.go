@@ -78,6 +78,7 @@ func (s *Setting) Of(msg string) (path string, line, column int) {
 type Expected struct {
 	Protocols    []string // empty means all protocols
 	Threshold    stat.Threshold
+	File         string // the name of the scenario that has it
 	Line, Column int
 }
 
@@ -93,6 +94,12 @@ type Scenario struct {
 	Dir      string // directory for resolving relative file names; "" if the source has none
 	Builtin  bool
 	Result   *Result // the saved run that replaces Settings, or nil
+
+	sections []string // the top-level keys of the file
+
+	// A combination has these parts instead of Settings and Text; see [LoadAll].
+	files []*Scenario
+	test  *Scenario // its built-in scenario; may be nil
 }
 
 // decoder reads one file.
@@ -288,6 +295,9 @@ func (d *decoder) object(n *yaml.Node, section string) {
 			continue
 		}
 		below, known := join(section, clip(key.Value)), slices.Contains(names, key.Value)
+		if section == "" {
+			d.sections = append(d.sections, key.Value)
+		}
 		line := seen[key.Value]
 		if line == 0 && key.Value != "<<" {
 			seen[key.Value] = key.Line
@@ -402,7 +412,7 @@ func (d *decoder) setting(n *yaml.Node, s *config.Setting, path string) {
 
 // expectation reads a threshold, optionally restricted to some protocols.
 func (d *decoder) expectation(n *yaml.Node, path string) {
-	e := Expected{Line: n.Line, Column: n.Column}
+	e := Expected{File: d.Name, Line: n.Line, Column: n.Column}
 	if n.Kind == yaml.MappingNode && n.Anchor == "" {
 		if len(n.Content) != 2 || n.Content[0].Kind != yaml.ScalarNode {
 			d.at(n, path, "expected a threshold such as unavailable<=500ms, or protocols and a threshold such as raft, multipaxos: unavailable<=500ms")

@@ -21,7 +21,8 @@
 // syntax. The settings are defined in package config. scenario.schema.json, which editors use
 // for completion and validation, is generated from them.
 //
-// A result of consbench run can take the place of a scenario file; see [Result].
+// A result of consbench run can take the place of a scenario file; see [Result]. Several scenarios can be
+// combined; see [LoadAll].
 //
 // The size of a scenario file is checked before it is parsed, and aliases are never expanded, so parsing
 // needs at most a few megabytes of memory.

@@ -58,8 +58,9 @@ func Builtin(name string) *Scenario {
 }
 
 // Is reports whether arg looks like a scenario: a built-in name, a name that ends in .yaml or .yml,
-// or any existing file or pipe.
+// any existing file or pipe, or a combination.
 func Is(arg string) bool {
+	arg = Split(arg)[0]
 	if Builtin(arg) != nil || strings.HasSuffix(arg, ".yaml") || strings.HasSuffix(arg, ".yml") {
 		return true
 	}
@@ -68,8 +69,12 @@ func Is(arg string) bool {
 }
 
 // Load returns the built-in scenario named arg, or else reads the file arg. Use ./name for a file
-// that has the name of a built-in scenario. The file may also be a result of consbench run.
+// that has the name of a built-in scenario. The file may also be a result of consbench run, and arg may name a
+// combination; see [Split] and [LoadAll].
 func Load(arg string) (*Scenario, error) {
+	if parts := Split(arg); len(parts) > 1 {
+		return LoadAll(parts)
+	}
 	if s := Builtin(arg); s != nil {
 		return s, nil
 	}
@@ -116,6 +121,9 @@ func Load(arg string) (*Scenario, error) {
 // Assign adds the settings of the scenario to in. Relative file names are resolved against the
 // directory of the scenario, so that the files can be kept together and run from anywhere.
 func (s *Scenario) Assign(in *config.Input) {
+	if s.files != nil {
+		s.assignCombination(in)
+	}
 	if s.Result != nil {
 		in.AssignSaved(s.Name, s.Result.configFor(in))
 	}

@@ -74,7 +74,8 @@ func against(c *result.Comparison, base, side int) result.Against {
 	}
 	reads := b.offers(0, "read") && b.offers(1, "read")
 	isKey := func(d *draft) bool {
-		return d.Region != "" || measure.IsKeyFor(d.Metric, reads) || slices.Contains(result.OutageTails, d.Metric)
+		isAsked := slices.Contains(c.Metrics, d.Metric)
+		return isAsked || d.Region != "" || measure.IsKeyFor(d.Metric, reads) || slices.Contains(result.OutageTails, d.Metric)
 	}
 	var drafts []*draft
 	for _, m := range measure.Metrics() {
@@ -92,6 +93,7 @@ func against(c *result.Comparison, base, side int) result.Against {
 		}
 	}
 	drafts = slices.Concat(drafts, b.after(reads), b.regions(reads))
+	drafts = append(drafts, b.asked(drafts)...)
 	b.decide(drafts, isKey)
 	reweighted := b.reweighted()
 	for _, d := range drafts {
@@ -106,6 +108,22 @@ func against(c *result.Comparison, base, side int) result.Against {
 		weighBackgroundMessages(a.Lines)
 	}
 	return a
+}
+
+// asked compares the metrics that the user asked for and that are not among the usual drafts, such as p99@during.
+func (b *both) asked(usual []*draft) (drafts []*draft) {
+	for _, name := range b.c.Metrics {
+		m, err := measure.Find(name)
+		isDrafted := slices.ContainsFunc(usual, func(d *draft) bool { return measure.InRegion(d.Metric, d.Region) == name })
+		if err != nil || isDrafted || measure.IsRegistered(name) {
+			continue
+		}
+		d := b.values(m, func(s, _ *result.Sample) (values.Figure, bool) { return FigureOf(s, name) })
+		if d.A.Count+d.B.Count > 0 {
+			drafts = append(drafts, d)
+		}
+	}
+	return drafts
 }
 
 // qualify withdraws the verdict of a line that would not mean what it says.

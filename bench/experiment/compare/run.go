@@ -56,6 +56,7 @@ type Options struct {
 	// Jobs is the highest number of simulations that run in parallel. Parallel runs do not measure allocations.
 	Jobs        int
 	Differences []result.Difference
+	Metrics     []string // see [result.Comparison.Metrics]
 	// Run executes one run, as [bench.Run] does.
 	Run      func(context.Context, bench.Config, bench.Progress) (*result.File, error)
 	Progress bench.Progress
@@ -87,7 +88,7 @@ func Run(ctx context.Context, sides []Side, o Options) (*result.Comparison, erro
 	}
 	r := &runner{ctx: ctx, sides: slices.Clone(sides), o: o, pooled: map[pool]*hdrhistogram.Histogram{}, c: &result.Comparison{
 		Schema: result.ComparisonSchema, Started: time.Now().UTC().Format(time.RFC3339),
-		Exact: simulated(sides[0]), Pairs: o.Pairs,
+		Exact: simulated(sides[0]), Pairs: o.Pairs, Metrics: o.Metrics,
 		Confidence: stat.DefaultConfidence, Power: stat.DefaultPower, Tolerance: stat.DefaultTolerance,
 		Differences: append([]result.Difference{}, o.Differences...),
 	}}
@@ -244,6 +245,11 @@ func (r *runner) add(i int, s result.Sample, run *result.Run) {
 			return
 		}
 		side.Good++
+		for _, metric := range r.o.Metrics {
+			if !measure.IsRegistered(metric) {
+				AddValue(&s, run, metric)
+			}
+		}
 		r.poolLatencies(i, &run.Latency)
 	case result.Incorrect:
 		side.Incorrect++

@@ -27,6 +27,8 @@ const DefaultBudget = 5 * time.Minute
 // Options describe what a gate checks. The gate never changes them. Fields that are named after a flag of
 // consbench gate have the meaning of that flag.
 type Options struct {
+	Scenarios []Scenario // replace the standard suite in [Save]
+
 	Protocols  []smr.Protocol
 	Run        Runner // runs a benchmark in this process, with [bench.Options.Heap]
 	Thresholds []stat.Threshold

@@ -9,16 +9,29 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Save runs the standard suite and writes one baseline for each workload to dir, which it creates. It returns
+// Scenario is a workload of the user's own for [Save].
+type Scenario struct {
+	Name     string // as it was typed
+	Workload string // the name of its baseline, without the extension
+	Config   bench.Config
+	Rerun    []string
+	Expect   func(*result.File) []result.Expectation
+}
+
+// Save runs o.Scenarios, or else the standard suite, and writes a baseline for each to dir, which it creates. It returns
 // their paths in its Baselines. It writes nothing if a run was incorrect. It replaces existing files only if o.Update is
 // set and they have changed, and its rows then show how. [Blame] classifies its errors.
 func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
-	runs := suite{o}.runs()
+	runs := lists.Map(o.Scenarios, func(s Scenario) suiteRun { return suiteRun{workload: s.Workload, config: s.Config} })
+	if len(runs) == 0 {
+		runs = suite{o}.runs()
+	}
 	pathOf := func(run suiteRun) string { return filepath.Join(dir, run.workload+".json") }
 	for _, run := range runs {
 		path := pathOf(run)
@@ -40,7 +53,12 @@ func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
 		o.Progress.Stage("simulating " + run.workload)
 		wanted := run.config.Protocols
 		var err error
-		if files[i], err = w.baselineOf(ctx, run); err != nil {
+		if len(o.Scenarios) > 0 {
+			files[i], err = w.baselineOfScenario(ctx, &o.Scenarios[i])
+		} else {
+			files[i], err = w.baselineOf(ctx, run)
+		}
+		if err != nil {
 			return nil, err
 		}
 		g.noteUnrun(run.workload, lists.Filter(wanted, func(p string) bool { return !slices.Contains(run.config.Protocols, p) })...)
@@ -91,6 +109,21 @@ func (w recorder) complete(ctx context.Context, exact *exactLayer, g *ledger, s 
 		g.Unchanged = append(g.Unchanged, s.Name)
 	}
 	return exact.compareRuns(ctx, g, s, next, nil)
+}
+
+// baselineOfScenario runs a scenario and returns its baseline, which has its expectations.
+func (w recorder) baselineOfScenario(ctx context.Context, s *Scenario) (*result.File, error) {
+	file, err := runChecked(ctx, s.Name, s.Config, w.Run, w.Protocols, w.Progress.Run)
+	if err != nil {
+		return nil, err
+	}
+	file.Scenario, file.Rerun, file.Expectations = s.Name, s.Rerun, s.Expect(file)
+	for _, x := range file.Expectations {
+		if !x.Met {
+			w.Progress.Warn(fmt.Sprintf("warning: %s: %s misses %s, so the gate will fail", s.Name, x.Protocol, x.Threshold))
+		}
+	}
+	return file, nil
 }
 
 // baselineOf runs a workload and returns its baseline. A simple protocol may not complete a demanding workload,

@@ -46,7 +46,7 @@ func savedSuiteOf(o *Options, first *Source) suite {
 func warnOfMissingWorkloads(o *Options, g *ledger, baselines []Baseline) {
 	const maxNamed = 2
 	for _, b := range baselines {
-		if !b.inDirectory || b.source == nil || b.source.workloadName() != steady {
+		if !b.inDirectory || b.source == nil || b.source.workloadName() != steady || b.source.File.Scenario != "" {
 			continue
 		}
 		dir, saved := filepath.Dir(b.name), savedSuiteOf(o, b.source)

@@ -56,7 +56,9 @@ func (w recorder) isCurrent(s *Source, next *result.File) bool {
 	sameSettings := err == nil && config.Differences(stored, s.Config) == nil
 	sameFlags := len(file.Rerun) > 0 == (len(next.Rerun) > 0) &&
 		slices.Equal(config.NamedIn(file.Rerun), config.NamedIn(next.Rerun))
-	return sameSettings && sameFlags && file.Environment.Definitions == next.Environment.Definitions &&
+	sameLimit := func(a, b result.Expectation) bool { return a.Protocol == b.Protocol && a.Threshold == b.Threshold }
+	sameScenario := file.Scenario == next.Scenario && slices.EqualFunc(file.Expectations, next.Expectations, sameLimit)
+	return sameSettings && sameFlags && sameScenario && file.Environment.Definitions == next.Environment.Definitions &&
 		reflect.DeepEqual(file.Unsaved, next.Unsaved)
 }
 

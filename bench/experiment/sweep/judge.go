@@ -19,6 +19,7 @@ func judge(s *result.Sweep, also []measure.Metric) {
 	for _, group := range groups {
 		sides := lists.Map(group, func(at result.SweepPlace) result.Side { return s.Point(at).Side() })
 		c := newComparison(s.Exact, len(groups), sides)
+		c.Metrics = lists.Map(also, func(m measure.Metric) string { return m.Name })
 		compare.Judge(c)
 		for i, at := range group[1:] {
 			s.Point(at).Against = verdicts(c, &c.Against[i], s.Point(group[0]), s.Point(at), also)

@@ -128,6 +128,9 @@ func compare(c *result.Comparison, brief bool) *Comparison {
 	if brief {
 		f.shorten()
 	}
+	if len(c.Metrics) > 0 && len(f.Rows) > 0 {
+		f.Rows = askedRows(c, judged)
+	}
 	for i := range f.Rows {
 		f.Rows[i].setValues()
 	}
@@ -237,6 +240,26 @@ func (f *Comparison) addRows(c *result.Comparison, a *result.Against) (judged []
 		f.Rows[at].Cells[a.Side].Line = l
 	}
 	return judged
+}
+
+// askedRows returns the rows of the metrics that the user asked for, and adds their lines to the judged ones of each side.
+func askedRows(c *result.Comparison, judged [][]*result.Line) (rows []Row) {
+	for _, group := range lists.GroupBy(c.Against, func(a result.Against) string { return a.Setting }) {
+		for _, name := range c.Metrics {
+			row := Row{Setting: group.Key, Metric: measure.Lookup(name), Cells: make([]Cell, len(c.Sides))}
+			row.Metric.Name = name
+			is := func(l result.Line) bool { return measure.InRegion(l.Metric, l.Region) == name }
+			for _, a := range group.Values {
+				l := cmp.Or(lists.Find(a.Lines, is), lists.Find(a.Regions, is))
+				row.Cells[a.Side].Line = l
+				if l != nil && !slices.Contains(judged[a.Side], l) {
+					judged[a.Side] = append(judged[a.Side], l)
+				}
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
 }
 
 // shorten removes the rows of the regions, and an empty tail of the outages, from a table that has reads, writes

@@ -111,7 +111,8 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	}
 	f := compare(c)
 	peaks := wording.PeaksOf(c.Sides, c.SideName)
-	top.Add(withDropped(c, wording.Conclusion(f, peaks.Caveats()...))...)
+	headline := wording.Conclusion(f, peaks.Caveats()...)
+	top.Add(withDropped(c, wording.WithAsked(headline, f, finding.MetricsNamed(c.Metrics...), !c.Exact))...)
 	top.Add(peaks.Figure())
 	headlineEnd := len(top.Blocks)
 	if len(f.Rows) > 0 {

@@ -65,11 +65,23 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 		alarms = append(alarms, subject+" missed "+f.Items[0]+".")
 	}
 	s := opening(runs, alarms, seeWarnings(runs))
-	s.Add(interruption(files, runs))
+	s.Add(interruption(files, runs), followed(files))
 	searched := peaks(runs)
 	s.Add(searched.Caveats(), searched.Table(), searched.Figure())
 	s.Add(diagnoses(runs)...)
 	return s
+}
+
+// followed names the defaults that changed along with the flags that were added to a scenario file or a result.
+func followed(files []RunFile) doc.Facts {
+	if len(files) != 1 || len(files[0].Followed) == 0 {
+		return nil
+	}
+	lines := lists.Map(files[0].Followed, func(d result.Difference) string {
+		return "--" + d.Option + " from " + strings.ReplaceAll(strings.Join(d.Values, " to "), ",", ", ")
+	})
+	const reason = "Your flags also changed these defaults. Set them to keep them:"
+	return wording.LabeledLines("Followed", doc.Doubt, append([]string{reason}, lines...))
 }
 
 // interruption returns the only statement of a report about an interruption, or nil if there was none.

@@ -55,7 +55,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	alarms := append(invalidRuns(runs), missed(files)...)
 	top.Add(alarms, safetyFacts(runs))
 	top.Add(opening(runs, nil, "").Blocks...)
-	top.Add(interruption(files, runs))
+	top.Add(interruption(files, runs), followed(files))
 	top.Add(diagnoses(runs)...)
 	d.Problems = sentences(runs, func(f finding.Finding) bool { return isProblem(f) && f.Code.IsFinding() })
 	top.Add(caveatsOfRuns(runs)...)

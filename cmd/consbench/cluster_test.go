@@ -1,0 +1,103 @@
+package main
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/consbench/consbench/bench/result"
+)
+
+// describeCluster changes to a new directory that has the file cluster.yaml.
+func describeCluster(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const text = `cluster: {like: etcd}
+network: {delay: 5ms}
+storage: {sync-latency: 2ms}
+workload: {rate: 100/s, duration: 1s}
+expect: [p50<=50ms]
+`
+	if err := os.WriteFile("cluster.yaml", []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// medianFailover returns the median time from the detection of a crash to the first commit, in nanoseconds.
+func medianFailover(t *testing.T, flags string) int64 {
+	t.Helper()
+	runLine(t, 0, "elections --trials 60 -o trials.json "+flags)
+	file, err := result.LoadElections("trials.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	phases := &file.Settings[0].Phases
+	return *phases.FirstCommit.P50 - *phases.Detected.P50
+}
+
+func TestElectionsOfACluster(t *testing.T) {
+	describeCluster(t)
+	const trials = "elections cluster.yaml --trials 40 "
+	runLine(t, 0, trials+"--threshold election.first_commit<=2s",
+		"3 servers", "blocking syncs, heartbeat 100ms, pre-vote, check-quorum", "raft 1s-2s",
+		"elections does not use workload.duration, expect and workload.rate", "consbench elections cluster.yaml")
+	runLine(t, 99, trials+"--threshold election.first_commit<=500ms", "The trials missed 1 of 1 expectation.")
+	runLine(t, 99, trials+"--threshold election.first_commit.p99<=1m", "too few trials")
+	runLine(t, 2, trials+"--threshold p99<=1s", "election trials do not measure response.p99")
+	runLine(t, 2, trials+"-p multipaxos --q1 3 --q2 1", "a quorum of 3 is impossible")
+	runLine(t, 2, trials+"--q1 2", "only majority quorums")
+
+	const slowDisk = "cluster.yaml --sync-latency 10ms-50ms"
+	if medianFailover(t, slowDisk) <= medianFailover(t, slowDisk+" --blocking-sync=false") {
+		t.Error("blocking syncs did not delay the first commit")
+	}
+	const regions = "-p multipaxos --topology wan5"
+	if medianFailover(t, regions+" --q1 4 --q2 4") <= medianFailover(t, regions) {
+		t.Error("larger quorums did not delay the first commit")
+	}
+}
+
+func TestScenariosOnACluster(t *testing.T) {
+	describeCluster(t)
+	runLine(t, 0, "run cluster.yaml rolling-upgrade --threshold max<=200ms", "all 2 expectations were met")
+	runLine(t, 2, "run cluster.yaml ring", "ring does not fit the cluster of cluster.yaml, because it needs --nodes 5")
+	runLine(t, 0, "scenario explain cluster.yaml rolling-restarts -n 7", "crash node 7 at 13s")
+	runLine(t, 0, "sweep cluster.yaml rolling-restarts --over nodes=3,7 --repeat 1", "9s to 17s per run")
+	runLine(t, 0, "compare cluster.yaml cluster.yaml:nodes=5 --scenarios steady,ring --pairs 6", "NOT RUN", "needs --nodes 5")
+	runLine(t, 2, "compare cluster.yaml epaxos --scenarios steady", "write cluster.yaml:epaxos")
+
+	const changed = "run rolling-upgrade -p raft --rate 100/s --delay 5ms --threshold max<=200ms"
+	runLine(t, 99, changed, "rolling-upgrade expects unavailable<=12ms with its own settings", "--no-expect")
+	runLine(t, 0, changed+" --no-expect", "the expectation was met")
+}
+
+func TestBaselinesOfScenarios(t *testing.T) {
+	describeCluster(t)
+	runLine(t, 0, "gate --save base --seeds 1 cluster.yaml cluster.yaml+leader-crash", "Saved 2 baselines")
+	file, err := result.Load("base/cluster+leader-crash.json")
+	if err != nil || len(file.Expectations) != 1 || len(file.Runs[0].Faults) != 1 || file.Runs[0].Nodes != 3 {
+		t.Fatalf("the baseline lacks the expectation, the fault or the cluster: %v", err)
+	}
+	runLine(t, 0, "gate --baseline base")
+	runLine(t, 2, "gate --save base cluster.yaml", "add --update")
+	runLine(t, 2, "gate --save other cluster.yaml ./cluster.yaml", "would both be saved as cluster.json")
+}
+
+func TestAskedMetricComesFirst(t *testing.T) {
+	describeCluster(t)
+	for line, want := range map[string]string{
+		"sweep cluster.yaml --over nodes=3,5 --metrics messages/commit":                                                          `messages/commit was \S+ for nodes=3 and \S+ for nodes=5 \(worse`,
+		"compare cluster.yaml cluster.yaml:delay=20ms --pairs 6 --fault 'delay 1ms all at 100ms for 800ms' --metrics p50@during": `response.p50@during was .* for cluster.yaml:delay=20ms \(worse`,
+	} {
+		runLine(t, 0, line+" -o saved.json")
+		if report := runLine(t, 0, "report saved.json"); !regexp.MustCompile("^" + want).MatchString(report) {
+			t.Errorf("%s does not start with %s: %s", line, want, report)
+		}
+	}
+}
+
+func TestChangedResultSaysWhatFollowed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	runLine(t, 0, "run --topology wan5 -n 3 -d 1s -o w.json")
+	runLine(t, 0, "run w.json --nodes 5", "FOLLOWED", "--client-regions from us-east-1", "--heartbeat from 100ms to 250ms")
+	lacks(t, runLine(t, 0, "run w.json --rate 100/s --batch 2"), "FOLLOWED")
+}

@@ -1,0 +1,136 @@
+//go:build !js
+
+package cmd
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// This file rewrites a refused command line that has the flag of a neighbouring command.
+
+// countFlags are the names that the commands give to their number of runs. A command may have several, of which the
+// first is suggested.
+var countFlags = []string{"trials", "pairs", "repeat", "seeds"}
+
+// typedArg is an argument, or a flag together with its value.
+type typedArg struct {
+	flag, value string          // empty for an argument
+	setting     *config.Setting // nil unless the command has the flag
+	words       []string        // as they were typed
+}
+
+// readTyped groups the words that follow the name of a command.
+func readTyped(c *cobra.Command, words []string) (args []typedArg) {
+	for len(words) > 0 {
+		a := typedArg{words: words[:1]}
+		if strings.HasPrefix(words[0], "-") {
+			var hasValue bool
+			a.flag, a.value, hasValue = strings.Cut(strings.TrimLeft(words[0], "-"), "=")
+			f := c.Flags().Lookup(a.flag)
+			if len(a.flag) == 1 {
+				f = c.Flags().ShorthandLookup(a.flag)
+			}
+			if f != nil {
+				own, _ := f.Value.(flagValue)
+				a.flag, a.setting = f.Name, own.setting
+			}
+			needsValue := slices.Contains(countFlags, a.flag) || (f != nil && f.NoOptDefVal == "")
+			if needsValue && !hasValue && len(words) > 1 {
+				a.value, a.words = words[1], words[:2]
+			}
+		}
+		args, words = append(args, a), words[len(a.words):]
+	}
+	return args
+}
+
+// groupedDigits matches one number with thousands separators, such as 10,000.
+var groupedDigits = regexp.MustCompile(`,0[0-9]{2}`)
+
+// isList reports whether a gives several valid values to a run setting that takes only one.
+func (a typedArg) isList() bool {
+	s := config.RunSettings.Find(a.flag)
+	if s == nil || a.setting == nil || a.setting.Hidden || !strings.Contains(a.value, ",") {
+		return false
+	}
+	if groupedDigits.MatchString(a.value) {
+		return false
+	}
+	isInvalid := func(value string) bool { return a.setting.Value(new(config.Config)).Set(value) != nil }
+	isValidList := isInvalid(a.value) && !slices.ContainsFunc(strings.Split(a.value, ","), isInvalid)
+	return isValidList && s.ExcludedFrom(config.InAxis) == nil
+}
+
+// typedLine returns a command line.
+func typedLine(name string, args []typedArg, more ...string) string {
+	words := append(lists.FlatMap(args, func(a typedArg) []string { return a.words }), more...)
+	return strings.Join(append(config.Command(name), lists.Map(words, config.Quote)...), " ")
+}
+
+// correction returns a message with the command that does what a refused command line asks for, or nil if it knows none.
+func correction(root *cobra.Command, words []string) error {
+	c, words, err := root.Find(words)
+	if err != nil || c.Parent() != root {
+		return nil
+	}
+	name, args := c.Name(), readTyped(c, words)
+	renamed := renameCounts(args, flagNames(c))
+	list := slices.IndexFunc(args, func(a typedArg) bool {
+		isShortAxis := name == "sweep" && a.flag == "nodes"
+		return !isShortAxis && a.isList()
+	})
+	switch {
+	case list >= 0 && name == "elections":
+		return separateElections(args, args[list])
+	case list >= 0 && (name == "run" || name == "sweep"):
+		return asSweep(root, args)
+	case renamed:
+		return errors.New("try: " + typedLine(name, args))
+	}
+	return nil
+}
+
+// renameCounts replaces the count flags that are not among the known ones, and reports whether there were any.
+func renameCounts(args []typedArg, known []string) (renamed bool) {
+	own := lists.Find(countFlags, func(flag string) bool { return slices.Contains(known, flag) })
+	for i, a := range args {
+		if own != nil && a.value != "" && slices.Contains(countFlags, a.flag) && !slices.Contains(known, a.flag) {
+			args[i] = typedArg{flag: *own, words: []string{"--" + *own, a.value}}
+			renamed = true
+		}
+	}
+	return renamed
+}
+
+// asSweep suggests a sweep over the lists in args. It leaves out the flags that only run has.
+func asSweep(root *cobra.Command, args []typedArg) error {
+	sweep, _, _ := root.Find([]string{"sweep"})
+	args = lists.Filter(args, func(a typedArg) bool { return a.setting == nil || sweep.Flags().Lookup(a.flag) != nil })
+	for i, a := range args {
+		if a.isList() {
+			args[i].words = []string{"--over", a.flag + "=" + a.value}
+		}
+	}
+	return errors.New("to measure each value, run: " + typedLine("sweep", args))
+}
+
+// separateElections suggests the trials of each value of list, and a comparison of their results.
+func separateElections(args []typedArg, list typedArg) error {
+	others := lists.Filter(args, func(a typedArg) bool { return a.flag != list.flag && a.flag != "output" })
+	lines := []string{"to compare the values, run:"}
+	var files []string
+	for i, value := range strings.Split(list.value, ",") {
+		files = append(files, fmt.Sprintf("%s-%d.json", list.flag, i+1))
+		lines = append(lines, typedLine("elections", others, "--"+list.flag, value, "-o", files[i]))
+	}
+	return errors.New(strings.Join(append(lines, typedLine("compare", nil, files...)), "\n  "))
+}
