@@ -254,7 +254,7 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 		return nil, err
 	}
 	if !c.IsSet("pairs") {
-		if k.pairs = livePairs; sides[0].Config.Network == bench.NetworkSim {
+		if k.pairs = defaultLivePairs(sides); sides[0].Config.Network == bench.NetworkSim {
 			k.pairs = max(simulatedPairs, k.repeat)
 		}
 	}

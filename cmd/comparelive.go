@@ -5,6 +5,7 @@ package cmd
 import (
 	"fmt"
 	"os/exec"
+	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
@@ -22,9 +23,10 @@ const (
 // suitLinks lengthens the default duration of live sides with slow links, and their warm-up if chooseWarmup is set.
 // All sides get the same values, so that they remain comparable.
 func suitLinks(sides []compare.Side, chooseWarmup bool) {
-	var trip time.Duration
+	var trip, tcpWarmup time.Duration
 	for i := range sides {
 		trip = max(trip, sides[i].Config.Trip())
+		tcpWarmup = max(tcpWarmup, sides[i].Config.TCPWarmup())
 	}
 	atLeast := func(value *time.Duration, least time.Duration) {
 		const unit = 100 * time.Millisecond
@@ -36,10 +38,19 @@ func suitLinks(sides []compare.Side, chooseWarmup bool) {
 			continue
 		}
 		atLeast(&c.Duration, pairTrips*trip)
+		atLeast(&c.Duration, tcpWarmup/2) // Under loss, a command takes many round trips.
 		if chooseWarmup {
-			atLeast(&c.Warmup, warmupTrips*trip)
+			atLeast(&c.Warmup, max(warmupTrips*trip, tcpWarmup))
 		}
 	}
+}
+
+// defaultLivePairs returns the number of live pairs. There are fewer if each run must wait for TCP for seconds.
+func defaultLivePairs(sides []compare.Side) int {
+	if slices.ContainsFunc(sides, func(s compare.Side) bool { return s.Config.TCPWarmup() > time.Second }) {
+		return livePairs / 2
+	}
+	return livePairs
 }
 
 // findServers returns an error if the program of a side with --start is not installed, so that no other side runs

@@ -22,3 +22,19 @@ func TestDefaultDurationSuitsTheSlowestLink(t *testing.T) {
 		}
 	}
 }
+
+func TestDefaultWarmupWaitsForTCP(t *testing.T) {
+	in := config.NewInput(new(comparing).runSettings()).With("network", "tcp", "delay", "20ms", "loss", "1%")
+	messages, _ := in.Resolve()
+	packets, _ := in.With("packets", "cubic").Resolve()
+	if messages.Warmup != pairWarmup || packets.Warmup != 4*time.Second {
+		t.Errorf("the warm-up is %v for messages and %v for packets", messages.Warmup, packets.Warmup)
+	}
+	sides := []compare.Side{{Config: messages}, {Config: packets}}
+	suitLinks(sides, true)
+	for _, s := range sides {
+		if c := s.Config; c.Warmup != 4*time.Second || c.Duration != 2*time.Second {
+			t.Errorf("with --packets %q, a side runs for %v after %v", c.Packets, c.Duration, c.Warmup)
+		}
+	}
+}

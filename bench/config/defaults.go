@@ -152,6 +152,7 @@ func defaultSize(c *Config, _ IsSet) {
 }
 
 func defaultWarmup(c *Config, _ IsSet) {
+	c.Warmup = max(c.Warmup, c.TCPWarmup())
 	if c.Cold {
 		c.Warmup = 0
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/smr"
@@ -49,6 +50,22 @@ func (*congestionControl) Type() string     { return "name" }
 
 // RealPackets reports whether the links of the run act below the TCP of the kernel.
 func (c *Config) RealPackets() bool { return c.Packets != "" && c.Network != NetworkSim }
+
+// TCPWarmup returns the time that TCP's congestion window needs to reach its usual size, or 0 without --packets.
+// Slow start takes up to ten round trips. Under loss it overshoots, and a run that measured the following decline
+// could report more than twice the lasting throughput.
+func (c *Config) TCPWarmup() time.Duration {
+	const slowStartTrips, lossyTrips = 10, 100
+	const longest = 10 * time.Second // Live comparisons repeat the warm-up many times.
+	if c.Packets == "" {
+		return 0
+	}
+	warmup := slowStartTrips * c.Trip()
+	if c.Loss > 0 {
+		warmup = lossyTrips * c.Trip()
+	}
+	return min(warmup.Round(100*time.Millisecond), longest)
+}
 
 // validatePackets refuses --packets for replicas that have no TCP connections, or no model of them.
 func (c *Config) validatePackets(v *validation, known []smr.Protocol) {

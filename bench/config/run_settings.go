@@ -478,7 +478,7 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 	{
 		Name: "warmup", Group: "Workload", Key: "workload.warmup",
 		Help:    "time under load before the measured period starts",
-		Example: "1s", Default: "1s", DefaultHelp: "1s; with --cold-start, no warm-up",
+		Example: "1s", Default: "1s", DefaultHelp: "1s, or up to 10s with --packets; with --cold-start, no warm-up",
 		Field:  func(c *Config) any { return &c.Warmup },
 		Needs:  needsNothing,
 		Derive: defaultWarmup,
