@@ -168,6 +168,9 @@ func (k *gating) simulated(cfg bench.Config) bench.Config {
 	if cfg.Loops > 1 { // A simulation has only one.
 		own = append(own, "loops", "1")
 	}
+	if cfg.RealPackets() { // A simulation has no other congestion control.
+		own = append(own, "packets", "cubic")
+	}
 	c, _ := k.With(own...).Resolve()
 	return c
 }
