@@ -70,7 +70,8 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	p.leader = r.reportedLeader()
 	p.ledAtStart = r.groupsLed()
 	if tell := r.evidence.Tell; tell != nil {
-		tell(&watch.Event{Kind: watch.Measured, At: p.from, Clock: p.from, Text: "the measured period begins"})
+		const text = "the measured period begins; this is 0s in the report and in --fault"
+		tell(&watch.Event{Kind: watch.Measured, At: p.from, Clock: p.from, Text: text})
 	}
 	r.evidence.Record(p.from, "the measured period begins")
 	r.measured.Set(p.from, p.to)

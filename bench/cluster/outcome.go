@@ -70,8 +70,15 @@ const MaxDeviceBusy = 0.7
 
 // Host holds the measurements of a node, or of one of its worker loops.
 type Host struct {
-	Node     smr.NodeID
-	Recorded *measure.Set
+	Node      smr.NodeID
+	Recorded  *measure.Set
+	Snapshots []Snapshot // the longest ones; only a simulation records them
+}
+
+// Snapshot is the time in which a host wrote a snapshot to its disk, or received one, until that was durable.
+type Snapshot struct {
+	measure.Gap
+	Received bool
 }
 
 // Loop describes the work of an event loop, which can use at most one processor.

@@ -2,6 +2,7 @@ package play_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,6 +36,8 @@ func TestTraceIsTheTranscript(t *testing.T) {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}
 	traces, transcript := run(t, faulty...)
+	// A page marks lost messages and explains its clock outside the steps.
+	transcript = regexp.MustCompile(`(?m)^.* (DROPPED|times count from) .*\n`).ReplaceAllString(transcript, "")
 	var lines []string
 	for _, trace := range traces {
 		for _, step := range trace.Steps {

@@ -56,6 +56,8 @@ type node struct {
 	cluster *Cluster
 	point   CrashPoint           // armed while Nth > 0
 	crasher *replica.CrashPoints // of the current incarnation; nil without crash points
+
+	snapshots []cluster.Snapshot // see [cluster.Host.Snapshots]
 }
 
 func (n *node) up() bool { return n.current != nil && !n.disk.stopped.Load() }
@@ -218,6 +220,9 @@ func (c *Cluster) open(n *node) (err error) {
 		Clock: c.clock(n), CPU: n.cpu, Measured: c.opts.Measured, Digests: c.Digests(),
 		Events: n.events, Recorded: n.recorded, Failed: c.Failed,
 		CountReads: c.opts.CountReads, Followed: c.opts.Followed, AtSnapshot: c.opts.AtSnapshot,
+	}
+	if c.sim != nil {
+		parts.SnapshotTook = func(took smr.Time, received bool) { n.recordSnapshot(c.Now(), took, received) }
 	}
 	if c.opts.Connections {
 		n.connections = &connectedPort{Port: devices.Port}

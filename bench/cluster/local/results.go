@@ -66,7 +66,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	o := &cluster.Outcome{Recorded: measure.NewSet(measure.NewLazyHistogram)}
 	for _, n := range c.nodes {
 		o.Recorded.Merge(n.recorded)
-		o.Hosts = append(o.Hosts, cluster.Host{Node: n.id, Recorded: n.recorded})
+		o.Hosts = append(o.Hosts, cluster.Host{Node: n.id, Recorded: n.recorded, Snapshots: n.snapshots})
 		if n.cpu != nil {
 			o.ReplicaWork = append(o.ReplicaWork, workOf(n.cpu))
 		}

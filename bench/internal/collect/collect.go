@@ -146,6 +146,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	if len(run.Periods) == 1 && run.Periods[0].Names == nil && r.Config.RateTrace != nil && !run.Periods[0].Overload {
 		run.Periods = nil // Nothing has divided the trace, so the period only served to find the limit.
 	}
+	run.SlowMoments = r.slowMoments(run)
 	r.warn(run, &ledger)
 	run.Parts = r.parts(run, &ledger)
 	run.Warn(result.WarnProbeLoad, probeWarning(run.Probes))

@@ -45,6 +45,10 @@ func New(c plan.Plan, p *smr.Protocol, now func() smr.Time) *Recorder {
 		}
 	}
 	r.Note(0, "%s, %s, seed %d", p.Name, size(c), c.Seed)
+	if r.transcript != nil && !c.Cold {
+		const clocks = "times count from the start of the cluster, and those of the report from the measured period"
+		r.transcript.Observe(&watch.Event{Kind: watch.Noted, Text: clocks})
+	}
 	return r
 }
 

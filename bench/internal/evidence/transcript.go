@@ -28,11 +28,13 @@ func newRunTranscript(w io.Writer, p *smr.Protocol, lines int) *runTranscript {
 			return
 		case t.left == 1:
 			line = "The transcript ends here because it is too long. The run continues."
+			t.IgnoreDrops()
 		}
 		t.left--
 		_, t.err = fmt.Fprintln(w, line)
 	}}
 	t.Recorder = transcript.NewRecorder(p, t.printer.Add)
+	t.RecordDrops()
 	return t
 }
 

@@ -83,6 +83,8 @@ type Parts struct {
 	// AtSnapshot is called when a group has completed, installed or restored a snapshot, and has not
 	// applied a later entry yet. It may be nil.
 	AtSnapshot func(*Group)
+	// SnapshotTook is called when a snapshot on disk, or one from a peer, has become durable. It may be nil.
+	SnapshotTook func(took smr.Time, received bool)
 }
 
 // Counters holds the statistics of one incarnation.

@@ -33,6 +33,7 @@ type snapshotter struct {
 
 	backlog diskBacklog // measured only if the log is on disk
 
+	began   smr.Time // when the latest snapshot began to be written or received
 	writing *encoder // the local snapshot that is being written to file
 	buffer  []byte   // scratch; the part of it that is written next
 
@@ -152,6 +153,7 @@ func (s *snapshotter) compact(now smr.Time) {
 		if written-s.mark <= s.threshold() && !s.due {
 			return
 		}
+		s.began = now
 		s.mark = written
 		s.due = false
 	}
@@ -245,6 +247,9 @@ func (s *snapshotter) durable(now smr.Time, index uint64) {
 	}
 	s.g.state.releaseExcept(s.held)
 	arrived := s.arrived
+	if took := s.g.SnapshotTook; took != nil && now > s.began && (s.file != nil || arrived != nil) {
+		took(now-s.began, arrived != nil)
+	}
 	s.last = index
 	s.saving = 0
 	s.held = nil

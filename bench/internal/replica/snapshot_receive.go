@@ -153,6 +153,7 @@ func (s *snapshotter) acknowledge(now smr.Time, to smr.NodeID, a chunkAck) {
 func (s *snapshotter) startReceiving(now smr.Time) {
 	s.writing.close()
 	s.writing = nil
+	s.began = now
 	s.in.decoder = s.g.state.newReplacement()
 	s.since = now
 	s.in.bytes = make([]byte, 0, s.streamBuffer())

@@ -27,6 +27,9 @@ type drops struct {
 // RecordDrops makes r emit [Dropped] events. Its memory then grows with the number of messages.
 func (r *Recorder) RecordDrops() { r.drops = &drops{sent: make(map[uint64]bool)} }
 
+// IgnoreDrops ends the effect of [Recorder.RecordDrops], and frees its memory.
+func (r *Recorder) IgnoreDrops() { r.drops = nil }
+
 func hash(message []byte) uint64 {
 	h := fnv.New64a()
 	h.Write(message)

@@ -137,6 +137,9 @@ class Page {
     const [at, steps] = this.link.at.split(".");
     this.told = -1;
     this.listChanges();
+    const origins = traces.filter((t) => t.from > 0).map((t) => time(t.from) + (traces.length > 1 ? ` for ${t.protocol}` : ""));
+    get("origin").textContent = origins.length
+      ? `The measured period begins at ${origins.join(" and ")}. The times in reports and in --fault count from there.` : "";
     if (at) this.go(this.timeline.place(+at || traces[0].around || 0, +(steps || Infinity))); else this.go(this.stories[0] || 0, this.stories.length ? 0 : -1);
   }
 

@@ -109,6 +109,7 @@ func run(named namedRun) doc.Section {
 	s.Add(groupTables(r)...)
 	s.Add(periodBlocks(named, allPeriods)...)
 	s.Add(faults(r)...)
+	s.Add(slowMoments(named)...)
 	s.Add(endpoints(r)...)
 	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))
 	s.Add(overTime(named), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))

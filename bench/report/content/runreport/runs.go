@@ -239,6 +239,7 @@ func runDetails(r *namedRun) doc.Section {
 	}
 	s.Add(load(c, r.Run))
 	s.Add(latency(c, r.Run)...)
+	s.Add(slowMoments(*r)...)
 	s.Add(groupTables(r.Run)...)
 	s.Add(slices.Concat(doc.Only[doc.Facts](faults(r.Run))...))
 	s.Add(costs(c, &r.file.Environment, r.Run))
