@@ -65,7 +65,7 @@ expectation was missed, 130 interrupted.
 
 func (p program) runCommand() command {
 	var transcript string
-	var verbose, noExpect bool
+	var verbose, noExpect, diagnose bool
 	var limits limitsValue
 	verboseFlag := verboseSetting(&verbose, "print the full report of each run, with its timeline, its costs and the machine")
 	verboseFlag.Group = "Output"
@@ -81,7 +81,7 @@ func (p program) runCommand() command {
 			Help: "write every message and event of a simulated run to this file (- for standard output)",
 			Kind: "file", Example: "run.txt", Writes: true,
 			Var: &transcript,
-		}}),
+		}, diagnoseSetting(&diagnose)}),
 		output:        out,
 		takesScenario: true,
 		checkArgs:     p.checkScenarios,
@@ -98,8 +98,11 @@ func (p program) runCommand() command {
 				err = errors.Join(in.checkMeasured("threshold", &cfg, limits.thresholdsValue),
 					in.checkRegions("threshold", &cfg, limits.thresholdsValue))
 			}
+			if err == nil && diagnose {
+				err = checkDiagnosis(&cfg)
+			}
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
-				return in.executeRun(ctx, ex, cfg, in.expected(limits.thresholdsValue), transcript, verbose)
+				return in.executeRun(ctx, ex, cfg, in.expected(limits.thresholdsValue), transcript, verbose, diagnose)
 			}, err
 		},
 	}
@@ -157,7 +160,8 @@ func checkTranscript(in *invocation, path string, out *output) error {
 
 // executeRun runs cfg. Its errors are run failures, never usage errors.
 func (in *invocation) executeRun(
-	ctx context.Context, ex *execution, cfg config.Config, expected []scenario.Expected, transcript string, verbose bool,
+	ctx context.Context, ex *execution, cfg config.Config, expected []scenario.Expected, transcript string,
+	verbose, diagnose bool,
 ) (*outcome, error) {
 	adoptFloors(cfg.Dir)
 	cfg.Evidence = ex.evidence()
@@ -195,6 +199,9 @@ func (in *invocation) executeRun(
 		r.Findings = finding.Serious(&cfg, r)
 	}
 	file.Followed = in.followed()
+	if diagnose && !interrupted {
+		in.diagnoseRuns(ctx, ex, cfg, file)
+	}
 	file.Expectations = evaluate(expected, file)
 	file.Rerun = config.Command("run", config.RerunFlags(cfg), in.CommandFlags())
 	// Flags can repeat a result without it, unless it has supplied the contents of a file.
@@ -275,6 +282,7 @@ func judge(file *result.File, interrupted bool, signalled int) (int, []error) {
 	p := problems{}
 	for i := range file.Runs {
 		r := &file.Runs[i]
+		p.addDiagnosis(r)
 		if r.Health.Worse() {
 			p.add(result.OutcomeUnhealthy, "%s: UNHEALTHY: %s", r.Protocol, r.Health.Advice())
 		}

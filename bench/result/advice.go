@@ -150,7 +150,8 @@ type AdvisedLoad struct {
 	Limit int64    `json:"limit_ns"`
 	More  []string `json:"more"`
 
-	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // at Rate
+	Bottleneck *Bottleneck `json:"bottleneck,omitempty"` // the busiest resource of the cost model at Rate
+	EndedBy    *Bottleneck `json:"ended_by,omitempty"`   // the limit at the lowest rate that missed; nil in older files
 	Fresh      *FreshRuns  `json:"fresh,omitempty"`      // as in [SweepFound]
 	Uncertain  *Need       `json:"uncertain,omitempty"`  // as in [SweepFound]
 }

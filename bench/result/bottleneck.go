@@ -83,6 +83,10 @@ type Bottleneck struct {
 	Length int64 `json:"length_ns,omitempty"`
 	// Otherwise is the limit of the other periods of a run whose limit is an outage. It may be nil.
 	Otherwise *Bottleneck `json:"otherwise,omitempty"`
+	// Also is another resource that was nearly exhausted at the same time. It may be nil, or have an Also of its own.
+	Also *Bottleneck `json:"also,omitempty"`
+	// AtOtherTimes is the limit of the most harmful period with another problem, if b is a resource. It may be nil.
+	AtOtherTimes *Bottleneck `json:"at_other_times,omitempty"`
 }
 
 // WhileServing returns what limited the cluster outside outages, or b itself if that is not known. b may be nil.

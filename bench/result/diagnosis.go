@@ -1,6 +1,10 @@
 package result
 
-import "github.com/consbench/consbench/bench/support/lists"
+import (
+	"encoding/json"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
 
 // Diagnosis is the result of --diagnose, which repeats a simulation with each of its limits relieved.
 type Diagnosis struct {
@@ -21,6 +25,8 @@ type Intervention struct {
 	Limits []string `json:"limits,omitempty"` // the one or two that it relieves, such as "disk bandwidth"
 	Flags  []string `json:"flags,omitempty"`  // the changed settings; for a cost model, a description of its file
 	Rerun  []string `json:"rerun,omitempty"`  // the command of Sample; nil if it needs a changed cost model
+
+	Config json.RawMessage `json:"config"` // bench.Config, including a changed cost model
 
 	// Sample is its run with the original seed, or else the first of its runs that was incorrect.
 	Sample Sample `json:"sample"`

@@ -7,6 +7,27 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
+// Together returns the first of several resources, with the others in [Bottleneck.Also]. It returns nil if there are none.
+func Together(all []Bottleneck) *Bottleneck {
+	if len(all) == 0 {
+		return nil
+	}
+	first := all[0]
+	first.Also = Together(all[1:])
+	return &first
+}
+
+// Candidates returns b and the resources that were nearly exhausted at the same time. b may be nil.
+func (b *Bottleneck) Candidates() (all []*Bottleneck) {
+	for ; b != nil; b = b.Also {
+		all = append(all, b)
+	}
+	return all
+}
+
+// Names reports whether a resource is among the [Bottleneck.Candidates].
+func (b *Bottleneck) Names(r Resource) bool { return b != nil && (b.Resource == r || b.Also.Names(r)) }
+
 // SameKind reports whether b and other name the same kind of resource, on whichever replica.
 func (b *Bottleneck) SameKind(other *Bottleneck) bool {
 	if !b.Saturated && !other.Saturated && b.isModelled() && other.isModelled() { // Both only say that nothing is saturated.
@@ -54,6 +75,8 @@ func TypicalBottleneck(all []*Bottleneck) *Bottleneck {
 		typical.From, typical.Until, typical.Length = 0, 0, 0
 	}
 	typical.Otherwise = TypicalBottleneck(lists.Map(all, func(b *Bottleneck) *Bottleneck { return b.Otherwise }))
+	typical.Also = TypicalBottleneck(lists.Map(all, func(b *Bottleneck) *Bottleneck { return b.Also }))
+	typical.AtOtherTimes = TypicalBottleneck(lists.Map(all, func(b *Bottleneck) *Bottleneck { return b.AtOtherTimes }))
 	return &typical
 }
 

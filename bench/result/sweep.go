@@ -70,6 +70,7 @@ type SweepPoint struct {
 	Offered   *float64          `json:"offered_per_s"`      // mean offered rate; null for a closed loop
 	Backlog   *float64          `json:"backlog,omitempty"`  // mean number of commands that were due in the period but had no response at its end
 	Overload  string            `json:"overload,omitempty"` // the symptom of overload, if most runs were overloaded; otherwise empty
+	Stalled   bool              `json:"stalled,omitempty"`  // as in [Sample]
 	Busy      float64           `json:"busy,omitempty"`     // mean of [Bottleneck.Utilization], in simulation with a cost model
 	Power     *float64          `json:"power"`              // throughput divided by mean response time, in 1/s^2
 	Met       *bool             `json:"met,omitempty"`      // search: whether the objective was met
@@ -213,9 +214,12 @@ func (p *SweepPoint) Side() Side {
 	return side
 }
 
+// HasStalled is like [Sample.HasStalled].
+func (p *SweepPoint) HasStalled() bool { return p.Stalled || IsStall(p.Overload) }
+
 // Unsteadiness returns the word for what a non-empty Overload shows, which is "overload" or "stalled".
 func (p *SweepPoint) Unsteadiness() string {
-	if IsStall(p.Overload) {
+	if p.HasStalled() {
 		return Stalled
 	}
 	return "overload"
@@ -264,7 +268,7 @@ func (c *SweepCurve) Overloaded() (where string, first *SweepPoint) {
 	for i := range c.Points {
 		p := &c.Points[i]
 		switch {
-		case IsStall(p.Overload):
+		case p.HasStalled():
 		case p.Overload != "":
 			if first == nil {
 				first = p

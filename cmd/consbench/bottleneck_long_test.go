@@ -23,19 +23,19 @@ func TestLongReportsNameTheLimit(t *testing.T) {
 		command      string
 		want, absent []string
 	}{
-		{"run", []string{"BOTTLENECK the 64 clients, not the cluster; for capacity, use --clients max", "--network tcp or --cost epyc"}, nil},
+		{"run", []string{"BOTTLENECK the 64 clients; for capacity, use --clients max", "--network tcp or --cost epyc"}, nil},
 		{fullWindow, []string{"BOTTLENECK the window of 8MiB (full ", "raise --window"}, nil},
-		{fullWindow + " --window 64MiB", []string{"BOTTLENECK the offered rate, not the cluster"}, nil},
+		{fullWindow + " --window 64MiB", []string{"BOTTLENECK the run kept up with the offered rate"}, nil},
 		{
 			"sweep --over size=256B,256KiB --cost epyc -d 200ms --warmup 50ms",
-			[]string{"size 256B: the 64 clients, not the cluster", "size 256KiB: the leader's interface ("},
+			[]string{"size 256B: the 64 clients", "size 256KiB: the leader's interface ("},
 			[]string{"no CPU or interface", freeCPU, freeBandwidth},
 		},
-		{"sweep --over nodes=3,5,7 -d 1s", []string{"MODEL " + freeCPU, "BOTTLENECK the 64 clients, not the cluster"}, []string{freeBandwidth}},
+		{"sweep --over nodes=3,5,7 -d 1s", []string{"MODEL " + freeCPU, "BOTTLENECK the 64 clients"}, []string{freeBandwidth}},
 		{"sweep --over size=1KiB,64KiB,256KiB --rate 100/s --topology wan5 -d 3s --repeat 1", []string{"MODEL " + freeBandwidth}, []string{freeCPU}},
 		{syncs, []string{hidden, "Use --rate, or --clients max."}, []string{freeCPU}},
-		{syncs + " --rate 2k/s", []string{"raft:fsync=batch: the offered rate", "raft:fsync=always: the disks (100% busy); use --fsync batch"}, []string{hidden}},
-		{"sweep --over rate=100,200,500,1k", []string{"BOTTLENECK the offered rate", "offered up to 5% fewer commands than the rate"}, nil},
+		{syncs + " --rate 2k/s", []string{"raft:fsync=batch: the run kept up with the offered rate", "raft:fsync=always: the disks (100% busy); use --fsync batch"}, []string{hidden}},
+		{"sweep --over rate=100,200,500,1k", []string{"BOTTLENECK the run kept up with the offered rate", "offered up to 5% fewer commands than the rate"}, nil},
 
 		// The time of an outage does not dilute the evidence, and a slow minority is no limit.
 		{"run --bandwidth 2Mbit/s -d 2s --fault 'crash all at 500ms for 800ms'", []string{"BOTTLENECK an outage from 0.", "otherwise the leader's link of 2Mbit/s ("}, nil},

@@ -115,7 +115,7 @@ func TestOpeningOfRuns(t *testing.T) {
 		"short outage": {"--rate 1k/s -d 1s --fault 'pause leader at 500ms for 30ms'",
 			`^Throughput was .* no command was acknowledged for [23]\d\.\dms`, nil},
 		"timeout shorter than a delay": {livelocked + " --rate 1k/s",
-			`livelock .* too short .* raise --election-timeout to 565ms-1.13s`, []string{"raise --rate", "not the cluster"}},
+			`livelock .* too short .* raise --election-timeout to 565ms-1.13s`, []string{"raise --rate", "kept up"}},
 		"recommended timeout": {livelocked + " --election-timeout 565ms-1.13s",
 			`no command was acknowledged for \d`, []string{"livelock", "too short"}},
 		"changed settings": {"-d 100ms --clients 2 --batch 1 --pre-vote=false --gogc 200",

@@ -45,10 +45,25 @@ func TestReportNamesBothIncidents(t *testing.T) {
 	const faults = "--fault 'slow 2MB/s leader at 1s for 2s; disk slow 400ms all at 5s for 2s'"
 	report := runLine(t, 0, "run --size 4KiB --rate 1k/s -d 8s "+faults)
 	mustMatch(t, report, `^From 5.00s to 7.00s, the median [^,]*, and it was \d+ms from 1.00s to 3.00s`)
+	mustMatch(t, report, `BOTTLENECK the leader's link [^;]* from 1.00s to 3.00s; also slow syncs from 5.00s to 7.00s`)
 }
 
 const largeWrites = "--blocking-sync --disk-bandwidth 3MB/s --size 200B=99.8%,1MiB=0.2% --rate 200/s -d 20s"
 
 func TestElectionsNameTheSlowWrite(t *testing.T) {
 	runLine(t, 0, "run "+largeWrites, "With commands of 1MiB, a sync took up to 350ms, which is longer than", "BOTTLENECK an outage")
+}
+
+func TestSlowCommandsCanBeFollowed(t *testing.T) {
+	const faults = "--fault 'crash leader at 500ms for 1s; delay 20ms all at 2s for 200ms'"
+	mustMatch(t, runLine(t, 0, "run --verbose --rate 200/s -d 3s "+faults),
+		`SLOWEST response under way near 0.\d+s \d+ms crash n\d; an election near 2.\d+s 4\S+ms delay 20ms`)
+	lacks(t, runLine(t, 0, "run --verbose --rate 200/s -d 1s"), "SLOWEST")
+	runLine(t, 0, "run --rate 100/s -d 100ms --warmup 0s --loss 20% --transcript -",
+		"(the network lost it): append", "the measured period begins; this is 0s in the report")
+}
+
+func TestComparisonClaimsOnlyWhatItRanked(t *testing.T) {
+	runLine(t, 0, "compare raft raft:client-delay=5ms --apply-latency 200us --clients max --pairs 6",
+		"showed no significant difference in throughput, but response times were not ranked.")
 }

@@ -43,14 +43,14 @@ func TestBottleneckOfTheWorstPeriod(t *testing.T) {
 		},
 	} {
 		r, report := runWithReport(t, test.flags, test.want)
-		lacks(t, report, ", not the cluster")
+		lacks(t, report, "kept up with the offered rate UNAVAILABLE", "kept up with the offered rate;", "kept up with the offered rate (")
 		got := lists.Map(r.Periods, func(p result.Period) result.Resource { return p.Limit.Resource })
 		if !slices.Equal(got, test.periods) {
 			t.Errorf("run %s: the periods are limited by %v, want %v", test.flags, got, test.periods)
 		}
 	}
 	for _, harmless := range []string{"crash follower at 1s", "disk slow 20ms follower at 1s", "delay 40ms all at 1s"} {
-		runLine(t, 0, "run --rate 500/s -d 2s --fault '"+harmless+"'", "BOTTLENECK the offered rate, not the cluster")
+		runLine(t, 0, "run --rate 500/s -d 2s --fault '"+harmless+"'", "BOTTLENECK the run kept up with the offered rate")
 	}
 }
 
@@ -84,7 +84,7 @@ func TestBusyCPUThatBatchesHasRoom(t *testing.T) {
 	report := runLine(t, 0, "run --cost epyc --batch 1 --delay 100us --clients 32 -d 100ms --warmup 30ms",
 		"more load may still raise the throughput", "--clients max")
 	lacks(t, report, "faster CPU")
-	report = runLine(t, 0, "run --cost epyc --rate 500k/s -d 200ms --warmup 50ms", "the offered rate, not the cluster", "--clients max")
+	report = runLine(t, 0, "run --cost epyc --rate 500k/s -d 200ms --warmup 50ms", "kept up with the offered rate", "--clients max")
 	lacks(t, report, "no room", "saturates")
 	runLine(t, 0, "run --apply-latency 1ms --rate 970/s --arrival constant -d 1s", "little or no room")
 }
@@ -100,6 +100,6 @@ func TestBottleneckNamesTheDisk(t *testing.T) {
 // TestDistantGroupsHaveNoOutage has so few commands that each response of a group ends a gap.
 func TestDistantGroupsHaveNoOutage(t *testing.T) {
 	const load = "run -p multipaxos --groups 20 --topology wan5 --rate 17/s -d 4s --warmup 0s "
-	lacks(t, runLine(t, 0, load+"--fault 'delay 1ms node 2 at 1s for 300ms'", "BOTTLENECK the offered rate"), "outage")
+	lacks(t, runLine(t, 0, load+"--fault 'delay 1ms node 2 at 1s for 300ms'", "BOTTLENECK the run kept up with the offered rate"), "outage")
 	runLine(t, 0, load+"--fault 'crash node 2 at 1s'", "BOTTLENECK an outage")
 }

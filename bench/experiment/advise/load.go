@@ -82,6 +82,7 @@ func (a *advisor) load() error {
 		}
 		_, load.Bottleneck = curve.Bottleneck()
 	}
+	load.EndedBy = curve.PointAt(found.Above).Limit()
 	cfg, err := at(to)
 	if err != nil {
 		return err

@@ -183,7 +183,7 @@ func (d *diagnoser) likeliestPairs() (pairs [][2]*trial) {
 	evidence := func(pair [2]*trial) (n int) {
 		for i, t := range pair {
 			n += lists.Count([]*trial{d.base, pair[1-i]}, func(other *trial) bool {
-				return other.Sample.Limit.Is(t.changes[0].resource)
+				return other.Sample.Limit.Names(t.changes[0].resource)
 			})
 		}
 		return n
@@ -201,5 +201,6 @@ func (d *diagnoser) finish(t *trial) result.Intervention {
 		cfg.Seed = t.Sample.Seed
 		t.Rerun = config.Command("run", config.RerunFlags(cfg))
 	}
+	t.Config = t.config.JSON()
 	return t.Intervention
 }

@@ -88,7 +88,7 @@ func (r *runner) judgeFresh(curve int, v Value, runs int) *result.FreshRuns {
 // missesWithAnySeeds reports whether a simulated point has a run that is not good, or a load above the capacity.
 // More seeds would be slow to simulate and would change neither.
 func missesWithAnySeeds(p *result.SweepPoint) bool {
-	return p.Good < len(p.Samples) || p.Overload != "" && !result.IsStall(p.Overload)
+	return p.Good < len(p.Samples) || p.Overload != "" && !p.HasStalled()
 }
 
 // whyMissed is like [missed], but the mean of several seeds must meet each limit by [standardErrors].

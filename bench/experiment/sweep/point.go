@@ -55,9 +55,10 @@ func summarize(p *result.SweepPoint, cfg *bench.Config) {
 	p.Good, p.Incorrect, p.Undecided = len(good), len(withStatus(result.Incorrect)), len(withStatus(result.Undecided))
 	p.Failed = len(p.Samples) - p.Good - p.Incorrect - p.Undecided
 	p.Overload, p.Offered, p.Backlog, p.Power, p.Means, p.Busy = "", nil, nil, nil, nil, 0
+	p.Stalled = false
 	figures := map[string][]values.Figure{}
 	var offered, backlog, busy []float64
-	var overloaded []string
+	var overloaded []result.SweepSample
 	for _, s := range good {
 		for name := range s.Values {
 			f, _ := compare.FigureOf(&s.Sample, name)
@@ -65,7 +66,7 @@ func summarize(p *result.SweepPoint, cfg *bench.Config) {
 		}
 		offered, backlog, busy = append(offered, s.Offered), append(backlog, s.Backlog), append(busy, s.Busy)
 		if s.Overload != "" {
-			overloaded = append(overloaded, s.Overload)
+			overloaded = append(overloaded, s)
 		}
 	}
 	clear(p.Values)
@@ -87,7 +88,7 @@ func summarize(p *result.SweepPoint, cfg *bench.Config) {
 		p.Busy = mean(busy)
 	}
 	if 2*len(overloaded) > p.Good {
-		p.Overload = overloaded[0]
+		p.Overload, p.Stalled = overloaded[0].Overload, overloaded[0].Stalled
 	}
 	throughput, _ := p.Average("throughput")
 	if response, _ := p.Average("response.mean"); response.Value > 0 && !response.AtLeast {

@@ -431,7 +431,7 @@ func (r *runner) settleOverload(ctx context.Context, name string, s *result.Swee
 	}
 	mayEndInPause := sustained > settling(run) // The backlog of a pause looks like overload.
 	switch {
-	case s.Overload != "" && time.Duration(run.Measured) >= settling(run) && !mayEndInPause:
+	case s.Stalled, s.Overload != "" && time.Duration(run.Measured) >= settling(run) && !mayEndInPause:
 		return nil
 	case s.Overload != "" && len(cfg.Faults) > 0: // a probe has no faults, so it cannot refute this
 		return nil

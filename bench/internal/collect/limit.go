@@ -19,10 +19,10 @@ import (
 
 // Thresholds of the diagnosis, which docs/bottlenecks.md describes.
 const (
-	// exhausted is the utilization from which a resource is the limit. More load could then raise
+	// exhausted is the utilization from which a resource is full. More load could then raise
 	// throughput by about a tenth at most.
 	exhausted = 0.9
-	// dominant is the utilization from which a resource is the limit if no commands were held back. If clients
+	// dominant is the utilization from which a resource is nearly exhausted, and is named. If clients
 	// send in step, twice as many raise throughput by the factor 2/(1+u), which is about 1.1 at this utilization.
 	dominant = 0.8
 	// heldBack is the share of the time for which commands must have waited at a proposer.
@@ -156,7 +156,6 @@ func (r *Run) mayCause(f *inject.Applied, gap measure.Gap) bool {
 }
 
 // decide names the limit. A cluster that keeps up with an open loop is limited by the rate, however busy it is.
-// Otherwise an exhausted resource comes before a full window, because its queue is what fills the window.
 func (d *diagnosis) decide() result.Bottleneck {
 	busiest := d.busiest()
 	besidesBusiest := func(resource result.Resource, amount float64) result.Bottleneck {
@@ -166,14 +165,8 @@ func (d *diagnosis) decide() result.Bottleneck {
 	if openLoop && !d.overloaded && (d.keptUp || busiest.Busy >= dominant && d.batches(busiest.Resource)) {
 		return besidesBusiest(result.ResourceRate, d.Config.Rate)
 	}
-	if busiest.Busy >= exhausted {
-		return busiest
-	}
-	if b, held := d.heldCommands(); held {
-		return b
-	}
-	if busiest.Busy >= dominant {
-		return busiest
+	if b := result.Together(d.nearlyExhausted(busiest)); b != nil {
+		return *b
 	}
 	clientsFull := d.outstanding >= exhausted*float64(d.Config.Clients*d.Config.Inflight)
 	switch {
@@ -185,6 +178,51 @@ func (d *diagnosis) decide() result.Bottleneck {
 	return besidesBusiest(result.ResourceUnknown, 0)
 }
 
+// nearlyExhausted returns every resource that may have been the limit, the likeliest first. Utilizations cannot show
+// which of several it was: the queue of a busy resource fills the window, but the window may be too small anyway.
+func (d *diagnosis) nearlyExhausted(busiest result.Bottleneck) (all []result.Bottleneck) {
+	add := func(b result.Bottleneck) {
+		if !slices.ContainsFunc(all, func(named result.Bottleneck) bool { return named.Resource == b.Resource }) {
+			b.Saturated = true
+			all = append(all, b)
+		}
+	}
+	least := dominant
+	held, isHeld := d.heldCommands()
+	switch {
+	case busiest.Busy >= dominant:
+		add(busiest)
+	case !isHeld:
+		return nil
+	case held.Is(result.ResourceUnknown):
+		return []result.Bottleneck{held}
+	default:
+		add(held)
+		least = heldBack // A resource that works in bursts can hold commands back for as long as it is busy.
+	}
+	processors := d.processors()
+	if d.modelled == nil && len(processors) > 0 { // Real event loops and CPUs measure the same work.
+		processors = []result.Bottleneck{slices.MaxFunc(processors, byUtilization)}
+	}
+	others := append(processors, d.link(), d.disks(), d.stateMachine())
+	if busiest.Is(result.ResourceCPU, result.ResourceInterface) { // A modelled replica has both.
+		others = append(others,
+			result.Bottleneck{Resource: result.ResourceCPU, Node: busiest.Node, Leader: busiest.Leader, Busy: busiest.CPU},
+			result.Bottleneck{Resource: result.ResourceInterface, Node: busiest.Node, Leader: busiest.Leader, Busy: busiest.Interface})
+	}
+	for _, b := range others {
+		if b.Busy >= least {
+			add(b)
+		}
+	}
+	if isHeld && !held.Is(result.ResourceUnknown) {
+		add(held)
+	}
+	return all
+}
+
+func byUtilization(a, b result.Bottleneck) int { return cmp.Compare(a.Busy, b.Busy) }
+
 // seesAllResources reports whether the measurements can rule out every resource of the cluster.
 func (d *diagnosis) seesAllResources() bool {
 	return len(d.Outcome.Hosts) > 0 && d.run.Covers(result.AspectInternals) && !d.shortOfProcessors()
@@ -193,7 +231,6 @@ func (d *diagnosis) seesAllResources() bool {
 // busiest returns the resource with the highest utilization, or the zero value if none was busy. A resource with
 // a fixed capacity comes before a CPU if both are exhausted, because a CPU does less work per command under load.
 func (d *diagnosis) busiest() result.Bottleneck {
-	byUtilization := func(a, b result.Bottleneck) int { return cmp.Compare(a.Busy, b.Busy) }
 	b := slices.MaxFunc([]result.Bottleneck{{}, d.link(), d.disks(), d.stateMachine()}, byUtilization)
 	if b.Busy >= exhausted {
 		return b

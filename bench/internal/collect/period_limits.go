@@ -199,6 +199,16 @@ func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottl
 		serving := lists.Filter(periods, func(p result.Period) bool { return !p.Limit.Is(result.ResourceOutage) })
 		worst.Otherwise = limitOfPeriods(serving, load)
 	}
+	incidents := lists.Filter(periods, func(p result.Period) bool {
+		slowSyncs := p.Limit.SyncBound && len(p.InForce) > 0 && !periods[0].Limit.SyncBound
+		return !worst.Names(p.Limit.Resource) && (p.Limit.Saturated || p.Limit.Is(result.ResourceOutage) || slowSyncs)
+	})
+	if worst.Saturated && len(incidents) > 0 {
+		worst.AtOtherTimes = new(*mostHarmful(incidents, periods).Limit)
+		if worst.AtOtherTimes.Is(result.ResourceOutage) {
+			extendOutage(worst.AtOtherTimes, periods)
+		}
+	}
 	return &worst
 }
 

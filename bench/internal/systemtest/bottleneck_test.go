@@ -6,11 +6,13 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/experiment/diagnosis"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/result"
@@ -169,21 +171,10 @@ func (c *limitCase) provide(resource result.Resource, capacity float64) {
 	}
 }
 
-// doubled returns cfg with twice as much of a resource, also where a fault limits it. For an outage, it removes the faults.
+// doubled returns cfg with twice as much of a resource, by the changes of --diagnose. That has none for the rate, or for
+// an outage, whose faults are removed here.
 func doubled(cfg bench.Config, resource result.Resource) bench.Config {
-	if model := cfg.Work(); model != nil {
-		cfg.Cost, cfg.CostModel = "drawn.json", new(*model.For(cfg.Protocols[0], cfg.Nodes))
-	}
-	schedule, _ := cfg.Schedule()
-	cfg.Faults = lists.Map(schedule, func(f fault.Fault) string {
-		if resource == result.ResourceLink {
-			f.Amount.Bandwidth *= 2
-		} else if resource == result.ResourceDisk && f.Verb.Subject() == fault.OnStorage {
-			f.Amount.Min, f.Amount.Max = f.Amount.Min/2, f.Amount.Max/2
-		}
-		return f.String()
-	})
-	switch m := cfg.CostModel; resource {
+	switch resource {
 	case result.ResourceRate:
 		cfg.Rate *= 2
 		cfg.Phases = lists.Map(cfg.Load(), func(p workload.Phase) string {
@@ -193,28 +184,8 @@ func doubled(cfg bench.Config, resource result.Resource) bench.Config {
 		cfg.FollowPhases()
 	case result.ResourceOutage:
 		cfg.Faults = nil
-	case result.ResourceClients:
-		cfg.Clients *= 2
-	case result.ResourceWindow:
-		cfg.Window *= 2
-	case result.ResourceLink:
-		cfg.Bandwidth *= 2
-	case result.ResourceDisk:
-		cfg.SyncLatency /= 2
-		cfg.DiskBandwidth *= 2
-	case result.ResourceApply:
-		cfg.ApplyLatency /= 2
-	case result.ResourceCPU:
-		m.Propose, m.Apply, m.Send, m.Receive = m.Propose/2, m.Apply/2, m.Send/2, m.Receive/2
-		m.Turn, m.Entry = m.Turn/2, m.Entry/2
-	case result.ResourceInterface:
-		m.Bandwidth *= 2
-	case result.ResourceSharedCPUs:
-		cfg.Cores *= 2
-	case result.ResourceGenerator:
-		m.Client /= 2
 	}
-	return cfg
+	return diagnosis.Relieve(cfg, resource, 2)
 }
 
 // timedRun is a run with the times of its acknowledged commands, as their clients saw them.
@@ -259,9 +230,19 @@ func (r timedRun) within(b *result.Bottleneck) (acknowledged, waited float64) {
 func refute(t *testing.T, cfg bench.Config, before timedRun, scarce result.Resource) string {
 	limit := before.Limit
 	served, waited := before.within(limit)
-	servedAfter, waitedAfter := runTimed(t, doubled(cfg, limit.Resource)).within(limit)
+	relieved := cfg
+	for _, b := range limit.Candidates() {
+		relieved = doubled(relieved, b.Resource)
+	}
+	servedAfter, waitedAfter := runTimed(t, relieved).within(limit)
+	// Next to nothing is served in an outage, so a change that only shifts it would multiply that. The gain must then
+	// be half of what the run served in the same time on average.
+	needed := (leastGain - 1) * served
+	if usual := before.Throughput * time.Duration(limit.Length).Seconds(); served < usual/100 {
+		needed = usual / 2
+	}
 	drainsSooner := cfg.Rate > 0 && limit.Until > 0 && waited > leastRelief*waitedAfter
-	if servedAfter <= leastGain*served && !drainsSooner {
+	if servedAfter-served <= needed && !drainsSooner {
 		return fmt.Sprintf("doubling it multiplies the throughput by %.2f and the waiting by %.2f", servedAfter/served, waitedAfter/waited)
 	}
 	// A higher rate also helps a run that was overloaded for only a part of its time, so that does not clear the cluster.
@@ -275,8 +256,31 @@ func refute(t *testing.T, cfg bench.Config, before timedRun, scarce result.Resou
 	return ""
 }
 
-// TestBottleneckByIntervention draws one case for each seed and protocol. Consecutive seeds take the candidates and the
-// verbs in turn.
+// TestInterventionRefutesWrongLimits blames an outage on each resource in turn.
+func TestInterventionRefutesWrongLimits(t *testing.T) {
+	flags := strings.Fields("protocol raft clients 8 duration 1500ms warmup 100ms cost epyc bandwidth 100MB/s " +
+		"sync-latency 1ms apply-latency 20us")
+	cfg := configFromFlags(t, append(flags, "fault", "crash majority at 500ms for 500ms"))
+	before := runTimed(t, cfg)
+	for _, blamed := range append(slices.Clone(candidates[1:]), result.ResourceOutage) {
+		before.Limit.Resource = blamed
+		if evidence := refute(t, cfg, before, blamed); (evidence == "") != (blamed == result.ResourceOutage) {
+			t.Errorf("blaming %s gives the evidence %q", blamed, evidence)
+		}
+	}
+}
+
+// nthLimitCase draws the case of a seed for protocol i. Consecutive seeds take the candidates and the verbs in turn.
+func nthLimitCase(t *testing.T, i int, seed uint64) (cfg bench.Config, scarce result.Resource) {
+	p := protocols[i]
+	verbs := lists.Filter(fault.Verbs(), func(v fault.Verb) bool { return !v.Operation() || slices.Contains(withOperations, p.Name) })
+	scarce = candidates[(int(seed)+2*i)%len(candidates)]
+	shift := int(seed) / len(candidates) // lets every verb meet every candidate
+	verb := verbs[(int(seed)+shift+7*i)%len(verbs)]
+	return drawLimitCase(&flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, uint64(i))), protocol: p}, seed, scarce, verb), scarce
+}
+
+// TestBottleneckByIntervention draws one case for each seed and protocol.
 func TestBottleneckByIntervention(t *testing.T) {
 	if testing.Short() {
 		t.Skip("short tests skip simulated runs, so the sample would be empty")
@@ -287,13 +291,9 @@ func TestBottleneckByIntervention(t *testing.T) {
 	unknown := sample.Share{Name: "the bottleneck is known", Limit: diagnosisMissing, Strict: large}
 	named := map[result.Resource]int{}
 	for i, p := range protocols {
-		verbs := lists.Filter(fault.Verbs(), func(v fault.Verb) bool { return !v.Operation() || slices.Contains(withOperations, p.Name) })
 		for _, seed := range seeds {
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
-				scarce := candidates[(int(seed)+2*i)%len(candidates)]
-				shift := int(seed) / len(candidates) // lets every verb meet every candidate
-				verb := verbs[(int(seed)+shift+7*i)%len(verbs)]
-				cfg := drawLimitCase(&flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, uint64(i))), protocol: p}, seed, scarce, verb)
+				cfg, scarce := nthLimitCase(t, i, seed)
 				before := runTimed(t, cfg)
 				limit := before.Limit.Resource
 				named[limit]++

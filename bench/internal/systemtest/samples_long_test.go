@@ -6,6 +6,7 @@ import "testing"
 
 // TestLongSamples runs the randomized tests of make test, which have more seeds in this build.
 func TestLongSamples(t *testing.T) {
+	t.Run("TestBottleneckByIntervention", TestBottleneckByIntervention)
 	t.Run("TestClosedFormsByRegion", TestClosedFormsByRegion)
 	t.Run("TestFlowLoss", TestFlowLoss)
 	t.Run("TestRelationFasterLink", TestRelationFasterLink)

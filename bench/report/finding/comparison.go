@@ -54,6 +54,8 @@ type Side struct {
 
 	Standing Standing // in everything that clients notice
 	Costs    Standing // in messages, bytes, allocations and CPU time
+	// OnlyRanked lists the outcomes in the table that were ranked, if no response time is among them.
+	OnlyRanked []string
 
 	// The largest significant changes in what clients notice, and in the costs. Each is nil if there is none.
 	Gain, Loss   *Change
@@ -384,6 +386,7 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 	s.Losses = lists.Filter(judged, func(l *result.Line) bool { return l.Verdict == stat.Worse.String() })
 	s.Open = lists.Filter(outcomes, isOpen)
 	s.Standing = combineVerdicts(outcomes)
+	s.OnlyRanked = f.onlyRanked(side, outcomes)
 	s.Costs = combineVerdicts(costs)
 	s.Gain = f.largest(outcomes, stat.Better)
 	s.Loss = f.largest(outcomes, stat.Worse)
@@ -392,6 +395,26 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 	s.Saving = f.largest(costs, stat.Better)
 	s.Cost = f.largest(costs, stat.Worse)
 	s.Doubt = f.largest(lists.Filter(outcomes, mayBeLarge), stat.CannotTell)
+}
+
+// onlyRanked returns [Side.OnlyRanked].
+func (f *Comparison) onlyRanked(side int, outcomes []*result.Line) (metrics []string) {
+	hasResponses := false // Election trials have none.
+	for _, r := range f.Rows {
+		l := r.Cells[side].Line
+		ranked := slices.Contains(outcomes, l) && combineVerdicts([]*result.Line{l}) != Unranked
+		isResponse := r.Metric.Kind == measure.ClientLatency
+		hasResponses = hasResponses || isResponse
+		if ranked && isResponse {
+			return nil
+		} else if ranked {
+			metrics = append(metrics, r.Metric.Name)
+		}
+	}
+	if !hasResponses {
+		return nil
+	}
+	return metrics
 }
 
 // withoutPauses returns the judged lines of a side, except those that rank the ordinary pauses between responses.

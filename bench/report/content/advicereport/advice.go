@@ -193,7 +193,9 @@ func (t *report) estimates(verbose bool) (out doc.Facts) {
 		if need := l.Uncertain; need != nil {
 			items = append(items, "this is uncertain, because "+wording.WhyUncertain(*need)+" with sweep --find-max")
 		}
-		if b := l.Bottleneck; b != nil && (l.Found || verbose) {
+		if l.EndedBy != nil {
+			items = append(items, "bottleneck: "+wording.WhatEndedSearch(l.EndedBy))
+		} else if b := l.Bottleneck; b != nil && (l.Found || verbose) {
 			items = append(items, wording.Limit(b))
 		}
 		out = append(out, doc.Fact{Label: "Max load", Items: items})

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -51,7 +52,7 @@ func diagnoses(runs []namedRun) (blocks []doc.Block) {
 		blocks = append(blocks, doc.Finding(answer))
 		if len(shown) > 0 {
 			blocks = append(blocks, changeTable(d, shown, metrics), doc.Note(fmt.Sprintf(
-				"figures of seed %d; the last column is the change in %s on fresh seeds", r.Seed, diagnosedMetrics[d.Goal].phrase)))
+				"seed %d; the last column is the change in %s", r.Seed, diagnosedMetrics[d.Goal].phrase)))
 		}
 		blocks = append(blocks, diagnosisFacts(r, metrics))
 	}
@@ -88,14 +89,18 @@ func diagnosisAnswer(d *result.Diagnosis, metrics []string) string {
 	if len(best.Limits) > 1 {
 		start = "No single change helps. The best pair is "
 	}
-	base, side := finding.Values(best.Fresh)
-	before, after := values.Figure{Value: base.Value, AtLeast: base.AtLeast}, values.Figure{Value: side.Value}
+	a, b := finding.Values(best.Fresh)
+	before, after := values.Figure{Value: a.Value, AtLeast: a.AtLeast}, values.Figure{Value: b.Value}
 	text := fmt.Sprintf("%s%s, which %s (means of %d fresh seeds).",
 		start, strings.Join(best.Flags, " "), movement(d.Goal, before, after), best.Fresh.B.Count)
 	for _, metric := range metrics {
 		if gainIn(d, best, metric) < -sideEffect {
 			text += " It also " + movement(metric, figureIn(&d.Base, metric), figureIn(best, metric)) + "."
 		}
+	}
+	base, _ := config.Read(d.Base.Config) // A damaged configuration only loses this caveat.
+	if changed, err := config.Read(best.Config); err == nil && changed.ElectionMin < base.ElectionMin {
+		text += " Real machines pause at times, so shorter timers risk needless elections."
 	}
 	if best.Sample.Overload != "" && !best.Sample.Stalled {
 		text += " The cluster is then still overloaded."

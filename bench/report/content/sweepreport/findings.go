@@ -86,7 +86,7 @@ func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
 func stalls(s *result.Sweep) doc.Facts {
 	var items []string
 	for _, c := range lists.Pointers(s.Curves) {
-		stalled := lists.Filter(c.Points, func(p result.SweepPoint) bool { return result.IsStall(p.Overload) })
+		stalled := lists.Filter(c.Points, func(p result.SweepPoint) bool { return p.HasStalled() })
 		if len(stalled) > 0 && len(s.Objective) == 0 {
 			values := lists.Map(stalled, func(p result.SweepPoint) string { return p.Value })
 			items = append(items, s.CurveName(c)+" at "+doc.And(values))

@@ -59,6 +59,9 @@ func withoutDifference(sides []finding.Side, scope string) string {
 	case slices.ContainsFunc(sides, isUndecided):
 		return "may differ, but these runs cannot tell"
 	}
+	if only := lists.FlatMap(sides, func(s finding.Side) []string { return s.OnlyRanked }); len(only) > 0 {
+		scope = "in " + doc.And(lists.Distinct(only, MetricInWords)) + ", but response times were not ranked"
+	}
 	return "showed no significant difference " + scope
 }
 

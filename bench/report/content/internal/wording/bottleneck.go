@@ -22,14 +22,25 @@ func Bottleneck(c *config.Config, b *result.Bottleneck) doc.Facts {
 	return doc.Labeled(BottleneckLabel, withRemedy(Cause(b), c, b))
 }
 
-// EndOfSearch says what ended a search, given the bottleneck of the runs of c that missed its objective.
+// EndOfSearch returns [WhatEndedSearch] for runs of c, with what changes it.
 func EndOfSearch(c *config.Config, b *result.Bottleneck) string {
+	text := WhatEndedSearch(b)
 	switch {
 	case !b.Resource.IsLoad():
-		return withRemedy(Cause(b), c, b)
+		return withRemedy(text, c, b)
 	case b.NearlyFull():
-		full := result.Bottleneck{Resource: b.Busiest, Saturated: true}
-		return withRemedy(fmt.Sprintf("%s (%.0f%% busy)", resourceNouns[b.Busiest], 100*b.Busy), c, &full)
+		return withRemedy(text, c, &result.Bottleneck{Resource: b.Busiest, Saturated: true})
+	}
+	return text
+}
+
+// WhatEndedSearch says what ended a search, given the bottleneck of the runs that missed its objective.
+func WhatEndedSearch(b *result.Bottleneck) string {
+	switch {
+	case !b.Resource.IsLoad():
+		return Cause(b)
+	case b.NearlyFull():
+		return fmt.Sprintf("%s (%.0f%% busy)", resourceNouns[b.Busiest], 100*b.Busy)
 	}
 	return "the objective ended the search before the cluster fell behind" + busiest(b)
 }
@@ -76,13 +87,32 @@ func Cause(b *result.Bottleneck) string {
 	case b.Otherwise != nil:
 		return b.String() + when(b) + "; otherwise " + Cause(b.Otherwise)
 	case b.SyncBound:
-		return b.String() + busiest(b) + syncs(b)
+		return loadName(b) + busiest(b) + syncs(b)
 	case !b.Resource.IsLoad(), b.Until > 0:
-		return b.String() + when(b) + busiest(b)
+		return doc.And(lists.Map(b.Candidates(), (*result.Bottleneck).String)) + when(b) + busiest(b) + atOtherTimes(b)
 	case b.NearlyFull():
-		return b.String() + ", with little or no room for more" + busiest(b)
+		return loadName(b) + ", with little or no room for more" + busiest(b)
 	}
-	return b.String() + ", not the cluster" + busiest(b)
+	return loadName(b) + busiest(b)
+}
+
+// loadName names the load that limited a whole run. It says nothing about the latency, which the cluster still sets.
+func loadName(b *result.Bottleneck) string {
+	if b.Is(result.ResourceRate) {
+		return "the run kept up with the offered rate"
+	}
+	return b.Name()
+}
+
+// atOtherTimes returns a clause for [result.Bottleneck.AtOtherTimes], or "".
+func atOtherTimes(b *result.Bottleneck) string {
+	switch other := b.AtOtherTimes; {
+	case other == nil:
+		return ""
+	case other.Resource.IsLoad():
+		return "; also slow syncs" + when(other)
+	}
+	return "; also " + Cause(b.AtOtherTimes)
 }
 
 // when says at which time b held, or returns "" if that was the whole run.
@@ -148,19 +178,34 @@ func loadRemedy(c *config.Config, b *result.Bottleneck) string {
 	return advice + " and add --network tcp or --cost epyc"
 }
 
+// useDiagnose replaces the advice if the observations of a simulation do not single out one cause.
+const useDiagnose = "use run --diagnose to measure what would help"
+
 // remedy says what changes the bottleneck b of a run of c, or returns "".
 func remedy(c *config.Config, b *result.Bottleneck) string {
 	simulated := c.Network == config.NetworkSim
+	if b.Is(result.ResourceOutage) && len(c.Faults) == 0 { // Nobody asked for it, so it matters more than the capacity.
+		if simulated {
+			return useDiagnose
+		}
+		return ""
+	}
 	b = b.WhileServing()
 	switch {
 	case b.Resource.IsLoad():
 		return loadRemedy(c, b)
+	case b.Is(result.ResourceUnknown) && simulated && c.Exec == "":
+		return "no measured resource was exhausted; " + useDiagnose
 	case b.Is(result.ResourceUnknown) && (c.Rate > 0 || len(c.Faults) > 0 || c.Saturate):
 		return "no measured resource was exhausted"
 	case b.Is(result.ResourceUnknown):
 		return "no measured resource was exhausted, so " + moreLoad(c) + " to test for more throughput"
 	case !b.Saturated:
 		return ""
+	case hasSeveralCandidates(b) && simulated:
+		return useDiagnose
+	case hasSeveralCandidates(b):
+		return "use compare to test which change helps"
 	case b.Batches && !c.Saturate:
 		return "more load may still raise the throughput, because batches grow, so " + moreLoad(c)
 	}
@@ -220,6 +265,19 @@ func congestionRemedy(c *config.Config) string {
 	return "lower --loss or --size, or try --packets bbr"
 }
 
+// hasSeveralCandidates reports whether b names more than one thing that a setting could relieve.
+func hasSeveralCandidates(b *result.Bottleneck) bool {
+	return b.Also != nil || b.AtOtherTimes != nil && !b.AtOtherTimes.Is(result.ResourceOutage)
+}
+
+// sameClaims reports whether one line can describe two limits.
+func sameClaims(a, b *result.Bottleneck) bool {
+	sameResource := func(x, y *result.Bottleneck) bool { return x.Resource == y.Resource }
+	return a.SameKind(b) && a.SyncBound == b.SyncBound &&
+		slices.EqualFunc(a.Also.Candidates(), b.Also.Candidates(), sameResource) &&
+		slices.EqualFunc(a.AtOtherTimes.Candidates(), b.AtOtherTimes.Candidates(), sameResource)
+}
+
 func diskRemedy(c *config.Config, b *result.Bottleneck) string {
 	switch {
 	case b.Amount > 0, c.DiskBandwidth > 0 && c.Fsync != "always":
@@ -252,7 +310,7 @@ func Bottlenecks(all []Limited, join func(indexes []int) string) doc.Facts {
 		if l.Limit == nil {
 			continue
 		}
-		if k := slices.IndexFunc(kinds, func(kind []int) bool { return l.Limit.SameKind(all[kind[0]].Limit) }); k >= 0 {
+		if k := slices.IndexFunc(kinds, func(kind []int) bool { return sameClaims(l.Limit, all[kind[0]].Limit) }); k >= 0 {
 			kinds[k] = append(kinds[k], i)
 		} else {
 			kinds = append(kinds, []int{i})
@@ -294,6 +352,9 @@ func PeriodLimit(p *result.Period) string {
 	}
 	if p.Limit.Resource.IsTCP() {
 		name = "TCP"
+	}
+	if n := len(p.Limit.Also.Candidates()); n > 0 {
+		name += fmt.Sprintf(" +%d", n)
 	}
 	if p.PartlyLimited() {
 		return "partly " + name

@@ -1,0 +1,23 @@
+//go:build long
+
+package main
+
+import "testing"
+
+// TestLongCausesAreTested has runs whose busiest resource is not the whole answer.
+func TestLongCausesAreTested(t *testing.T) {
+	// The queue of the disk fills the window.
+	checkOutput(t, words("run --like etcd --sync-latency 2ms --disk-bandwidth 125MB/s --size 4KiB --rate 13500/s"),
+		`BOTTLENECK [^;]*the disks[^;]*; use run --diagnose`, "!raise --window")
+
+	// The link and the window are both full.
+	checkOutput(t, words("run --topology wan5 --bandwidth 1Gbit/s --size 16KiB --clients 1280 -d 3s"),
+		`BOTTLENECK the leader's link [^;]* and the window[^;]*; use run --diagnose`, "!raise --bandwidth")
+	checkOutput(t, words("run --diagnose --bandwidth 1050KB/s --apply-latency 1ms --size 1KB --clients max"),
+		`No single change helps. The best pair is (--(bandwidth|apply-latency) \S+ ){2}which raises the throughput`)
+
+	checkOutput(t, words("run --disk-bandwidth 20MB/s --mix ycsb-a --keys 50000 --size 1KB --rate 8k/s -d 20s --sync-latency 1ms"),
+		`kept up with the offered rate`, `SLOWEST responses took up to \d+ms while replicas wrote snapshots`, "!not the cluster")
+
+	checkOutput(t, words("run --diagnose "+largeWrites), `The best change is --disk-bandwidth 12MB/s, which lowers the longest outage`)
+}
