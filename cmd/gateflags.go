@@ -169,7 +169,7 @@ func (k *gating) simulated(cfg bench.Config) bench.Config {
 		own = append(own, "loops", "1")
 	}
 	if cfg.RealPackets() { // A simulation has no other congestion control.
-		own = append(own, "packets", "cubic")
+		own = append(own, "packets", config.SimulatedPackets)
 	}
 	c, _ := k.With(own...).Resolve()
 	return c
