@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -66,6 +67,7 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	}
 	s := opening(runs, alarms, seeWarnings(runs))
 	s.Add(interruption(files, runs), followed(files))
+	s.Add(wording.LossModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...))
 	searched := peaks(runs)
 	s.Add(searched.Caveats(), searched.Table(), searched.Figure())
 	s.Add(diagnoses(runs)...)
