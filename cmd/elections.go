@@ -191,13 +191,13 @@ func (k *electing) ownSettings() config.Settings {
 		{
 			Name: "candidate-persist", Group: "Times",
 			Help: "time that a candidate needs to sync its log before it requests votes; may be a range",
-			Kind: "duration", Example: "0.5ms-6.5ms", DefaultHelp: "--sync-latency",
+			Kind: "duration", Example: "0.5ms-6.5ms", DefaultHelp: "that of --sync-latency",
 			Var: candidate,
 		},
 		{
 			Name: "voter-persist", Group: "Times",
 			Help:    "time that a voter needs to sync its log before it grants a vote or promise",
-			Example: "8ms", DefaultHelp: "--sync-latency",
+			Example: "8ms", DefaultHelp: "that of --sync-latency",
 			Var: &e.VoterPersist,
 		},
 		ofRun("like", "Cluster", "", "take the defaults of --blocking-sync and the timers from a real server"),

@@ -55,6 +55,11 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 	for i := range settings {
 		errs = append(errs, config.Flatten(c.checkTrials(&settings[i]))...)
 	}
+	for _, err := range errs {
+		if f, ok := errors.AsType[*config.FieldError](err); ok && f.Flag == "blocking-sync" && !c.IsSet(f.Flag) {
+			f.Flag = "like" // It has supplied that default.
+		}
+	}
 	// The settings share most flags, so they often have the same mistake. Report it once.
 	var distinct []error
 	for _, same := range lists.GroupBy(errs, error.Error) {

@@ -274,7 +274,6 @@ default. A new default that makes a metric worse can therefore fail the gate.
 The other flags of consbench run apply only to --against and --self-test.`
 
 const gateExamples = `  consbench gate --save baselines
-  consbench gate --save baselines mine.yaml mine.yaml+leader-crash
   consbench gate --baseline baselines --changes warn
   consbench gate --baseline baselines --update
   consbench gate --against main

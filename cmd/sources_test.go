@@ -30,7 +30,7 @@ var measuringCommands = []struct {
 	{"run cluster.yaml", 0, ""},
 	{"compare cluster.yaml cluster.yaml --pairs 1", config.InCompare, ""},
 	{"sweep cluster.yaml --over gogc=100", config.InSweep, ""},
-	{"gate --save baselines cluster.yaml", config.InGate, "network processes keep"},
+	{"gate --save baselines cluster.yaml", config.InGate, "network processes keep maelstrom"},
 	{"advise cluster.yaml", config.InAdvise, ""},
 	{"elections cluster.yaml", config.InElections, "rate"},
 }
@@ -39,7 +39,7 @@ var measuringCommands = []struct {
 var testValues = map[string]string{
 	"protocol": "multipaxos", "size": "300B", "clients": "7", "retain": "9MiB", "gogc": "300", "delay": "3ms",
 	"jitter": "100us", "warmup": "2s", "timeout": "2s", "election-timeout": "200ms-400ms", "heartbeat": "20ms",
-	"dir": ".", "q2": "4", "replica-regions": "us-east-1,us-west-1,us-west-2", "exec": "true", "repeat": "2",
+	"dir": ".", "q2": "4", "replica-regions": "us-east-1,eu-west-1,ap-northeast-1", "exec": "true", "repeat": "2",
 	"cluster": "127.0.0.1:1,127.0.0.1:2,127.0.0.1:3", "load": "127.0.0.1:4", "endpoints": "127.0.0.1:5",
 }
 
@@ -111,6 +111,9 @@ func hasArrived(s *config.Setting, value string, use config.Use, configs []confi
 		switch {
 		case s.Name == "like" && use == config.InElections: // Trials store only its effects.
 			return c.BlockingSync && c.ElectionMin.Seconds() == 1
+		case s.Name == "replica-regions" && use == config.InAdvise: // It chooses among them.
+			isOther := func(region string) bool { return !strings.Contains(value, region) }
+			return c.ReplicaRegions != nil && !slices.ContainsFunc(c.ReplicaRegions, isOther)
 		case s.Name == "repeat" && c.Repeat <= 1: // The command runs one seed at a time.
 			return c.Seed > config.Defaults().Seed
 		}

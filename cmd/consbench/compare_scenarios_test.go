@@ -81,7 +81,7 @@ func TestCompareInScenariosRefusesMistakes(t *testing.T) {
 		"raft paxos --scenarios standrad":                          `did you mean "standard"`,
 		"raft paxos --scenarios typo.yaml":                         `typo.yaml:2:10: outcome: unknown metric`,
 		"raft --scenarios steady":                                  "needs two sides",
-		"raft wan --scenarios steady":                              "must be a protocol or a program",
+		"raft wan --scenarios steady":                              "must be a protocol, a program or a file",
 		"raft raft:bacth=1 --scenarios standard":                   `did you mean "batch"`,
 		"raft paxos --scenarios steady --fault 'crash any at 10s'": "would replace the faults",
 	} {

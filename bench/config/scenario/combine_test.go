@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/consbench/consbench/bench/builtin"
+	cores "github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/config"
 )
 
@@ -24,7 +24,7 @@ func combined(t *testing.T, a, b string, args ...string) (*Scenario, config.Conf
 	}
 	in := config.NewInput(config.RunSettings)
 	s.Assign(in)
-	cfg, err := in.Config(builtin.Protocols(), s.Check(in))
+	cfg, err := in.Config(cores.Protocols(), s.Check(in))
 	return s, cfg, err
 }
 
