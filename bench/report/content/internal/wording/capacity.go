@@ -126,8 +126,18 @@ func (all Peaks) Caveats() doc.Facts {
 	for _, g := range lists.GroupBy(simulated, func(p Peak) string { return p.Config.Cost }) {
 		models = append(models, whoseCapacity(g.Values))
 	}
+	if slices.ContainsFunc(all, Peak.needsCostModel) {
+		models = append(models, "CPU time is not simulated, so real servers may not reach this peak. Add --cost epyc, or use --network tcp.")
+	}
 	return slices.Concat(LabeledLines("Uncertain", doc.Doubt, uncertain), LabeledLines("At least", doc.Doubt, bounds),
 		LabeledLines("Unsteady", doc.Doubt, unsteady), LabeledLines("Model", doc.Doubt, models))
+}
+
+// needsCostModel reports whether simulated TCP allowed so many commands that CPU time could be the real limit.
+func (p Peak) needsCostModel() bool {
+	const manyPerSecond = 10_000 // A command may then take only 100 µs of one CPU.
+	simulatesTCP := p.Config.Packets != "" && !p.Config.RealPackets()
+	return simulatesTCP && p.Config.Work() == nil && p.isMeasured() && slices.Max(p.Throughputs) >= manyPerSecond
 }
 
 // whoseCapacity says what the cost model that the peaks share describes.
