@@ -119,6 +119,10 @@ type Config struct {
 	// window, which are sent before anything has been measured.
 	Bandwidth int64 `json:",omitempty"`
 
+	// OverTCP is set if the links are TCP connections across a real or modelled network, whose congestion
+	// control may deliver far less than Bandwidth. Flow control then keeps less data in the sockets.
+	OverTCP bool `json:",omitempty"`
+
 	// Retain is the number of bytes of committed entries to keep in memory for lagging peers.
 	// A peer that falls further behind needs a snapshot. See also [Config.Spare] and [Config.PromptReserve].
 	Retain int

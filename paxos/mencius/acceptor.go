@@ -138,6 +138,9 @@ func (c *replica) stepAccept(i, q int, sp *span, entries []window.Encoded) {
 	if !c.promise(i, q, sp.ballot, sp.hi) {
 		return
 	}
+	if len(entries) > 0 {
+		c.noteTransfer(q)
+	}
 	l, hi := &c.lanes[q], min(sp.hi, c.upTo(q, c.limit()))
 	if hi < sp.lo {
 		return

@@ -2,6 +2,7 @@ package mencius
 
 import (
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/probe"
@@ -31,6 +32,16 @@ type revocation struct {
 	notBefore smr.Time // the next attempt waits until then
 	othersAt  smr.Time // when there was last a sign that another replica is revoking this lane
 	othersTo  uint64   // owner.revoked at that time; only in this replica's own lane
+
+	rival transfer
+}
+
+// transfer describes the last revocation by another replica that moved values; see noteTransfer.
+type transfer struct {
+	ballot     roles.Ballot
+	open       uint64   // the first open slot of the lane at that time
+	restarts   int      // the earlier ballots that have failed to resolve that slot
+	yieldUntil smr.Time // it is not preempted before this time
 }
 
 // choice is the highest-numbered proposal that phase 1 has found in a slot.
@@ -64,11 +75,37 @@ func (c *replica) runRevocations() {
 		if r.Phase != roles.Idle && !r.voted && c.durable(r.number) {
 			c.voteForOwnBallot(q)
 		}
-		mayStart := c.active && c.joined && c.now >= r.notBefore
+		yields := c.now < r.rival.yieldUntil && l.open <= l.through
+		mayStart := c.active && c.joined && c.now >= r.notBefore && !yields
 		if r.Phase == roles.Idle && mayStart {
 			c.considerRevoking(q)
 		}
 	}
+}
+
+// transferPause is the longest gap between the messages of a revocation that is making progress. It allows for two
+// retransmission timeouts of TCP in a row, and doubles whenever that was too short.
+const transferPause = smr.Time(time.Second)
+
+// maxPauseDoublings limits the wait for a revoker that has crashed. A connection that is silent for longer is dead.
+const maxPauseDoublings = 3
+
+// noteTransfer records that values of lane q were reported to another revoker, or accepted from it. A lossy TCP
+// connection can need longer for them than any pause after a preemption, and each new ballot sends them all again.
+// Without yielding, the revokers would then preempt each other forever.
+func (c *replica) noteTransfer(q int) {
+	if !c.cfg.OverTCP {
+		return
+	}
+	l := &c.lanes[q]
+	t := &l.revocation.rival
+	if l.open != t.open {
+		t.restarts = 0
+	} else if l.promised != t.ballot {
+		t.restarts++
+	}
+	t.ballot, t.open = l.promised, l.open
+	t.yieldUntil = c.now + (transferPause+c.slowest)<<min(t.restarts, maxPauseDoublings)
 }
 
 // considerRevoking starts a revocation in lane q if one of three reasons applies.

@@ -202,6 +202,9 @@ func (c *replica) sendReport(rd *smr.Ready, i, q int) {
 			sp.other = sl.ballot
 		}
 		c.pack(&sp, d.asked, p.link.Chunk())
+		if c.out.body.size > 0 {
+			c.noteTransfer(q)
+		}
 		d.unreported = sp.hi + c.n
 		d.lastReport = p.link.Send(c.now, c.build(rd, i, smr.Election, numbered, sp))
 	}
