@@ -117,8 +117,7 @@ func (r *runner) settle(ctx context.Context) (settled bool, err error) {
 			return false, err
 		}
 		hasSlowPart := r.cfg.ApplyLatency > 0 || r.cfg.Policy() == wal.Always || r.cfg.DiskBandwidth > 0
-		hasUnknownLinks := r.cfg.Packets != "" || len(r.cfg.Cluster) > 0      // No setting says how fast TCP will be.
-		if !ok && (hasSlowPart || hasUnknownLinks) && r.applied() > applied { // the backlog is still draining
+		if !ok && (hasSlowPart || r.cfg.OverTCP()) && r.applied() > applied { // the backlog is still draining
 			applied, end = r.applied(), end+r.patience()
 			continue
 		}

@@ -170,11 +170,19 @@ func (r *runner) warmUp(ctx context.Context) error {
 	}
 	r.clients.Unload()
 	unloaded := diagnose.ProgressOf(r.system.Replicas())
-	ok, err := r.await(ctx, WarmingUp, settleLimit, func() bool { return r.clients.Open() == 0 && r.system.Settled() })
-	if err == nil && !ok {
-		return r.stalled().Unsettled(first, unloaded, settleLimit)
+	isSettled := func() bool { return r.clients.Open() == 0 && r.system.Settled() }
+	var applied uint64
+	for waited := settleLimit; ; waited += settleLimit {
+		if ok, err := r.await(ctx, WarmingUp, settleLimit, isSettled); ok || err != nil {
+			return err
+		}
+		before := applied
+		applied = r.applied()
+		draining := r.cfg.OverTCP() && applied > before && waited < backlogLimit
+		if !draining {
+			return r.stalled().Unsettled(first, unloaded, waited)
+		}
 	}
-	return err
 }
 
 // stalled returns the cluster for the diagnosis of a stall.

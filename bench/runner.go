@@ -101,6 +101,8 @@ func seriesStep(cfg *Config) smr.Time {
 const (
 	electLimit  = smr.Time(60 * time.Second)
 	settleLimit = smr.Time(20 * time.Second)
+	// backlogLimit ends the wait for the backlog of a warm-up that TCP is still delivering.
+	backlogLimit = smr.Time(10 * time.Minute)
 )
 
 // close releases the resources of the run.

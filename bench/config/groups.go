@@ -32,7 +32,7 @@ func (c *Config) Grouping(processors int) command.Groups {
 		Loops:  min(cmp.Or(c.Loops, processors), c.Groups, maxLoops),
 		Sleep:  c.Sleep,
 
-		FreeLinks: !c.limitsBandwidth() && len(c.Cluster) == 0 && c.Packets == "",
+		FreeLinks: !c.limitsBandwidth() && !c.OverTCP(),
 	}
 }
 
@@ -61,6 +61,10 @@ func (c *Config) limitsBandwidth() bool {
 	limits := func(f fault.Fault) bool { return f.Verb.LimitsBandwidth() && f.Amount.Bandwidth > 0 }
 	return c.Bandwidth > 0 || slices.ContainsFunc(schedule, limits)
 }
+
+// OverTCP reports whether the replicas use TCP across a real or modelled network. No setting then says how much
+// a link will carry.
+func (c *Config) OverTCP() bool { return c.Packets != "" || len(c.Cluster) > 0 }
 
 // needsOneLoop names the setting that rules out several worker loops, each of which has its own connections.
 func (c *Config) needsOneLoop() string {

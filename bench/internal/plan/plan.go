@@ -57,8 +57,8 @@ func (c Plan) CoreConfig() smr.Config {
 		Seed:        c.Seed,
 		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
 		MaxFrame: c.MaxMessage(), Inflight: c.Window, Bandwidth: c.Bandwidth, Retain: c.Retain,
-		Prefault: c.Network != config.NetworkSim,
-		PreVote:  c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2, OutOfOrder: c.OutOfOrder,
+		Prefault: c.Network != config.NetworkSim, OverTCP: c.OverTCP(),
+		PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2, OutOfOrder: c.OutOfOrder,
 	}
 	if c.ReadMode.OutsideLog() {
 		core.ReadMode, core.MaxClockDrift = c.ReadMode, c.MaxClockDrift

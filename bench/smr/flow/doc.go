@@ -28,6 +28,14 @@
 // with the same window would fall behind without limit, however much of the log the leader kept.
 // [Link.AllowForDistance] therefore raises the upper bound of its window with its round-trip time.
 //
+// # Links over TCP
+//
+// A socket accepts megabytes that a lossy connection needs many seconds to deliver, and heartbeats and votes
+// wait behind them. With smr.Config.OverTCP, the window therefore starts small and grows
+// with what has been delivered. A jump in the round-trip time then also counts as a queue, because TCP
+// holds back everything behind a lost packet. A slower route is still recognized when a smaller window
+// does not shorten the round trip.
+//
 // # Message size
 //
 // A follower restarts its election timer only when a whole message has arrived. [Link.Chunk]

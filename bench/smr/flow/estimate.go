@@ -14,6 +14,7 @@ type delay struct {
 	rising bool     // the last increase was larger than the step that a queue explains
 	jump   smr.Time // the part of the last increase that was attributed to the path
 	steady plateau  // zero unless the last sample found a long queue; see verify
+	excess excess   // the same for expire
 }
 
 // plateau is a series of similar round-trip times.
@@ -60,6 +61,38 @@ func (d *delay) verify(now smr.Time, m *message) (queued smr.Time) {
 	if m.sentAt > p.since && flight < p.flight*3/4 {
 		d.queued = 0
 		*p = plateau{}
+	}
+	return d.queued
+}
+
+// excess is a series of samples that all found a long queue.
+type excess struct {
+	trips  int      // the round trips that have begun since its first sample
+	tripAt smr.Time // when the last of them began
+	least  smr.Time // the shortest queueing delay of the series
+}
+
+// drainTrips is the number of round trips in which a smaller window must have drained a queue. That includes the
+// time to measure the delivery rate, and to correct it once TCP has slowed down further.
+const drainTrips = 8
+
+// expire attributes a delay to the path if it has exceeded target for drainTrips round trips, and returns the
+// estimate. Unlike verify, it works if the round trips vary widely, or if the window cannot shrink any further.
+func (d *delay) expire(now smr.Time, m *message, target smr.Time) (queued smr.Time) {
+	e := &d.excess
+	switch {
+	case d.queued <= target:
+		*e = excess{}
+	case e.trips == 0:
+		*e = excess{trips: 1, tripAt: now, least: d.queued}
+	case m.sentAt >= e.tripAt:
+		e.trips++
+		e.tripAt = now
+	}
+	e.least = min(e.least, d.queued)
+	if e.trips > drainTrips {
+		d.queued -= e.least
+		*e = excess{}
 	}
 	return d.queued
 }

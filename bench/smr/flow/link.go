@@ -13,6 +13,9 @@ const (
 	minChunk = 2 << 10
 	// firstChunk limits the size of a message on a link about which nothing is known.
 	firstChunk = 64 << 10
+	// firstTCPWindow is what TCP's slow start reaches after four round trips (RFC 6928). Both windows double in
+	// each round trip, so this one does not hold back a connection without loss.
+	firstTCPWindow = 256 << 10
 	// minTarget is the lowest target delay. A live run has scheduling delays of several
 	// milliseconds, which must not count as a queue.
 	minTarget = 20 * smr.Time(time.Millisecond)
@@ -29,6 +32,7 @@ type Link struct {
 	inflight  int      // smr.Config.Inflight
 	maxWindow int      // the upper bound of window; it exceeds inflight only after AllowForDistance
 	maxChunk  int      // the upper bound of chunk; constant after NewLink
+	overTCP   bool     // smr.Config.OverTCP
 
 	budget *smr.Budget // nil unless other groups use the same link
 
@@ -67,6 +71,11 @@ func NewLink(cfg *smr.Config) Link {
 		// A round trip is shorter than the election timeout, or no leader would last.
 		l.window = min(max(scale(cfg.Bandwidth, cfg.ElectionMin, smr.Time(time.Second)), 2*l.chunk), l.maxWindow)
 	}
+	if cfg.OverTCP {
+		l.overTCP = true
+		l.setChunk(firstChunk)
+		l.window = min(l.window, firstTCPWindow)
+	}
 	return l
 }
 
@@ -96,6 +105,10 @@ func (l *Link) Window() int { return l.window }
 
 // Congested reports whether the window is below smr.Config.Inflight.
 func (l *Link) Congested() bool { return l.window < l.inflight }
+
+// Limited reports whether the link has a configured bandwidth or has had a queue. Otherwise a small window
+// only means that no more has been needed yet.
+func (l *Link) Limited() bool { return l.limited }
 
 // ShortestTrip returns the shortest round-trip time so far, or smr.Never if none has been measured.
 func (l *Link) ShortestTrip() smr.Time { return cmp.Or(l.delay.least, smr.Never) }
@@ -220,12 +233,18 @@ func (l *Link) measure(now smr.Time, m *message, bytes uint64, held smr.Time) {
 		// replies, the time to send these bytes explains a larger increase.
 		step = max(step, 2*l.RoundTrip()*smr.Time(min(bytes, uint64(l.window)))/smr.Time(l.window))
 	}
+	if l.overTCP { // Its queue grows in jumps; see the package documentation.
+		step = smr.Never
+	}
 	l.held = held
 	queued := l.delay.sample(max(rtt-held, 1), step)
 	if queued > l.target {
 		queued = l.delay.verify(now, m)
 	} else {
 		l.delay.steady = plateau{}
+	}
+	if l.overTCP {
+		queued = l.delay.expire(now, m, l.target)
 	}
 	wanted := rtt - queued + l.target // the round-trip time at the target delay
 	// The echoes of an idle link can wait behind the peer's own data. Its delivery rate is not its capacity.

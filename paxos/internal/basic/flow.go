@@ -94,7 +94,7 @@ func (c *replica) crowded() bool {
 		}
 		p := &c.peers[i]
 		limit := c.pacer.Window(i, c.syncTime())
-		unlimited := max(limit, widest) == c.cfg.Inflight
+		unlimited := max(limit, widest) == c.cfg.Inflight || !p.link.Limited()
 		slowBystander := limit < widest/slowLinkRatio && c.now >= p.proposesUntil
 		if unlimited || slowBystander {
 			continue
@@ -127,7 +127,10 @@ func (c *replica) responsive(now smr.Time, i int) bool {
 }
 
 // congested reports whether the link to peer i has had a queue that still limits its window.
-func (c *replica) congested(i int) bool { return c.peers[i].link.Window() < c.cfg.Inflight }
+func (c *replica) congested(i int) bool {
+	link := &c.peers[i].link
+	return link.Limited() && link.Congested()
+}
 
 // stepHeader handles the numbers and flags of a message from peer i. Call it after the items,
 // because they may answer the requests that the message echoes.

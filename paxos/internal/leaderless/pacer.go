@@ -62,10 +62,15 @@ func (p *Pacer) ExtraDelay(i int) smr.Time {
 func (p *Pacer) Echoed(now smr.Time, i int) {
 	r := &p.routes[i]
 	link := p.detector.peers[i].link
-	switch trip := link.Transit(); {
+	trip := link.Transit()
+	negligible := trip / 8
+	if p.cfg.OverTCP { // The link then takes up to its target delay of a longer route for a queue.
+		negligible = max(negligible, 2*p.cfg.Heartbeat)
+	}
+	switch {
 	case r.fastest == 0 || trip < r.fastest:
 		r.fastest, r.confirmedAt = trip, now
-	case trip < 2*p.tolerated(i) || link.Queued() > trip/8:
+	case trip < 2*p.tolerated(i) || link.Queued() > negligible:
 		r.confirmedAt = now
 	case now-r.confirmedAt > 8*trip:
 		// A window that is scaled to less than half can never grow. The link has found no queue for

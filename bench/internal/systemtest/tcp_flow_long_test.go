@@ -1,0 +1,82 @@
+//go:build long
+
+package systemtest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/result"
+)
+
+// runOverTCP simulates a protocol with --packets cubic, and requires a CORRECT verdict. settings holds the names
+// and values of further flags.
+func runOverTCP(t *testing.T, protocol, settings string, faults ...string) *result.Run {
+	c := configFromFlags(t, strings.Fields("packets cubic protocol "+protocol+" "+settings))
+	c.Faults = faults
+	return runReplayable(t.Context(), t, c)
+}
+
+// TestLongBurstOverLossyTCP starts with five seconds' worth of commands. If they all entered the sockets, replicas
+// would take each other for failed, and send the entries again.
+func TestLongBurstOverLossyTCP(t *testing.T) {
+	for _, p := range protocols {
+		t.Run(p.Name, func(t *testing.T) {
+			r := runOverTCP(t, p.Name, "delay 20ms loss 1% size 4KiB clients 512 warmup 0s duration 20s")
+			if gap := time.Duration(r.Unavailable); gap > 2*time.Second {
+				t.Errorf("no command was acknowledged for %v", gap)
+			}
+			const oneConnection = 107 // commands per second, by the formula of Mathis et al.
+			if r.Throughput < 0.7*oneConnection {
+				t.Errorf("the throughput is %.0f/s, but one connection carries %d/s", r.Throughput, oneConnection)
+			}
+			if share := r.TCP.RetransmittedShare(); share < 0.007 || share > 0.015 || r.TCP.Abandoned > 0 {
+				t.Errorf("got %+v, want about 1%% retransmissions and no reset", *r.TCP)
+			}
+		})
+	}
+}
+
+// TestLongRevocationsOverLossyTCP pins runs in which the revokers of Mencius preempted each other forever.
+func TestLongRevocationsOverLossyTCP(t *testing.T) {
+	runOverTCP(t, "mencius", "delay 20ms loss 1% size 4KiB clients 512 duration 15s seed 6")
+	runOverTCP(t, "mencius", "delay 20ms loss 5% size 4KiB clients 256 duration 10s seed 3")
+}
+
+// TestLongBacklogOverTCPDrains needs more than the usual time to settle, both after the warm-up and at the end.
+func TestLongBacklogOverTCPDrains(t *testing.T) {
+	r := runOverTCP(t, "raft", "delay 20ms loss 2% size 2KiB rate 800/s warmup 6s duration 8s")
+	if !r.Limit.Is(result.ResourceTCPCongestion) {
+		t.Errorf("the bottleneck is %v", r.Limit)
+	}
+}
+
+// TestLongSlowerRouteOverTCP checks that flow control does not take a lasting delay for a queue.
+func TestLongSlowerRouteOverTCP(t *testing.T) {
+	for _, p := range protocols {
+		t.Run(p.Name, func(t *testing.T) {
+			r := runOverTCP(t, p.Name, "delay 5ms size 1KiB rate 300/s election-timeout 1s-2s duration 40s", "delay 150ms all at 1s")
+			const roundTrip = 310 * time.Millisecond
+			if median := time.Duration(*r.Latency.Response.P50); median > 5*roundTrip/2 { // Basic Paxos needs two.
+				t.Errorf("the median response time is %v, with a round trip of %v", median, roundTrip)
+			}
+		})
+	}
+}
+
+// TestLongRecoveryFromCutsOverTCP checks that no protocol waits for TCP's backoff.
+func TestLongRecoveryFromCutsOverTCP(t *testing.T) {
+	for _, p := range protocols {
+		for _, cut := range []time.Duration{8 * time.Second, 18 * time.Second, time.Minute} {
+			t.Run(fmt.Sprint(p.Name, "/", cut), func(t *testing.T) {
+				r := runOverTCP(t, p.Name, fmt.Sprint("rate 20/s duration ", cut+5*time.Second),
+					fmt.Sprint("partition node 1 | node 2 | node 3 at 1s for ", cut))
+				if outage := time.Duration(r.Unavailable); outage < cut-time.Second || outage > cut+3*time.Second {
+					t.Errorf("the outage lasted %v", outage)
+				}
+			})
+		}
+	}
+}
