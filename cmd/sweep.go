@@ -190,7 +190,10 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 	out := &outcome{file: file}
 	file.Metrics = lists.Map(o.Metrics, func(m measure.Metric) string { return m.Name })
 	flags := config.RerunFlags(o.Base)
-	if o.Base.Saturate { // A search chooses the duration and the warm-up unless a flag sets them, even to their defaults.
+	// A search chooses the duration and the warm-up unless a flag sets them, even to their defaults.
+	hasDuration := slices.ContainsFunc(flags, func(f config.Flag) bool { return f.Setting.Name == "duration" })
+	losesDuration := len(o.Objective) > 0 && k.IsSet("duration") && !hasDuration
+	if o.Base.Saturate || losesDuration {
 		flags = k.With("seed", fmt.Sprint(o.Base.Seed)).RunFlags()
 	}
 	if k.scenario != nil {

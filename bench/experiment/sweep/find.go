@@ -51,7 +51,7 @@ func (r *runner) search(ctx context.Context) error {
 		c := &r.file.Curves[i]
 		c.Found = &result.SweepFound{
 			Value: o.best.Text, Above: o.above.Text, Unsettled: o.unsettled, Doubts: s.doubts(), Tries: len(s.tried), Fresh: fresh,
-			Uncertain: unmetNeed(c.PointAt(o.best.Text)),
+			Uncertain: r.unmetNeed(c.PointAt(o.best.Text)),
 		}
 		switch {
 		case ctx.Err() != nil:

@@ -427,7 +427,7 @@ func (r *runner) settleOverload(ctx context.Context, name string, s *result.Swee
 	search := len(r.o.Objective) > 0
 	var sustained time.Duration // the part of the run that mixed sizes and background work call for
 	if search {
-		sustained = min(cfg.Duration, steadyLoad{cfg, cfg.Rate}.need(boundAccuracy).Duration)
+		sustained = min(cfg.Duration, steadyLoad{cfg, cfg.Rate}.need(r.boundAccuracy()).Duration)
 	}
 	mayEndInPause := sustained > settling(run) // The backlog of a pause looks like overload.
 	switch {

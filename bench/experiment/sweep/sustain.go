@@ -7,6 +7,8 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -14,20 +16,32 @@ import (
 
 // accuracy limits the relative errors that come from the length of a run.
 type accuracy struct {
-	noise   float64 // the standard deviation that random sizes or syncs may cause
-	pause   float64 // the share of the run that one pause may take, which is the error of meeting one too few
-	periods float64 // the least number of intervals between snapshots
+	noise      float64 // the standard deviation that random sizes or syncs may cause
+	pause      float64 // the share of the run that one pause may take, which is the error of meeting one too few
+	periods    float64 // the least number of intervals between snapshots
+	negligible float64 // the share of the time below which pauses do not change the result
 }
 
 var (
 	// peakAccuracy puts a difference of 10% between two seeds at 3.5 standard deviations.
-	peakAccuracy = accuracy{noise: 0.02, pause: 0.06, periods: 2}
+	peakAccuracy = accuracy{noise: 0.02, pause: 0.06, periods: 2, negligible: 0.02}
 	// probeAccuracy only has to tell whether more clients help.
-	probeAccuracy = accuracy{noise: 0.03, pause: 0.5, periods: 1}
-	// boundAccuracy is for --find-max, which averages several seeds. Its test for overload compares the best moments
-	// of two quarters of a run, so each quarter needs a whole period.
-	boundAccuracy = accuracy{noise: 0.04, pause: 0.12, periods: 4}
+	probeAccuracy = accuracy{noise: 0.03, pause: 0.5, periods: 1, negligible: 0.02}
 )
+
+// boundAccuracy returns the accuracy of --find-max, which averages several seeds. Its test for overload compares the
+// best moments of two quarters of a run, so each quarter needs a whole period.
+func (r *runner) boundAccuracy() accuracy {
+	a := accuracy{noise: 0.04, pause: 0.12, periods: 4, negligible: peakAccuracy.negligible}
+	for _, t := range r.o.Objective { // Pauses that are too rare to limit the throughput can still decide a tail.
+		if _, q, is := percentile(t.Metric); is {
+			a.negligible = min(a.negligible, (1-q)/2)
+		} else if t.Metric.Statistic == measure.Maximum {
+			a.negligible = 0
+		}
+	}
+	return a
+}
 
 const (
 	commandHeader = 24  // bytes that a command adds to its payload in a large batch
@@ -36,9 +50,6 @@ const (
 	// The bytes per second at which sizes may begin to limit a live cluster, and a modelled CPU. Both are low
 	// estimates, because a run that is too long only costs time.
 	liveBandwidth, cpuBandwidth = 100e6, 1e9
-
-	// negligible is the share of the time below which a pause does not change a capacity.
-	negligible = 0.02
 
 	// defaultBudget is the work, in the units of plan.go, up to which the final run of --clients max is lengthened.
 	defaultBudget = 16e6
@@ -87,6 +98,12 @@ func (l steadyLoad) secondsForSizes(a accuracy) float64 {
 	}
 	writes := l.rate * (1 - l.ReadRatio)
 	seconds := max(secondsAt(writes, float64(l.Bandwidth)), secondsAt(writes, float64(l.DiskBandwidth)))
+	if commit := l.Trip() + l.SyncLatency; commit > 0 {
+		seconds = max(seconds, secondsAt(writes, float64(l.Window)/commit.Seconds()))
+	}
+	if l.Packets != "" { // Congestion control can be the limit at any rate.
+		seconds = max(seconds, secondsAt(writes, writes*mean))
+	}
 	if model := l.Work(); model != nil {
 		perPeer := float64(model.Bandwidth) / float64(l.Nodes)
 		seconds = max(seconds, secondsAt(l.rate, perPeer), secondsAt(l.rate, cpuBandwidth))
@@ -120,22 +137,24 @@ func (l steadyLoad) secondsForSnapshots(a accuracy) float64 {
 	pause := size / bandwidth
 	period := max(spacing/logRate, (spacing+size)/bandwidth)
 	// On a busy disk, even a small snapshot matters, because the entries that follow it are written again.
-	if isBusy := logRate > bandwidth/2; !isBusy && pause < negligible*period {
+	if isBusy := logRate > bandwidth/2; !isBusy && pause < a.negligible*period {
 		return 0
 	}
 	return max(pause/a.pause, a.periods*period)
 }
 
-// snapshots estimates the bytes of a snapshot and of the log between two of them. It follows snapshotter.threshold
-// in package replica.
+// snapshots estimates the bytes of a snapshot and of the log between two of them.
 func (l steadyLoad) snapshots() (size, spacing float64) {
 	size = float64(sessionBytes*l.Clients + 8*l.Keys)
-	spacing = 4 * size
 	if l.KeyValue() {
 		size += float64(float64(l.Keys) * l.MeanSize())
-		spacing = size
 	}
-	return size, max(spacing, 2*float64(l.Retain), 1<<20)
+	wait := l.SyncLatency.Seconds()
+	if l.Rate == 0 { // By Little's law, this is the response time, which a closed loop may spend on one sync.
+		wait = max(wait, float64(l.Clients*l.Inflight)/l.rate-l.MeanPause().Seconds())
+	}
+	backlog := min(wait*l.logRate(), float64(l.Window))
+	return size, float64(replica.SnapshotSpacing(uint64(size), uint64(backlog), l.Retain, l.KeyValue()))
 }
 
 // secondsForDatabase returns the time that spans enough commits of the database. Each writes what was applied
@@ -146,7 +165,7 @@ func (l steadyLoad) secondsForDatabase(a accuracy) float64 {
 	if l.DiskBandwidth > 0 {
 		pause += interval * l.logRate() / float64(l.DiskBandwidth)
 	}
-	if interval == 0 || pause < negligible*interval {
+	if interval == 0 || pause < a.negligible*interval {
 		return 0
 	}
 	return max(pause/a.pause, a.periods*(interval+pause))
@@ -189,17 +208,17 @@ func (r *runner) sustainedDuration(cfg *bench.Config, rate float64) time.Duratio
 	load := steadyLoad{cfg, rate}
 	eventRate := rate * float64(2*cfg.Nodes)               // Without batches, each command has its own messages.
 	longest := load.longestWithin(r.budget()/3, eventRate) // A search makes about 25 runs.
-	return max(cfg.Duration, min(load.need(boundAccuracy).Duration, longest))
+	return max(cfg.Duration, min(load.need(r.boundAccuracy()).Duration, longest))
 }
 
 // unmetNeed returns the duration that the runs of a bound of --find-max should have had, or nil if they were long
 // enough. p may be nil.
-func unmetNeed(p *result.SweepPoint) *result.Need {
+func (r *runner) unmetNeed(p *result.SweepPoint) *result.Need {
 	if p == nil || p.Good == 0 {
 		return nil
 	}
 	cfg, _ := config.Read(p.Config) // The sweep wrote it.
-	need := steadyLoad{&cfg, cmp.Or(cfg.Rate, p.Values["throughput"].Median)}.need(boundAccuracy)
+	need := steadyLoad{&cfg, cmp.Or(cfg.Rate, p.Values["throughput"].Median)}.need(r.boundAccuracy())
 	if cfg.LoadVaries() || !need.IsUnmet(cfg.Duration) {
 		return nil
 	}

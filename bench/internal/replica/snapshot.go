@@ -94,10 +94,22 @@ func (s *snapshotter) threshold() uint64 {
 		return max(least, s.size/32, 4*(s.size-uint64(g.Footprint())), 4*s.kept)
 	case g.InMemory:
 		return max(least, 16*s.size, 8*s.kept)
-	case g.KeyValue: // A longer log would multiply the disk space for a large state.
-		return max(least, s.size, uint64(2*g.Core.Retain), s.worthCheckpoint())
 	}
-	return max(least, 4*s.size, uint64(2*g.Core.Retain), s.worthCheckpoint())
+	return max(least, logForState(s.size, g.Core.Retain, g.KeyValue), s.worthCheckpoint())
+}
+
+// logForState returns how far a log on disk must grow to justify a snapshot of the given size.
+func logForState(size uint64, retain int, isKeyValue bool) uint64 {
+	if isKeyValue { // A longer log would multiply the disk space for a large state.
+		return max(size, uint64(2*retain))
+	}
+	return max(4*size, uint64(2*retain))
+}
+
+// SnapshotSpacing predicts the bytes that a replica logs on disk between two snapshots of the given size. backlog
+// is the most bytes of entries that wait for one sync.
+func SnapshotSpacing(size, backlog uint64, retain int, isKeyValue bool) uint64 {
+	return max(defaultCompact, logForState(size, retain, isKeyValue), 2*logPerCheckpoint*backlog)
 }
 
 // maxPrefaulted limits the bytes of log that all replicas of a cluster prefault together.
