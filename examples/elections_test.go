@@ -14,7 +14,7 @@ import (
 // The Python node supports simulated time, so it needs --network. HashiCorp's library does not.
 func TestIntegrationElectionsInRealTime(t *testing.T) {
 	for name, flags := range map[string][]string{
-		"python":    {"--exec", python(t, pythonSource), "--network=inproc"},
+		"python":    {"--exec", python(t, pythonSource), "--network=inproc", "--rate=40/s"},
 		"hashicorp": {"--exec", hashicorp(t)},
 	} {
 		args := []string{"elections", "--nodes=3", "--trials=2", "--election-timeout=400ms-800ms", "--heartbeat=40ms", "--format=json"}
@@ -25,6 +25,9 @@ func TestIntegrationElectionsInRealTime(t *testing.T) {
 		s := &e.Settings[0]
 		if s.OwnTimers() != (name == "hashicorp") {
 			t.Errorf("%s is labelled %q", name, s.Timeouts())
+		}
+		if name == "python" && (s.Series == nil || s.Series.Rate != 40) {
+			t.Errorf("--rate did not reach the series: %+v", s.Series)
 		}
 		slowest, _ := values.OfSetting(s, "election.first_commit.max")
 		if s.Series == nil || s.Trials != 2 || s.Unfinished > 0 || time.Duration(slowest.Value) < 200*time.Millisecond {

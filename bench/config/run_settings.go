@@ -110,8 +110,8 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 		Min:  1, Max: command.MaxGroups, Example: "48", Default: "1",
 		Field: func(c *Config) any { return positive{&c.Groups, 1, command.MaxGroups} },
 		Needs: needs(capability.Groups),
-		Except: except(simpleTrials.allowing("1"),
-			Exclusion{From: InAdvise, Reason: "it places a single group; remove the flag", Allows: "1"}),
+		Except: except(simpleTrials.unlessDefault(),
+			Exclusion{From: InAdvise, Reason: "it places a single group; remove the flag", AllowsDefault: true}),
 	},
 	{
 		Name: "active-groups", Group: "Cluster", Key: "cluster.active-groups",
@@ -181,9 +181,10 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 		Name: "alpha", Group: "Cluster", Key: "cluster.alpha",
 		Help: "number of log slots after which a membership change takes effect in Multi-Paxos. In a run with a membership change, it also limits the entries in flight",
 		Min:  1, Max: maxAlpha, Example: "256", Default: strconv.Itoa(smr.DefaultAlpha),
-		Field:  func(c *Config) any { return positive{&c.Alpha, smr.DefaultAlpha, maxAlpha} },
-		Needs:  needs(capability.Alpha),
-		Except: except(simpleTrials, Exclusion{From: InAdvise, Reason: "its runs have no membership changes"}),
+		Field: func(c *Config) any { return positive{&c.Alpha, smr.DefaultAlpha, maxAlpha} },
+		Needs: needs(capability.Alpha),
+		Except: except(simpleTrials,
+			Exclusion{From: InAdvise, Reason: "its runs have no membership changes", AllowsDefault: true}),
 	},
 	{
 		Name: "out-of-order", Group: "Cluster", Key: "cluster.out-of-order",
@@ -244,7 +245,7 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 			{Capability: capability.SyncPolicies, Value: "always"},
 			{Capability: capability.SyncPolicies, Value: "off"},
 		},
-		Except: except(simpleTrials.allowing("batch")),
+		Except: except(simpleTrials),
 	},
 	{
 		Name: "sync-latency", Group: "Cluster", Key: "storage.sync-latency",
@@ -290,7 +291,7 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 			{Capability: capability.TCPNetwork, Value: NetworkTCP},
 		},
 		Derive: defaultNetwork,
-		Except: except(chosenByAdvise.allowing(NetworkSim),
+		Except: except(chosenByAdvise.unlessDefault(),
 			unswept("simulated and live runs cannot share a curve; run one sweep per network")),
 	},
 	{

@@ -25,7 +25,8 @@ const (
 type Exclusion struct {
 	From   Use
 	Reason string // a clause that can follow "because"; it may end with advice
-	Allows string // a value that is accepted, because the command works that way in any case; may be empty
+	// AllowsDefault accepts the default of the setting, because the command works that way in any case.
+	AllowsDefault bool
 }
 
 // except lists the exclusions of a setting.
@@ -38,7 +39,7 @@ var (
 	simpleTrials = Exclusion{From: InElections,
 		Reason: "its trials do not have this option; use consbench run leader-crash"}
 	chosenByAdvise = Exclusion{From: InAdvise, Reason: "it chooses this itself; remove the flag"}
-	onlySimulated  = Exclusion{From: InAdvise, Reason: "it only simulates the built-in protocols"}
+	onlySimulated  = Exclusion{From: InAdvise, Reason: "it only simulates the built-in protocols", AllowsDefault: true}
 	ownBuild       = Exclusion{From: InGate, Reason: "remote processes accept requests only from their own build; " +
 		"save a result with each build (run -o) and use consbench compare"}
 	sharedBySides = Exclusion{From: InSide, Reason: "all sides share it"}
@@ -47,9 +48,9 @@ var (
 // unswept excludes a setting from --over. advice is the reason or an alternative.
 func unswept(advice string) Exclusion { return Exclusion{From: InAxis, Reason: advice} }
 
-// allowing returns e with an exception for one value.
-func (e Exclusion) allowing(value string) Exclusion {
-	e.Allows = value
+// unlessDefault returns e with [Exclusion.AllowsDefault].
+func (e Exclusion) unlessDefault() Exclusion {
+	e.AllowsDefault = true
 	return e
 }
 
@@ -61,7 +62,11 @@ func (s *Setting) ExcludedFrom(use Use) *Exclusion {
 // Accepts reports whether the setting can have a value in a use.
 func (s *Setting) Accepts(use Use, value string) bool {
 	e := s.ExcludedFrom(use)
-	return e == nil || (e.Allows != "" && e.Allows == s.spelling(value))
+	if e == nil || !e.AllowsDefault {
+		return e == nil
+	}
+	given := s.Value(new(Config))
+	return given.Set(s.spelling(value)) == nil && given.String() == s.usualValue()
 }
 
 // UsableIn returns the settings that can be given in a use.
