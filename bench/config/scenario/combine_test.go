@@ -46,7 +46,7 @@ func TestCombinations(t *testing.T) {
 			"network: {delay: 100ms}\ntimers: {election-timeout: 1s-2s}", "", "a.yaml rolling-upgrade",
 			"--delay 100ms --rate 2k/s --duration 9s --election-timeout 1s-2s --fault 'transfer to node 3 at 100ms' " +
 				"--fault 'crash node 1 at 1s for 1s' --fault 'crash node 2 at 3s for 1s' " +
-				"--fault 'transfer to node 1 at 4100ms' --fault 'crash node 3 at 5s for 1s'",
+				"--fault 'transfer to node 1 at 4.1s' --fault 'crash node 3 at 5s for 1s'",
 		},
 		{"cluster: {nodes: 7}", "", "a.yaml ring", "needs --nodes 5"},
 		{"network: {topology: wan9}", "", "a.yaml wan", "needs --topology wan5"},

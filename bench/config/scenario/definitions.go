@@ -52,6 +52,7 @@ var definitions = map[string]definition{
 	"move-region": {wins: []string{"leader"}, needs: []string{"nodes", "topology", "replica-regions"}},
 	// The rates and the size of the commands together exceed the capacity of its links.
 	"overload":           {wins: []string{"phase", "size", "mix", "think-time"}},
+	"packet-loss":        {wins: []string{"packets", "loss"}},
 	"partition-majority": anyCluster,
 	"partition-minority": anyCluster,
 	"quorum-loss":        fixedNodes,
