@@ -31,6 +31,7 @@ var severities = map[WarningCode]Severity{
 	WarnTopology:        SeverityQualifies,
 	WarnRateFile:        SeverityQualifies,
 	WarnLinkOrder:       SeverityQualifies,
+	WarnTCPBackoff:      SeverityQualifies,
 	WarnSocketBuffer:    SeverityQualifies,
 	WarnQueueFull:       SeverityQualifies,
 	WarnSaturated:       SeverityQualifies,

@@ -31,6 +31,7 @@ const (
 	WarnRateFile        WarningCode = "rate_file"        // the file of --rate-file may hold a counter, or has uneven rows
 	WarnLinkOrder       WarningCode = "link_order"       // in-order delivery added to the delay of messages
 	WarnSocketBuffer    WarningCode = "socket_buffer"    // a link carried more in a round trip than TCP does by default
+	WarnTCPBackoff      WarningCode = "tcp_backoff"      // an outage outlasted a cut below TCP
 	WarnQueueFull       WarningCode = "queue_full"       // messages were dropped because a queue was full
 	WarnSaturated       WarningCode = "saturated"        // a processor or a network interface was saturated
 	WarnThrottled       WarningCode = "throttled"        // the program used up its CPU quota

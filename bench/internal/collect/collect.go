@@ -157,6 +157,8 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	if r.Groups.Many() {
 		r.addGroups(run)
 	}
+	run.Warn(result.WarnTimers, r.retransmissionWarning(run))
+	run.Warn(result.WarnTCPBackoff, r.backoffWarning(run))
 	run.Wall = int64(time.Since(r.Started))
 	return run
 }

@@ -69,6 +69,10 @@ func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 		}
 		f.ID = i
 		log.Faults = append(log.Faults, f)
+		if backoff := r.backoffAfter(a); backoff > 0 {
+			f.Kind, f.Until = measure.Impairs, min(f.Until+backoff, r.To)
+			log.Faults = append(log.Faults, f)
+		}
 		if v := a.Action.Fault.Verb; v.Subject() == fault.OnStorage && v.Impact() == fault.Kills { // the replica returns without a vote
 			f.Kind, f.Until = measure.Disqualifies, smr.Never
 			log.Faults = append(log.Faults, f)

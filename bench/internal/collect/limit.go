@@ -172,6 +172,7 @@ func (d *diagnosis) decide() result.Bottleneck {
 	switch {
 	case openLoop && !d.overloaded && !clientsFull: // The period ended while many commands were on their way.
 		return besidesBusiest(result.ResourceRate, d.Config.Rate)
+	case d.tcp().Busy >= heldBack: // Lossy connections stall in turn, so more clients may only wait longer.
 	case (!openLoop || clientsFull) && d.seesAllResources():
 		return besidesBusiest(result.ResourceClients, float64(d.Config.Clients))
 	}

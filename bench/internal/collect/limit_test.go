@@ -41,7 +41,11 @@ func TestLimitOfLiveClosedLoop(t *testing.T) {
 		"a send buffer":    {waitsFor(measure.TCPSendBuffer, "cubic"), result.ResourceTCPSendBuffer},
 		"a receive window": {waitsFor(measure.TCPReceiveWindow, "cubic"), result.ResourceTCPReceiveWindow},
 		"a busy receiver":  {waitsFor(measure.TCPReceiveWindow, "cubic", cluster.Loop{Busy: 0.95, Node: 2}), result.ResourceCPU},
-		"TCP on loopback":  {waitsFor(measure.TCPCongestion, ""), result.ResourceClients},
+		"frequent congestion": {func(r *Run) {
+			waitsFor(measure.TCPCongestion, "cubic")(r)
+			r.Outcome.Recorded.Counters[measure.TCPCongestion] = uint64(second * 3 / 4)
+		}, result.ResourceUnknown},
+		"TCP on loopback": {waitsFor(measure.TCPCongestion, ""), result.ResourceClients},
 	} {
 		r := &Run{
 			Config:   &config.Config{Network: config.NetworkTCP, Processes: true, Nodes: 3, Clients: 64, Inflight: 1},

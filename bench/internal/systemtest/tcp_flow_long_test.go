@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 )
 
 // runOverTCP simulates a protocol with --packets cubic, and requires a CORRECT verdict. settings holds the names
@@ -43,6 +44,32 @@ func TestLongBurstOverLossyTCP(t *testing.T) {
 func TestLongRevocationsOverLossyTCP(t *testing.T) {
 	runOverTCP(t, "mencius", "delay 20ms loss 1% size 4KiB clients 512 duration 15s seed 6")
 	runOverTCP(t, "mencius", "delay 20ms loss 5% size 4KiB clients 256 duration 10s seed 3")
+}
+
+// TestLongBackoffOverTCP crashes one follower while the connection to the other has yet to resume after a cut.
+func TestLongBackoffOverTCP(t *testing.T) {
+	const settings, cut = "delay 20ms leader 1 rate 100/s duration 8s", "isolate node 2 at 1s for 2.5s"
+	r := runOverTCP(t, "raft", settings, cut, "crash node 3 at 3.7s")
+	if needless, _ := values.NeedlessElections(r); needless > 0 || len(r.Elections) == 0 {
+		t.Errorf("%d of %d elections were needless, want only failovers", needless, len(r.Elections))
+	}
+	if !r.Warned(result.WarnTCPBackoff) || runOverTCP(t, "raft", settings, cut).Warned(result.WarnTCPBackoff) {
+		t.Error("the run with the outage, and only that, must warn of TCP's backoff")
+	}
+}
+
+// TestLongShortTimeoutOverTCP checks the warning about false suspicions, and that its advice ends them.
+func TestLongShortTimeoutOverTCP(t *testing.T) {
+	const settings = "delay 20ms loss 1% size 4KiB duration 30s"
+	short := runOverTCP(t, "mencius", settings)
+	if !strings.Contains(strings.Join(short.Warnings, " "), "try --election-timeout 1s-2s") {
+		t.Errorf("the warnings are %q", short.Warnings)
+	}
+	long := runOverTCP(t, "mencius", settings+" election-timeout 1s-2s")
+	if long.Warned(result.WarnTimers) || long.Commands.Duplicates >= short.Commands.Duplicates {
+		t.Errorf("the advice leaves %d of %d duplicates, and the warnings %q",
+			long.Commands.Duplicates, short.Commands.Duplicates, long.Warnings)
+	}
 }
 
 // TestLongBacklogOverTCPDrains needs more than the usual time to settle, both after the warm-up and at the end.
