@@ -73,7 +73,8 @@ func (c *Config) validatePackets(v *validation, known []smr.Protocol) {
 		return
 	}
 	v.refuse(!c.RealPackets() && c.Packets != SimulatedPackets, "packets",
-		"a simulation models only %s; for %s, use a live run on Linux with --network tcp", SimulatedPackets, c.Packets)
+		"a simulation models only %s, not %s; use %[1]s or none, or a live run on Linux with --network tcp",
+		SimulatedPackets, c.Packets)
 	v.refuse(c.RealPackets() && c.Listen != "", "listen",
 		"cannot be combined with --packets, whose replicas are in a private network; remove it")
 	for _, system := range c.Systems(known) {

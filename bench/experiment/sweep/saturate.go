@@ -248,7 +248,8 @@ func (s *capacitySearch) measure(ctx context.Context, clients int, duration time
 		return s.lengthened, nil
 	}
 	cfg := s.config
-	cfg.Clients, cfg.Duration, cfg.Warmup = clients, max(duration, s.shortest), duration/warmupDivisor
+	cfg.Clients, cfg.Duration = clients, max(duration, s.shortest)
+	cfg.Warmup = max(duration/warmupDivisor, cfg.TCPWarmup())
 	run, err := s.runProbe(ctx, cfg)
 	if err != nil {
 		return p, err

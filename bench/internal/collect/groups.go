@@ -42,7 +42,8 @@ func (r *Run) addGroups(run *result.Run) {
 func (r *Run) pacingDelay(recorded *measure.Set, run *result.Run) string {
 	waited := int64(recorded.Counters[measure.ProbingMicroseconds]) * int64(time.Microsecond)
 	longest := run.Latency.Response.Max
-	if r.Config.Bandwidth > 0 || waited == 0 || longest == nil || waited < *longest/4 {
+	limitedByLoss := r.Config.Packets != "" && r.Config.Loss > 0 // No --bandwidth would describe such a link.
+	if r.Config.Bandwidth > 0 || limitedByLoss || waited == 0 || longest == nil || waited < *longest/4 {
 		return ""
 	}
 	return fmt.Sprintf("the nodes held back commands for %v in total while they estimated the capacity of their links, "+
