@@ -71,6 +71,9 @@ type Bottleneck struct {
 	Busiest Resource `json:"busiest,omitempty"`  // if the limit is the load or unknown, the resource with the highest utilization
 	FreeCPU bool     `json:"free_cpu,omitempty"` // the run was simulated, and work took no time
 
+	// BusyAtMost is set if this summarizes runs that the load limited, of which some were clearly less busy.
+	BusyAtMost bool `json:"busy_at_most,omitempty"`
+
 	// Batches is set if the resource, or else Busiest, is a CPU that would do less work per command under more
 	// load. Its utilization then does not show how much room is left.
 	Batches bool `json:"batches,omitempty"`

@@ -55,7 +55,9 @@ func TypicalBottleneck(all []*Bottleneck) *Bottleneck {
 	slices.SortStableFunc(all, func(a, b *Bottleneck) int { return cmp.Compare(a.Utilization(), b.Utilization()) })
 	typical := *all[len(all)/2]
 	if !typical.Saturated {
+		const noise = 0.05 // of a utilization, between seeds
 		typical = *all[len(all)-1]
+		typical.BusyAtMost = typical.BusyAtMost || typical.Busy > all[0].Busy+noise
 	}
 	for _, b := range all {
 		if b.Amount != typical.Amount {

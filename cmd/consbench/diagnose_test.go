@@ -11,7 +11,7 @@ func TestDiagnosisOfSavedRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const answer = "The best change is --apply-latency 500us, which raises the throughput from"
 	runLine(t, 0, "run --apply-latency 2ms --rate 1k/s -d 1s --warmup 0s -o plain.json")
-	report := runLine(t, 0, "run plain.json --diagnose -o diagnosed.json --html page.html", answer, "NO EFFECT 3 of 4 changes")
+	report := runLine(t, 0, "run plain.json --diagnose -o diagnosed.json --html page.html", answer, "NO EFFECT 3 of 4 single changes")
 	lacks(t, report, "still overloaded")
 	fileSays(t, "page.html", answer)
 	runLine(t, 0, "report diagnosed.json", answer)
@@ -32,5 +32,10 @@ func TestDiagnosisOfSavedRun(t *testing.T) {
 func TestDiagnosisRecommendsNothingForAFixedOutage(t *testing.T) {
 	report := runLine(t, 0, "run --diagnose --rate 100/s -d 4s --warmup 0s --fault 'disk stall all at 500ms for 3s'",
 		"No change was shown to improve the longest outage")
-	lacks(t, report, "TRY")
+	lacks(t, report, "TRY", "the last column")
+}
+
+func TestDiagnosisTriesGroupCommit(t *testing.T) {
+	runLine(t, 0, "run --diagnose --storage disk --fsync always --sync-latency 10ms --rate 1k/s -d 1s --warmup 0s",
+		"The best change is --fsync batch", "That ends the overload")
 }

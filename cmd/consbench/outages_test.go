@@ -67,3 +67,12 @@ func TestComparisonClaimsOnlyWhatItRanked(t *testing.T) {
 	runLine(t, 0, "compare raft raft:client-delay=5ms --apply-latency 200us --clients max --pairs 6",
 		"showed no significant difference in throughput, but response times were not ranked.")
 }
+
+func TestBacklogOutlastsItsCause(t *testing.T) {
+	const phases = "--phase 'steady 100/s for 2s; steady 1k/s for 1s; steady 400/s for 8s'"
+	mustMatch(t, runLine(t, 0, "run --apply-latency 2ms "+phases), `BOTTLENECK the state machine \(\d+% busy\) from 2.0\ds to 6`)
+
+	report := runLine(t, 0, "run --size 1KB --bandwidth 300KB/s --rate 200/s -d 8s --fault 'slow 50KB/s leader at 1s for 3s'",
+		"rom 1.00s to 4.00s", "hile a backlog drained after 4.00s")
+	lacks(t, report, "4.00s on")
+}

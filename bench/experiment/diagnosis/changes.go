@@ -45,6 +45,11 @@ var changes = []change{
 		c.SetSyncs(c.Syncs().Faster(factor), "")
 		relieveFaults(c, fault.DiskSlow, factor)
 	}},
+	{limit: "group commit", apply: func(c *config.Config, _ int) {
+		if c.Fsync == "always" {
+			c.Fsync = "batch"
+		}
+	}},
 	{limit: "disk bandwidth", resource: result.ResourceDisk, apply: func(c *config.Config, factor int) {
 		c.DiskBandwidth *= int64(factor)
 	}},

@@ -34,6 +34,8 @@ const (
 	// freshSeeds is the fewest that give a verdict. A gain that they leave undecided gets as many again.
 	freshSeeds = stat.MinPairs
 	looks      = 2
+	// tests counts those of a finalist: one of the means at each look, and one of the ranks at the last.
+	tests = looks + 1
 )
 
 // Options configure a diagnosis.
@@ -133,7 +135,7 @@ func (d *diagnoser) screenAndConfirm(ctx context.Context) {
 	d.rank()
 	open := lists.Filter(d.trials, func(t *trial) bool { return len(t.samples) == 1 && d.gain(t) >= d.LeastGain })
 	open = open[:min(len(open), finalists)]
-	level := (1 - stat.DefaultConfidence) / float64(looks*len(open)) // All tests share one significance level.
+	level := (1 - stat.DefaultConfidence) / float64(tests*len(open)) // All tests share one significance level.
 	for look := 1; look <= looks && len(open) > 0; look++ {
 		d.simulate(ctx, "confirming the best changes", open, 1+look*freshSeeds)
 		if ctx.Err() != nil {
@@ -167,8 +169,23 @@ func (d *diagnoser) decide(t *trial, level float64) bool {
 	if failed || l.B.AtLeast || values.Gain(d.Goal, *l.MeanA, *l.MeanB) < d.LeastGain {
 		return true
 	}
-	t.Confirmed = l.P != nil && *l.P <= level
+	t.Confirmed = l.P != nil && *l.P <= level || d.winsByRank(t, level)
 	return t.Confirmed
+}
+
+// winsByRank applies the signed-rank test at the last look. If the base collapses with some seeds, its variance hides
+// even a large gain from the test of the means.
+func (d *diagnoser) winsByRank(t *trial, level float64) bool {
+	var before, after []float64
+	for i := 1; i < len(t.samples); i++ {
+		a, knownBefore := d.base.samples[i].Values[d.Goal]
+		b, knownAfter := t.samples[i].Values[d.Goal]
+		if knownBefore && knownAfter {
+			before, after = append(before, a), append(after, b)
+		}
+	}
+	e, err := stat.Paired(before, after, stat.DefaultConfidence)
+	return err == nil && e.Pairs > freshSeeds && e.P <= level && values.Gain(d.Goal, 1, e.Value) >= d.LeastGain
 }
 
 // likeliestPairs returns the pairs of trials to combine. A pair is likely if one change relieves what limited the base,

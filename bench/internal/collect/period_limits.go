@@ -189,6 +189,9 @@ func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottl
 	if worst.Is(result.ResourceOutage) {
 		extendOutage(&worst, periods)
 	}
+	if worst.Saturated {
+		extendSaturation(&worst, periods)
+	}
 	differs := func(p result.Period) bool {
 		return !p.Limit.Is(worst.Resource) || p.PartlyLimited() || worst.SyncBound && !p.Limit.SyncBound
 	}
@@ -207,9 +210,36 @@ func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottl
 		worst.AtOtherTimes = new(*mostHarmful(incidents, periods).Limit)
 		if worst.AtOtherTimes.Is(result.ResourceOutage) {
 			extendOutage(worst.AtOtherTimes, periods)
+		} else if worst.AtOtherTimes.Saturated {
+			extendSaturation(worst.AtOtherTimes, periods)
 		}
 	}
 	return &worst
+}
+
+// extendSaturation extends b over all periods that its resource limited, because a backlog outlasts the phase or the
+// fault that caused it. The evidence becomes the mean over those that have the same kind of evidence.
+func extendSaturation(b *result.Bottleneck, periods []result.Period) {
+	limits := lists.Map(periods, func(p result.Period) *result.Bottleneck { return p.Limit })
+	limits = lists.Filter(limits, func(l *result.Bottleneck) bool { return l.Is(b.Resource) })
+	b.Length = 0
+	var sum result.Bottleneck
+	for _, l := range limits {
+		b.From, b.Until, b.Length = min(b.From, l.From), max(b.Until, l.Until), b.Length+l.Length
+		b.Leader = b.Leader && l.Leader
+		if l.Node != b.Node {
+			b.Node = 0
+		}
+		if weight := float64(l.Length); (l.Busy == 0) == (b.Busy == 0) {
+			sum.Length += l.Length
+			sum.Busy += float64(weight * l.Busy)
+			sum.Waiting += float64(weight * l.Waiting)
+			sum.CPU += float64(weight * l.CPU)
+			sum.Interface += float64(weight * l.Interface)
+		}
+	}
+	total := float64(sum.Length)
+	b.Busy, b.Waiting, b.CPU, b.Interface = sum.Busy/total, sum.Waiting/total, sum.CPU/total, sum.Interface/total
 }
 
 // extendOutage extends b over the adjacent periods in which the same outage had begun or continued.

@@ -36,6 +36,9 @@ func TestLongDiagnosisHoldsOnFreshSeeds(t *testing.T) {
 			best := d.Best()
 			if best == nil {
 				t.Logf("no change improves %s; replay: %s", d.Goal, replayCommand(cfg))
+				for _, c := range append([]result.Intervention{d.Base}, d.Changes...) {
+					t.Logf("%v gives %g; tried on fresh seeds: %v %s", c.Flags, c.Sample.Values[d.Goal], c.Fresh != nil, c.Sample.Detail)
+				}
 				return
 			}
 			changed, err := config.Read(best.Config)

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -91,11 +92,15 @@ func changesInPeriod(c *config.Config, r *result.Run, before *result.Period, i i
 	usual, known := reliableMedian(before, "response")
 	length := float64(p.Length) / float64(max(p.Occurrences, 1))
 	longEnough := known && length >= max(degradedResponses*usual.Value, float64(briefestDegradation))
-	if p.From < before.Until || p.Outage || !longEnough || !sameLoad(c, before, p) {
+	// A period can end in an outage after a long time of slow responses, which no gap explains.
+	median, _ := values.OfLatency(new(p.Latencies().Response), "p50")
+	ofWrites, _ := values.Of(r, "write.unavailable")
+	onlyOutage := p.Outage && median.Value <= degradedFactor*max(float64(r.Unavailable), ofWrites.Value)
+	if p.From < before.Until || onlyOutage || !longEnough || !sameLoad(c, before, p) {
 		return nil
 	}
 	add := func(metric string, was, is values.Figure) {
-		evidence := Evidence{Before: was, Value: is, Subject: periodText(r, i)}
+		evidence := Evidence{Before: was, Value: is, Subject: periodText(c, r, i)}
 		changes = append(changes, Finding{Metrics: []string{metric}, From: p.From, Until: p.Until, Evidence: evidence})
 	}
 	if isClosedLoop(*c) && before.Throughput != nil && p.Throughput != nil {
@@ -118,12 +123,14 @@ func changesInPeriod(c *config.Config, r *result.Run, before *result.Period, i i
 }
 
 // periodText names the time of period i.
-func periodText(r *result.Run, i int) string {
+func periodText(c *config.Config, r *result.Run, i int) string {
 	p := &r.Periods[i]
 	span := "from " + doc.Seconds(p.From) + " to " + doc.Seconds(p.Until)
 	switch {
 	case p.Occurrences > 1:
 		return "in " + doc.Plural(p.Occurrences, "period") + " " + span
+	case p.Until >= r.Measured && c.Rate > 0 && !p.Steady && float64(p.Offered) < overload.KeepsUp*float64(p.Completed):
+		return "while a backlog drained after " + doc.Seconds(p.From)
 	case p.Until >= r.Measured:
 		return sinceText(r, i)
 	}

@@ -51,8 +51,11 @@ func diagnoses(runs []namedRun) (blocks []doc.Block) {
 		shown := lists.Filter(d.Changes, func(c result.Intervention) bool { return hasEffect(d, &c, metrics) })
 		blocks = append(blocks, doc.Finding(answer))
 		if len(shown) > 0 {
-			blocks = append(blocks, changeTable(d, shown, metrics), doc.Note(fmt.Sprintf(
-				"seed %d; the last column is the change in %s", r.Seed, diagnosedMetrics[d.Goal].phrase)))
+			note := fmt.Sprintf("seed %d, with each limit relieved by a factor of up to %d", r.Seed, d.Factor)
+			if d.Best() != nil {
+				note += "; the last column is the change in " + diagnosedMetrics[d.Goal].phrase
+			}
+			blocks = append(blocks, changeTable(d, shown, metrics), doc.Note(note))
 		}
 		blocks = append(blocks, diagnosisFacts(r, metrics))
 	}
@@ -93,6 +96,22 @@ func diagnosisAnswer(d *result.Diagnosis, metrics []string) string {
 	before, after := values.Figure{Value: a.Value, AtLeast: a.AtLeast}, values.Figure{Value: b.Value}
 	text := fmt.Sprintf("%s%s, which %s (means of %d fresh seeds).",
 		start, strings.Join(best.Flags, " "), movement(d.Goal, before, after), best.Fresh.B.Count)
+	return text + consequences(d, best, metrics)
+}
+
+// consequences returns further sentences about the best change, each after a space.
+func consequences(d *result.Diagnosis, best *result.Intervention, metrics []string) (text string) {
+	const tail = "response.p99"
+	if d.Base.Sample.Overload != "" && !d.Base.Sample.Stalled && best.Sample.Overload == "" {
+		text += " That ends the overload"
+		if d.Goal != tail && gainIn(d, best, tail) > sideEffect {
+			text += ", and " + movement(tail, figureIn(&d.Base, tail), figureIn(best, tail))
+		}
+		text += "."
+	}
+	if d.Base.Sample.Faults > 0 && (d.Goal == tail || d.Goal == "response.mean") {
+		text += " If the slow commands come from one incident, a longer run shows less of that gain, or none."
+	}
 	for _, metric := range metrics {
 		if gainIn(d, best, metric) < -sideEffect {
 			text += " It also " + movement(metric, figureIn(&d.Base, metric), figureIn(best, metric)) + "."
@@ -142,9 +161,10 @@ func gainIn(d *result.Diagnosis, c *result.Intervention, metric string) float64 
 	return values.Gain(metric, before, after)
 }
 
+// hasEffect reports whether a change gets a row. A pair needs to be promising, or it would repeat the row of one half.
 func hasEffect(d *result.Diagnosis, c *result.Intervention, metrics []string) bool {
 	moved := func(metric string) bool { return math.Abs(gainIn(d, c, metric)) >= visibleEffect }
-	return c.Sample.Status == result.Good && (c.Fresh != nil || slices.ContainsFunc(metrics, moved))
+	return c.Sample.Status == result.Good && (c.Fresh != nil || len(c.Limits) == 1 && slices.ContainsFunc(metrics, moved))
 }
 
 // changeTable returns a row for the base and for each of the shown changes.
@@ -198,8 +218,8 @@ func diagnosisFacts(r namedRun, metrics []string) (facts doc.Facts) {
 		problem := cmp.Or(strings.Join(c.Flags, " "), "no change") + ": " + wording.OneLine(c.Sample.Detail)
 		switch c.Sample.Status {
 		case result.Good:
-			if c.Limits != nil && !hasEffect(d, &c, metrics) {
-				idle = append(idle, strings.Join(c.Limits, " with "))
+			if len(c.Limits) == 1 && !hasEffect(d, &c, metrics) {
+				idle = append(idle, c.Limits[0])
 			}
 		case result.Incorrect:
 			facts = slices.Concat(facts, doc.Bad.Labeled("Incorrect", problem), doc.Command("Replay", c.Rerun))
@@ -207,8 +227,13 @@ func diagnosisFacts(r namedRun, metrics []string) (facts doc.Facts) {
 			failed = append(failed, problem)
 		}
 	}
+	pairs := lists.Count(d.Changes, func(c result.Intervention) bool { return len(c.Limits) > 1 })
 	if len(idle) > 0 {
-		facts.Add("No effect", fmt.Sprintf("%d of %s: %s", len(idle), doc.Plural(len(d.Changes), "change"), doc.And(idle)))
+		singles := doc.Plural(len(d.Changes)-pairs, "single change")
+		facts.Add("No effect", fmt.Sprintf("%d of %s: %s", len(idle), singles, doc.And(idle)))
+	}
+	if pairs > 0 {
+		facts.Add("Pairs", fmt.Sprintf("%d tried; only the promising ones are shown", pairs))
 	}
 	facts = append(facts, wording.LabeledLines("No result", doc.Doubt, failed)...)
 	if r.file.config.Topology != "" {

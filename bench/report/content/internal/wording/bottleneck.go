@@ -57,10 +57,14 @@ func busiest(b *result.Bottleneck) string {
 	if b.Busiest.IsTCP() {
 		return fmt.Sprintf(" (data waited for %s %.0f%% of the time)", noun, 100*b.Busy)
 	}
-	if b.Batches && b.Busy >= seemsFull {
-		return fmt.Sprintf(" (%s was %.0f%% busy, but more load makes batches larger and cheaper)", noun, 100*b.Busy)
+	share := fmt.Sprintf("%.0f%%", 100*b.Busy)
+	if b.BusyAtMost {
+		share = "up to " + share
 	}
-	return fmt.Sprintf(" (%s was %.0f%% busy)", noun, 100*b.Busy)
+	if b.Batches && b.Busy >= seemsFull {
+		return fmt.Sprintf(" (%s was %s busy, but more load makes batches larger and cheaper)", noun, share)
+	}
+	return fmt.Sprintf(" (%s was %s busy)", noun, share)
 }
 
 // resourceNouns names the values of [result.Bottleneck.Busiest].
