@@ -39,6 +39,7 @@ func allParts() []part {
 		{"flow/groups", systemTests, "TestFlowOverloadWithGroups", sampleFlags, 2000, 250},
 		{"flow/group-faults", systemTests, "TestFlowOverloadWithGroupsAndFaults", sampleFlags, 2000, 100},
 		{"flow/loss", systemTests, "TestFlowLoss", sampleFlags, 2000, 125},
+		{"flow/tcp", systemTests, "TestLongFaultsOverTCP", sampleFlags, 2000, 250},
 		{"flow/recovery", systemTests, "TestFlowRecovery", sampleFlags, 2000, 250},
 
 		{"relations/links", systemTests, "TestRelationFasterLink", sampleFlags, 2000, 200},

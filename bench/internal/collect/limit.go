@@ -152,7 +152,7 @@ func (r *Run) mayBeOutage(gap measure.Gap) bool {
 
 // mayCause reports whether a gap overlaps a fault, or the election that may follow its end.
 func (r *Run) mayCause(f *inject.Applied, gap measure.Gap) bool {
-	return gap.To > smr.Time(f.Record.At) && gap.From-smr.Time(r.Config.ElectionMax) < f.Until
+	return gap.To > smr.Time(f.Record.At) && gap.From-smr.Time(r.Config.ElectionMax)-r.backoffAfter(f) < f.Until
 }
 
 // decide names the limit. A cluster that keeps up with an open loop is limited by the rate, however busy it is.

@@ -8,27 +8,20 @@ import (
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
 
-const (
-	// minRetransmission is how much longer than a round trip Linux waits before a retransmission timeout.
-	minRetransmission = 200 * time.Millisecond
-	// maxBackoff is the longest silence after a cut, if dead connections are replaced after five seconds.
-	maxBackoff = smr.Time(3 * time.Second)
-)
-
-// backoffAfter returns for how long TCP can stay silent after a fault has ended. It doubles the time between its
-// retries, so the next one can be as far away as the start of the cut. It returns 0 unless f cut links below TCP.
+// backoffAfter returns the [outage.Backoff] of a fault that cut links and has ended, and otherwise 0.
 func (r *Run) backoffAfter(f *inject.Applied) smr.Time {
 	scheduled := f.Action.Fault
 	cuts := len(f.Effect.Links) > 0 && (scheduled.Verb.Impact() == fault.Cuts || scheduled.Silences())
-	if r.Config.Packets == "" || !cuts || f.Until >= r.To-r.From {
+	if !cuts || f.Until >= r.To-r.From {
 		return 0
 	}
-	return min(f.Until-smr.Time(f.Record.At)+smr.Time(minRetransmission), maxBackoff)
+	return smr.Time(outage.Backoff(r.Config, int64(f.Until)-f.Record.At))
 }
 
 // backoffWarning explains the first gap that outlasted a cut by more than an election, or returns "".
@@ -55,7 +48,7 @@ func (r *Run) backoffWarning(run *result.Run) string {
 // for the packets that were lost. Otherwise it returns "".
 func (r *Run) retransmissionWarning(run *result.Run) string {
 	c := r.Config
-	pause := minRetransmission + c.Trip()
+	pause := outage.MinRetransmission + c.Trip()
 	enough := (3*pause + c.Heartbeat).Truncate(time.Second) + time.Second // It allows for two timeouts in a row.
 	hasOtherCause := slices.ContainsFunc(r.injected(), func(f *inject.Applied) bool {
 		scheduled := f.Action.Fault

@@ -4,11 +4,13 @@ package systemtest
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
 )
 
@@ -56,6 +58,46 @@ func TestLongBackoffOverTCP(t *testing.T) {
 	if !r.Warned(result.WarnTCPBackoff) || runOverTCP(t, "raft", settings, cut).Warned(result.WarnTCPBackoff) {
 		t.Error("the run with the outage, and only that, must warn of TCP's backoff")
 	}
+}
+
+// TestLongLateElectionOverTCP has an election that begins only when the connections resume after a cut.
+func TestLongLateElectionOverTCP(t *testing.T) {
+	c := configFromFlags(t, strings.Fields("packets cubic delay 20ms rate 100/s duration 10s"))
+	c.Faults = []string{"partition {1} | {2} | {3} at 1s for 2s"}
+	if gaps := outage.Unscheduled(&c, runReplayable(t.Context(), t, c)); len(gaps) > 0 {
+		t.Errorf("the fault does not explain %+v", gaps)
+	}
+}
+
+// TestLongFaultsOverTCP draws loss, faults and a log that is short enough for snapshots. Every run must be
+// linearizable, and must answer all commands once the faults have ended.
+func TestLongFaultsOverTCP(t *testing.T) {
+	eachSeed(t, protocols, 3, func(c *flowCase, seed uint64) {
+		c.Rand = rand.New(rand.NewPCG(seed, 0))
+		flags := []string{
+			"packets", "cubic", "protocol", c.protocol.Name, "seed", fmt.Sprint(seed), "check", "linearizable",
+			"warmup", "0s", "duration", "14s", "rate", "100/s", "clients", "16",
+			"nodes", oneOf(c, "3", "3", "5"), "size", oneOf(c, "256B", "1KiB", "4KiB"),
+			"delay", oneOf(c, "1ms", "5ms", "20ms"), "loss", oneOf(c, "0%", "0.5%", "2%"),
+			"retain", oneOf(c, "64KiB", "4MiB"), "window", oneOf(c, "256KiB", "8MiB"),
+			"election-timeout", oneOf(c, "150ms-300ms", "500ms-1s"),
+		}
+		if !c.protocol.Leaderless {
+			flags = append(flags, "groups", oneOf(c, "1", "1", "4"))
+		}
+		c.Config = configFromFlags(c.T, flags)
+		for _, node := range c.Perm(c.Nodes)[:1+c.IntN(3)] {
+			action := oneOf(c, "crash", "crash", "pause", "isolate", "loss 20%", "slow 1Mbit/s", "delay 100ms")
+			c.Faults = append(c.Faults,
+				fmt.Sprintf("%s node %d at %v for %v", action, node+1, c.millis(500, 4000), c.millis(100, 7000)))
+		}
+		c.Drain = 2 * time.Minute // The load may exceed what the lossy links carry.
+		r := runReplayable(c.Context(), c.T, c.Config)
+		if k := r.Commands; k.Acknowledged == 0 || k.Acknowledged != k.Offered {
+			c.Errorf("%d of %d commands were acknowledged", k.Acknowledged, k.Offered)
+		}
+		c.Logf("%d snapshots, %d resets", r.Totals.Installs, r.TCP.Abandoned)
+	})
 }
 
 // TestLongShortTimeoutOverTCP checks the warning about false suspicions, and that its advice ends them.

@@ -25,6 +25,11 @@ const (
 	Pause = 50 * time.Millisecond
 	// busyPause replaces Pause for a gap that no fault explains, because a busy machine is then the likeliest cause.
 	busyPause = time.Second
+
+	// MinRetransmission is how much longer than a round trip Linux's TCP waits before a retransmission timeout.
+	MinRetransmission = 200 * time.Millisecond
+	// maxBackoff is the longest silence after a cut, if dead connections are replaced after five seconds.
+	maxBackoff = 3 * time.Second
 )
 
 // Ordinary returns the nanoseconds for which a run can lack acknowledgements only because its commands take
@@ -80,11 +85,20 @@ func Unscheduled(c *config.Config, r *result.Run) []result.Gap {
 	})
 }
 
+// Backoff returns the nanoseconds for which TCP can stay silent after a fault of the given length. It doubles the
+// time between its retries, so the next one can be as far away as the start of the fault. It is 0 without --packets.
+func Backoff(c *config.Config, length int64) int64 {
+	if c.Packets == "" {
+		return 0
+	}
+	return min(length+int64(MinRetransmission), int64(maxBackoff))
+}
+
 // isScheduled reports whether a gap overlaps a cold start, a fault or an operation, or begins within aftermath
-// nanoseconds of its end. An election can follow that late.
+// nanoseconds of its end or of TCP's backoff. An election can follow that late.
 func isScheduled(c *config.Config, r *result.Run, g result.Gap, aftermath int64) bool {
 	meets := func(from int64, until *int64) bool {
-		return from < g.Until && (until == nil || g.From < *until+aftermath)
+		return from < g.Until && (until == nil || g.From < *until+Backoff(c, *until-from)+aftermath)
 	}
 	return c.Cold && g.From < aftermath ||
 		slices.ContainsFunc(injected(r), func(f result.Fault) bool { return meets(f.At, f.Until) }) ||
