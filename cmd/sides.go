@@ -149,7 +149,13 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 		config.OpenLoopAcrossRegions(fresh)
 	}
 	config.ShareNetwork(c.protocols, fresh...)
+	setsPause := func(in *config.Input) bool { return in.IsSet("think-time") }
+	chosePause := slices.ContainsFunc(fresh, setsPause) || stored != nil
 	config.ShareWorkload(fresh, stored)
+	if !chosePause && slices.ContainsFunc(fresh, setsPause) {
+		c.warn("all sides get --think-time " + config.IndependentClients + ", because one has blocking syncs; " +
+			"their figures may differ from those of consbench run")
+	}
 	c.noEffect = config.NoEffect(c.protocols, fresh...)
 	if len(fresh) == 0 {
 		c.noEffect = c.unusedWithSavedSides()

@@ -52,7 +52,7 @@ func TestIndependentClients(t *testing.T) {
 	expectFigure(t, run, "throughput", 76, 0.25)
 	expectFigure(t, run, "response.p50", 210e6, 0.25)
 
-	runLine(t, 0, "compare raft raft:blocking-sync=true --pairs 6 "+flags, "100ms to 150ms")
+	runLine(t, 0, "compare raft raft:blocking-sync=true --pairs 6 "+flags, "100ms to 150ms", "all sides get --think-time")
 }
 
 func TestResultWithoutThinkTimeKeepsItsClients(t *testing.T) {
@@ -65,5 +65,6 @@ func TestResultWithoutThinkTimeKeepsItsClients(t *testing.T) {
 func TestThinkTimeInput(t *testing.T) {
 	runLine(t, 2, "run --think-time 2m", "--think-time", "use 0s to 1m")
 	runLine(t, 0, "run --think-time 1ms --rate 100/s -d 1s", "has no effect without a closed loop")
+	runLine(t, 0, "run --think-time 1m --clients 2", "all clients were pausing")
 	runLine(t, 0, "run --think-time 10ms -n 1 -d 1s", "6,400")
 }
