@@ -16,6 +16,8 @@ const (
 	mostNoise        = 0.03 // the standard error of one run
 	// seedEffect is a difference between two seeds that a standard error of mostNoise rarely explains.
 	seedEffect = 0.08
+	// contending is the share of the peak from which a short probe might be the best one in a longer run.
+	contending = 0.75
 	// lengthStep multiplies the duration after a failed test, which halves the noise.
 	lengthStep = 4
 )
@@ -42,7 +44,7 @@ func (s *capacitySearch) lengthenProbes(ctx context.Context) (resume int, err er
 		return 0, err
 	}
 	for i, p := range s.probes {
-		isNearPeak := p.Busy >= result.Saturation || p.Throughput > s.lengthened.Throughput*3/4
+		isNearPeak := p.Busy >= result.Saturation || p.Throughput > contending*s.lengthened.Throughput
 		if p == chosen || isNearPeak {
 			s.probes = s.probes[:i]
 			return p.Clients, nil
@@ -51,7 +53,8 @@ func (s *capacitySearch) lengthenProbes(ctx context.Context) (resume int, err er
 	return 0, nil
 }
 
-// planFinalRun sets the duration that the peak needs, and the part of it that the budget allows.
+// planFinalRun sets the duration that the peak needs, and the part of it that the budget allows. It may
+// correct the choice of clients.
 func (s *capacitySearch) planFinalRun(ctx context.Context, found *result.Capacity) (err error) {
 	chosen := s.chosen()
 	need, longest := s.needAt(chosen, peakAccuracy, s.budget())
@@ -61,7 +64,29 @@ func (s *capacitySearch) planFinalRun(ctx context.Context, found *result.Capacit
 		need, err = s.testSteadiness(ctx, need, longest)
 	}
 	found.Need, found.Planned = need, min(need.Duration, longest)
+	if err == nil && need.Cause == result.NeedVariation {
+		err = s.repeatContenders(ctx, min(need.Duration, longest)/lengthStep)
+		found.Clients = s.chosen().Clients
+	}
 	return err
+}
+
+// repeatContenders measures the probes near the best one again for the given duration. If the throughput varies
+// much, luck has decided among them.
+func (s *capacitySearch) repeatContenders(ctx context.Context, duration time.Duration) error {
+	s.shortest, s.lengthened = duration, result.CapacityProbe{}
+	least := contending * s.best().Throughput
+	for i, p := range s.probes {
+		if p.Throughput < least || 2*time.Duration(p.Measured) > duration {
+			continue
+		}
+		longer, err := s.measure(ctx, p.Clients, probeLength(&s.config, p))
+		if err != nil {
+			return err
+		}
+		s.probes[i] = longer
+	}
+	return nil
 }
 
 // testSteadiness finds the variation that the settings do not predict, such as that of lost messages. The chosen
@@ -74,7 +99,8 @@ func (s *capacitySearch) testSteadiness(ctx context.Context, need result.Need, l
 		return need, nil
 	}
 	cfg := s.config
-	cfg.Clients, cfg.Duration, cfg.Warmup = chosen.Clients, max(usual, need.Duration), usual/warmupDivisor
+	cfg.Clients, cfg.Duration = chosen.Clients, max(usual, need.Duration)
+	cfg.Warmup = max(usual/warmupDivisor, cfg.TCPWarmup())
 	for shorter := chosen.Throughput; ; {
 		longer := needOf(lengthStep*cfg.Duration.Seconds(), result.NeedVariation)
 		reseeded := cfg

@@ -3,15 +3,18 @@
 package sweep_test
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/sweep"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/sample"
 )
 
@@ -25,8 +28,8 @@ var peakSettings = []struct {
 	{"protocol", 1, "raft|multipaxos|paxos|mencius|epaxos"},
 	{"nodes", 0.25, "5"},
 	{"groups", 0.1, "2|8"},
-	{"batch", 0.15, "1|16"},
-	{"window", 0.3, "256KiB|1MiB"},
+	{"batch", 0.5, "1|16|64"},
+	{"window", 0.7, "256KiB|1MiB"},
 
 	{"size", 1, "200B|1KiB|4KiB|100B-4KiB|200B=90%,8KiB=10%|200B=99%,32KiB=1%|500B=99.9%,128KiB=0.1%"},
 	{"inflight", 0.15, "2|8"},
@@ -52,6 +55,7 @@ var peakSettings = []struct {
 	{"delay", 0.5, "100us|500us|5ms"},
 	{"jitter", 0.3, "0s|100us|2ms"},
 	{"loss", 0.25, "0.1%|1%|5%"},
+	{"packets", 0.15, "cubic"},
 	{"client-delay", 0.15, "100us|2ms"},
 	{"topology", 0.15, "wan5"},
 }
@@ -81,11 +85,33 @@ type peak struct {
 	isUncertain bool
 }
 
+// mostSearchWork limits the commands, events and kilobytes of one search to what takes about ten seconds.
+const mostSearchWork = 5e6
+
 // findPeak searches with a sixteenth of the usual budget, so more of its peaks are uncertain than those of users.
+// It skips the case if the search exceeds mostSearchWork.
 func findPeak(t *testing.T, cfg bench.Config) peak {
 	t.Helper()
-	o := sweep.Options{Run: carryOut, Budget: 1e6}
-	found, err := sweep.FindCapacities(t.Context(), o, cfg.Protocols, []bench.Config{cfg})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	work := 0.0
+	o := sweep.Options{Budget: 1e6}
+	o.Run = func(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
+		if work > mostSearchWork {
+			cancel()
+			return nil, ctx.Err()
+		}
+		file, err := carryOut(ctx, cfg, p)
+		if err == nil {
+			run := &file.Runs[0]
+			work += float64(run.Commands.Offered + run.Totals.Events + run.Totals.LogBytes/1000)
+		}
+		return file, err
+	}
+	found, err := sweep.FindCapacities(ctx, o, cfg.Protocols, []bench.Config{cfg})
+	if ctx.Err() != nil {
+		t.Skip("the search takes too much work")
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -102,8 +128,15 @@ func findPeak(t *testing.T, cfg bench.Config) peak {
 func TestLongPeaksHold(t *testing.T) {
 	holds := sample.Share{Name: "a peak without a mark holds within 10%", Limit: 0.05}
 	certain := sample.Share{Name: "a peak is not marked as uncertain", Limit: 0.4}
+	affordable := sample.Share{Name: "a case stays within the limit on work", Limit: 0.2}
 	for _, seed := range sample.Seeds(3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			affordable.Cases++
+			defer func() {
+				if t.Skipped() {
+					affordable.Misses++
+				}
+			}()
 			cfg := drawPeak(seed)
 			t.Log(strings.Join(config.Command("run", config.RerunFlags(cfg)), " "))
 			first := findPeak(t, cfg)
@@ -129,4 +162,25 @@ func TestLongPeaksHold(t *testing.T) {
 	}
 	sample.Judge(t, holds)
 	sample.Judge(t, certain)
+	sample.Judge(t, affordable)
+}
+
+// TestLongRateWithSnapshots has a disk that spends half of its time on snapshots, but none in the first seconds.
+func TestLongRateWithSnapshots(t *testing.T) {
+	const sustainable = 1e6 / 2 / 1024
+	o := rateSearch(t, "300..1200", "p50<=1h", func(c *bench.Config) {
+		c.Storage, c.DiskBandwidth, c.Retain, c.Window = config.StorageDisk, 1e6, 256<<10, 128<<10
+		c.KeyDistribution, c.Keys, c.Size = "uniform", 8000, 1000
+		c.Arrival, c.Clients = "constant", 16
+		c.ElectionMin, c.ElectionMax = 5*time.Second, 10*time.Second
+	})
+	o.Precision = 0.05
+	if found := run(t, o).Curves[0].Found; found.Uncertain == nil || found.Uncertain.Cause != result.NeedSnapshots {
+		t.Errorf("with a fixed duration, the search found %+v", found)
+	}
+	o.ChooseDuration = true
+	curve := &run(t, o).Curves[0]
+	if got := number(t, curve, curve.Found.Value); math.Abs(got/sustainable-1) > 0.1 || curve.Found.Uncertain != nil {
+		t.Errorf("found %+v, want %.0f/s within 10%%", curve.Found, sustainable)
+	}
 }
