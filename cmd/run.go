@@ -54,6 +54,7 @@ const runExamples = `  consbench run
   consbench run -p raft,paxos -n 5 -d 30s --fault 'crash leader every 3s for 1s'
   consbench run -p raft,multipaxos --network tcp --clients max
   consbench run --network tcp --rate 10k/s -d 10s -o result.json
+  consbench run --bandwidth 10Mbit/s --size 1KiB --rate 2k/s --diagnose
   consbench run -p multipaxos -n 5 --q1 4 --q2 2 --delay 10ms`
 
 const runEnding = `

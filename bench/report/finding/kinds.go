@@ -42,6 +42,10 @@ var kinds = []kind{
 		return fmt.Sprintf("the cluster fell behind %s %s, and the response time rose to %s", f.Detail, f.Subject, timeText(f.Value))
 	}},
 	{result.FindingSlowRecovery, slowRecovery, func(f Finding) string { return notRecovered + f.Detail }},
+	{result.FindingDegraded, degraded, func(f Finding) string { return changeText(f) + f.Detail }},
+	{result.FindingNeedlessElections, needlessElections, func(f Finding) string {
+		return "the cluster held " + doc.Plural(f.Count, "election") + " " + f.Detail
+	}},
 	{result.FindingUnscheduledOutage, unscheduledOutage, func(f Finding) string {
 		text := fmt.Sprintf("no %s were acknowledged for %s from %s, although no scheduled fault was in force",
 			f.Subject, timeText(f.Value), doc.Seconds(f.From))
@@ -49,10 +53,6 @@ var kinds = []kind{
 			text += fmt.Sprintf(" (the longest of %d such outages)", f.Count)
 		}
 		return text
-	}},
-	{result.FindingDegraded, degraded, func(f Finding) string { return changeText(f) + f.Detail }},
-	{result.FindingNeedlessElections, needlessElections, func(f Finding) string {
-		return "the cluster held " + doc.Plural(f.Count, "election") + " " + f.Detail
 	}},
 	{result.WarnOperation, incompleteOperations, func(f Finding) string {
 		return f.Subject + " did not complete: " + f.Detail
