@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -129,7 +130,7 @@ func (r *runner) recorded(p period, end ending, last stopped) *collect.Run {
 		Operations: p.operations,
 		Before:     p.atStart,
 		CPU:        p.atEnd.Usage.Sub(p.atStart.Usage).CPU,
-		NodesAtEnd: p.atEnd.Nodes,
+		NodesAtEnd: cmp.Or(p.atEnd.Nodes, p.atEnd.Servers),
 		Wall:       p.wall,
 		Processors: p.processors,
 		Load:       p.load,

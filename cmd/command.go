@@ -130,6 +130,9 @@ func (p program) cobraCommand(k command) *cobra.Command {
 		Aliases:           k.aliases,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		Args: func(c *cobra.Command, args []string) error {
+			if err := in.checkOmittedValues(); err != nil {
+				return err
+			}
 			return in.withExecAdvice(args, k.refuseArgs(c, args))
 		},
 		RunE: func(c *cobra.Command, args []string) error {
@@ -203,6 +206,16 @@ func (p program) registerCompletions(c *cobra.Command, settings config.Settings)
 	if settings.Find("fault") != nil {
 		_ = c.RegisterFlagCompletionFunc("fault", cobra.FixedCompletions(fault.Openings(), cobra.ShellCompDirectiveNoSpace|cobra.ShellCompDirectiveNoFileComp))
 	}
+}
+
+// checkOmittedValues reports a flag that has taken the next flag as its value, as in --packets --loss 1%.
+func (in *invocation) checkOmittedValues() error {
+	for _, s := range in.Settings {
+		if next, isFlag := strings.CutPrefix(in.Text(s.Name), "--"); isFlag && in.Settings.Find(next) != nil {
+			return fmt.Errorf("--%s: needs a value, such as --%[1]s %s", s.Name, config.Quote(s.Example))
+		}
+	}
+	return nil
 }
 
 // refuseArgs reports arguments that the command cannot take.

@@ -48,7 +48,7 @@ const (
 	WarnExternalCluster WarningCode = "external_cluster" // a problem with an external cluster
 	WarnEnvironment     WarningCode = "environment"      // variables were removed from the environment of started servers
 	WarnProbeLoad       WarningCode = "probe_load"       // the probes added more than 5% to the load of an external cluster
-	WarnRouter          WarningCode = "router"           // routing the messages of --exec limited the run
+	WarnRouter          WarningCode = "router"           // routing the messages of --exec, or the packet device, limited the run
 	WarnNodeErrors      WarningCode = "node_errors"      // the nodes of --exec answered requests with errors
 	WarnTermFell        WarningCode = "term_fell"        // a node of --exec reported a lower term than before
 	WarnReadsRefused    WarningCode = "reads_refused"    // a follower that used to serve reads refused the final ones

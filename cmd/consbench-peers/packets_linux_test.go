@@ -95,6 +95,7 @@ func TestPacketsOfEtcd(t *testing.T) {
 func TestPacketsRefusals(t *testing.T) {
 	for want, args := range map[string][]string{
 		`no congestion control "cubik"`: arguments("compare raft raft:packets=cubik --network tcp"),
+		"--packets: needs a value":      arguments("run --packets --loss 1%"),
 		"use --network tcp":             arguments("run --packets cubic --network inproc"),
 		"no TCP connections of its own": arguments("run --packets cubic", "--exec="+pythonNode),
 		"cannot reach":                  arguments("compare raft:packets=cubic raft:processes,load=" + unusedAddress(t) + " --network tcp"),

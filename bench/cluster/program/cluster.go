@@ -259,7 +259,8 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 	case c.Uses(Transport) || c.Uses(Proxy):
 		c.checkTransport()
 	case o.Packets != "" && !o.Simulated:
-		c.refuse("--packets: "+lacks+"it has no TCP connections of its own; use --network sim", Transport)
+		c.refuse("--packets: a node declares neither %q nor %q (see docs/node-protocol.md), so it has no TCP connections "+
+			"of its own; remove the flag, or use --network sim --packets cubic", Transport, Proxy)
 	}
 	return nil
 }

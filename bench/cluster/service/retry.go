@@ -7,7 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
 )
@@ -70,6 +72,9 @@ func (c *Cluster) execute(run context.Context, one *call) (found uint64, known b
 			return found, true
 		}
 		c.recordFailure(err)
+		if measured && failures == 0 && errors.Is(err, context.DeadlineExceeded) {
+			c.timedOut.Add(1)
+		}
 
 		// One server may refuse what the others accept, and a refusal that begins during the run is
 		// an outage. A workload that is too large, or that no server has ever accepted, cannot be measured.
@@ -157,9 +162,26 @@ func (c *Cluster) Rejection() error {
 	return *err
 }
 
+// attemptTimeout returns how long a client waits for the response to one attempt.
+func (c *Cluster) attemptTimeout() time.Duration {
+	return max(c.withTrips(attemptLimit), time.Duration(c.opts.Clients.Timeout))
+}
+
+// warnOfTimeouts warns if the clients gave up so many attempts that a slow cluster may look like one that is down.
+// Timeouts are expected during faults, but a fault on packets may only slow the cluster down.
+func (c *Cluster) warnOfTimeouts(o *cluster.Outcome, offered uint64) {
+	const tolerated = 0.1 // as a share of the commands; fewer retries add little load
+	expected := c.opts.Faults && c.opts.Packets == ""
+	if n := c.timedOut.Load(); !expected && float64(n) > tolerated*float64(offered) {
+		o.Warn(result.WarnExternalCluster, fmt.Sprintf("the clients gave up the first attempt of %d commands after %v: "+
+			"if the cluster was only slow, that lowers the throughput and can look like an outage; raise --timeout",
+			n, c.attemptTimeout().Round(time.Millisecond)))
+	}
+}
+
 // attempt tries a command once.
 func (c *Cluster) attempt(ctx context.Context, to connection, one *call) (found uint64, err error) {
-	if limit := max(c.withTrips(attemptLimit), time.Duration(c.opts.Clients.Timeout)); ctx == c.ctx {
+	if limit := c.attemptTimeout(); ctx == c.ctx {
 		ctx = c.timeouts.after(ctx, c.Now(), limit)
 	} else { // the preload, or a write within its retry window
 		var cancel context.CancelFunc

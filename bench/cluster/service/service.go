@@ -94,6 +94,7 @@ type Cluster struct {
 	expired   atomic.Uint64 // writes that were given up at the end of the retry window
 	safety    safety
 	retried   atomic.Uint64
+	timedOut  atomic.Uint64         // measured commands whose first attempt got no response in time
 	busy      atomic.Int64          // commands in flight
 	failure   atomic.Pointer[error] // the last error of a command
 	audits    audits
@@ -397,6 +398,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		c.disks().Report(o, run)
 		run.ClientRouting = c.clientRouting()
 		run.Commands.Retried += c.retried.Load()
+		c.warnOfTimeouts(o, run.Commands.Offered)
 		run.Sent = &result.Sent{Load: c.sent.load.total(), Probe: c.sent.probe.total(), Preload: c.sent.preload.total()}
 		run.Endpoints, run.Probes, run.Health = c.endpointResults(smr.Time(run.Measured)), probes, c.health
 	}

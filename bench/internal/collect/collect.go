@@ -52,7 +52,7 @@ type Run struct {
 
 	Wall       time.Duration      // of the measured period, by the machine's clock
 	CPU        smr.Time           // of all processes of the run within it
-	NodesAtEnd *cluster.NodeUsage // the usage of the nodes of --exec at its end; nil if it is unknown
+	NodesAtEnd *cluster.NodeUsage // the usage of the nodes of --exec or --start at its end; nil if it is unknown
 	Processors machine.Processors
 	Load       machine.Load       // of all programs within it
 	Standstill measure.Standstill // the longest time in which this program did not run, up to the end of the drain

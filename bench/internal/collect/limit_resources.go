@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -212,11 +213,12 @@ func (r *Run) spinsForTimers() bool {
 // startedPrograms returns the share of the CPUs that replicas in other programs used. Unless the operating system
 // reports that, it assumes that they caused all foreign load.
 func (d *diagnosis) startedPrograms() float64 {
+	before := cmp.Or(d.Before.Nodes, d.Before.Servers)
 	switch {
 	case d.run.Covers(result.AspectProcesses):
 		return 0
-	case d.Before.Nodes != nil && d.NodesAtEnd != nil:
-		return float64(d.NodesAtEnd.CPU-d.Before.Nodes.CPU) / float64(d.Wall) / d.Processors.Usable()
+	case before != nil && d.NodesAtEnd != nil:
+		return float64(d.NodesAtEnd.CPU-before.CPU) / float64(d.Wall) / d.Processors.Usable()
 	}
 	return d.foreign()
 }

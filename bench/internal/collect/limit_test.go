@@ -23,6 +23,13 @@ func TestLimitOfLiveClosedLoop(t *testing.T) {
 			r.Outcome.Recorded.Counters[reason] = uint64(second)
 		}
 	}
+	serversOnFullMachine := func(cpu smr.Time) func(*Run) {
+		return func(r *Run) {
+			r.Config.Start, r.Outcome.Hosts, r.Hidden = "etcd:3", nil, result.AllAspects()
+			r.Load.Busy = 2 * time.Second
+			r.Before.Servers, r.NodesAtEnd = new(cluster.NodeUsage), &cluster.NodeUsage{CPU: cpu}
+		}
+	}
 	for name, test := range map[string]struct {
 		change func(*Run)
 		want   result.Resource
@@ -36,6 +43,13 @@ func TestLimitOfLiveClosedLoop(t *testing.T) {
 		"other programs":   {func(r *Run) { r.Load.Busy = 2 * time.Second }, result.ResourceUnknown},
 		"a hidden cluster": {func(r *Run) { r.Outcome.Hosts, r.Hidden = nil, result.AllAspects() }, result.ResourceUnknown},
 		"a busy driver":    {func(r *Run) { r.Outcome.Hosts, r.Hidden, r.CPU = nil, result.AllAspects(), 2*second }, result.ResourceGenerator},
+
+		"busy servers": {serversOnFullMachine(second * 17 / 10), result.ResourceSharedCPUs},
+		"idle servers": {serversOnFullMachine(second / 5), result.ResourceUnknown},
+		"a busy packet device": {func(r *Run) {
+			waitsFor(measure.TCPCongestion, "cubic")(r)
+			r.Outcome.DeviceBusy = 0.85
+		}, result.ResourceDevice},
 
 		"congestion":       {waitsFor(measure.TCPCongestion, "cubic"), result.ResourceTCPCongestion},
 		"a send buffer":    {waitsFor(measure.TCPSendBuffer, "cubic"), result.ResourceTCPSendBuffer},

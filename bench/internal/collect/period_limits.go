@@ -134,7 +134,7 @@ func (r *Run) withCPUTimes(counts *activity.Reading, length float64) *Run {
 	} else if r.Load.Busy > 0 {
 		part.Load.Busy += time.Duration(part.CPU - r.CPU)
 	}
-	if r.Before.Nodes != nil && r.NodesAtEnd != nil { // The nodes of --exec caused any change in the other load.
+	if r.NodesAtEnd != nil { // The nodes of --exec or --start caused any change in the other load.
 		part.NodesAtEnd = new(*r.NodesAtEnd)
 		part.NodesAtEnd.CPU += smr.Time(part.Load.Busy-r.Load.Busy) - (part.CPU - r.CPU)
 	}

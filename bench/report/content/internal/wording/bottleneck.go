@@ -200,6 +200,8 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 		return loadRemedy(c, b)
 	case b.Is(result.ResourceUnknown) && simulated && c.Exec == "":
 		return "no measured resource was exhausted; " + useDiagnose
+	case b.Is(result.ResourceUnknown) && c.RealPackets() && (c.Exec != "" || c.Start != ""):
+		return "TCP may be the limit, but it is not measured for other programs, so compare with another --packets"
 	case b.Is(result.ResourceUnknown) && (c.Rate > 0 || len(c.Faults) > 0 || c.Saturate):
 		return "no measured resource was exhausted"
 	case b.Is(result.ResourceUnknown):
