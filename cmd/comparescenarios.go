@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -15,8 +16,10 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // programRate is the highest load, in commands per second, of a simulated scenario in which a program takes part.
@@ -171,7 +174,11 @@ func (k *comparing) planRow(c *invocation, s *scenario.Scenario, unsized []strin
 	if len(k.metrics) > 0 {
 		row.Outcome = k.metrics[0]
 	}
-	if scaled := row.scaleForPrograms(c, able); scaled != nil {
+	scaled := row.scaleForPrograms(c, able)
+	if scaled == nil && k.scenarios && s.Builtin {
+		scaled = row.lengthen(c, able)
+	}
+	if scaled != nil {
 		if err := prepare(scaled...); err != nil {
 			row.refuse(err)
 		}
@@ -271,6 +278,38 @@ func (row *plannedRow) scaleForPrograms(c *invocation, args []string) []string {
 	}
 	row.Scaled = fmt.Sprintf("all sides get %d commands per second, because programs simulate slowly", programRate)
 	return lists.Map(args, func(arg string) string { return fmt.Sprintf("%s,rate=%d/s", arg, programRate) })
+}
+
+// lengthen returns args with a longer duration if the user's rate would leave too few samples for the percentile that
+// decides a simulated row. Otherwise it returns nil.
+func (row *plannedRow) lengthen(c *invocation, args []string) []string {
+	// The faults keep their times, so in a much longer run they would affect too few commands.
+	const mostFactor = 10
+	m := measure.Lookup(row.Outcome)
+	isOverallPercentile := m.Name == row.Outcome && m.Kind == measure.ClientLatency && m.Statistic == measure.Percentile
+	setsDuration := func(arg string) bool { return strings.Contains(arg, ",duration=") }
+	if !row.canRun() || !isOverallPercentile || c.IsSet("duration") || slices.ContainsFunc(args, setsDuration) {
+		return nil
+	}
+	cfg := &row.sides[0].Config
+	if cfg.Network != bench.NetworkSim || cfg.Rate == 0 || cfg.LoadVaries() {
+		return nil
+	}
+	for duration := cfg.Duration; duration <= mostFactor*cfg.Duration; duration += time.Second {
+		expected := math.Floor(cfg.Rate * duration.Seconds())
+		fewest := int(expected) - 4*int(math.Sqrt(expected)) // Counts vary like Poisson variables.
+		if !measure.Enough(fewest, m.Quantile) {
+			continue
+		}
+		if duration == cfg.Duration {
+			return nil
+		}
+		text := workload.FormatDuration(duration)
+		row.Scaled = fmt.Sprintf("the runs last %s, so that %s has enough samples", text, m.Name)
+		return lists.Map(args, func(arg string) string { return arg + ",duration=" + text })
+	}
+	row.Scaled = fmt.Sprintf("%s may have too few samples; raise --rate", m.Name)
+	return nil
 }
 
 // runTable runs the rows, and builds the report. An interruption keeps the rows that have finished.

@@ -65,11 +65,12 @@ func (p program) electionsCommand() command {
 				k.names = config.ProtocolNames(lists.Filter(c.ownProtocols(false), elects))
 			}
 			staleErr := c.allowStaleReads()
+			limitErr := errors.Join(append(unmatched(c.scenario, c.protocols), checkTrialLimits(k.limits.thresholdsValue))...)
 			settings, published, err := k.expand(c)
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
 					return k.run(ctx, ex, c, settings, published)
 				},
-				c.Check(err, staleErr, checkTrialLimits(k.limits.thresholdsValue), out.check(c.Input))
+				c.Check(err, staleErr, limitErr, out.check(c.Input))
 		},
 	}
 }
@@ -262,7 +263,7 @@ func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settin
 	file.Rerun = c.commandLine("elections", c.Flags())
 	var misses []error
 	if !file.Interrupted {
-		misses = evaluateTrials(k.limits.thresholdsValue, file)
+		misses = evaluateTrials(c.expected(k.limits.thresholdsValue), file)
 	}
 	o := &outcome{file: file, document: electionreport.Elections(file, file.Rerun)}
 	if file.Interrupted {

@@ -144,16 +144,20 @@ func checkTrialLimits(thresholds []stat.Threshold) error {
 // trialLimit is an example of a threshold for election trials.
 const trialLimit = "election.first_commit.p99<=2s"
 
-// evaluateTrials records in file whether each setting meets the thresholds, and returns an error for each miss.
-func evaluateTrials(thresholds []stat.Threshold, file *result.Elections) (misses []error) {
+// evaluateTrials records in file whether each setting meets the expectations, and returns an error for each miss.
+func evaluateTrials(expected []scenario.Expected, file *result.Elections) (misses []error) {
 	for _, s := range lists.Pointers(file.Settings) {
-		for _, t := range thresholds {
+		for _, e := range expected {
+			if len(e.Protocols) > 0 && !slices.Contains(e.Protocols, s.Config.Protocol) {
+				continue
+			}
+			t := e.Threshold
 			x := result.ElectionExpectation{Setting: s.Config.Name(), Metric: t.Metric.Name, Threshold: t.String()}
 			if f, known := values.OfSetting(s, t.Metric.Name); known {
 				x.Value, x.AtLeast, x.Met = &f.Value, f.AtLeast, f.Meets(t)
 			}
 			if !x.Met {
-				misses = append(misses, fmt.Errorf("%s: expected %s, %s", x.Setting, x.Threshold, electionreport.Found(&x)))
+				misses = append(misses, fmt.Errorf("%s: expected %s, found %s", x.Setting, x.Threshold, electionreport.Found(s, &x)))
 			}
 			file.Expectations = append(file.Expectations, x)
 		}

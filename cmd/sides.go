@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
@@ -18,6 +19,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // sideArg is a parsed argument of consbench compare.
@@ -141,6 +143,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 		}
 	}
 	c.searchSidesAgain(all, inputs)
+	shareTestDuration(all, inputs)
 	fresh := slices.DeleteFunc(slices.Clone(inputs), func(in *config.Input) bool { return in == nil })
 	k.anyDuration = stored == nil && !slices.ContainsFunc(fresh, func(in *config.Input) bool {
 		return slices.ContainsFunc(scheduleSettings, in.IsSet)
@@ -197,6 +200,33 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 		suitLinks(sides, k.anyWarmup)
 	}
 	return sides, errors.Join(errs...)
+}
+
+// shareTestDuration gives all sides the longest duration that a built-in scenario brings to a combination, because runs
+// with faults are ranked only if they are equally long. Flags, variables and varying loads keep their durations.
+func shareTestDuration(sides []sideArg, inputs []*config.Input) {
+	var longest time.Duration
+	var from config.Origin
+	var open []*config.Input
+	for i, in := range inputs {
+		if in == nil || in.Origin("duration").Source > config.FromFile {
+			continue
+		}
+		cfg, _ := in.Resolve()
+		if s := sides[i].scenario; s != nil && s.Test() != nil && cfg.Duration > longest {
+			longest, from = cfg.Duration, config.Origin{Source: config.FromFile, Text: "the duration of " + s.Name}
+		}
+		if !cfg.LoadVaries() {
+			open = append(open, in)
+		}
+	}
+	if longest == 0 {
+		return
+	}
+	for _, in := range open {
+		in.Unset("duration")
+		in.Assign(config.Assignment{Name: "duration", Value: workload.FormatDuration(longest), Origin: from})
+	}
 }
 
 // unusedWithSavedSides returns a warning for each flag that describes runs, for a comparison that starts none.

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -63,9 +64,14 @@ func (in *invocation) readLowerSources(k *command) (err error) {
 			k.name(), test.Name, strings.Join(in.commandLine("run"), " "))
 	}
 	in.AssignExcept(skip, in.scenario.Assign)
-	if len(in.scenario.Expect) > 0 && k.settingsUse&withoutExpectations != 0 {
-		in.unused = append(in.unused, "expect")
-	}
+	in.scenario.Expect = slices.DeleteFunc(in.scenario.Expect, func(e scenario.Expected) bool {
+		isForTrials := k.settingsUse == config.InElections && !in.scenario.Builtin && values.InTrials(e.Threshold.Metric.Name)
+		isUnused := k.settingsUse&withoutExpectations != 0 && !isForTrials
+		if isUnused {
+			in.unused = append(in.unused, "the expectation "+e.Threshold.String())
+		}
+		return isUnused
+	})
 	if k.varies != nil { // The command checks each of its configurations.
 		return nil
 	}
@@ -87,6 +93,7 @@ func (in *invocation) warnOfScenario(s *scenario.Scenario, settings *config.Inpu
 }
 
 // withoutExpectations are the commands whose runs are not those for which the expectations of a scenario were written.
+// The user's limits on elections do apply to election trials.
 const withoutExpectations = config.InSweep | config.InAdvise | config.InElections
 
 // readVariables adds the settings from the environment.

@@ -40,8 +40,12 @@ func TestElectionsOfACluster(t *testing.T) {
 	const trials = "elections cluster.yaml --trials 40 "
 	runLine(t, 0, trials+"--threshold election.first_commit<=2s",
 		"3 servers", "blocking syncs", "heartbeat 100ms, pre-vote, check-quorum", "raft 1s-2s",
-		"elections does not use workload.duration, expect and workload.rate", "consbench elections cluster.yaml")
-	runLine(t, 99, trials+"--threshold election.first_commit<=500ms", "The trials missed 1 of 1 expectation.")
+		"elections does not use workload.duration, the expectation response.p50<=50ms and workload.rate", "consbench elections cluster.yaml")
+	runLine(t, 99, trials+"--threshold election.first_commit<=500ms", "The trials missed 1 of 1 expectation: raft election.first_commit")
+	if err := os.WriteFile("limit.yaml", []byte("expect: [election.first_commit<=500ms]"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	runLine(t, 99, trials+"limit.yaml", "The trials missed")
 	runLine(t, 99, trials+"--threshold election.first_commit.p99<=1m", "too few trials")
 	runLine(t, 2, trials+"--threshold p99<=1s", "election trials do not measure response.p99")
 	runLine(t, 2, trials+"-p multipaxos --q1 3 --q2 1", "a quorum of 3 is impossible")
@@ -65,6 +69,9 @@ func TestScenariosOnACluster(t *testing.T) {
 	runLine(t, 0, "scenario explain cluster.yaml rolling-restarts -n 7", "crash node 7 at 13s")
 	runLine(t, 0, "sweep cluster.yaml rolling-restarts --over nodes=3,7 --repeat 1", "9s to 17s per run")
 	runLine(t, 0, "compare cluster.yaml cluster.yaml:nodes=5 --scenarios steady,ring --pairs 6", "NOT RUN", "needs --nodes 5")
+	tail := runLine(t, 0, "compare cluster.yaml cluster.yaml:batch=1 --scenarios slow-follower --pairs 6", "the runs last 12s")
+	lacks(t, tail, "few samples")
+	lacks(t, runLine(t, 0, "compare cluster.yaml cluster.yaml+slow-leader-disk --pairs 6", "6s per run"), "different workloads")
 	runLine(t, 2, "compare cluster.yaml epaxos --scenarios steady", "write cluster.yaml:epaxos")
 
 	const changed = "run rolling-upgrade -p raft --rate 100/s --delay 5ms --threshold max<=200ms"

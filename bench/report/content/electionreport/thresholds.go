@@ -10,20 +10,30 @@ import (
 )
 
 // Found returns the figure that a threshold was checked against, or the reason why there is none.
-func Found(x *result.ElectionExpectation) string {
-	if x.Value == nil {
-		return "too few trials, or not observed"
+func Found(s *result.ElectionSetting, x *result.ElectionExpectation) string {
+	m := measure.Lookup(x.Metric)
+	switch {
+	case x.Value != nil:
+	case m.Statistic == measure.Percentile && !measure.Enough(s.Trials, m.Quantile):
+		return "too few trials; raise --trials"
+	default:
+		return "no value"
 	}
-	return doc.Bound(doc.Unit(measure.Lookup(x.Metric).Unit).Format(*x.Value), x.AtLeast)
+	return doc.Bound(doc.Unit(m.Unit).Format(*x.Value), x.AtLeast)
 }
 
 // missedThresholds returns a sentence about the thresholds that were missed, or "" if there are none.
 func missedThresholds(e *result.Elections) string {
-	missed := lists.Count(e.Expectations, func(x result.ElectionExpectation) bool { return !x.Met })
-	if missed == 0 {
+	missed := lists.Filter(e.Expectations, func(x result.ElectionExpectation) bool { return !x.Met })
+	if len(missed) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("The trials missed %d of %s.", missed, doc.Plural(len(e.Expectations), "expectation"))
+	text := fmt.Sprintf("The trials missed %d of %s", len(missed), doc.Plural(len(e.Expectations), "expectation"))
+	x := &missed[0]
+	if s := lists.Find(e.Settings, func(s result.ElectionSetting) bool { return s.Config.Name() == x.Setting }); s != nil {
+		text += fmt.Sprintf(": %s %s, found %s", shortSettingName(e.Settings, s), x.Threshold, Found(s, x))
+	}
+	return text + "."
 }
 
 // thresholds returns the outcome of each threshold in each setting.
@@ -44,7 +54,7 @@ func thresholds(e *result.Elections) []doc.Block {
 			if x.Met {
 				verdict = doc.Cell{Text: "met", Tone: doc.Good}
 			}
-			t.Rows = append(t.Rows, []doc.Cell{verdict, name, doc.Words(x.Threshold), doc.Words(Found(x))})
+			t.Rows = append(t.Rows, []doc.Cell{verdict, name, doc.Words(x.Threshold), doc.Words(Found(s, x))})
 		}
 	}
 	return []doc.Block{t}
