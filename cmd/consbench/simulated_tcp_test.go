@@ -5,9 +5,11 @@ import (
 	"testing"
 )
 
+// More than 16 clients lower the throughput of EPaxos here, but a short probe with 64 is lucky. With the same
+// clients as Raft, it also halves the response time, which is not the question.
 func TestSimulatedTCPIsALimit(t *testing.T) {
-	expectOutput(t, 0, words("run --packets cubic --delay 20ms --loss 1% --size 4KiB --clients max -d 5s --quiet"),
-		"Peak throughput was", "TCP's congestion control", "BBR suffers")
+	expectOutput(t, 0, words("compare raft epaxos --packets cubic --delay 20ms --loss 1% --size 4KiB --clients max -d 5s --quiet"),
+		"epaxos did better in throughput", "epaxos 16 ", "TCP's congestion control", "BBR suffers")
 }
 
 func TestSimulationRefusesOtherCongestionControls(t *testing.T) {

@@ -36,6 +36,8 @@ type Comparison struct {
 
 	Caveats  []Caveat
 	Warnings []result.CountedWarning // of the runs that the answer rests on
+
+	atPeak bool // --clients max chose the loads and there are no faults, so the question is about throughput
 }
 
 // Side summarizes one side against the base.
@@ -116,6 +118,7 @@ func compare(c *result.Comparison, brief bool) *Comparison {
 		configs[i] = configOf(&c.Sides[i])
 		f.Sides[i] = SideOf(c, i)
 	}
+	f.atPeak = !slices.ContainsFunc(configs, func(c config.Config) bool { return !c.Saturate || len(c.Faults) > 0 })
 	judged := make([][]*result.Line, len(c.Sides))
 	for i := range c.Against {
 		a := &c.Against[i]

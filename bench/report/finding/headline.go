@@ -59,7 +59,7 @@ func (f *Comparison) ChangeOf(l *result.Line) *Change {
 }
 
 // largest returns the largest change among the lines with a verdict, or nil if there is none. A noticeable change
-// in a key metric of all clients takes precedence over partial ones. If a side was overloaded, throughput comes
+// in a key metric of all clients takes precedence over partial ones. In overload or at the peak, throughput comes
 // first. Otherwise a large change in outages that ended does, because its effect on a percentile depends on the
 // length of the runs.
 func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change {
@@ -81,7 +81,7 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 		return ended && c.Factor() >= largeChange && isOutage(c.Line, peers)
 	})
 	switch {
-	case overloaded && len(rates) > 0:
+	case (overloaded || f.atPeak) && len(rates) > 0:
 		changes = rates
 	case len(outages) > 0:
 		changes = outages
