@@ -28,6 +28,10 @@ func has(threshold string) purpose {
 
 func dropsMessages(_ *bench.Config, r *result.Run) bool { return r.Totals.Dropped > 0 }
 
+func resendsSegments(_ *bench.Config, r *result.Run) bool {
+	return r.TCP != nil && r.TCP.Retransmitted > 0
+}
+
 func losesLog(_ *bench.Config, r *result.Run) bool { return len(r.Totals.NonVoters) > 0 }
 
 func hasFault(_ *bench.Config, r *result.Run) bool { return len(r.Faults) > 0 }
@@ -47,6 +51,7 @@ var purposes = map[string][]purpose{
 	steady:             {has("acknowledged>=50000"), has("retried<=0")},
 	steadyOnDisk:       {usesDisk},
 	"loss":             {dropsMessages},
+	"packet-loss":      {resendsSegments},
 	"no-batching":      {has("throughput<=5050/s")},
 	"uneven-syncs":     {has("response.p99>=5ms")},
 	"slow-apply":       {has("response.p90>=3ms")},
@@ -84,6 +89,8 @@ var purposes = map[string][]purpose{
 	"flexible-quorums": {failsOver},
 	"power-loss":       {has("response.p50@before<=5ms"), has("response.p50@after>=9ms")},
 	"restart":          {restarts(3), has("recovery.bytes>=1B")},
+
+	"independent-clients": {has("response.p50>=10ms")},
 }
 
 func answersAll(_ *bench.Config, r *result.Run) bool { return failuresOf(r).failed == 0 }
@@ -155,6 +162,8 @@ func TestEachBottleneckLimitsAWorkload(t *testing.T) {
 		result.ResourceCPU:        "busy-cpu",
 		result.ResourceInterface:  "busy-interface",
 		result.ResourceSharedCPUs: "shared-cpu",
+
+		result.ResourceTCPCongestion: "packet-loss",
 	} {
 		run := lists.Find(runs, func(run suiteRun) bool { return run.workload == workload })
 		file, err := bench.Run(t.Context(), run.config, o.Protocols, nil)
