@@ -131,24 +131,44 @@ func outdatesPeak(s *scenario.Scenario, settings *config.Input) bool {
 	})
 }
 
-// searchAgain replaces what settings inherit from the search of the result s with --clients max, and says so.
+// searchAgain repeats the search of the result s, or warns that the changed settings do not allow one.
 func (in *invocation) searchAgain(s *scenario.Scenario, settings *config.Input) {
-	saved := &s.Result.Config
 	if cfg, _ := settings.Resolve(); !cfg.CanSaturate() {
 		in.warn("--clients max does not work with the changed settings, so they keep the clients of " + s.Name +
 			", and their throughput is not a peak")
 		return
 	}
+	in.requestSearch(s, settings)
+}
+
+// requestSearch replaces what settings inherit from the search of the result s with --clients max, and says so.
+func (in *invocation) requestSearch(s *scenario.Scenario, settings *config.Input) {
+	dropSavedLength(s, settings)
 	settings.Unset("clients")
 	settings.Assign(config.Assignment{Name: "clients", Value: "max", Origin: config.Origin{Source: config.FromFile, Text: s.Name}})
+	in.warn(fmt.Sprintf("%s is a result of --clients max, so the search is repeated for the changed settings; "+
+		"to keep its clients, add --clients %d", s.Name, s.Result.Config.Clients))
+}
+
+// dropSavedLength removes the duration and the warm-up of the result s from settings, unless its schedule needs them.
+func dropSavedLength(s *scenario.Scenario, settings *config.Input) {
+	saved := &s.Result.Config
 	hasSchedule := len(saved.Faults) > 0 || len(saved.Propose) > 0 || saved.Cold
 	for _, name := range []string{"duration", "warmup"} {
 		if settings.Origin(name).Source == config.FromFile && !hasSchedule {
 			settings.Unset(name)
 		}
 	}
-	in.warn(fmt.Sprintf("%s is a result of --clients max, so the search is repeated for the changed settings; "+
-		"to keep its clients, add --clients %d", s.Name, saved.Clients))
+}
+
+// replaceSavedPeak gives each point of a sweep of a saved peak its own search, unless the sweep sets the load. Only
+// the points can tell whether a search is possible, because the swept setting may be their only limit.
+func (k *sweeping) replaceSavedPeak() {
+	if k.varies("clients") || k.replaces(k.invocation, config.Assignment{Name: "clients"}) {
+		dropSavedLength(k.scenario, k.Input)
+		return
+	}
+	k.requestSearch(k.scenario, k.Input)
 }
 
 // searchSidesAgain repeats the searches of all saved results among the sides if one side outdates its own. Peaks can

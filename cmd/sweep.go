@@ -113,7 +113,7 @@ func (p program) sweepCommand() command {
 		prepare: func(c *invocation) (action, error) {
 			k.invocation = c
 			if inheritsPeak(c.scenario, c.Input) {
-				c.searchAgain(c.scenario, c.Input)
+				k.replaceSavedPeak()
 			}
 			o, err := k.options(out)
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, o) }, err

@@ -130,6 +130,9 @@ func TestChangedPeakIsSearchedAgain(t *testing.T) {
 			t.Errorf("with %q, the search is %+v", flags, run.Capacity)
 		}
 	}
+	const sweep = "sweep peak.json --repeat 1 --over "
+	checkOutput(t, words(sweep+"apply-latency=1ms,2ms"), "AT THE PEAK")
+	checkOutput(t, words(sweep+"rate=100,200"), "!AT THE PEAK", "!search is repeated")
 }
 
 // runPeak runs --clients max with the given flags, and saves the result in path.
