@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
@@ -117,7 +118,7 @@ func (r *runner) settle(ctx context.Context) (settled bool, err error) {
 			return false, err
 		}
 		hasSlowPart := r.cfg.ApplyLatency > 0 || r.cfg.Policy() == wal.Always || r.cfg.DiskBandwidth > 0
-		if !ok && (hasSlowPart || r.cfg.OverTCP()) && r.applied() > applied { // the backlog is still draining
+		if !ok && (hasSlowPart || r.waitsForTCP()) && r.applied() > applied { // the backlog is still draining
 			applied, end = r.applied(), end+r.patience()
 			continue
 		}
@@ -137,6 +138,12 @@ func (r *runner) settle(ctx context.Context) (settled bool, err error) {
 // can delay a message or a write, and the time to send a snapshot.
 func (r *runner) patience() smr.Time {
 	return settleLimit + r.faults.LongestDelay() + smr.Time(r.cfg.ApplyLatency+r.cfg.ExtraWait()+r.cfg.CatchUpTime(&r.protocol))
+}
+
+// waitsForTCP reports whether rising applied indexes show that TCP is draining a backlog. Those of an external cluster
+// also rise with every probe and retry, so the wait might never end.
+func (r *runner) waitsForTCP() bool {
+	return r.cfg.OverTCP() && !r.backend.Backend.In(capability.External)
 }
 
 // applied returns the sum of the applied indexes of all replicas.

@@ -178,7 +178,7 @@ func (r *runner) warmUp(ctx context.Context) error {
 		}
 		before := applied
 		applied = r.applied()
-		draining := r.cfg.OverTCP() && applied > before && waited < backlogLimit
+		draining := r.waitsForTCP() && applied > before && waited < backlogLimit
 		if !draining {
 			return r.stalled().Unsettled(first, unloaded, waited)
 		}

@@ -111,6 +111,9 @@ func (c Cluster) Unsettled(first, unloaded Progress, waited smr.Time) error {
 			"if that exceeds the cluster's capacity, skip the warm-up with --warmup 0s", c.Plan.OpeningRate())
 	case c.Plan.Rate > 0:
 		text += "; warm-up commands are still waiting: if --rate exceeds the cluster's capacity, lower --rate or --warmup"
+		if c.Plan.Start != "" && c.Plan.RealPackets() { // The retries of its clients can fill a lossy link.
+			text += ", or raise --timeout"
+		}
 	case now.applied > unloaded.applied:
 		text += "; warm-up commands are still waiting: lower --clients, or skip the warm-up with --warmup 0s"
 	}
