@@ -11,7 +11,7 @@ func TestDiagnosisOfSavedRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const answer = "The best change is --apply-latency 500us, which raises the throughput from"
 	runLine(t, 0, "run --apply-latency 2ms --rate 1k/s -d 1s --warmup 0s -o plain.json")
-	report := runLine(t, 0, "run plain.json --diagnose -o diagnosed.json --html page.html", answer, "NO EFFECT 3 of 4 single changes")
+	report := runLine(t, 0, "run plain.json --diagnose -o diagnosed.json --html page.html", answer, "NO EFFECT 2 of 3 single changes")
 	lacks(t, report, "still overloaded")
 	fileSays(t, "page.html", answer)
 	runLine(t, 0, "report diagnosed.json", answer)

@@ -75,13 +75,7 @@ var changes = []change{
 		apply:    func(c *config.Config, factor int) { c.Batch *= factor },
 		concerns: func(c *config.Config, _ *result.Run) bool { return c.Batch < config.Defaults().Batch },
 	},
-	{
-		limit: "clients", resource: result.ResourceClients,
-		apply: func(c *config.Config, factor int) { c.Clients *= factor },
-		concerns: func(c *config.Config, r *result.Run) bool {
-			return r.Capacity == nil && !hasUsers(c, r) && !r.Limit.Is(result.ResourceRate)
-		},
-	},
+	moreClients,
 	{
 		limit: "snapshot size",
 		apply: func(c *config.Config, factor int) { c.Keys = max(c.Keys/factor, 1) },
@@ -106,6 +100,17 @@ var changes = []change{
 			c.ElectionMax *= time.Duration(factor)
 		},
 		concerns: func(_ *config.Config, r *result.Run) bool { return len(r.Elections)+len(r.Livelocks) > 0 },
+	},
+}
+
+// moreClients is not tried alone if a resource was exhausted. The clients would only lengthen its queue, which can
+// look like more throughput in a short run.
+var moreClients = change{
+	limit: "clients", resource: result.ResourceClients,
+	apply: func(c *config.Config, factor int) { c.Clients *= factor },
+	concerns: func(c *config.Config, r *result.Run) bool {
+		hasRoom := !r.Limit.Saturated || r.Limit.Batches
+		return hasRoom && r.Capacity == nil && !hasUsers(c, r) && !r.Limit.Is(result.ResourceRate)
 	},
 }
 

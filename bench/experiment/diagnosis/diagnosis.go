@@ -92,8 +92,12 @@ func Run(ctx context.Context, cfg config.Config, run *result.Run, o Options) *re
 	d.screenAndConfirm(ctx)
 	helps := slices.ContainsFunc(d.trials, func(t *trial) bool { return t.Confirmed })
 	if limited := d.Goal == "throughput" || run.Limit.Saturated; limited && !helps && ctx.Err() == nil {
+		needsClients := lists.Find(d.trials, func(t *trial) bool { return t.Sample.Limit.Is(result.ResourceClients) })
 		for _, pair := range d.likeliestPairs() {
 			d.add(pair[0].changes[0], pair[1].changes[0])
+		}
+		if needsClients != nil && !moreClients.concerns(&cfg, run) && !hasUsers(&cfg, run) {
+			d.add((*needsClients).changes[0], moreClients)
 		}
 		d.screenAndConfirm(ctx)
 	}
