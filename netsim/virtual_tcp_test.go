@@ -137,8 +137,8 @@ func TestTCPWindowDecays(t *testing.T) {
 	for range 40 {
 		w.transfer(1)
 	}
-	if got := w.transfer(300); got != cold {
-		t.Errorf("a transfer after light traffic took %v, want %v", got, cold)
+	if got := w.transfer(300); got != 20*milli {
+		t.Errorf("a transfer after light traffic took %v, want one delay", got)
 	}
 }
 

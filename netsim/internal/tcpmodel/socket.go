@@ -2,7 +2,7 @@
 // It decides when bytes are sent and when they can be read. It counts bytes and does not hold them.
 //
 // The model has selective and delayed acknowledgements (RFC 2018, RFC 5681), slow start with HyStart, CUBIC
-// (RFC 9438), the decay of an unused window (RFC 2861), RACK and tail loss probes (RFC 8985), proportional rate
+// (RFC 9438), the decay of an idle window (RFC 2861), RACK and tail loss probes (RFC 8985), proportional rate
 // reduction (RFC 6937), timeouts with backoff (RFC 6298), the reversal of needless reductions (RFC 3522,
 // RFC 3708) and the send buffer. Where Linux differs from an RFC, the model follows Linux. Every constant comes
 // from one of the two, and none was fitted to a measurement.
@@ -66,7 +66,7 @@ type Socket struct {
 // NewSocket returns a socket whose handshake has measured the round-trip time rtt. It passes its packets to
 // output, which must not call the socket.
 func NewSocket(now, rtt smr.Time, output func(Packet)) *Socket {
-	s := &Socket{output: output, window: newWindow(now), lastSent: now, timers: stoppedTimers}
+	s := &Socket{output: output, window: newWindow(), lastSent: now, timers: stoppedTimers}
 	s.in.ackAt = smr.Never
 	s.SetRoundTrip(rtt)
 	return s
@@ -80,7 +80,7 @@ func (s *Socket) SetRoundTrip(rtt smr.Time) {
 // Write appends n bytes to the outgoing stream. Those that do not fit into the send buffer wait for room.
 func (s *Socket) Write(now smr.Time, n int64) {
 	if s.acked == s.written {
-		s.window.restart(now, now-s.lastSent, s.rtt.timeout())
+		s.window.restart(now-s.lastSent, s.rtt.timeout())
 	}
 	s.written += n
 	s.transmit(now)
@@ -134,9 +134,6 @@ func (s *Socket) transmit(now smr.Time) {
 	}
 	if s.sent > before || s.sendable() > 0 {
 		s.window.noteUse(s.inFlight(), s.segments.Len(), span{s.acked, s.sent})
-		if s.state == open && s.Unacknowledged() <= SendBuffer {
-			s.window.decay(now, s.segments.Len(), s.rtt.timeout())
-		}
 	}
 }
 

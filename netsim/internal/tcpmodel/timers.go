@@ -102,7 +102,7 @@ func (s *Socket) timeOut(now smr.Time) {
 		s.beginRecovery(timedOut)
 	}
 	s.state, s.recoveryEnd = timedOut, s.sent
-	s.window.collapse(now)
+	s.window.collapse()
 	for i := range s.segments.Len() {
 		if g := s.segments.At(i); g.fate == inFlight {
 			s.markLost(g)

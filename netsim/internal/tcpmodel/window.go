@@ -38,14 +38,11 @@ type window struct {
 	largest int   // the most segments that were unacknowledged
 	useEnd  int64 // that round trip ends when this position is acknowledged
 
-	validated smr.Time // when the window was last needed or reduced
-	used      int      // the most segments that were unacknowledged since then
-
 	round round
 }
 
-func newWindow(now smr.Time) window {
-	return window{size: initialWindow, threshold: math.MaxInt32, epoch: smr.Never, validated: now}
+func newWindow() window {
+	return window{size: initialWindow, threshold: math.MaxInt32, epoch: smr.Never}
 }
 
 // noteUse records the state of the sender after it has sent what it could.
@@ -65,7 +62,6 @@ func (w *window) grow(now smr.Time, delivered int, rtt smr.Time) {
 	if !w.needed() {
 		return
 	}
-	w.validated = now
 	slowStart := min(delivered, max(w.threshold-w.size, 0))
 	w.size += slowStart
 	delivered -= slowStart
@@ -119,8 +115,8 @@ func (w *window) lowerThreshold() {
 }
 
 // collapse responds to a timeout. Only the threshold is kept.
-func (w *window) collapse(now smr.Time) {
-	*w = window{size: 1, threshold: w.threshold, epoch: smr.Never, validated: now, filled: true}
+func (w *window) collapse() {
+	*w = window{size: 1, threshold: w.threshold, epoch: smr.Never, filled: true}
 }
 
 // remembered returns a threshold that lets slow start regain most of the present size (RFC 2861).
@@ -134,28 +130,13 @@ func (w *window) skipIdle(now, idle smr.Time) {
 }
 
 // restart halves the window for each timeout that the sender has been idle (tcp_slow_start_after_idle).
-func (w *window) restart(now, idle, timeout smr.Time) {
+// RFC 2861 also shrinks a window that is only partly used, but in Linux every acknowledgement postpones that.
+func (w *window) restart(idle, timeout smr.Time) {
 	if idle <= timeout {
 		return
 	}
 	w.threshold = w.remembered()
 	w.size = max(w.size>>(idle/timeout), min(w.size, initialWindow))
-	w.validated, w.used = now, 0
-}
-
-// decay removes half of the part of the window that has not been used for a timeout (RFC 2861).
-func (w *window) decay(now smr.Time, unacknowledged int, timeout smr.Time) {
-	if !w.needed() {
-		w.used = max(w.used, unacknowledged, initialWindow)
-		if now-w.validated < timeout {
-			return
-		}
-		if w.used < w.size {
-			w.threshold = w.remembered()
-			w.size = (w.size + w.used) / 2
-		}
-	}
-	w.validated, w.used = now, 0
 }
 
 // The parameters of HyStart in Linux's tcp_cubic module.
