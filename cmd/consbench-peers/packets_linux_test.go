@@ -61,8 +61,8 @@ func withoutRoot(t *testing.T, command *exec.Cmd) *exec.Cmd {
 	return command
 }
 
-// sharedTempDir is the temporary directory before TestMain replaces it with one that other users cannot enter.
-var sharedTempDir = os.TempDir()
+// sharedTempDir replaces TMPDIR, which other users may not be able to enter.
+const sharedTempDir = "/tmp"
 
 func TestPacketsOfRaftWithoutRoot(t *testing.T) {
 	args := arguments(lossyPackets+"-p raft --network tcp --size 4KiB", threeRegions, "--fault=isolate leader at 1s for 1s")
