@@ -84,7 +84,7 @@ func (o *outcome) measure(path string) error {
 	return errors.Join(errs...)
 }
 
-// overhead returns the flags that add what the control of real etcd takes without a disk, which is about 2.3 ms.
+// overhead returns the flags that add what the control of real etcd takes without a disk, which is about 2.3 ms on a quiet machine.
 func (s situation) overhead() []string {
 	flags := []string{"--client-delay=500us"}
 	if !slices.Contains(s.flags, "--topology=wan5") {
