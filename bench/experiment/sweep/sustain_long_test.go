@@ -109,7 +109,7 @@ func findPeak(t *testing.T, cfg bench.Config) peak {
 		return file, err
 	}
 	found, err := sweep.FindCapacities(ctx, o, cfg.Protocols, []bench.Config{cfg})
-	if ctx.Err() != nil {
+	if work > mostSearchWork {
 		t.Skip("the search takes too much work")
 	}
 	if err != nil {
@@ -117,7 +117,7 @@ func findPeak(t *testing.T, cfg bench.Config) peak {
 	}
 	cfg.Clients = found[0].Clients
 	sweep.SuitPeak(&cfg, found, true, true)
-	p := peak{cfg, throughputOf(t, cfg), found[0].Need.IsUnmet(cfg.Duration) || found[0].IsLowerBound()}
+	p := peak{cfg, throughputOf(t, cfg), found[0].Need.IsUnmet(cfg.Duration)}
 	t.Logf("seed %d: %.0f/s with %d clients in %v; it needs %v; uncertain: %v %s",
 		cfg.Seed, p.throughput, cfg.Clients, cfg.Duration, found[0].Need, p.isUncertain, found[0].AtLeast)
 	return p
