@@ -4,6 +4,7 @@ package sweep_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -109,11 +110,11 @@ func findPeak(t *testing.T, cfg bench.Config) peak {
 		return file, err
 	}
 	found, err := sweep.FindCapacities(ctx, o, cfg.Protocols, []bench.Config{cfg})
+	if err != nil && !errors.Is(err, bench.ErrInterrupted) {
+		t.Fatal(err)
+	}
 	if work > mostSearchWork {
 		t.Skip("the search takes too much work")
-	}
-	if err != nil {
-		t.Fatal(err)
 	}
 	cfg.Clients = found[0].Clients
 	sweep.SuitPeak(&cfg, found, true, true)
