@@ -130,10 +130,11 @@ func (p program) cobraCommand(k command) *cobra.Command {
 		Aliases:           k.aliases,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		Args: func(c *cobra.Command, args []string) error {
-			if err := in.checkOmittedValues(); err != nil {
-				return err
+			refusal := k.refuseArgs(c, args)
+			if cause := in.checkOmittedValues(); refusal != nil && cause != nil { // The argument was meant as a value.
+				return cause
 			}
-			return in.withExecAdvice(args, k.refuseArgs(c, args))
+			return in.withExecAdvice(args, refusal)
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			in.args, in.stdin = args, c.InOrStdin()

@@ -69,7 +69,8 @@ func TestIntegrationOnlyTheCommandLineStartsPrograms(t *testing.T) {
 	expect(2, "", "gate --baseline a.json --update", needsFlag)
 	expect(2, "", "gate --baseline raft.json --exec ./b", "no baseline has a simulated run of a program")
 	expect(1, "", "play a.json --html page.html", "cannot start programs")
-	for _, command := range []string{"play", "advise", "calibrate"} {
+	expect(2, "", "advise --exec ./a", "is not supported by advise")
+	for _, command := range []string{"play", "calibrate"} {
 		expect(2, "", command+" --exec ./a", "unknown flag")
 	}
 	expect(0, "", "compare a.json raft --pairs 1")
