@@ -39,3 +39,8 @@ func TestDiagnosisTriesGroupCommit(t *testing.T) {
 	runLine(t, 0, "run --diagnose --storage disk --fsync always --sync-latency 10ms --rate 1k/s -d 1s --warmup 0s",
 		"The best change is --fsync batch", "That ends the overload")
 }
+
+// TestDiagnosisInParallel is small enough for the race detector, which skips the tests above.
+func TestDiagnosisInParallel(t *testing.T) {
+	expectOutput(t, 0, words("run --diagnose --clients 1 --delay 4ms -d 200ms --warmup 0s"), "The best change is")
+}
