@@ -455,7 +455,11 @@ func combineVerdicts(lines []*result.Line) Standing {
 		return slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == v.String() })
 	}
 	one := func(v *float64) bool { return v == nil || *v == 1 }
-	differs := func(l *result.Line) bool { return l.Ratio == nil || !one(l.Ratio) || !one(l.Low) || !one(l.High) }
+	differs := func(l *result.Line) bool {
+		// Allocations are counted for the whole process, so they differ slightly even between identical simulations.
+		isNoise := measure.Lookup(l.Metric).Kind == measure.Allocations && l.Verdict == stat.Same.String()
+		return !isNoise && (l.Ratio == nil || !one(l.Ratio) || !one(l.Low) || !one(l.High))
+	}
 	switch {
 	case has(stat.Better) && has(stat.Worse):
 		return Mixed
