@@ -22,7 +22,7 @@ const garbagePerReplica = 4 << 20
 // times the memory of the cluster.
 func (c *Cluster) collectAfterRestarts(n *node) {
 	if c.replayed += n.durable; c.sim != nil && c.replayed > uint64(len(c.nodes))*garbagePerReplica {
-		c.replayed = 0
+		c.replayed = n.durable // The new core will be garbage at the next restart, even if the log is short by then.
 		if log, ok := n.log.Group(0).(*wal.Memory); ok {
 			log.ReleaseCore()
 		}
