@@ -237,6 +237,7 @@ var exampleInputs = []struct{ neededBy, file, script string }{
 	{`regions\.csv`, "regions.csv", `printf 'region,a,b,c\na,0.5,24,88\nb,24,0.5,68\nc,88,68,0.5\n' >$FILE`},
 	{`fio\.json`, "fio.json", `cp "$SOURCE/bench/synctime/testdata/fio.json" $FILE`},
 	{`raft-123\.json`, "raft-123.json", `set -- "$SOURCE"/bench/experiment/swarm/testdata/failed/raft-*.json; cp "$1" $FILE`},
+	{`cluster\.yaml`, "cluster.yaml", `printf 'storage: {sync-latency: 1ms}\n' >$FILE`},
 	{`compare mine\.yaml`, "mine.yaml", `printf 'workload: {clients: 16}\n' >$FILE`},
 	{`(report|play|csv|series) result\.json`, "result.json", saveResult},
 	{`report sweep\.json`, "sweep.json", `consbench sweep --over clients=1,4,16 -d 200ms -o $FILE`},
