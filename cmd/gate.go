@@ -356,7 +356,7 @@ var workingTree = revision.WorkingTree
 // openBaseline implements [gate.Options.Open].
 func openBaseline(path string) (save func(file any) error, err error) {
 	t, err := openTarget(path)
-	return func(file any) error { return t.replace(func(w io.Writer) error { return result.Write(w, file) }) }, err
+	return func(file any) error { return t.replace(func(w io.Writer) error { return gate.WriteBaseline(w, file) }) }, err
 }
 
 // pairs shows the progress of a batch of pairs.
