@@ -46,7 +46,8 @@ func (r *runner) emit(at smr.Time, text string) {
 	r.options.Events(Event{Protocol: r.protocol.Name, At: time.Duration(at), Text: text})
 }
 
-// watchOutages starts to look for gaps that are too long to be the wait for an ordinary response.
+// watchOutages starts to look for gaps that are too long to be the wait for an ordinary response. Such a gap
+// lasts three round trips with a sync, and 100 ms or half the minimum election timeout.
 func (r *runner) watchOutages() {
 	if r.options.Events == nil {
 		return

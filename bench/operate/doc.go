@@ -24,11 +24,36 @@
 // remains a learner. A round has no time limit, but an unresponsive learner is given up as soon as a
 // later operation is due.
 //
-// Unless it is forced, a transfer or a change of the voters waits until the leader has seen the
-// replicas that it depends on acknowledge the log, and is refused if they are unresponsive. The section
-// "Unresponsive replicas" of docs/contributing/architecture.md has the rules. A handover also avoids or
-// awaits a target whose state machine is far behind; see "A slow state machine" there.
-//
 // The caller polls the operator about once per millisecond, and each step starts at such a poll. The
 // end of a transfer or a change is the time at which the leader saw it complete.
+//
+// # Unresponsive replicas
+//
+// Unless it is forced, an operation must not depend on replicas that are down, cut off or unable to write. The
+// evidence is what the leader has seen each member acknowledge as durable (evidence.go). A member makes progress when
+// it acknowledges more entries or more of a snapshot, or replies while it has all committed entries. Let G be the
+// time that an acknowledgement may take: a round trip, a sync and the longest delay in the schedule.
+//
+//   - A member is responsive if it has acknowledged everything that was committed when the check began, and has made
+//     progress within a heartbeat interval plus 2G.
+//   - It is unresponsive if it has made no progress for the maximum election timeout or one second, whichever is
+//     shorter, and for at least the minimum election timeout plus 2G. That time starts again with each new leader.
+//   - While it is neither, an operation that depends on it waits. A short stall therefore causes no refusal.
+//
+// A transfer or a change of the voters needs a responsive quorum of the resulting voters. With flexible quorums, that
+// is the larger one. A transfer also needs a responsive target, and the leader serves clients and keeps its lease
+// while it waits. The operation is refused if the replicas that it needs are unresponsive.
+//
+// The leader notices a stalled disk only when there are entries to write. Nothing is checked if the protocol does
+// not report acknowledgements, and the report says so.
+//
+// # A slow state machine
+//
+// Unless an operation is forced, a replica does not take over while its state machine is behind the leader's
+// (applying.go). A drain, or the removal of the leader, chooses another voter if it can. Otherwise the operation
+// waits. With several groups, the longest backlog of a node counts.
+//
+// Saturated state machines never catch up. If the lag stops shrinking for as long as makes a member unresponsive,
+// the handover goes ahead if the lag is below the minimum election timeout. Otherwise it is refused when a later
+// operation is due.
 package operate

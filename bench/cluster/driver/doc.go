@@ -6,4 +6,7 @@
 // work. [Polling] is a live driver whose event loops also poll their actors' sockets, and which can
 // move the leader to the loop of the clients. [Stepped] and [Inline] run actors on the caller's
 // goroutine, in simulated and in real time, and return control as soon as a condition holds.
+//
+// Each loop of [Polling] reads its own sockets, and polls only while that usually finds work. After a failover, the
+// new leader moves to the loop of the clients within 20 ms. Libraries with their own goroutines can use all CPUs.
 package driver

@@ -24,6 +24,10 @@
 // A result of consbench run can take the place of a scenario file; see [Result]. Several scenarios can be
 // combined; see [LoadAll].
 //
+// In a combination, rolling-restarts and rolling-upgrade cover every node of the user's cluster. A built-in scenario
+// that needs other nodes or regions is an error. Its expectations are dropped, because they were written for its own
+// cluster. If only flags or variables change it, it keeps its other settings and its expectations.
+//
 // The size of a scenario file is checked before it is parsed, and aliases are never expanded, so parsing
 // needs at most a few megabytes of memory.
 package scenario

@@ -11,6 +11,13 @@
 // bench/measure/stat. A run that is not correct and complete is counted and reported but never
 // compared.
 //
+// Some figures are not ranked, whatever the statistics say:
+//
+//   - Throughput, if both sides kept up with an open loop. Goodput is still ranked if more than 2% of a side's
+//     responses were late.
+//   - Throughput, if the clients limited the slower side and its disks had idle time.
+//   - The overall latencies of a closed loop, if the shares of the regions differ by more than 5% between the sides.
+//
 // [Elections] compares result files of consbench elections. Simulated trials with the same seed
 // and count are compared exactly. Trials with different seeds are independent samples: if both
 // files contain the individual values, each election phase gets a Mann-Whitney test, with Holm's

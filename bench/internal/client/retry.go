@@ -7,7 +7,7 @@ import (
 )
 
 // This file holds the retry policy, which is the same for all protocols and for writes and reads. See
-// "Client retries" in docs/contributing/architecture.md.
+// "Retries" in the package documentation.
 
 // maxDoublings is beyond any timeout that a run can reach. It keeps the counter from overflowing.
 const maxDoublings = 62

@@ -1,5 +1,3 @@
-// Package collect computes the result of a run, including its warnings, from the data that the
-// run recorded.
 package collect
 
 import (

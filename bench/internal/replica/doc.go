@@ -28,12 +28,35 @@
 // measure commit latency and to time leases. The same code therefore runs in live runs and in
 // simulation. A simulation can model an event loop that waits for its syncs (blocking.go).
 //
+// # Queues and batches
+//
+// A host's mailbox holds 32 MiB of commands. When it is full, further commands wait on their route or in their
+// connection, and then at the client. They are never dropped. If stalled groups fill the mailbox, the other groups
+// wait too. Responses, repeated reads and messages between replicas are dropped if their queue is full. A result
+// counts those in totals.overflowed.
+//
+// Retries of queued or applied commands are filtered out (retries.go). They never reach the log, so they do not
+// count as ignored duplicates.
+//
+// With plain batching, the results of EPaxos would depend more on the number of clients than on the conflict rate.
+// Without batching, it would have a fraction of the throughput of the other protocols. Its replicas therefore
+// propose contended commands separately (contention.go).
+//
 // # Several groups
 //
 // With several groups, steps 2 to 7 run only for those that have input or an expired timer (mux.go).
 // Their messages travel in bundles (bundle.go), and the log is asked for one sync per iteration. The host
 // divides its budgets among them (share.go), limits how many receive a snapshot at once (mux_recovery.go)
 // and publishes the sum of their statuses (mux_status.go).
+//
+// Idle leaders align their heartbeats. With an interval h, N idle groups on r nodes send 2N(r-1)/h messages per
+// second, but each worker loop needs only 2r(r-1)/h frames.
+//
+// A host estimates the capacity and the queue of its link to each peer (flow.Path), which adds up to 28 bytes to a
+// frame. The estimate starts at --bandwidth, which is also its upper bound. If the capacity is unknown, it starts at
+// 1 MiB/s, because a high estimate would delay heartbeats and cause elections. The target for the queue is half a
+// heartbeat interval, at least 20 ms, and up to twice as much on long routes. New commands wait only if the links to
+// a quorum have reached that target, so a slow minority does not hold back commits (mux_pacing.go).
 //
 // A cluster with one group runs the same steps of [Group] without the mux. Its messages have no bundle
 // header, its leader's heartbeats are not delayed to a common time, and it publishes its whole status.
@@ -42,7 +65,8 @@
 // # The state machine
 //
 // The group uses its [State] only through the methods that machine.go lists. A simulation can also
-// charge it for the commits of a database (database.go).
+// charge it for the commits of a database (database.go). Options.ApplyLatency applies only to writes, and not to
+// reads, recovery from the log or the installation of a snapshot.
 //
 // # Snapshots
 //
@@ -79,6 +103,13 @@
 // all live nodes have. The heartbeats of the hosts then replace those of the group (liveness.go). A replica
 // wakes when its log, term or leader changes. If it is left without a leader, it wakes the replicas that
 // rely on it. Sleeping only postpones timers and never extends a lease, so safety does not depend on it.
+//
+// A node counts as dead after the minimum election timeout of silence. These events affect a sleeping group:
+//
+//   - A read or a leadership transfer wakes the leader, except for a stale read.
+//   - If the leader's node dies or restarts, the election timers run from the last message of that node.
+//   - If a follower's node dies, the group keeps sleeping while it has a quorum.
+//   - If that node returns, the leader wakes if the follower has restarted, has timed out or may have missed entries.
 //
 // # Crashes
 //

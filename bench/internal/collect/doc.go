@@ -1,0 +1,54 @@
+// Package collect computes the result of a run, including its warnings, from the data that the
+// run recorded. docs/metrics.md defines the figures. As there, L is the length of the measured period, and S is the
+// shortest response time.
+//
+// # Outages that end a period
+//
+// A gap ends a period if it lasted at least 2S, and at least 100 ms or half the minimum election timeout. With groups
+// in regions, it must also last twice the longest round trip between replicas, because an ordinary response can take
+// that long. Overlapping gaps of several groups count as one, and a gap within another is ignored.
+//
+// A slow disk makes all gaps long, so the gap must also stand out. It must be more than twice as long as the fourth
+// longest gap that ended between the two scheduled boundaries around its start, and likewise around its end.
+//
+// A period is an outage if it ends with such a gap, or if such a gap covers more than half of it.
+//
+// # Overloads
+//
+// If the rate varies, the writes that were due in each 100 ms are judged together, or the reads if there are no
+// writes. They were queued if their median response time exceeds Q, which is the longest of these times:
+//
+//   - 3S
+//   - three round trips with a sync and any delay of a fault
+//   - 50 ms, or 200 ms in a live run
+//
+// Their queue lasts from the start of the 100 ms until that median after their end, and queues that touch are joined.
+// A queue is an overload if it lasts at least 500 ms, and one of its medians exceeds the first by more than Q without
+// meeting an outage after a fault. The backlog of an outage alone is therefore no overload. Overloads do not divide
+// phases, and the periods before, during and after extend over any overloads in them.
+//
+// # Repeating faults
+//
+// Periods are pooled if the same faults were active in them, all or none of them are outages, and only repeating
+// faults and outages lie between them. The periods before and after are never pooled with others.
+//
+// # Imprecise throughput
+//
+// If responses arrive in a few large groups, throughput depends on whether the last group falls in the window. A run
+// gets a warning in three cases:
+//
+//   - In a closed loop, L is at most 50 times the mean service time, and throughput differs by more than 2% from the
+//     value that Little's law predicts.
+//   - In an open loop without faults, throughput is more than 2% below the offered rate, and a gap is longer than 2%
+//     of L.
+//   - Throughput is more than 2% above what --bandwidth lets one link carry, and S exceeds 2% of L.
+//
+// # Bottlenecks
+//
+// These rules complete docs/bottlenecks.md:
+//
+//   - An open loop has kept up if it was not overloaded, and acknowledged at least 90% of its arrivals in time.
+//   - If the packet device was more than 70% busy, it is named instead of TCP.
+//   - A faster CPU is advised only if commands were already queueing, or if a cost model charged less than a fifth of
+//     its time for work that commands can share.
+package collect
