@@ -70,7 +70,7 @@ func (d *auditedDisk) sample(m moment) {
 	}
 	size := 1
 	for _, data := range d.files.files {
-		size += len(data)
+		size += int(data.size)
 	}
 	if !certain && a.rng.IntN(size) > trialBytes {
 		return

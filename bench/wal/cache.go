@@ -16,23 +16,18 @@ type pageCache struct {
 	changes []dirChange // since that sync, in order
 	spare   []*inode    // removed segments, whose files are reused
 	buffer  []byte      // an unused inode.replaced
-	slow    bool        // the Slow fault is active
 
 	// intercept, if not nil, is called before each operation that changes something. An error
 	// cancels the operation.
 	intercept func(opKind) error
 }
 
-// maxReplaced is the size of the largest buffer that a pageCache keeps for reuse, in bytes. It does not
-// apply to a slow device, where most syncs cover more than that.
-const maxReplaced = 256 << 10
-
 // inode is a file, under whichever name.
 type inode struct {
-	data     []byte
+	data     pagedFile
 	synced   int64       // the length of data at the last sync
 	unsynced []overwrite // since that sync, in order
-	replaced []byte      // the previous contents of their ranges
+	replaced []byte      // the previous contents of the ranges that were written
 }
 
 // overwrite is an unsynced change to a range of a file.
@@ -101,7 +96,7 @@ func (c *pageCache) create(f fileID, _ int64) error {
 		file = new(inode)
 	}
 	c.change(f, file)
-	c.files[f] = file.data
+	c.files[f] = &file.data
 	return nil
 }
 
@@ -132,9 +127,8 @@ func (c *pageCache) write(f fileID, off int64, data []byte) error {
 		return err
 	}
 	c.remember(file, off, off+int64(len(data)))
-	err = c.memStore.write(f, off, data)
-	file.data = c.files[f]
-	return err
+	file.data.write(off, data)
+	return nil
 }
 
 func (c *pageCache) zero(f fileID, from, size int64) error {
@@ -142,10 +136,10 @@ func (c *pageCache) zero(f fileID, from, size int64) error {
 	if err != nil {
 		return err
 	}
-	c.remember(file, from, max(from, int64(len(file.data))))
-	err = c.memStore.zero(f, from, size)
-	file.data = c.files[f]
-	return err
+	// This can replace most of a segment, which is too much for the buffer that remember reuses.
+	to := max(from, file.data.size)
+	file.unsynced = append(file.unsynced, overwrite{from, to, file.data.appendRange(nil, from, to)})
+	return c.memStore.zero(f, from, size)
 }
 
 func (c *pageCache) sync(f fileID) error {
@@ -153,7 +147,7 @@ func (c *pageCache) sync(f fileID) error {
 	if err != nil {
 		return err
 	}
-	if size := cap(file.replaced); size > cap(c.buffer) && (size <= maxReplaced || c.slow) {
+	if cap(file.replaced) > cap(c.buffer) {
 		c.buffer = file.replaced[:0]
 	}
 	file.sync()
@@ -180,17 +174,16 @@ func (c *pageCache) wipe() error {
 
 // remember saves the contents of a range that is about to change.
 func (c *pageCache) remember(n *inode, from, to int64) {
-	if n.replaced == nil && from < int64(len(n.data)) {
+	if n.replaced == nil && from < n.data.size {
 		n.replaced, c.buffer = c.buffer, nil
 	}
-	end := int64(len(n.data))
 	start := len(n.replaced)
-	n.replaced = append(n.replaced, n.data[min(from, end):min(to, end)]...)
+	n.replaced = n.data.appendRange(n.replaced, from, to)
 	n.unsynced = append(n.unsynced, overwrite{from, to, n.replaced[start:]})
 }
 
 func (n *inode) sync() {
-	n.synced = int64(len(n.data))
+	n.synced = n.data.size
 	n.unsynced = slices.Delete(n.unsynced, 0, len(n.unsynced))
 	n.replaced = nil
 }

@@ -25,7 +25,7 @@ func (c *pageCache) powerFail(rng *rand.Rand) {
 	for _, name := range slices.SortedFunc(maps.Keys(c.names), byFile) {
 		file := c.names[name]
 		file.powerFail(rng)
-		c.files[name] = file.data
+		c.files[name] = &file.data
 		c.spare = slices.DeleteFunc(c.spare, func(spare *inode) bool { return spare == file })
 	}
 	for _, file := range c.spare {
@@ -52,10 +52,10 @@ func (n *inode) powerFail(rng *rand.Rand) {
 			}
 			var old [sector]byte
 			copy(old[:], w.old[min(int(from-w.from), len(w.old)):])
-			n.data = writeAt(n.data, from, old[:to-from])
+			n.data.write(from, old[:to-from])
 		}
 	}
-	n.data = n.data[:min(length, int64(len(n.data)))]
+	n.data.resize(min(length, n.data.size))
 	n.sync()
 }
 
@@ -64,14 +64,14 @@ func (c *pageCache) clone() *pageCache {
 	copies := map[*inode]*inode{nil: nil}
 	copyOf := func(n *inode) *inode {
 		if _, ok := copies[n]; !ok {
-			copies[n] = &inode{data: slices.Clone(n.data), synced: n.synced, unsynced: slices.Clone(n.unsynced)}
+			copies[n] = &inode{data: n.data.clone(), synced: n.synced, unsynced: slices.Clone(n.unsynced)}
 		}
 		return copies[n]
 	}
 	other := newPageCache(c.piece)
 	for name, file := range c.names {
 		other.names[name] = copyOf(file)
-		other.files[name] = copyOf(file).data
+		other.files[name] = &copyOf(file).data
 	}
 	for name, file := range c.durable {
 		other.durable[name] = copyOf(file)

@@ -277,9 +277,6 @@ func (d *simDevice) impair(now smr.Time, f impairment) {
 		d.advance(&d.lanes[i], now)
 	}
 	d.fault = f
-	if files, ok := d.store.(*pageCache); ok {
-		files.slow = f.slow > 0
-	}
 	for i := range d.lanes {
 		if l := &d.lanes[i]; l.done < len(l.ops) && was != f.stalled {
 			l.until = smr.Never

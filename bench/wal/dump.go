@@ -166,7 +166,7 @@ func (d *dumper) segment(r *reader, i int, n uint64) error {
 	if err != nil {
 		return fmt.Errorf("wal: %w", err)
 	}
-	s := span{r.id, r.heads[i].key, n, 0, data}
+	s := span{id: r.id, key: r.heads[i].key, segment: n, data: data}
 	size := int64(len(data))
 	if info, err := os.Stat(d.store.name(fileID{segmentFile, n})); err == nil {
 		size = info.Size()

@@ -197,7 +197,7 @@ func TestDumpOfAGrowingLog(t *testing.T) {
 	w := write(t, 20, 20, 1<<20, func(int) int { return 300 })
 	f := fileID{segmentFile, 1}
 	s := &grown{newMemStore(), w.files[f]}
-	s.files[f] = append(slices.Clone(w.files[f][:w.ends[9].offset()]), make([]byte, 4096)...)
+	s.files[f] = fileOf(slices.Concat(w.files[f][:w.ends[9].offset()], make([]byte, 4096)))
 	var out strings.Builder
 	d := &dumper{w: &out, store: s}
 	r, _, _, err := d.survey()

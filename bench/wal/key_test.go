@@ -8,7 +8,8 @@ func TestTornPaddingIsNoFlippedBit(t *testing.T) {
 		key := new(Disk).keyOf(segment)
 		data := appendFrame(nil, 1, key, at(segment, segmentHeader), kindRecord, flagLast, 0, []byte("short"), nil)
 		data[len(data)-1] = 0
-		if s := (span{1, key, segment, segmentHeader, data}); !s.header(segmentHeader) || s.oneBit(segmentHeader) {
+		s := span{id: 1, key: key, segment: segment, from: segmentHeader, data: data}
+		if !s.header(segmentHeader) || s.oneBit(segmentHeader) {
 			t.Fatalf("with the key %x, a torn frame looks corrupt", key)
 		}
 	}

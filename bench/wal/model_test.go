@@ -111,7 +111,7 @@ var devices = []struct {
 	{"memory", func(_ *testing.T, seed uint64, _ Policy) (Log, bells) { return NewMemory(smr.Time(seed % 3 * 7)), nil }},
 	{"simulated", func(_ *testing.T, seed uint64, p Policy) (Log, bells) {
 		d := NewSimulated(Options{Policy: p, Segment: 16 << 10}, Model{Sync: smr.Time(seed % 3 * 7), Jitter: smr.Time(seed % 4 * 3), Bandwidth: int64(seed%2) * 1e13, Seed: seed})
-		d.store.(*pageCache).piece = int(seed%5) * 1000 // 0: whole files
+		d.store.(*pageCache).piece = int(seed%5) * 1000 // 0: whole pages
 		return d, nil
 	}},
 	{"disk", func(t *testing.T, seed uint64, p Policy) (Log, bells) {

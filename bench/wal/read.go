@@ -206,7 +206,7 @@ func (r *reader) verdict(s stop) (torn uint64, err error) {
 		if err != nil {
 			return 0, fmt.Errorf("wal: %w", err)
 		}
-		rest := span{r.id, r.heads[i].key, f.n, from, data}
+		rest := span{id: r.id, key: r.heads[i].key, segment: f.n, from: from, data: data}
 		if r.grows && i == r.i {
 			if _, reason := rest.frame(s.off); reason == "" {
 				return 0, nil // it was written after its place was read

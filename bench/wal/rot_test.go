@@ -46,7 +46,10 @@ func writeAll(t *testing.T, n, synced int, segment int64, seed uint64, text func
 		}
 		d.durable = known // later records must not claim that this one was synced
 	}
-	w.files = d.store.(*pageCache).files
+	w.files = map[fileID][]byte{}
+	for f, data := range d.store.(*pageCache).files {
+		w.files[f] = data.all()
+	}
 	return w
 }
 
@@ -54,9 +57,9 @@ func writeAll(t *testing.T, n, synced int, segment int64, seed uint64, text func
 func reopen(files map[fileID][]byte, segment int64) (*Disk, []string, error) {
 	s := newMemStore()
 	for f, data := range files {
-		s.files[f] = slices.Clone(data)
+		s.files[f] = fileOf(data)
 	}
-	s.piece = len(s.files[fileID{segmentFile, 1}]) % 3 * 500 // 0: whole files
+	s.piece = len(files[fileID{segmentFile, 1}]) % 3 * 500 // 0: whole pages
 	d := newDisk(Options{Segment: segment}, s, newSimDevice(s, Model{}), 1)
 	_, _, records, err := contents(d)
 	return d, records, err

@@ -47,7 +47,7 @@ func TestUnsyncedLogClaimsNothing(t *testing.T) {
 		d.Append(0, number+1, smr.SyncEntries, false, record("some"))
 		d.Poll(0)
 	}
-	data := span{id: d.id, key: d.key, segment: 1, data: s.files[fileID{segmentFile, 1}]}
+	data := span{id: d.id, key: d.key, segment: 1, data: s.files[fileID{segmentFile, 1}].all()}
 	n := 0
 	for off := int64(segmentHeader); data.header(off); n++ {
 		f := data.peek(off)
@@ -111,7 +111,7 @@ func TestSnapshotOfAnotherLog(t *testing.T) {
 	s := &order{memStore: newMemStore(), t: t}
 	d := openOn(t, s, Batch, Model{})
 	f := fileID{snapshotFile, 1}
-	s.files[f] = appendSnapshot(nil, d.id+1, 1, nil, []byte("image"))
+	s.files[f] = fileOf(appendSnapshot(nil, d.id+1, 1, nil, []byte("image")))
 	var rot *RotError
 	if err := recoverAny(newDisk(d.opts, s, newSimDevice(s, Model{}), 9)); !errors.As(err, &rot) || rot.File != s.name(f) {
 		t.Error(err)
@@ -146,8 +146,8 @@ func TestTornCheckpointBeforeALaterRecord(t *testing.T) {
 	if d.next.segment() != 6 {
 		t.Fatalf("the record after the checkpoint is in segment %d", d.next.segment())
 	}
-	clear(s.files[fileID{segmentFile, 5}][segmentHeader:]) // not synced
-	s.files[fileID{segmentFile, 6}] = appendSegmentHeader(nil, d.id, d.key, 6)
+	clear(s.files[fileID{segmentFile, 5}].all()[segmentHeader:]) // not synced
+	s.files[fileID{segmentFile, 6}] = fileOf(appendSegmentHeader(nil, d.id, d.key, 6))
 	for _, p := range d.fill.parts {
 		if p.at.segment() == 6 {
 			s.write(fileID{segmentFile, 6}, p.at.offset(), d.fill.buf[p.from:p.to])
@@ -182,7 +182,7 @@ func TestNewLogNeedsAnEmptyDirectory(t *testing.T) {
 	} {
 		s := newMemStore()
 		for f, data := range c.files {
-			s.files[f] = data
+			s.files[f] = fileOf(data)
 		}
 		var rot *RotError
 		if err := recoverAny(newDisk(Options{Segment: 1 << 20}, s, newSimDevice(s, Model{}), 7)); errors.As(err, &rot) == c.ok || c.ok && err != nil {

@@ -16,6 +16,10 @@ type span struct {
 	segment uint64
 	from    int64 // where it begins in the file
 	data    []byte
+
+	// unmasked holds the result of plain. A local variable would be allocated for each call, because it is
+	// passed to the checksum.
+	unmasked [frameHeader]byte
 }
 
 // end is where the span ends in the file.
@@ -41,8 +45,11 @@ func (s *span) blank(off, n int64) bool {
 
 var zeros [4096]byte
 
-// plain returns the bytes at off that the header of a frame takes, without their mask.
-func (s *span) plain(off int64) (h [frameHeader]byte) {
+// plain returns the bytes at off that the header of a frame takes, without their mask. They are valid
+// until the next call.
+func (s *span) plain(off int64) *[frameHeader]byte {
+	h := &s.unmasked
+	clear(h[:])
 	copy(h[:], s.bytes(off, frameHeader))
 	mask(h[:], off, s.key)
 	return h

@@ -1,9 +1,11 @@
 package wal
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -79,14 +81,14 @@ type piece struct {
 
 // memStore keeps files in memory. A [pageCache] adds what a power failure does to them.
 type memStore struct {
-	files map[fileID][]byte
-	piece int // bytes of a piece of a stream; 0 = whole files
+	files map[fileID]*pagedFile
+	piece int // bytes of a piece of a stream; 0 means filePage
 }
 
-func newMemStore() *memStore { return &memStore{files: map[fileID][]byte{}} }
+func newMemStore() *memStore { return &memStore{files: map[fileID]*pagedFile{}} }
 
 func (s *memStore) create(f fileID, _ int64) error {
-	s.files[f] = nil
+	s.files[f] = new(pagedFile)
 	return nil
 }
 
@@ -95,21 +97,8 @@ func (s *memStore) write(f fileID, off int64, data []byte) error {
 	if !ok {
 		return fs.ErrNotExist
 	}
-	s.files[f] = writeAt(b, off, data)
+	b.write(off, data)
 	return nil
-}
-
-// writeAt copies data to an offset in b, which it extends with zeros as needed.
-func writeAt(b []byte, off int64, data []byte) []byte {
-	if grow := int(off) + len(data) - len(b); grow > 0 {
-		end := len(b)
-		b = slices.Grow(b, grow)[:end+grow]
-		if gap := int(off) - end; gap > 0 {
-			clear(b[end : end+gap])
-		}
-	}
-	copy(b[off:], data)
-	return b
 }
 
 func (s *memStore) rename(from, to fileID) error {
@@ -128,23 +117,24 @@ func (s *memStore) remove(f fileID) error {
 }
 
 func (s *memStore) zero(f fileID, from, _ int64) error {
-	if b := s.files[f]; int64(len(b)) > from {
-		s.files[f] = b[:from]
+	if b := s.files[f]; b != nil && b.size > from {
+		b.resize(from)
 	}
 	return nil
 }
 
-func (s *memStore) load(f fileID, from int64) ([]byte, error) {
+func (s *memStore) read(f fileID, from, to int64) ([]byte, error) {
 	b, ok := s.files[f]
 	if !ok {
 		return nil, fs.ErrNotExist
 	}
-	return b[min(from, int64(len(b))):], nil
+	return b.read(from, to), nil
 }
 
+func (s *memStore) load(f fileID, from int64) ([]byte, error) { return s.read(f, from, math.MaxInt64) }
+
 func (s *memStore) head(f fileID, buf []byte) ([]byte, error) {
-	b, err := s.load(f, 0)
-	return b[:min(len(b), len(buf))], err
+	return s.read(f, 0, int64(len(buf)))
 }
 
 func (s *memStore) stream(kind fileKind, numbers []uint64) stream {
@@ -156,18 +146,20 @@ type memStream struct {
 	store   *memStore
 	kind    fileKind
 	numbers []uint64 // to be read
-	off     int      // in the first of them
+	off     int64    // in the first of them
 }
 
 func (m *memStream) next() (piece, error) {
-	data, err := m.store.load(fileID{m.kind, m.numbers[0]}, int64(m.off))
-	if n := m.store.piece; n > 0 && len(data) > n {
-		m.off += n
-		return piece{buf: data[:n:n]}, err
+	f := fileID{m.kind, m.numbers[0]}
+	end := m.off + int64(cmp.Or(m.store.piece, filePage))
+	data, err := m.store.read(f, m.off, end)
+	if err == nil && end < m.store.files[f].size {
+		m.off = end
+		return piece{buf: data}, nil
 	}
 	m.numbers = m.numbers[1:]
 	m.off = 0
-	return piece{buf: data[:len(data):len(data)], last: true}, err
+	return piece{buf: data, last: true}, err
 }
 
 func (m *memStream) free([]byte) {}
@@ -175,10 +167,10 @@ func (m *memStream) stop()       {}
 
 func (s *memStore) flip(f fileID, off int64, bit uint8) error {
 	b := s.files[f]
-	if off >= int64(len(b)) {
+	if b == nil || off >= b.size {
 		return errors.New("wal: the offset is beyond the end of the file")
 	}
-	b[off] ^= 1 << bit
+	b.restOfPage(off)[0] ^= 1 << bit
 	return nil
 }
 

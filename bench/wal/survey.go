@@ -23,7 +23,8 @@ func readHead(st store, n uint64) (h head, err error) {
 		return h, fmt.Errorf("wal: %w", err)
 	}
 	h.id, h.key, h.reason = readSegmentHeader(data, n)
-	if first := (span{h.id, h.key, n, 0, data}); h.reason == "" && first.header(segmentHeader) {
+	first := span{id: h.id, key: h.key, segment: n, data: data}
+	if h.reason == "" && first.header(segmentHeader) {
 		f := first.peek(segmentHeader)
 		h.frame = true
 		h.flags = f.flags
