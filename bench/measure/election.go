@@ -103,6 +103,7 @@ func newReader(l *ElectionLog) *reader {
 			}
 		}
 	}
+	postponeEarlyFollowers(r.events)
 	slices.SortStableFunc(r.events, func(a, b observation) int { return cmp.Compare(a.Time, b.Time) })
 	for _, e := range r.events {
 		if n := len(r.leaders); e.Type == smr.Elected && (n == 0 || e.Term > r.leaders[n-1].Term) {
@@ -110,6 +111,26 @@ func newReader(l *ElectionLog) *reader {
 		}
 	}
 	return r
+}
+
+// postponeEarlyFollowers moves each Following event that precedes the election of its leader to the time of that
+// election. The reports of different processes can arrive in any order, and the clocks of different machines differ.
+func postponeEarlyFollowers(events []observation) {
+	type leadership struct {
+		leader smr.NodeID
+		term   uint64
+	}
+	elected := map[leadership]smr.Time{}
+	for _, e := range slices.Backward(events) { // If a replica wins a term twice, the first time counts.
+		if e.Type == smr.Elected {
+			elected[leadership{e.by, e.Term}] = e.Time
+		}
+	}
+	for i, e := range events {
+		if at, found := elected[leadership{e.Node, e.Term}]; found && e.Type == smr.Following {
+			events[i].Time = max(e.Time, at)
+		}
+	}
 }
 
 // Elections returns the changes of leader in order of time, including those that did not finish. It

@@ -9,7 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// script reads lines such as "160 n2 campaign 3" (milliseconds, who, what, term)
+// script reads lines such as "160 n2 campaign 3" (milliseconds, who, what, term, and optionally the leader)
 // and "100 down n1 until 1000", "100 crash n1", "100 impair n1", "240 ack 3". The measured period
 // ends at 5000.
 func script(t *testing.T, members int, text string) *ElectionLog {
@@ -60,7 +60,11 @@ func script(t *testing.T, members int, text string) *ElectionLog {
 			if !ok {
 				t.Fatalf("no event %q", w[2])
 			}
-			logs[id].Add([]smr.Event{{Type: e, Time: at, Term: uint64(number(w[3]))}})
+			event := smr.Event{Type: e, Time: at, Term: uint64(number(w[3]))}
+			if len(w) > 4 {
+				event.Node = smr.NodeID(number(w[4]))
+			}
+			logs[id].Add([]smr.Event{event})
 		}
 	}
 	return l
@@ -95,6 +99,29 @@ const settled = `
 -896 n5 following 1
 -890 ack 1
 `
+
+func TestReportsArriveInAnyOrder(t *testing.T) {
+	const failover = `
+100 crash n1
+200 n3 following 2 n1
+250 n2 timed-out 1
+252 n2 campaign 2
+254 n2 elected 2
+%d n3 following 2 n2
+%d n4 following 2 n2
+254 n5 following 2 n2
+258 ack 2`
+	for n3 := 249; n3 <= 259; n3++ { // Its first report of the term still names the old leader, and does not count.
+		for n4 := 249; n4 <= 259; n4++ {
+			got := describe(script(t, 5, settled+fmt.Sprintf(failover, n3, n4)).Elections())
+			want := fmt.Sprintf("crash 100 detected 250 elected 254 announced %d commit 258 rounds 1 leader n2 term 2\n",
+				max(254, n3, n4))
+			if got != want {
+				t.Fatalf("with reports at %d and %d ms, got %q, want %q", n3, n4, got, want)
+			}
+		}
+	}
+}
 
 func TestElections(t *testing.T) {
 	for _, c := range []struct{ name, script, want string }{
