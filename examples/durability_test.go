@@ -36,6 +36,8 @@ var unsyncedStorages = []struct{ class, evidence string }{
 	{"SyncsAnotherFile", `n1: raft.log, [\d,]+ B discarded, never synced`},
 	{"UnsyncedRename", `n1: raft.log, [\d,]+ B discarded, never synced`},
 	{"SyncsFirst", `n1: raft.log, [\d,]+ B discarded, last synced \S+ earlier`},
+	{"AppendsRanges", `n1: raft.log, [\d,]+ B discarded, never synced\s+The node called sync_file_range`},
+	{"SyncsMappedIndex", `n1: raft.log, [\d,]+ B discarded, never synced`},
 }
 
 func TestIntegrationPowerLossFindsTheUnsyncedFile(t *testing.T) {
@@ -77,7 +79,7 @@ func firstIncorrectRun(t *testing.T, node string) *result.Run {
 }
 
 func TestIntegrationCorrectStoragesSurviveAPowerLoss(t *testing.T) {
-	for _, class := range []string{"Attribute", "Rename", "Mapped", "SQLite", "SQLiteRollback", "PrefersRing"} {
+	for _, class := range []string{"Attribute", "Rename", "Mapped", "Overwritten", "SQLite", "SQLiteRollback", "PrefersRing"} {
 		t.Run(class, func(t *testing.T) {
 			t.Parallel()
 			r := run(t, 0, withStorage(t, class), aloneWithPowerLoss(t)...)

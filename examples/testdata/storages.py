@@ -18,6 +18,12 @@ import raft  # noqa: E402
 libc = ctypes.CDLL(None, use_errno=True)
 
 
+def sync_file_range(descriptor: int, offset: int, length: int) -> None:
+    wait_write_wait = 7
+    if libc.sync_file_range(descriptor, ctypes.c_int64(offset), ctypes.c_int64(length), wait_write_wait) != 0:
+        sys.exit("sync_file_range: " + os.strerror(ctypes.get_errno()))
+
+
 class Log(raft.Storage):
     """A correct append-only file. Subclasses replace how it is loaded, stored or synced."""
 
@@ -106,6 +112,23 @@ class Mapped(Log):
         self.memory.flush()
 
 
+class Overwritten(Log):
+    """Correct without a volatile write cache: it overwrites synced zeros, and calls sync_file_range."""
+
+    def load(self) -> bytes:
+        self.descriptor = os.open(self.path, os.O_RDWR | os.O_CREAT)
+        data = os.read(self.descriptor, os.path.getsize(self.path)).partition(b"\0")[0]
+        data = data[:self.valid_length(data)]
+        os.pwrite(self.descriptor, bytes((2 << 20) - len(data)), len(data))
+        self.persist(self.descriptor)
+        return data
+
+    def store(self, lines: bytes) -> None:
+        offset = len(self.data) - len(lines)
+        os.pwrite(self.descriptor, lines, offset)
+        sync_file_range(self.descriptor, offset, len(lines))
+
+
 class SQLite(Log):
     """Correct: a database with a write-ahead log."""
 
@@ -178,6 +201,29 @@ class SyncsFirst(Log):
     def store(self, lines: bytes) -> None:
         self.persist(self.descriptor)
         os.write(self.descriptor, lines)
+
+
+class AppendsRanges(Log):
+    """Wrong: sync_file_range does not make the new size durable."""
+
+    def store(self, lines: bytes) -> None:
+        os.write(self.descriptor, lines)
+        sync_file_range(self.descriptor, 0, 0)
+
+
+class SyncsMappedIndex(Log):
+    """Wrong: after it has written to its log, it only calls msync on another file."""
+
+    def load(self) -> bytes:
+        descriptor = os.open(self.path + ".index", os.O_RDWR | os.O_CREAT)
+        os.ftruncate(descriptor, 8)
+        self.index = mmap.mmap(descriptor, 0)
+        return super().load()
+
+    def store(self, lines: bytes) -> None:
+        os.write(self.descriptor, lines)
+        self.index[:] = len(self.data).to_bytes(8, "little")
+        self.index.flush()
 
 
 class Outside(SyncsAnotherFile):

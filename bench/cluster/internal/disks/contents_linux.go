@@ -106,13 +106,35 @@ func (c *contents) eachBlock(use func(block []byte, offset int64) error) error {
 	return nil
 }
 
-// writeTo writes the data to an empty file.
+// writeTo writes the data to a file, and sets its size.
 func (c *contents) writeTo(target *os.File) error {
 	err := c.eachBlock(func(block []byte, offset int64) error {
 		_, err := target.WriteAt(block, offset)
 		return err
 	})
 	return errors.Join(err, target.Truncate(c.size))
+}
+
+// overwriteFrom updates the data of a copy within a range, and keeps its size and its holes. If it returns false, the
+// file could not be read or was overwritten meanwhile, and the copy is invalid.
+func (c *contents) overwriteFrom(path string, within extent) bool {
+	source, err := openContents(path)
+	if err != nil {
+		return false
+	}
+	defer source.close()
+	part := contents{data: source.data, size: c.size}
+	for _, e := range c.extents {
+		start, end := max(e.start, within.start), min(e.end, within.end, source.size)
+		if start < end {
+			part.extents = append(part.extents, extent{start, end})
+		}
+	}
+	if part.writeTo(c.data) != nil {
+		return false
+	}
+	missing, err := part.missingFrom(c.data)
+	return err == nil && missing == 0
 }
 
 // missingFrom returns the number of bytes of data that another file does not have at the same offset.

@@ -46,14 +46,12 @@ type disk struct {
 
 // call is a suspended sync.
 type call struct {
-	thread     int
-	descriptor int32    // of its file, or allFiles
-	due        smr.Time // the end of its delay
-	proceed    func()
+	thread  int
+	number  uint32 // of the system call
+	args    [6]uint64
+	due     smr.Time // the end of its delay
+	proceed func()
 }
-
-// allFiles takes the place of the descriptor of a sync that names no single file.
-const allFiles = -1
 
 func (d *disk) start(cmd *exec.Cmd) (exited <-chan struct{}, err error) {
 	d.comparing.Wait()

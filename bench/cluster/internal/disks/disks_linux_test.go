@@ -55,6 +55,8 @@ func perform(step string, log *os.File) {
 		_ = unix.Msync(memory, unix.MS_SYNC)
 	case "sync_file_range":
 		_ = unix.SyncFileRange(fd, 0, 0, unix.SYNC_FILE_RANGE_WAIT_AFTER)
+	case "WAIT_BEFORE":
+		_ = unix.SyncFileRange(fd, 0, 0, unix.SYNC_FILE_RANGE_WAIT_BEFORE)
 	case "O_SYNC":
 		_, _ = unix.Open("log", unix.O_WRONLY|unix.O_SYNC, 0)
 	case "O_DSYNC":
@@ -176,7 +178,7 @@ func (n *testNode) wantLog(want string) {
 func TestIntegrationStallHoldsEverySync(t *testing.T) {
 	n := newTestNode(t, nil)
 	n.start(n.dir)
-	for _, sync := range []string{"fsync", "fdatasync", "msync", "sync_file_range"} {
+	for _, sync := range []string{"fsync", "fdatasync", "msync", "sync_file_range", "WAIT_BEFORE"} {
 		n.do("a", sync)
 		n.must(n.Inject(stall, false))
 		n.beginSync(sync)

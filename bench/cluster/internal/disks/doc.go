@@ -9,7 +9,8 @@
 // A power loss takes four steps:
 //
 //  1. Before a sync proceeds, a tracker copies its file. For a large file, it only notes the sync, until a stall is
-//     announced. It then copies that file at once, and again at each sync.
+//     announced. It then copies that file at once, and again at each sync. For sync_file_range, it only updates
+//     the blocks that the copy already has.
 //  2. A stall begins, so no further sync starts.
 //  3. The node's processes are stopped while its directory is copied. Each file gets the contents of its latest copy.
 //     A new file that was never synced is empty, and any other file without a valid copy stays as it is.

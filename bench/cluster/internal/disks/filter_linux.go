@@ -48,10 +48,9 @@ const (
 type action uint8
 
 const (
-	syncsFile action = iota // it suspends the call, whose first argument is a descriptor
-	syncsAll                // it suspends the call, which counts for all files
-	opens                   // it looks at the flags and the path
-	bypasses                // it reports that it cannot follow the node
+	syncs    action = iota // it suspends the call
+	opens                  // it looks at the flags and the path
+	bypasses               // it reports that it cannot follow the node
 )
 
 // A rule selects the calls that the filter reports.
@@ -66,17 +65,18 @@ type rule struct {
 // rules returns the rules for a node. Only a power loss needs to know where the node creates files.
 func rules(losesPower bool) []rule {
 	opening := uint32(unix.O_SYNC) // O_SYNC includes the bit of O_DSYNC.
+	waiting := uint32(unix.SYNC_FILE_RANGE_WAIT_AFTER)
 	if losesPower {
 		opening |= unix.O_CREAT
+		waiting |= unix.SYNC_FILE_RANGE_WAIT_BEFORE // It can complete the writes that an earlier call started.
 	}
 	all := []rule{
-		{number: unix.SYS_FSYNC, action: syncsFile},
-		{number: unix.SYS_FDATASYNC, action: syncsFile},
-		{number: unix.SYS_SYNC, action: syncsAll},
-		{number: unix.SYS_SYNCFS, action: syncsAll},
-		{number: unix.SYS_MSYNC, action: syncsAll, arg: 2, flags: unix.MS_SYNC},
-		// This call promises no durability, but some programs rely on it for data that they overwrite.
-		{number: unix.SYS_SYNC_FILE_RANGE, action: syncsFile, arg: 3, flags: unix.SYNC_FILE_RANGE_WAIT_AFTER},
+		{number: unix.SYS_FSYNC, action: syncs},
+		{number: unix.SYS_FDATASYNC, action: syncs},
+		{number: unix.SYS_SYNC, action: syncs},
+		{number: unix.SYS_SYNCFS, action: syncs},
+		{number: unix.SYS_MSYNC, action: syncs, arg: 2, flags: unix.MS_SYNC},
+		{number: unix.SYS_SYNC_FILE_RANGE, action: syncs, arg: 3, flags: waiting},
 
 		{number: unix.SYS_OPENAT, action: opens, arg: 2, flags: opening},
 		{number: unix.SYS_OPENAT2, action: opens}, // Its flags are in memory, which a filter cannot read.

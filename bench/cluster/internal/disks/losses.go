@@ -23,6 +23,29 @@ type loss struct {
 	uncopied error      // why it was only a crash; the other fields are then empty
 	inexact  []string   // the files that may have kept unsynced writes from before the stall
 	files    []lostFile // all that were not empty
+	used     inexactSyncs
+}
+
+// inexactSyncs says which kinds of sync a node has called that may keep more here than on a real disk.
+type inexactSyncs struct {
+	allFiles  bool // one that counted for all files
+	mapping   bool // msync
+	fileRange bool // sync_file_range
+}
+
+// omissions returns what a power loss cannot check after these syncs.
+func (used inexactSyncs) omissions() (all []result.Omission) {
+	add := func(applies bool, check, reason string) {
+		if applies {
+			all = append(all, result.Omission{Check: check, Extent: result.OmissionSkipped, Reason: reason})
+		}
+	}
+	add(used.allFiles, "which files are synced",
+		"a node called sync or syncfs, or synced a file that consbench could not identify, which counted for all its files")
+	add(used.mapping, "ranges of msync", "each call counted for the whole mapped file")
+	add(used.fileRange, "overwrites with sync_file_range",
+		"each call that waits made them durable, but a volatile write cache or a copy-on-write file system can lose them")
+	return all
 }
 
 // lostFile says what a power loss did to a file.
@@ -52,6 +75,11 @@ func (s *Set) reportLosses(o *cluster.Outcome, run *result.Run) {
 	losses := s.completeLosses()
 	for _, l := range losses {
 		l.addTo(run.Faults)
+		for _, omission := range l.used.omissions() {
+			if !slices.Contains(run.Verdict.Omissions, omission) {
+				run.Verdict.Omissions = append(run.Verdict.Omissions, omission)
+			}
+		}
 	}
 	if omission, has := omissionOf(losses); has {
 		run.Verdict.Omissions = append(run.Verdict.Omissions, omission)
@@ -122,6 +150,9 @@ func (l *loss) describe() string {
 	}
 	if len(lines) == 0 {
 		return heading + ", which discarded no data."
+	}
+	if l.used.fileRange {
+		lines = append(lines, "  The node called sync_file_range, which makes only overwrites of synced blocks durable.")
 	}
 	return heading + ":\n" + strings.Join(lines, "\n")
 }

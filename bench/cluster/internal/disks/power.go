@@ -99,7 +99,7 @@ func (d *disk) restore(l *loss, creating bool) error {
 	if err := os.Rename(d.copyDir(), d.dir); err != nil {
 		return errors.Join(err, os.Rename(lost, d.dir))
 	}
-	l.inexact = d.inexact
+	l.inexact, l.used = d.inexact, d.tracker.used
 	tracker := d.tracker
 	d.tracker = nil
 	d.comparing.Go(func() { // The caller may be the loop that routes the messages of the other nodes.

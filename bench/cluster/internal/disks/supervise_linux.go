@@ -78,11 +78,8 @@ func (g *group) handle(listener uintptr, n *notification) {
 	switch {
 	case r == nil || n.data.arch != nativeArch():
 		report("makes the system calls of another architecture")
-	case r.action == syncsFile:
-		g.disk.suspend(g, &call{thread: int(n.thread), descriptor: int32(n.data.args[0]), proceed: proceed})
-		return
-	case r.action == syncsAll:
-		g.disk.suspend(g, &call{thread: int(n.thread), descriptor: allFiles, proceed: proceed})
+	case r.action == syncs:
+		g.disk.suspend(g, &call{thread: int(n.thread), number: r.number, args: n.data.args, proceed: proceed})
 		return
 	case r.number == unix.SYS_IO_URING_SETUP && g.disk.set.control.Faults: // Many programs can do without it.
 		g.disk.set.recordRingDenial()

@@ -30,6 +30,7 @@ type tracker struct {
 	untracked *sync.Map // see [Set.untracked]
 	started   time.Time
 	allSynced time.Time // the start, or the latest sync that counts for all files
+	used      inexactSyncs
 }
 
 // fileID identifies a file until it is deleted and closed.
@@ -95,23 +96,6 @@ func openHandle(path string) (*os.File, fs.FileInfo, error) {
 
 // pathOf returns a path that leads to an open file, even if that is renamed.
 func pathOf(handle *os.File) string { return fmt.Sprint("/proc/self/fd/", handle.Fd()) }
-
-// recordSync must be called before a sync proceeds.
-func (t *tracker) recordSync(c *call, copyLarge bool) {
-	now := time.Now()
-	if c.descriptor != allFiles {
-		if handle, info, err := openHandle(fmt.Sprintf("/proc/%d/fd/%d", c.thread, c.descriptor)); err == nil {
-			if file := t.capture(handle, info, copyLarge); file != nil {
-				file.synced = now
-			}
-			return
-		}
-	}
-	t.allSynced = now
-	if copyLarge {
-		t.copyUnknown()
-	}
-}
 
 // copyUnknown copies the files whose durable contents are unknown. That may keep more than was synced.
 func (t *tracker) copyUnknown() {

@@ -8,13 +8,19 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // trackedDir is a data directory in which the test acts as the node.
@@ -22,10 +28,11 @@ type trackedDir struct {
 	*tracker
 	t         *testing.T
 	copyLarge bool
+	mapped    []byte
 }
 
 func newTrackedDir(t *testing.T) *trackedDir {
-	d := &trackedDir{t: t, tracker: &tracker{dir: filepath.Join(t.TempDir(), "n1")}}
+	d := &trackedDir{t: t, tracker: &tracker{dir: filepath.Join(t.TempDir(), "node 1")}}
 	d.must(os.Mkdir(d.dir, 0o700))
 	d.do("start")
 	t.Cleanup(func() { d.close() })
@@ -47,8 +54,35 @@ func (d *trackedDir) open(name string, flags int) *os.File {
 	return file
 }
 
-func (d *trackedDir) sync(descriptor int32) {
-	d.recordSync(&call{thread: os.Getpid(), descriptor: descriptor}, d.copyLarge)
+func (d *trackedDir) sync(number uint32, args ...uint64) {
+	c := &call{thread: os.Getpid(), number: number}
+	copy(c.args[:], args)
+	d.recordSync(c, d.copyLarge)
+}
+
+// mapNext maps the first page of a file after those that are already mapped, and closes its descriptor.
+func (d *trackedDir) mapNext(name string, flags int) {
+	const mostPages = 4
+	page := os.Getpagesize()
+	if d.mapped == nil {
+		reserved, err := unix.Mmap(-1, 0, mostPages*page, unix.PROT_READ, unix.MAP_PRIVATE|unix.MAP_ANON)
+		d.must(err)
+		d.t.Cleanup(func() { d.must(unix.Munmap(reserved)) })
+		d.mapped = reserved[:0]
+	}
+	start := len(d.mapped)
+	d.mapped = d.mapped[:start+page]
+	file := d.open(name, os.O_RDWR)
+	address := unsafe.Pointer(&d.mapped[start])
+	_, err := unix.MmapPtr(int(file.Fd()), 0, address, uintptr(page), unix.PROT_READ, flags|unix.MAP_FIXED)
+	d.must(err, file.Close())
+}
+
+// pages converts a number of pages to bytes.
+func (d *trackedDir) pages(number string) uint64 {
+	n, err := strconv.ParseFloat(number, 64)
+	d.must(err)
+	return uint64(n * float64(os.Getpagesize()))
 }
 
 // do performs steps that are separated by commas.
@@ -71,10 +105,23 @@ func (d *trackedDir) do(steps string) {
 			d.must(os.Truncate(d.path(words[1]), 2*largestCopy))
 		case "fsync":
 			file := d.open(words[1], os.O_RDONLY)
-			d.sync(int32(file.Fd()))
+			d.sync(unix.SYS_FSYNC, uint64(file.Fd()))
 			d.must(file.Close())
 		case "sync":
-			d.sync(allFiles)
+			d.sync(unix.SYS_SYNC)
+		case "range": // with the offset and the length in pages, as for msync
+			file := d.open(words[1], os.O_RDONLY)
+			d.sync(unix.SYS_SYNC_FILE_RANGE, uint64(file.Fd()), d.pages(words[2]), d.pages(words[3]))
+			d.must(file.Close())
+		case "msync":
+			address := uint64(uintptr(unsafe.Pointer(&d.mapped[0])))
+			d.sync(unix.SYS_MSYNC, address+d.pages(words[1]), d.pages(words[2]))
+		case "map":
+			d.mapNext(words[1], unix.MAP_SHARED)
+		case "map-private":
+			d.mapNext(words[1], unix.MAP_PRIVATE)
+		case "truncate":
+			d.must(os.Truncate(d.path(words[1]), 0))
 		case "expect":
 			d.copyLarge = true
 			d.copyUnknown()
@@ -140,6 +187,24 @@ func TestDurableContents(t *testing.T) {
 		{"large with notice", large + ", expect, overwrite f c", "b", false},
 		{"large and synced after the notice", large + ", expect, overwrite f c, fsync f, overwrite f d", "c", false},
 		{"large and never synced", "append f a, enlarge f, expect", "", false},
+
+		{"msync", "append f a, map f, msync 0 1, append f b", "a", false},
+		{"msync of a neighbor", "append f a, append g a, map f, map g, map f, msync 1 1", "", false},
+		{"msync of two files", "append f a, append g a, map g, map f, msync 0 1.5", "a", false},
+		{"msync of a private mapping", "append f a, map-private f, msync 0 2", "", false},
+		{"msync after a rename", "append g a, map g, rename g f, append g b, msync 0 1", "a", false},
+		{"msync by a removed name", "append g a, map g, link g f, remove g, msync 0 1", "a", true},
+
+		{"range of a new file", "append f a, range f 0 0, expect", "", false},
+		{"range appended", "append f a, fsync f, append f b, range f 0 0", "a", false},
+		{"range overwritten", "append f a, fsync f, overwrite f bc, range f 0 0, overwrite f d", "b", false},
+		{"range in the same page", "append f a, fsync f, overwrite f b, range f 0.5 0.1", "b", false},
+		{"range in another page", "append f a, fsync f, overwrite f b, range f 1 0", "a", false},
+		{"range truncated", "append f a, fsync f, truncate f, range f 0 0", "a", false},
+		{"range in a hole", "expect, append f a, truncate f, enlarge f, fsync f, overwrite f b, range f 0 0", "", false},
+		{"range after a sync of all", "append f a, sync, overwrite f b, range f 0 0", "b", true},
+		{"range before the notice", large + ", range f 0 1, expect, overwrite f c", "b", false},
+		{"range after the notice", large + ", expect, overwrite f c, range f 0 1, overwrite f d", "c", false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			d := newTrackedDir(t)
@@ -149,6 +214,26 @@ func TestDurableContents(t *testing.T) {
 				t.Errorf("the file has %q (inexact: %v), want %q (%v)", got, inexact, c.want, c.inexact)
 			}
 		})
+	}
+}
+
+func TestInexactSyncsReachTheVerdict(t *testing.T) {
+	for steps, want := range map[string][]string{
+		"fsync f":                       nil,
+		"sync":                          {"which files are synced"},
+		"map f, remove f, msync 0 1":    {"which files are synced"},
+		"map f, msync 0 1, range f 0 0": {"ranges of msync", "overwrites with sync_file_range"},
+	} {
+		d := newTrackedDir(t)
+		d.do("append f a, " + steps)
+		l := &loss{used: d.used, files: []lostFile{{name: "f"}}}
+		set := &Set{losses: []*loss{l, l}}
+		var run result.Run
+		set.reportLosses(new(cluster.Outcome), &run)
+		got := lists.Map(run.Verdict.Omissions, func(o result.Omission) string { return o.Check })
+		if !slices.Equal(got, want) {
+			t.Errorf("after %q, the omissions are %q, want %q", steps, got, want)
+		}
 	}
 }
 

@@ -24,7 +24,7 @@ func (*group) resume()      {}
 func (*group) close() error { return errPlatform }
 
 // tracker is never created either.
-type tracker struct{}
+type tracker struct{ used inexactSyncs }
 
 func newTracker(string, *sync.Map, bool) *tracker { return nil }
 
