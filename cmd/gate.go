@@ -219,6 +219,7 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	if !k.live() && k.save == "" && k.HasFlag("protocol") {
 		o.Only = cfg.Protocols
 	}
+	o.ReadScenario = k.rereadScenario
 	baselines, err := gate.ReadBaselines(o, k.baselines)
 	accepted, acceptErr := gate.ReadAccepted(o, k.accept)
 	if err := errors.Join(err, acceptErr); err != nil {
@@ -233,7 +234,11 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	o.Open = openBaseline
 	o.Config = cfg
 	o.Simulated = k.simulated(cfg)
-	o.Progress = gate.Progress{Stage: p.note, Step: p.tell, Run: p.update, Trials: p.setting, Pair: p.pairs, Warn: func(text string) { say(k.stderr, text) }}
+	warn := func(text string) {
+		p.done()
+		say(k.stderr, text)
+	}
+	o.Progress = gate.Progress{Stage: p.stage, Step: p.tell, Run: p.update, Trials: p.setting, Pair: p.pairs, Warn: warn}
 	if s := k.scenario; s != nil && len(s.Expect) > 0 {
 		o.Scenario, o.Expect = s.Name, func(file *result.File) []result.Expectation { return evaluate(s.Expect, file) }
 	}
@@ -309,7 +314,8 @@ func (k *gating) delegate(ctx context.Context, ex *execution) (status int, done 
 		return 0, false, err
 	}
 	ex.progress.done()
-	say(k.stderr, "this binary was not built from the working tree as it is now, so the gate uses a new build of the tree")
+	say(k.stderr, "this binary was not built from the working tree as it is now, so the gate uses a new build of the tree; "+
+		"rebuild it before you reproduce a finding")
 	status, err = b.Delegate(ctx, os.Args[1:], k.stdin, k.stdout, k.stderr)
 	if err := b.Remove(); err != nil {
 		say(k.stderr, err.Error())
@@ -357,6 +363,15 @@ var workingTree = revision.WorkingTree
 func openBaseline(path string) (save func(file any) error, err error) {
 	t, err := openTarget(path)
 	return func(file any) error { return t.replace(func(w io.Writer) error { return gate.WriteBaseline(w, file) }) }, err
+}
+
+// stage shows what a gate has begun, and keeps that in front of the updates of its runs.
+func (p *progress) stage(text string) {
+	p.prefix = text + "  "
+	if p.columns == 0 {
+		p.tell(text)
+	}
+	p.note(text)
 }
 
 // pairs shows the progress of a batch of pairs.

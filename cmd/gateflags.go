@@ -225,7 +225,9 @@ by default, and --save writes it to a directory of baselines. --protocol and
 --storage narrow the suite, and --network selects the network of the live runs.
 Longer timers lengthen its faults. A SCENARIO or any other flag that describes
 the load or the cluster replaces the suite. --save writes one baseline for each
-SCENARIO, and --against combines them as consbench run does.
+SCENARIO, and --against combines them as consbench run does. Such a baseline
+follows its scenario: an edit is judged like a change to the code, the
+expectations apply, and a missing file is an error.
 
 --baseline repeats the simulated runs in a result file or directory, with their
 own settings. --protocol selects some of them, unless --against is set. Most simulated metrics depend only on the code and

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/result"
@@ -40,28 +41,51 @@ func (k *gating) readScenario(arg string) (gate.Scenario, error) {
 	if err != nil {
 		return gate.Scenario{}, err
 	}
+	for _, part := range append([]*scenario.Scenario{s}, s.Files()...) {
+		if !part.Builtin && part.Result == nil && part.Files() == nil && part.Dir == "" {
+			return gate.Scenario{}, fmt.Errorf("%s is not a regular file, but the gate reads the scenario of a baseline each time", part.Name)
+		}
+	}
 	one := *k.invocation
-	one.Input, one.args, one.scenario = k.With(), []string{arg}, s
+	one.Input = k.With()
 	if k.IsSet("exec") { // The gate then checks only the program.
 		one.Input = k.With("protocol", smr.ExecName)
 	}
-	s.Assign(one.Input)
-	if !one.IsSet("network") {
-		one.AssignFlag("network", bench.NetworkSim)
-	}
-	one.expandAll(new(command))
+	workload, err := one.workloadOf(s)
 	k.warnOfScenario(s, one.Input)
-	var errs flagErrors
-	given, _ := one.Resolve()
-	errs.addIf(given.Network != bench.NetworkSim, "network", "a baseline must be simulated; use --network sim")
-	cfg, err := one.runConfig(append(errs, given.RefuseSearch())...)
 	k.noEffect = slices.Concat(k.noEffect, one.noEffect)
-	stems := lists.Map(scenario.Split(arg), func(name string) string {
+	return workload, err
+}
+
+// rereadScenario implements [gate.Options.ReadScenario].
+func (k *gating) rereadScenario(name string, flags *config.Input) (gate.Scenario, error) {
+	s, err := scenario.Load(name)
+	if err != nil {
+		return gate.Scenario{}, err
+	}
+	one := *k.invocation
+	one.Input = flags
+	return one.workloadOf(s)
+}
+
+// workloadOf adds a scenario to the flags of in, and returns the resulting simulation.
+func (in *invocation) workloadOf(s *scenario.Scenario) (gate.Scenario, error) {
+	in.args, in.scenario = []string{s.Name}, s
+	s.Assign(in.Input)
+	if !in.IsSet("network") {
+		in.AssignFlag("network", bench.NetworkSim)
+	}
+	in.expandAll(new(command))
+	var errs flagErrors
+	given, _ := in.Resolve()
+	errs.addIf(given.Network != bench.NetworkSim, "network", "a baseline must be simulated; use --network sim")
+	cfg, err := in.runConfig(append(errs, given.RefuseSearch())...)
+	stems := lists.Map(scenario.Split(s.Name), func(name string) string {
 		return strings.TrimSuffix(filepath.Base(name), filepath.Ext(name))
 	})
 	return gate.Scenario{
 		Name: s.Name, Workload: strings.Join(stems, scenario.Separator), Config: cfg,
-		Rerun:  one.commandLine("run", one.RunFlags()),
+		Flags:  in.RunFlags(),
 		Expect: func(file *result.File) []result.Expectation { return evaluate(s.Expect, file) },
 	}, err
 }

@@ -61,6 +61,23 @@ func (in *Input) AssignSaved(file string, saved *Config) {
 	}
 }
 
+// AssignNamed adds the named settings as flags, with the values that they have in saved. It leaves out where that run
+// stored its files and listened. The caller must have replaced a stored program with the user's own.
+func (in *Input) AssignNamed(saved *Config, named []string) {
+	for _, s := range lists.Pointers(RunSettings) {
+		if !slices.Contains(named, s.Name) || s.Name == "dir" || s.Name == "listen" {
+			continue
+		}
+		values := occurrences(s.Value(saved))
+		if s.Name == "fault" && len(values) == 0 {
+			values = []string{noFaults}
+		}
+		for _, value := range values {
+			in.assignFrom(saved, Flag{s, value}, Origin{Source: FromFlag, Text: "the saved --" + s.Name})
+		}
+	}
+}
+
 // assignFrom adds a flag that describes a part of saved.
 func (in *Input) assignFrom(saved *Config, f Flag, origin Origin) {
 	in.Assign(Assignment{Name: f.Setting.Name, Value: f.Value, Origin: origin, saved: saved})

@@ -27,6 +27,12 @@ type Gate struct {
 	Coverage *GateCoverage `json:"coverage,omitempty"`         // nil in a self-test and in older files
 	Defaults []GateDefault `json:"changed_defaults,omitempty"` // each side ran with its own value
 
+	Scenarios []GateScenario `json:"changed_scenarios,omitempty"`
+
+	// These fields explain the failure of a simulated run.
+	Reproduction *GateReproduction `json:"reproduction,omitempty"`
+	Conditions   *GateConditions   `json:"shared_conditions,omitempty"`
+
 	// Unmeasured lists the protocols whose live runs were not compared, because the budget was too
 	// short. Such a gate does not exit with status 0, even with --inconclusive warn.
 	Unmeasured []string `json:"unmeasured_protocols,omitempty"`
@@ -90,6 +96,35 @@ type GateDefault struct {
 	New     string `json:"new"`
 }
 
+// GateScenario says how a scenario differs from the baseline that was recorded from it.
+type GateScenario struct {
+	Baseline string `json:"baseline"`
+	Scenario string `json:"scenario"`
+	Followed bool   `json:"followed"`           // the gate ran the scenario as it is now
+	Unusable bool   `json:"unusable,omitempty"` // it is missing or invalid
+
+	Settings []GateDefault `json:"settings,omitempty"`
+	Inputs   bool          `json:"inputs,omitempty"` // the settings are equal, but the file of a topology or cost model is not
+	Added    []string      `json:"added_expectations,omitempty"`
+	Removed  []string      `json:"removed_expectations,omitempty"`
+}
+
+// GateReproduction is one seed of the simplest workload that shows the greatest harm.
+type GateReproduction struct {
+	Command []string `json:"command"` // split like [Gate.Rerun]
+	Seed    uint64   `json:"seed"`
+	Row     GateRow  `json:"row"` // has the figures of that seed
+}
+
+// GateConditions says what the workloads with a confirmed regression of one protocol have in common.
+type GateConditions struct {
+	Protocol  string   `json:"protocol"`
+	Shared    []string `json:"shared,omitempty"` // such as "--loss 2%"; without what all workloads have
+	Failing   int      `json:"failing"`
+	Matching  int      `json:"matching"`  // the workloads that have all of Shared, including the failing ones
+	Workloads int      `json:"workloads"` // all that the protocol ran
+}
+
 // Layers of a gate.
 const (
 	LayerExact    = "exact"    // simulated runs, which have no measurement noise
@@ -141,6 +176,9 @@ type GateRow struct {
 	// Margin is a change in the unit of the metric: the tolerance that a worse or better row exceeds, or else the
 	// harm that the seeds had to rule out.
 	Margin *float64 `json:"margin,omitempty"`
+	// OldShare and NewShare are the shares of the seeds in which a count is above zero, unless both are 1.
+	OldShare float64 `json:"old_seed_share,omitempty"`
+	NewShare float64 `json:"new_seed_share,omitempty"`
 }
 
 // LimitKind says what the limit of a [GateRow] restricts.

@@ -42,6 +42,9 @@ type File struct {
 	// Only the baselines that consbench gate writes have these fields.
 	Seeds   []SeedFigures `json:"seeds,omitempty"`
 	Unsaved []GateFeature `json:"unsaved,omitempty"` // the workloads of the suite that did not complete
+	// Follows holds the parts of a scenario that the gate reads again each time. A file is relative to the directory
+	// of the baseline, and has forward slashes.
+	Follows []string `json:"follows_scenario,omitempty"`
 }
 
 // Expectation is the result of checking one run against a threshold from a scenario.

@@ -26,33 +26,26 @@ type Baseline struct {
 	simulated   int               // number of simulated runs or settings; only these can be repeated
 	skipped     []result.GateSkip // the live runs or settings
 
-	// repeat runs the baseline again and adds the comparisons to the gate. With --update, these list the
-	// changes, and replacement is the new content of the file, or nil if the file is up to date.
-	repeat func(context.Context, *exactLayer, *ledger) (replacement any, err error)
+	// repeat runs the baseline again and adds the comparisons to the gate. With --update, it returns the renewal of the file.
+	repeat func(context.Context, *exactLayer, *ledger) (*renewal, error)
 }
 
 func runsBaseline(s *Source) Baseline {
-	return Baseline{name: s.Name, source: s, recordedIn: &s.File.Environment, simulated: s.Virtual(), skipped: s.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
+	return Baseline{name: s.Name, source: s, recordedIn: &s.File.Environment, simulated: s.Virtual(), skipped: s.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (*renewal, error) {
 		fresh, err := Repeat(ctx, s, x.Run, x.Protocols, x.Progress.Run)
 		if err != nil {
 			return nil, err
 		}
 		g.unrun = append(g.unrun, s.File.Unsaved...)
-		var replacement any
 		if x.Update {
-			fresh = s.Replacement(fresh)
-			if write, err := (recorder{x.Options}).renew(ctx, s, fresh); err != nil {
-				return nil, err
-			} else if write {
-				replacement = fresh
-			}
+			return recorder{x.Options}.plan(ctx, s, s.Replacement(fresh)), nil
 		}
-		return replacement, x.compareRuns(ctx, g, s, fresh, x.Thresholds)
+		return nil, x.compareRuns(ctx, g, s, fresh, x.Thresholds)
 	}}
 }
 
 func electionsBaseline(t *Trials) Baseline {
-	return Baseline{name: t.Name, recordedIn: &t.File.Environment, simulated: t.Virtual(), skipped: t.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (any, error) {
+	return Baseline{name: t.Name, recordedIn: &t.File.Environment, simulated: t.Virtual(), skipped: t.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (*renewal, error) {
 		fresh, err := t.Repeat(ctx, x.Protocols, x.Progress.Trials)
 		switch {
 		case err != nil:
@@ -62,10 +55,8 @@ func electionsBaseline(t *Trials) Baseline {
 			g.add(checks...)
 			current := t.Usable() == nil && t.File.Environment.Definitions == fresh.Environment.Definitions &&
 				!upgraded(ctx, x.Options, &t.File.Environment, &fresh.Environment)
-			if current && !slices.ContainsFunc(checks, func(c *check) bool { return c.outcome == outcomeChanged }) {
-				return nil, nil
-			}
-			return t.Replacement(fresh), nil
+			changed := slices.ContainsFunc(checks, func(c *check) bool { return c.outcome == outcomeChanged })
+			return &renewal{path: t.Name, content: t.Replacement(fresh), outdated: changed || !current}, nil
 		}
 		checks, skipped := t.compare(fresh, x.Thresholds)
 		x.markRest(checks, result.JudgedInconclusive) // The trials have only one seed.
@@ -177,8 +168,13 @@ func readRuns(o *Options, path string) (Source, error) {
 	if !o.Update {
 		err = s.Usable()
 	}
-	if err == nil {
+	switch {
+	case err != nil:
+	case len(file.Follows) > 0:
+		err = s.followScenario(o)
+	default:
 		err = s.followDefaults()
+		s.compareScenario(o)
 	}
 	return s, err
 }
@@ -213,12 +209,12 @@ func resultFiles(path string) ([]string, error) {
 	return files, err
 }
 
-// repeat runs the baselines again and adds the comparisons to g. With --update it replaces the
+// repeat runs the baselines again and adds the comparisons to g. With --update it renews the
 // files, but only if all of them were repeated successfully.
 func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline) []error {
 	var errs []error
-	var replace []func() error
-	for _, b := range baselines {
+	var renewals []*renewal
+	for i, b := range baselines {
 		g.Baselines = append(g.Baselines, b.name)
 		if !x.Update {
 			g.Skipped = append(g.Skipped, b.skipped...)
@@ -228,20 +224,22 @@ func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline
 		}
 		if b.source != nil {
 			noteDefaults(g, b.source.changedDefaults)
+			if b.source.edits != nil {
+				g.Scenarios = append(g.Scenarios, *b.source.edits)
+			}
 		}
 		if followsDefaults := b.source != nil && b.source.followsDefaults; !followsDefaults && !x.Update && x.Against == "" {
 			g.Coverage.OmittedDefaults = append(g.Coverage.OmittedDefaults, b.name)
 		}
-		var save func(file any) error
 		if x.Update {
-			var err error
-			if save, err = x.Open(b.name); err != nil {
+			if _, err := x.Open(b.name); err != nil {
 				errs = append(errs, fmt.Errorf("--update: %w", err))
 				Blame(g.Gate, ErrReplace)
 				continue
 			}
 		}
-		replacement, err := b.repeat(ctx, x, g)
+		x.Progress.Stage(stageOf("repeating", filepath.Base(b.name), len(baselines)-i))
+		r, err := b.repeat(ctx, x, g)
 		if err != nil {
 			errs = append(errs, err)
 			if Blame(g.Gate, err); g.Interrupted {
@@ -249,32 +247,22 @@ func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline
 			}
 			continue
 		}
-		if replacement == nil && x.Update {
-			g.Unchanged = append(g.Unchanged, b.name)
-		} else {
-			replace = append(replace, func() error { return save(replacement) })
-		}
+		renewals = append(renewals, r)
 	}
-	if !g.Interrupted {
-		if err := x.judgeChanges(ctx, g); err != nil {
-			errs = append(errs, err)
-			Blame(g.Gate, err)
-		}
-	}
+	var err error
 	switch {
-	case !x.Update:
-		return errs
-	case len(errs) > 0:
-		return append(errs, errors.New("--update: no baseline was replaced"))
-	}
-	for _, one := range replace {
-		if err := one(); err != nil {
-			errs = append(errs, fmt.Errorf("--update: %w", err))
-			Blame(g.Gate, ErrReplace)
+	case x.Update && len(errs) > 0:
+		return append(errs, fmt.Errorf("--update: %w", errNotReplaced))
+	case x.Update:
+		err = x.renew(ctx, g, "--update", renewals)
+	case !g.Interrupted:
+		if err = x.judgeChanges(ctx, g); err == nil {
+			err = x.explain(ctx, g)
 		}
 	}
-	if len(errs) == 0 {
-		g.Verdict = result.GateUpdated
+	if err != nil {
+		errs = append(errs, err)
+		Blame(g.Gate, err)
 	}
 	return errs
 }

@@ -30,6 +30,8 @@ type check struct {
 	seeds   int // of which the figures are the means; 0 if they are from the first seed
 	margin  *float64
 
+	oldShare, newShare float64 // see [result.GateRow.OldShare]
+
 	// These fields belong to live runs; see [result.GateRow].
 	pairs, batches, needs int
 	visible               *float64
@@ -186,6 +188,16 @@ func (c *check) setFigures(f figures) {
 	}
 }
 
+// setShares records in how many of the seeds of each side the event occurs that c counts, if it counts one.
+func (c *check) setShares(old, now []float64) {
+	share := func(counts []float64) float64 {
+		return float64(lists.Count(counts, func(n float64) bool { return n > 0 })) / float64(len(counts))
+	}
+	if c.metric.Unit == measure.Count && min(share(old), share(now)) < 1 {
+		c.oldShare, c.newShare = share(old), share(now)
+	}
+}
+
 // change returns the relative change, or nil if the value grew from zero.
 func change(before, now float64) *float64 {
 	if before == now {
@@ -222,7 +234,7 @@ func (c *check) row() result.GateRow {
 		Limit: c.limit.format(c.metric), LimitKind: c.limit.kind, Outcome: c.outcome.String(), Note: c.note,
 		OldAtLeast: c.oldIsBound(), NewAtLeast: c.newIsBound(), Redefined: c.redefined,
 		Change: c.change, Low: c.interval.low, High: c.interval.high, Confidence: c.interval.confidence,
-		Judgement: string(c.meaning), Seeds: c.seeds, Margin: c.margin,
+		Judgement: string(c.meaning), Seeds: c.seeds, Margin: c.margin, OldShare: c.oldShare, NewShare: c.newShare,
 		Pairs: c.pairs, Batches: c.batches, Needs: c.needs, Visible: c.visible,
 	}
 	if c.old != nil {

@@ -52,6 +52,9 @@ type Source struct {
 
 	followsDefaults bool                // Config has this build's defaults for the settings that File did not set
 	changedDefaults []config.Difference // from the stored configuration to Config
+
+	scenario *Scenario            // the origin of Config and of the expectations, if File follows its scenario
+	edits    *result.GateScenario // nil unless the scenario of File has changed
 }
 
 // simulated returns the runs that can be repeated exactly.
@@ -181,6 +184,9 @@ func matchesRegion(sources []Source, t stat.Threshold) error {
 type exactLayer struct {
 	*Options
 	changed []*changedRun // those that [exactLayer.judgeChanges] has yet to see
+
+	compared       []*comparedRun
+	pickedForCause int // see [judgedForCause]
 }
 
 // compareRuns adds the comparisons of the runs of s with those of fresh to g.
@@ -198,6 +204,10 @@ func (x *exactLayer) compareRuns(
 	checks = append(checks, failing...)
 	g.add(checks...)
 	x.noteChanges(g, checks, s, fresh)
+	if !x.Update {
+		x.noteCompared(s, fresh)
+		skipped = append(skipped, s.addedRuns(fresh)...)
+	}
 	g.Skipped = addSkipped(g.Skipped, skipped...)
 	g.noteFeatures(&s.Config, fresh.Runs)
 	g.countSimulated(s, fresh)
@@ -239,15 +249,14 @@ func (s *Source) checks(fresh *result.File, thresholds []stat.Threshold) (checks
 			f.allowForAge(&s.File.Environment, m.Name)
 			checks = append(checks, judgeExact(check{run: run, metric: m}, f, allocLimit(old, m.Name), thresholds)...)
 		}
-		checks = append(checks, expectations(s, old, &fresh.Runs[i])...)
 	}
-	return checks
+	return append(checks, s.expectationChecks(fresh)...)
 }
 
-// indexOfRun returns the index of the run in file that repeats old, or -1.
+// indexOfRun returns the index of the run in file that repeats old, or -1. An edited scenario may have another seed.
 func indexOfRun(file *result.File, old *result.Run) int {
 	return slices.IndexFunc(file.Runs, func(r result.Run) bool {
-		return r.Protocol == old.Protocol && r.Seed == old.Seed && r.Rep == old.Rep
+		return r.Protocol == old.Protocol && r.Network == old.Network && r.Rep == old.Rep
 	})
 }
 
@@ -265,8 +274,11 @@ func checked(thresholds []stat.Threshold) []measure.Metric {
 	return lists.Unique(append(measure.Metrics(), limited...))
 }
 
-// changes returns the checks for --update.
-func (s *Source) changes(fresh *result.File) []*check { return markChanges(s.checks(fresh, nil)) }
+// changes returns the checks for --update. They leave out the expectations, because an update cannot accept a missed one.
+func (s *Source) changes(fresh *result.File) []*check {
+	isExpectation := func(c *check) bool { return c.limit.kind == result.LimitAbsolute }
+	return markChanges(slices.DeleteFunc(s.checks(fresh, nil), isExpectation))
+}
 
 // markChanges counts any difference as a change, however small, except that allocations and retained memory must
 // differ by more than their tolerance in either direction.
@@ -290,8 +302,8 @@ func markChanges(checks []*check) []*check {
 // Replacement returns the new content of the baseline: fresh, plus the live runs of s.
 func (s *Source) Replacement(fresh *result.File) *result.File {
 	out := *fresh
-	out.Unsaved = s.File.Unsaved
-	out.Scenario, out.Expectations = s.File.Scenario, reevaluate(s, fresh.Runs)
+	out.Unsaved, out.Follows = s.File.Unsaved, s.File.Follows
+	out.Scenario, out.Expectations = s.File.Scenario, s.evaluate(fresh)
 	out.Runs, out.Rerun = append(slices.Clone(fresh.Runs), s.live()...), s.rerun()
 	return &out
 }

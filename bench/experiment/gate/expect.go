@@ -2,11 +2,11 @@ package gate
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Expect checks one of a scenario's expectations against a run. The expectation is not met if the
@@ -19,28 +19,31 @@ func Expect(r *result.Run, t stat.Threshold) result.Expectation {
 	return x
 }
 
-// expectations returns a check for each expectation that s records for the run old.
-func expectations(s *Source, old, fresh *result.Run) (checks []*check) {
-	for _, was := range s.File.Expectations {
-		if was.Protocol != old.Protocol || was.Seed != old.Seed {
-			continue
-		}
-		t, err := stat.ParseLimit(was.Threshold)
-		if err != nil {
-			continue // Usable reports this
-		}
-		now := Expect(fresh, t)
-		c := &check{run: s.runID(old), metric: t.Metric, limit: limitOf(t), outcome: passIf(now.Met)}
-		if !now.Met {
+// expectationChecks returns a check for each expectation of s and each run of fresh to which it applies.
+func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
+	for _, x := range s.evaluate(fresh) {
+		t, err := stat.ParseLimit(x.Threshold)
+		run := runFor(fresh, &x)
+		c := &check{run: s.runID(run), metric: t.Metric, limit: limitOf(t), outcome: passIf(err == nil && x.Met)}
+		if c.failed() {
 			c.note = "an expectation of the scenario was not met"
 		}
-		c.setFigures(figures{
-			old: found(&was), new: found(&now),
-			redefined: values.Redefined(old, s.File.Environment.Definitions, was.Metric),
-		})
+		f := figures{new: found(&x)}
+		if i := indexOfRun(s.File, run); i >= 0 {
+			old := &s.File.Runs[i]
+			c.run = s.runID(old)
+			f.old = ifKnown(values.Of(old, x.Metric))
+			f.redefined = values.Redefined(old, s.File.Environment.Definitions, x.Metric)
+		}
+		c.setFigures(f)
 		checks = append(checks, c)
 	}
 	return checks
+}
+
+// runFor returns the run in file to which an expectation applies, or nil.
+func runFor(file *result.File, x *result.Expectation) *result.Run {
+	return lists.Find(file.Runs, func(r result.Run) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
 }
 
 // found returns the figure that an expectation was checked against, or nil if there was none.
@@ -61,13 +64,15 @@ func checkExpectations(s *Source) error {
 	return nil
 }
 
-// reevaluate checks the expectations that s records against fresh runs.
-func reevaluate(s *Source, fresh []result.Run) (list []result.Expectation) {
+// evaluate checks fresh runs against the expectations of the scenario that s follows, or else those that it records.
+func (s *Source) evaluate(fresh *result.File) (list []result.Expectation) {
+	if s.scenario != nil {
+		return s.scenario.Expect(fresh)
+	}
 	for _, x := range s.File.Expectations {
-		t, err := stat.ParseLimit(x.Threshold)
-		i := slices.IndexFunc(fresh, func(r result.Run) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
-		if err == nil && i >= 0 {
-			list = append(list, Expect(&fresh[i], t))
+		t, err := stat.ParseLimit(x.Threshold) // Usable reports the error.
+		if run := runFor(fresh, &x); err == nil && run != nil {
+			list = append(list, Expect(run, t))
 		}
 	}
 	return list

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -28,6 +30,8 @@ const DefaultBudget = 5 * time.Minute
 // consbench gate have the meaning of that flag.
 type Options struct {
 	Scenarios []Scenario // replace the standard suite in [Save]
+	// ReadScenario loads the scenario of a baseline. The flags override its settings.
+	ReadScenario func(name string, flags *config.Input) (Scenario, error)
 
 	Protocols  []smr.Protocol
 	Run        Runner // runs a benchmark in this process, with [bench.Options.Heap]
@@ -79,6 +83,11 @@ type Progress struct {
 	Run    bench.Progress                           // progress of a simulated run
 	Trials func(c *result.ElectionConfig, done int) // progress of election trials
 	Pair   func(done, of int, protocols string)     // a pair of live runs begins
+}
+
+// stageOf describes the work on a workload. left includes that workload, and comes first because names can be long.
+func stageOf(work, workload string, left int) string {
+	return strings.TrimSpace(fmt.Sprintf("%d left: %s %s", left, work, workload))
 }
 
 // Check runs the gate on the baselines from [ReadBaselines] and on the revision, or runs

@@ -2,27 +2,16 @@ package gate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
-
-// Scenario is a workload of the user's own for [Save].
-type Scenario struct {
-	Name     string // as it was typed
-	Workload string // the name of its baseline, without the extension
-	Config   bench.Config
-	Rerun    []string
-	Expect   func(*result.File) []result.Expectation
-}
 
 // Save runs o.Scenarios, or else the standard suite, and writes a baseline for each to dir, which it creates. It returns
 // their paths in its Baselines. It writes nothing if a run was incorrect. It replaces existing files only if o.Update is
@@ -50,11 +39,11 @@ func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
 	files := make([]*result.File, len(runs))
 	for i := range runs {
 		run := &runs[i]
-		o.Progress.Stage("simulating " + run.workload)
+		o.Progress.Stage(stageOf("simulating", run.workload, len(runs)-i))
 		wanted := run.config.Protocols
 		var err error
 		if len(o.Scenarios) > 0 {
-			files[i], err = w.baselineOfScenario(ctx, &o.Scenarios[i])
+			files[i], err = w.baselineOfScenario(ctx, &o.Scenarios[i], dir)
 		} else {
 			files[i], err = w.baselineOf(ctx, run)
 		}
@@ -63,6 +52,7 @@ func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
 		}
 		g.noteUnrun(run.workload, lists.Filter(wanted, func(p string) bool { return !slices.Contains(run.config.Protocols, p) })...)
 	}
+	var renewals []*renewal
 	for i, run := range runs {
 		if files[i] == nil {
 			continue
@@ -70,60 +60,29 @@ func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
 		if run.workload == steady { // Every suite has this file.
 			files[i].Unsaved = g.unrun
 		}
-		if err := w.complete(ctx, exact, g, &Source{Name: pathOf(run), Config: run.config}, files[i]); err != nil {
-			return nil, err
+		old, err := result.LoadLeniently(pathOf(run))
+		if err != nil {
+			old = new(result.File)
 		}
+		g.Baselines = append(g.Baselines, pathOf(run))
+		renewals = append(renewals, w.plan(ctx, &Source{Name: pathOf(run), File: old, Config: run.config}, files[i]))
 	}
-	if err := exact.judgeChanges(ctx, g); err != nil {
+	if err := exact.renew(ctx, g, "--save", renewals); err != nil {
 		return nil, err
 	}
-	for i, run := range runs {
-		if files[i] == nil || slices.Contains(g.Unchanged, pathOf(run)) {
-			continue
-		}
-		save, err := o.Open(pathOf(run))
-		if err == nil {
-			err = save(files[i])
-		}
-		if err != nil {
-			return nil, errors.Join(ErrReplace, fmt.Errorf("--save: %w", err))
-		}
-	}
-	g.Verdict = result.GateUpdated
 	g.Coverage = nil
 	return g.finish(), nil
 }
 
-// complete adds further seeds to the new content of the baseline s. It adds to g how that differs from an
-// existing file.
-func (w recorder) complete(ctx context.Context, exact *exactLayer, g *ledger, s *Source, next *result.File) (err error) {
-	if s.File, err = result.LoadLeniently(s.Name); err != nil {
-		s.File = new(result.File)
-	}
-	write, err := w.renew(ctx, s, next)
-	if err != nil {
-		return err
-	}
-	g.Baselines = append(g.Baselines, s.Name)
-	if !write {
-		g.Unchanged = append(g.Unchanged, s.Name)
-	}
-	return exact.compareRuns(ctx, g, s, next, nil)
-}
-
-// baselineOfScenario runs a scenario and returns its baseline, which has its expectations.
-func (w recorder) baselineOfScenario(ctx context.Context, s *Scenario) (*result.File, error) {
+// baselineOfScenario runs a scenario and returns a baseline for dir that follows it.
+func (w recorder) baselineOfScenario(ctx context.Context, s *Scenario, dir string) (*result.File, error) {
 	file, err := runChecked(ctx, s.Name, s.Config, w.Run, w.Protocols, w.Progress.Run)
 	if err != nil {
 		return nil, err
 	}
-	file.Scenario, file.Rerun, file.Expectations = s.Name, s.Rerun, s.Expect(file)
-	for _, x := range file.Expectations {
-		if !x.Met {
-			w.Progress.Warn(fmt.Sprintf("warning: %s: %s misses %s, so the gate will fail", s.Name, x.Protocol, x.Threshold))
-		}
-	}
-	return file, nil
+	file.Scenario, file.Rerun, file.Expectations = s.Name, s.command(s.Flags), s.Expect(file)
+	file.Follows, err = s.partsFrom(dir)
+	return file, err
 }
 
 // baselineOf runs a workload and returns its baseline. A simple protocol may not complete a demanding workload,

@@ -99,6 +99,11 @@ func (s suite) saveCommand(dir string, o *Options) string {
 
 // noteOutdated lists the baselines from which this build differs.
 func (g *ledger) noteOutdated() {
+	for _, s := range g.Scenarios {
+		if s.Followed {
+			g.Outdated = append(g.Outdated, s.Baseline)
+		}
+	}
 	for _, c := range g.checks {
 		differs := c.meaning != "" || c.fell || c.hasDefaultLimit() && c.failed()
 		if differs && slices.Contains(g.Baselines, c.run.source) && !slices.Contains(g.Outdated, c.run.source) {

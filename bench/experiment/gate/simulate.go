@@ -78,7 +78,7 @@ func (r *revisionGate) forEach(
 				return bench.ErrInterrupted
 			}
 			progress.Lock()
-			r.Progress.Step(fmt.Sprintf("%s: %s (%d of %d)", stage, s.title(), i+1, len(all)))
+			r.Progress.Step(stageOf(stage+":", s.title(), len(all)-i))
 			progress.Unlock()
 			return do(ctx, s)
 		})
@@ -159,7 +159,10 @@ func (x *exactLayer) judge(ctx context.Context, g *ledger, all []*simulation) er
 			return err
 		}
 	}
-	return x.judgeChanges(ctx, g)
+	if err := x.judgeChanges(ctx, g); err != nil {
+		return err
+	}
+	return x.explain(ctx, g)
 }
 
 // applies reports whether a threshold applies to s.

@@ -3,13 +3,20 @@ package gate
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"reflect"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // mostSeeds returns the most seeds that a workload runs.
@@ -18,48 +25,188 @@ func mostSeeds(o *Options) int { return cmp.Or(o.Seeds, DefaultSeeds) }
 // recorder produces the content of baseline files.
 type recorder struct{ *Options }
 
-// renew completes next, the new content of the baseline s, with the figures of further seeds. A protocol whose
-// figures have not changed keeps what the file has, so that the diff shows only what was accepted. It reports whether
-// the file needs to be written.
-func (w recorder) renew(ctx context.Context, s *Source, next *result.File) (write bool, _ error) {
-	current := w.isCurrent(s, next)
-	changes := s.changes(next)
-	write = !current || upgraded(ctx, w.Options, &s.File.Environment, &next.Environment)
-	for _, protocol := range s.Config.Protocols {
-		changed := !current || slices.ContainsFunc(changes, func(c *check) bool {
-			return c.outcome == outcomeChanged && c.run.protocol == protocol
-		})
-		have := samplesOf(next, protocol)
-		if !changed {
-			have = s.samples(protocol)
-			keepRuns(s, next, protocol)
-		}
-		samples, err := w.recordSeeds(ctx, s, next, protocol, have)
-		if err != nil {
-			return false, err
-		}
-		if len(samples) > 1 {
-			next.Seeds = append(next.Seeds, encodeSamples(protocol, samples))
-		}
-		write = write || changed || len(samples) > len(have)
-	}
-	return write, nil
+// renewal is the new content of a baseline file.
+type renewal struct {
+	path     string
+	content  any
+	outdated bool // the file needs to be written
+
+	// These fields are unset for elections, which have only one seed.
+	source *Source
+	next   *result.File // content, which still lacks the further seeds
+	seeds  []seedPlan
 }
 
-// isCurrent reports whether the file of s is a valid baseline, which differs from next at most in its figures.
-func (w recorder) isCurrent(s *Source, next *result.File) bool {
+// seedPlan says what the renewal of a file has to simulate for one protocol.
+type seedPlan struct {
+	protocol string
+	valid    []sample
+	reason   string        // why these may not be enough, for the user
+	estimate time.Duration // of the time that the others take
+}
+
+// plan begins the renewal of s with next, which has the first seed. A protocol whose figures have not changed keeps
+// what the file has, so that the diff shows only what was accepted.
+func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renewal {
+	for _, x := range next.Expectations {
+		if !x.Met {
+			w.Progress.Warn(fmt.Sprintf("warning: %s: %s misses %s, so the gate will fail",
+				cmp.Or(next.Scenario, s.Name), x.Protocol, x.Threshold))
+		}
+	}
+	sameSettings := w.hasSettings(s)
+	current := sameSettings && s.File.Environment.Definitions == next.Environment.Definitions
+	r := &renewal{path: s.Name, content: next, source: s, next: next}
+	r.outdated = !current || !sameOrigin(s.File, next) || upgraded(ctx, w.Options, &s.File.Environment, &next.Environment)
+	all := s.changes(next)
+	for _, protocol := range s.Config.Protocols {
+		changes := lists.Filter(all, func(c *check) bool { return c.outcome == outcomeChanged && c.run.protocol == protocol })
+		stored := s.samples(protocol)
+		p := seedPlan{protocol: protocol, valid: samplesOf(next, protocol)}
+		switch {
+		case len(stored) == 0:
+			p.reason = "without a baseline"
+		case !sameSettings:
+			p.reason = "with changed settings"
+		case s.hasRedefinedSeeds(protocol):
+			p.reason = "with old metric definitions"
+		case slices.ContainsFunc(changes, (*check).outdatesSeeds):
+			p.reason = "with changed figures"
+		default:
+			p.valid, p.reason = stored, "with too few seeds"
+		}
+		if first := firstRun(next, protocol); first != nil {
+			p.estimate = time.Duration(first.Wall) * time.Duration(max(0, w.likelySeeds(stored)-len(p.valid)))
+		}
+		if current && len(changes) == 0 {
+			keepRuns(s, next, protocol)
+		}
+		r.outdated = r.outdated || len(changes) > 0
+		r.seeds = append(r.seeds, p)
+	}
+	return r
+}
+
+// likelySeeds estimates how many seeds a run will get. Its variation is rarely much different from that of the stored ones.
+func (w recorder) likelySeeds(stored []sample) int {
+	switch {
+	case seedLooks(len(stored)) == nil || w.Seeds > DefaultSeeds:
+		return mostSeeds(w.Options)
+	case w.Seeds > 0:
+		return min(w.Seeds, len(stored))
+	}
+	return len(stored)
+}
+
+// outdatesSeeds reports whether the change in c makes the stored seeds unusable. It does not if it only comes from a
+// new or redefined metric of which a file stores no seeds.
+func (c *check) outdatesSeeds() bool {
+	return !(c.tooNew || c.redefined) || slices.Contains(judgedMetrics, c.metric)
+}
+
+// hasRedefinedSeeds reports whether any stored seed of a protocol may have a figure with an old definition.
+func (s *Source) hasRedefinedSeeds(protocol string) bool {
+	first, definitions := firstRun(s.File, protocol), s.File.Environment.Definitions
+	return definitions > measure.Definitions || slices.ContainsFunc(judgedMetrics, func(m measure.Metric) bool {
+		// Redefined has exceptions that hold only for the seed of its run.
+		return measure.Corrected(m.Name, definitions) || first == nil || values.Redefined(first, definitions, m.Name)
+	})
+}
+
+func firstRun(file *result.File, protocol string) *result.Run {
+	return lists.Find(file.Runs, func(r result.Run) bool { return r.Protocol == protocol })
+}
+
+// hasSettings reports whether the file of s is a valid baseline of s.Config.
+func (w recorder) hasSettings(s *Source) bool {
 	file, err := result.Load(s.Name)
 	if err != nil || s.Usable() != nil {
 		return false
 	}
 	stored, err := bench.Stored(file, w.Protocols)
-	sameSettings := err == nil && config.Differences(stored, s.Config) == nil
-	sameFlags := len(file.Rerun) > 0 == (len(next.Rerun) > 0) &&
-		slices.Equal(config.NamedIn(file.Rerun), config.NamedIn(next.Rerun))
-	sameLimit := func(a, b result.Expectation) bool { return a.Protocol == b.Protocol && a.Threshold == b.Threshold }
-	sameScenario := file.Scenario == next.Scenario && slices.EqualFunc(file.Expectations, next.Expectations, sameLimit)
-	return sameSettings && sameFlags && sameScenario && file.Environment.Definitions == next.Environment.Definitions &&
-		reflect.DeepEqual(file.Unsaved, next.Unsaved)
+	return err == nil && config.Differences(stored, s.Config) == nil && sameInputs(&stored, &s.Config)
+}
+
+// sameOrigin reports whether two baselines have the same flags, scenario, expectations and omitted workloads.
+func sameOrigin(a, b *result.File) bool {
+	sameFlags := len(a.Rerun) > 0 == (len(b.Rerun) > 0) && slices.Equal(config.NamedIn(a.Rerun), config.NamedIn(b.Rerun))
+	sameScenario := a.Scenario == b.Scenario && slices.Equal(a.Follows, b.Follows) &&
+		slices.EqualFunc(a.Expectations, b.Expectations, sameLimit)
+	return sameFlags && sameScenario && reflect.DeepEqual(a.Unsaved, b.Unsaved)
+}
+
+// longRenewal is the estimated time from which the user is told what a renewal is about to do.
+const longRenewal = 15 * time.Second
+
+// announce says why a long renewal is needed and how long it takes.
+func (w recorder) announce(all []*renewal) {
+	plans := lists.FlatMap(all, func(r *renewal) []seedPlan { return r.seeds })
+	plans = lists.Filter(plans, func(p seedPlan) bool { return p.estimate > 0 })
+	total := lists.SumOf(plans, func(p seedPlan) time.Duration { return p.estimate })
+	if total < longRenewal {
+		return
+	}
+	var runs []string
+	for _, group := range lists.GroupBy(plans, func(p seedPlan) string { return p.reason }) {
+		runs = append(runs, doc.Plural(len(group.Values), "run")+" "+group.Key)
+	}
+	w.Progress.Warn(fmt.Sprintf("recording further seeds of %s. This may take %s. An interruption keeps the finished files.",
+		doc.And(runs), workload.FormatDuration(total.Round(10*time.Second))))
+}
+
+var errNotReplaced = errors.New("no baseline was replaced")
+
+// renew records the further seeds, adds the changes to g and writes the files. It writes last, because a failed or
+// incorrect run must replace none. After an interruption, it writes those that are finished. Errors name the flag.
+func (x *exactLayer) renew(ctx context.Context, g *ledger, flag string, all []*renewal) error {
+	recorder{x.Options}.announce(all)
+	finished, stopped := x.complete(ctx, g, all)
+	if stopped != nil && (!errors.Is(stopped, bench.ErrInterrupted) || finished == 0) {
+		return errors.Join(stopped, fmt.Errorf("%s: %w", flag, errNotReplaced))
+	}
+	for _, r := range all[:finished] {
+		if !r.outdated {
+			g.Unchanged = append(g.Unchanged, r.path)
+			continue
+		}
+		save, err := x.Open(r.path)
+		if err == nil {
+			err = save(r.content)
+		}
+		if err != nil {
+			return errors.Join(ErrReplace, fmt.Errorf("%s: %w", flag, err))
+		}
+	}
+	if stopped != nil {
+		return fmt.Errorf("%w after %d of %d baselines, which are saved; to continue, repeat the command with --update",
+			stopped, finished, len(all))
+	}
+	g.Verdict = result.GateUpdated
+	return nil
+}
+
+// complete adds the further seeds to the renewals, and their changes to g. It returns how many it has finished.
+func (x *exactLayer) complete(ctx context.Context, g *ledger, all []*renewal) (finished int, _ error) {
+	for i, r := range all {
+		if r.source == nil {
+			continue
+		}
+		for _, p := range r.seeds {
+			x.Progress.Stage(stageOf("recording seeds of "+p.protocol, r.source.workloadName(), len(all)-i))
+			samples, err := recorder{x.Options}.recordSeeds(ctx, r.source, r.next, p.protocol, p.valid)
+			if err != nil {
+				return i, err
+			}
+			if len(samples) > 1 {
+				r.next.Seeds = append(r.next.Seeds, encodeSamples(p.protocol, samples))
+			}
+			r.outdated = r.outdated || len(samples) > len(p.valid)
+		}
+		if err := x.compareRuns(ctx, g, r.source, r.next, nil); err != nil {
+			return i, err
+		}
+	}
+	return len(all), x.judgeChanges(ctx, g)
 }
 
 // keepRuns replaces the runs of a protocol in next with those of s.
@@ -76,7 +223,7 @@ func keepRuns(s *Source, next *result.File, protocol string) {
 func (w recorder) recordSeeds(
 	ctx context.Context, s *Source, file *result.File, protocol string, have []sample,
 ) ([]sample, error) {
-	first := lists.Find(file.Runs, func(r result.Run) bool { return r.Protocol == protocol })
+	first := firstRun(file, protocol)
 	if first == nil || w.Seeds == 0 && seedLooks(len(have)) != nil {
 		return have, nil
 	}
@@ -89,7 +236,6 @@ func (w recorder) recordSeeds(
 	}
 	recorded := reference{config: &side.config, run: first}
 	for _, n := range seedLooks(mostSeeds(w.Options)) {
-		w.Progress.Stage("simulating further seeds of " + protocol + " for " + s.Name)
 		if err := side.extend(ctx, n); err != nil {
 			return nil, err
 		}

@@ -111,9 +111,10 @@ func mayBeWorse(r *result.GateRow) bool {
 }
 
 // mayCause reports whether r is a higher cost that may explain the row harm. A simulated run is explained
-// only by the costs of its own workload.
+// only by the costs of its own workload that the seed determines. Allocations, memory and instructions take no
+// simulated time.
 func mayCause(r, harm *result.GateRow) bool {
-	related := harm.Layer == result.LayerMeasured || sameWorkload(r, harm)
+	related := harm.Layer == result.LayerMeasured || sameWorkload(r, harm) && measure.Lookup(r.Metric).Exact
 	return related && r.Protocol == harm.Protocol && rowHarm(r).severity == costlier
 }
 

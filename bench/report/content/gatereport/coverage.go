@@ -42,7 +42,7 @@ func NotRunText(f result.GateFunction) string {
 // WarningTexts returns the warnings of a gate, and the serious ones of its runs.
 func WarningTexts(g *result.Gate) []string {
 	serious := lists.Filter(g.RunWarnings, result.CountedWarning.Serious)
-	texts := slices.Concat(g.Warnings, lists.Map(serious, wording.CountedText))
+	texts := slices.Concat(changedScenarios(g), g.Warnings, lists.Map(serious, wording.CountedText))
 	if text := otherVersions(g); text != "" {
 		return slices.Insert(texts, 0, text)
 	}

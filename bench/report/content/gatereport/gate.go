@@ -144,13 +144,16 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
 	top := wording.Opening(g.withCPUTime(g.opening()), "")
+	for _, text := range changedScenarios(g.Gate) {
+		top.Add(doc.Text(text))
+	}
 	canRenew := len(g.Renew) > 1 && g.Renew[1] == "gate" // A stored file must not make the report recommend another command.
 	if text := otherVersions(g.Gate); text != "" {
 		top.Add(doc.Text(text))
 		if canRenew {
 			top.Add(doc.Facts{g.renewal()})
 		}
-	} else if canRenew {
+	} else if canRenew && !g.missesOnlyLimits() {
 		remarks = append(remarks, g.renewal())
 	}
 	if cause := g.found.Cause; cause != nil && cause.Row.Judgement != result.JudgedInconclusive && g.Verdict != result.GateInconclusive {
@@ -167,8 +170,18 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 		conclusion = strings.Replace(conclusion, ": exit ", ": "+doc.Keep("exit "), 1)
 	}
 	end.Add(doc.Finding(conclusion))
-	d.Sections = slices.Concat([]doc.Section{top}, body, []doc.Section{end})
+	d.Sections = slices.Concat([]doc.Section{top}, body, g.reproduction(), []doc.Section{end})
 	return d
+}
+
+// missesOnlyLimits reports whether the gate failed only because of absolute limits, which no new baseline can meet.
+func (g *report) missesOnlyLimits() bool {
+	return g.Failed > 0 && g.missedLimits() == g.Failed
+}
+
+// missedLimits counts the missed expectations and absolute thresholds.
+func (g *report) missedLimits() int {
+	return lists.Count(g.Rows, func(r result.GateRow) bool { return r.Outcome == "fail" && limitsValue(&r) })
 }
 
 // renewal returns the command that makes this build the baseline.
@@ -355,8 +368,8 @@ func gateTable(rows run) []doc.Block {
 	heading := strings.TrimSpace(doc.Keep(rows[0].Run) + " " + doc.Keep(rows[0].Workload))
 	t := &doc.Table{
 		Columns: []doc.Column{
-			{Name: heading}, {Words: true}, {Name: "before"}, {Name: "now"}, {Name: "change"},
-			{Name: "limit", Optional: 1}, {Name: "MDE", Optional: 2},
+			{Name: heading}, {Words: true}, {Name: "before", Optional: 1}, {Name: "now"}, {Name: "change"},
+			{Name: "limit"}, {Name: "MDE", Optional: 2},
 		},
 		Chart: changesChart,
 	}

@@ -49,7 +49,12 @@ func seedNotes(rows []*result.GateRow) []string {
 		seeds = fmt.Sprintf("%d to %s", least, seeds)
 	}
 	words := lists.Distinct(judged, func(r *result.GateRow) string { return outcomeCell(r).Text })
-	return []string{doc.And(words) + " rows show means over " + seeds}
+	note := doc.And(words) + " rows show means over " + seeds
+	if rare := lists.Filter(judged, showsShares); rare != nil {
+		metrics := lists.Distinct(rare, func(r *result.GateRow) string { return r.Metric })
+		note += "; for " + doc.And(metrics) + ", a percentage is the share of the seeds with at least one"
+	}
+	return []string{note}
 }
 
 // skippedChecks lists the checks that were skipped after a regression. It returns "" if there are none.

@@ -74,6 +74,15 @@ var waits = map[string]string{
 var lostCommands = map[string]string{"unknown": "commands with an unknown outcome", "refused": "refused commands", "timed_out": "commands that were never sent",
 	"operation.not_done": "operations that did not complete"}
 
+// events describes one occurrence of each count whose mean over seeds is often a small fraction.
+var events = map[string]string{
+	"operation.not_done": "an operation did not finish",
+	"needless_elections": "there was a needless election",
+	"unknown":            "a command had an unknown outcome",
+	"refused":            "a command was refused",
+	"timed_out":          "a command was never sent",
+}
+
 // Harm describes the greatest harm to users that a gate found or an update accepted, and says where it
 // occurred. It returns "" if every run was correct, the gate has a verdict and no row failed or changed.
 func Harm(g *result.Gate) string { return newReport(g).harm() }
@@ -167,9 +176,16 @@ func describeChange(c *finding.GateChange) string {
 		return metric + " is " + now + ", which misses the limit " + first.Limit
 	case first.Change != nil && first.LimitKind == result.LimitReversed: // It can fail although nothing got worse.
 		return metric + " changed by " + doc.Change.Format(*first.Change) + ", which misses the limit " + first.Limit
+	case showsShares(first):
+		return "With " + first.Protocol + ", " + events[first.Metric] + " in " + percent(first.NewShare) +
+			" of the seeds, instead of " + percent(first.OldShare)
 	case lostCommands[first.Metric] != "" && first.Old != nil:
-		before, now := Values(c.Largest)
-		return "With " + c.Largest.Protocol + ", the number of " + lostCommands[first.Metric] +
+		number := ", the number of "
+		if c.Largest.Seeds > 0 {
+			number = ", the mean number of "
+		}
+		before, now := meanValues(c.Largest)
+		return "With " + c.Largest.Protocol + number + lostCommands[first.Metric] +
 			" went from " + before + " to " + now
 	case first.Metric == result.FailedShare:
 		return "With " + who + ", the share of commands that fail without a fault rose from " + before + " to " + now
@@ -256,6 +272,8 @@ func (g *report) advice() doc.Block {
 	switch {
 	case g.Verdict == result.GateFail && g.found.NotWorse:
 		return doc.Note("any change fails the gate; " + doc.Keep("--changes warn") + " lets this one pass")
+	case len(g.Renew) > 0 && g.missedLimits() > 0:
+		return doc.Note("--update does not accept a missed expectation or absolute threshold; change that limit instead")
 	case g.Verdict != result.GateInconclusive || g.Exit == 0:
 		return nil
 	case len(g.Unmeasured) > 0:

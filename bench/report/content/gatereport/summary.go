@@ -158,7 +158,7 @@ func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 	if g.found.NotWorse {
 		t.Columns[0].Name = doc.Keep("largest first")
 	}
-	if rows[0].Judgement == result.JudgedEqual {
+	if rows[0].Judgement == result.JudgedEqual || slices.ContainsFunc(rows, limitsValue) {
 		t.Columns[len(t.Columns)-1].Optional = 0
 	}
 	var footnotes []string

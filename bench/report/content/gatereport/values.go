@@ -28,9 +28,32 @@ func isPaired(r *result.GateRow) bool {
 	return r.Layer == result.LayerMeasured && hasRatio(r) && !limitsValue(r) && !pooled
 }
 
+// showsShares reports whether a row counts an event so rare that the share of the seeds with one says more than the mean.
+func showsShares(r *result.GateRow) bool {
+	if events[r.Metric] == "" || r.Old == nil || r.New == nil {
+		return false
+	}
+	sameDirection := (*r.New-*r.Old)*(r.NewShare-r.OldShare) > 0
+	isRate := r.Metric == "needless_elections" // One in a short run is thousands per hour.
+	return sameDirection && (isRate || max(*r.Old, *r.New) <= 1)
+}
+
+// percent formats a share of seeds. Only none of them is shown as 0%.
+func percent(share float64) string {
+	return fmt.Sprintf("%g%%", cmp.Or(math.Round(100*share), significant(100*share, 1)))
+}
+
 // Values formats the old and new values of a row in the same unit, so that their ratio agrees with [Change].
 // It marks lower bounds.
 func Values(r *result.GateRow) (before, now string) {
+	if showsShares(r) {
+		return percent(r.OldShare), percent(r.NewShare)
+	}
+	return meanValues(r)
+}
+
+// meanValues is like [Values], but never gives shares of seeds.
+func meanValues(r *result.GateRow) (before, now string) {
 	if r.Old == nil && r.New == nil {
 		return "-", "-"
 	}
@@ -93,6 +116,8 @@ func Change(r *result.GateRow) doc.Cell {
 		return doc.Words(fmt.Sprintf("%+.1fB", *r.New-*r.Old))
 	case r.Change == nil, *r.Old == 0 && *r.New != 0:
 		return doc.Words("from 0")
+	case showsShares(r):
+		return doc.Cell{Value: r.NewShare/r.OldShare - 1, Unit: doc.Change}
 	}
 	c := doc.Cell{Value: *r.Change, Unit: doc.Change}
 	switch {

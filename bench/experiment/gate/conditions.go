@@ -1,0 +1,129 @@
+package gate
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// setting is one way in which a workload differs from the default run. It holds descriptions from the most to the least
+// specific, such as "--loss 2%" and "--loss". Unlike a [condition], it also describes a scenario of the user's own.
+type setting []string
+
+// incidentalFlags only adapt a workload to the gate or to its other flags, so they do not explain a regression.
+var incidentalFlags = []string{
+	"protocol", "exec", "maelstrom", "network", "seed", "repeat", "duration", "warmup", "arrival", "jitter", "keys", "retain",
+}
+
+// settingsOf returns the settings of a workload. The fewer it has, the simpler it is.
+func settingsOf(c bench.Config) (all []setting) {
+	for _, f := range config.RerunFlags(c) {
+		if name := f.Setting.Name; name != "fault" && !slices.Contains(incidentalFlags, name) {
+			all = append(all, setting{f.String(), "--" + name})
+		}
+	}
+	faults, _ := c.Schedule() // The workload has run, so its schedule is valid.
+	for _, f := range faults {
+		s := setting{"the fault '" + f.Verb.String() + "'", "a fault or operation"}
+		if f.Groups == nil {
+			s = slices.Insert(s, 0, "the fault '"+f.Verb.String()+" "+f.Target.String()+"'")
+		}
+		all = append(all, s)
+	}
+	return all
+}
+
+// has reports whether the workload of r fits all the descriptions.
+func (r *comparedRun) has(descriptions ...string) bool {
+	own := slices.Concat(r.settings()...)
+	return !slices.ContainsFunc(descriptions, func(d string) bool { return !slices.Contains(own, d) })
+}
+
+func allHave(runs []*comparedRun, description string) bool {
+	return !slices.ContainsFunc(runs, func(r *comparedRun) bool { return !r.has(description) })
+}
+
+func simplerFirst(a, b *comparedRun) int { return cmp.Compare(len(a.settings()), len(b.settings())) }
+
+// sharedSettings returns the most specific description of each setting that all the runs have.
+func sharedSettings(runs []*comparedRun) (shared []string) {
+	var implied []string
+	for _, s := range runs[0].settings() {
+		if i := slices.IndexFunc(s, func(d string) bool { return allHave(runs, d) }); i >= 0 {
+			shared = append(shared, s[i])
+			implied = append(implied, s[i+1:]...)
+		}
+	}
+	return lists.Filter(lists.Unique(shared), func(d string) bool { return !slices.Contains(implied, d) })
+}
+
+// sharedConditions says what sets apart the workloads in which a protocol has regressed. It returns nil unless there
+// are several of those.
+func (x *exactLayer) sharedConditions(g *ledger, protocol string) *result.GateConditions {
+	regressed := x.runsOf(lists.Filter(g.checks, (*check).isRegression))
+	failing, all := onePerWorkload(regressed, protocol), onePerWorkload(x.compared, protocol)
+	if len(failing) < 2 {
+		return nil
+	}
+	shared := lists.Filter(sharedSettings(failing), func(d string) bool { return !allHave(all, d) })
+	return &result.GateConditions{
+		Protocol: protocol, Shared: shared, Failing: len(failing), Workloads: len(all),
+		Matching: lists.Count(all, func(r *comparedRun) bool { return r.has(shared...) }),
+	}
+}
+
+// onePerWorkload returns the first run of a protocol in each workload.
+func onePerWorkload(runs []*comparedRun, protocol string) (first []*comparedRun) {
+	runs = lists.Filter(runs, func(r *comparedRun) bool { return r.fresh.Protocol == protocol })
+	for _, group := range lists.GroupBy(runs, func(r *comparedRun) *Source { return r.source }) {
+		first = append(first, group.Values[0])
+	}
+	return first
+}
+
+// judgedForCause is the most runs that get further seeds only to explain a regression. It keeps a failing gate quick.
+const judgedForCause = 6
+
+// nextForCause returns the index of the simplest run in rest that is worth further seeds after a confirmed regression,
+// or -1. The most harmed workloads tend to be the most complex ones, and to share conditions that only add to the harm.
+// A run is therefore of interest if its first seed shows that harm, and it is simpler or lacks such a condition.
+func (x *exactLayer) nextForCause(g *ledger, rest []*changedRun) int {
+	worse := lists.Filter(g.checks, func(c *check) bool { return c.meaning == result.JudgedWorse })
+	harms := greatestHarm(worse)
+	known := x.runsOf(harms)
+	if len(known) == 0 {
+		return -1
+	}
+	simplest, shared := slices.MinFunc(known, simplerFirst), sharedSettings(known)
+	metric := harms[0].metric
+	candidates := lists.Filter(x.compared, func(r *comparedRun) bool {
+		if !slices.Contains(rest, r.changed) || r.fresh.Protocol != harms[0].run.protocol {
+			return false
+		}
+		old := reference{config: &r.config, run: r.old, samples: r.changed.old.samples}
+		looksWorse := harmOf(metric, old.samples[0], r.changed.now.samples[0]) > old.margin(metric)
+		return looksWorse && (simplerFirst(r, simplest) < 0 || !r.has(shared...))
+	})
+	if len(candidates) == 0 {
+		return -1
+	}
+	return slices.Index(rest, slices.MinFunc(candidates, simplerFirst).changed)
+}
+
+// pickForCause moves the run of [exactLayer.nextForCause] to the front of rest, and reports whether there is one.
+func (x *exactLayer) pickForCause(g *ledger, rest []*changedRun) bool {
+	if x.pickedForCause == judgedForCause {
+		return false
+	}
+	i := x.nextForCause(g, rest)
+	if i < 0 {
+		return false
+	}
+	x.pickedForCause++
+	rest[0], rest[i] = rest[i], rest[0]
+	return true
+}

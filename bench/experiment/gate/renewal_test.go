@@ -1,0 +1,87 @@
+package gate
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// saveWorkloads records a baseline of Raft for each set of flags, under the names a, b and so on.
+func saveWorkloads(t *testing.T, b *fakeBuild, flags ...string) (dir string) {
+	dir = t.TempDir()
+	for i, text := range flags {
+		file, _ := b.run(t.Context(), plainRun([]string{"raft"}, splitFlags(text)...))
+		if err := writeResult(filepath.Join(dir, string(rune('a'+i))+".json"), file); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b.update(t, dir)
+	return dir
+}
+
+func TestStoppedRenewal(t *testing.T) {
+	for verdict, want := range map[string]string{result.GateInterrupted: "a", result.GateIncorrect: ""} {
+		dir := saveWorkloads(t, new(fakeBuild), "--nodes 3", "--nodes 5", "--nodes 7")
+		changed := &fakeBuild{messages: 1, alter: func(_ *bench.Config, r *result.Run) { r.Wall = int64(time.Second) }}
+		o := changed.options()
+		o.Update = true
+		var said []string
+		o.Progress.Warn = func(text string) { said = append(said, text) }
+		o.Progress.Stage = o.Progress.Warn
+		o.Run = func(ctx context.Context, c bench.Config, _ []smr.Protocol, _ bench.Progress) (*result.File, error) {
+			file, err := changed.run(ctx, c)
+			switch {
+			case c.Nodes != 5 || c.Seed != bench.Defaults().Seed+3:
+			case verdict == result.GateInterrupted:
+				err = bench.ErrInterrupted
+			default:
+				file.Runs[0].Verdict = result.Verdict{Checks: []result.Check{{Name: "agreement"}}}
+			}
+			return file, err
+		}
+		g := checkFile(t, o, dir)
+		renewed := ""
+		for _, name := range []string{"a", "b", "c"} {
+			if checkFile(t, changed.options(), filepath.Join(dir, name+".json")).Verdict == result.GatePass {
+				renewed += name
+			}
+		}
+		if g.Verdict != verdict || renewed != want {
+			t.Errorf("%s and renewed %q, want %s and %q", g.Verdict, renewed, verdict, want)
+		}
+		for _, want := range []string{"3 runs with changed figures. This may take 1m30s", "2 left: recording seeds of raft b"} {
+			if !strings.Contains(strings.Join(said, "\n"), want) {
+				t.Errorf("%q is not among %q", want, said)
+			}
+		}
+	}
+}
+
+func TestRenewalKeepsSeedsUnlessTheyAreRedefined(t *testing.T) {
+	// Version 6 redefined only the metrics of periods, and version 4 the messages per commit.
+	for definitions, keeps := range map[int]bool{5: true, 3: false} {
+		path := filepath.Join(saveWorkloads(t, new(fakeBuild), "--nodes 3"), "a.json")
+		want, _ := os.ReadFile(path)
+		file, err := result.Load(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		file.Environment.Definitions = definitions
+		if err := writeResult(path, file); err != nil {
+			t.Fatal(err)
+		}
+		b := new(fakeBuild)
+		b.update(t, path)
+		if got, _ := os.ReadFile(path); !slices.Equal(got, want) || (b.runs == 1) != keeps {
+			t.Errorf("definitions %d: %d runs; the file is current: %t", definitions, b.runs, slices.Equal(got, want))
+		}
+	}
+}

@@ -1,0 +1,184 @@
+package gate
+
+import (
+	"context"
+	"math"
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// comparedRun is a simulated run of this build, with what is needed to explain its failure.
+type comparedRun struct {
+	id         runID
+	source     *Source
+	old, fresh *result.Run  // old is nil if an edit of the scenario has added the run
+	config     bench.Config // runs only fresh
+	settings   func() []setting
+	changed    *changedRun // nil if it needs no further seeds
+}
+
+// noteCompared keeps the runs of fresh for [exactLayer.explain].
+func (x *exactLayer) noteCompared(s *Source, fresh *result.File) {
+	for _, run := range lists.Pointers(fresh.Runs) {
+		r := &comparedRun{id: s.runID(run), source: s, fresh: run, config: s.Config.Only(x.Protocols, run.Protocol)}
+		r.config.Seed, r.config.Repeat = run.Seed, 0
+		r.config.Dir, r.config.Listen = "", "" // as in Repeat
+		r.settings = sync.OnceValue(func() []setting { return settingsOf(r.config) })
+		if i := indexOfRun(s.File, run); i >= 0 {
+			r.old = &s.File.Runs[i]
+			r.id = s.runID(r.old)
+		}
+		if i := slices.IndexFunc(x.changed, func(c *changedRun) bool { return c.first == r.old }); i >= 0 {
+			r.changed = x.changed[i]
+		}
+		x.compared = append(x.compared, r)
+	}
+}
+
+// owns reports whether c is a check of r.
+func (r *comparedRun) owns(c *check) bool {
+	return c.run.source == r.id.source && c.run.workload == r.id.workload && c.run.title == r.id.title
+}
+
+// runsOf returns the runs to which the checks belong.
+func (x *exactLayer) runsOf(checks []*check) []*comparedRun {
+	return lists.Filter(x.compared, func(r *comparedRun) bool { return slices.ContainsFunc(checks, r.owns) })
+}
+
+// greatestHarm returns the failed checks that show, in any workload, the harm with which a report of checks would start.
+func greatestHarm(checks []*check) []*check {
+	harm := finding.ExplainGate(&result.Gate{Rows: rowsOf(checks)}).Harm
+	if harm == nil {
+		return nil
+	}
+	return lists.Filter(checks, func(c *check) bool {
+		sameSubject := c.metric.Name == harm.Row.Metric && c.run.protocol == harm.Row.Protocol
+		sameFinding := c.limit.kind == harm.Row.LimitKind && string(c.meaning) == harm.Row.Judgement
+		return c.failed() && sameSubject && sameFinding
+	})
+}
+
+// explain adds to g how to reproduce its greatest harm, and what the failing workloads share.
+func (x *exactLayer) explain(ctx context.Context, g *ledger) error {
+	harms := greatestHarm(lists.Filter(g.checks, (*check).failed))
+	runs := x.runsOf(harms)
+	if len(runs) == 0 {
+		return nil
+	}
+	simplest := slices.MinFunc(runs, simplerFirst)
+	g.Conditions = x.sharedConditions(g, simplest.fresh.Protocol)
+	var err error
+	g.Reproduction, err = simplest.reproduce(ctx, harms[slices.IndexFunc(harms, simplest.owns)])
+	return err
+}
+
+// reproduce returns a single run that shows the failure of a check of r.
+func (r *comparedRun) reproduce(ctx context.Context, failed *check) (*result.GateReproduction, error) {
+	metric, cfg := failed.metric, r.config
+	f := figures{new: ifKnown(values.Of(r.fresh, metric.Name))}
+	if r.old != nil && !failed.redefined {
+		f.old = ifKnown(values.Of(r.old, metric.Name))
+	}
+	if failed.seeds > 0 && r.changed != nil {
+		if i := r.changed.typicalSeed(metric); i > 0 {
+			cfg.Seed += uint64(i)
+			file, err := r.changed.now.run(ctx, cfg) // Its sample is rounded, so it may not match what the user will see.
+			if err != nil {
+				return nil, brokenRun(r.source.Name, err)
+			}
+			f.old = new(r.changed.old.samples[i][metric.Name])
+			f.new = ifKnown(values.Of(&file.Runs[0], metric.Name))
+		}
+	}
+	shown := check{run: r.id, metric: metric, outcome: outcomeFail}
+	shown.setFigures(f)
+	command := r.command(cfg)
+	threshold, found := thresholdBetween(metric, f)
+	if failed.limit.kind == result.LimitAbsolute {
+		threshold, found = failed.limit.threshold, true
+	}
+	if found { // It makes the run print the metric, which its report may lack, and fail until the harm is gone.
+		if r.namesScenario() {
+			command = append(command, "--no-expect")
+		}
+		command = append(command, "--threshold "+config.Quote(threshold.String()))
+	}
+	return &result.GateReproduction{Command: command, Seed: cfg.Seed, Row: shown.row()}, nil
+}
+
+// namesScenario reports whether the scenario of r can run it alone. It cannot if it has options of other protocols.
+func (r *comparedRun) namesScenario() bool {
+	return r.source.scenario != nil && len(r.fresh.SkippedSettings) == 0
+}
+
+// command returns the command line of consbench run for one seed of r.
+func (r *comparedRun) command(c bench.Config) []string {
+	if !r.namesScenario() {
+		return config.Command("run", config.RerunFlags(c))
+	}
+	s := r.source.scenario
+	chooseRuns := []string{"protocol", "seed", "repeat"}
+	flags := lists.Filter(s.Flags, func(f config.Flag) bool { return !slices.Contains(chooseRuns, f.Setting.Name) })
+	command := append(s.command(flags), "--protocol "+config.Quote(c.Protocols[0]), "--seed "+strconv.FormatUint(c.Seed, 10))
+	if s.Config.Repetitions() > 1 {
+		command = append(command, "--repeat 1")
+	}
+	return command
+}
+
+// harmOf returns by how much a metric is worse in now than in old, or 0 if either has no value.
+func harmOf(m measure.Metric, old, now sample) float64 {
+	before, inOld := old[m.Name]
+	after, inNew := now[m.Name]
+	switch {
+	case !inOld || !inNew:
+		return 0
+	case m.Better == measure.Higher:
+		return before.Value - after.Value
+	}
+	return after.Value - before.Value
+}
+
+// typicalSeed returns the index of a seed that shows the harm without exaggerating it. That is the first seed if its
+// harm is within a factor of two of the mean. Otherwise it is the least harmed of those that reach the mean.
+func (c *changedRun) typicalSeed(m measure.Metric) int {
+	harms := make([]float64, min(len(c.old.samples), len(c.now.samples)))
+	for i := range harms {
+		harms[i] = harmOf(m, c.old.samples[i], c.now.samples[i])
+	}
+	mean := stat.Mean(harms)
+	enough := lists.Filter(harms, func(harm float64) bool { return harm >= mean && harm > 0 })
+	firstIsTypical := harms[0] >= mean/2 && harms[0] <= 2*mean
+	if firstIsTypical || len(enough) == 0 {
+		return 0
+	}
+	return slices.Index(harms, slices.Min(enough))
+}
+
+// thresholdBetween returns a round limit near the middle of the figures, which the old one meets and the new one misses.
+func thresholdBetween(m measure.Metric, f figures) (_ stat.Threshold, found bool) {
+	if !f.bothKnown() {
+		return stat.Threshold{}, false
+	}
+	middle, distance := (f.old.Value+f.new.Value)/2, math.Abs(f.new.Value-f.old.Value)
+	const mostDigits = 6 // enough for figures that differ by Tolerance
+	for digits := 1; digits <= mostDigits; digits++ {
+		limit, _ := strconv.ParseFloat(strconv.FormatFloat(middle, 'g', digits, 64), 64)
+		text := stat.Threshold{Metric: m, AtLeast: f.new.Value < f.old.Value, Limit: limit}.String()
+		// The text has whole bytes and nanoseconds, so the parsed limit counts.
+		if t, err := stat.ParseLimit(text); err == nil && math.Abs(t.Limit-middle) < distance/4 && !f.new.Meets(t) {
+			return t, true
+		}
+	}
+	return stat.Threshold{}, false
+}

@@ -1,0 +1,156 @@
+package gate
+
+import (
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/config/scenario"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// Scenario is a workload of the user's own.
+type Scenario struct {
+	Name     string // as it was typed
+	Workload string // the name of its baseline, without the extension
+	Config   bench.Config
+	Flags    []config.Flag // that override its settings
+	Expect   func(*result.File) []result.Expectation
+}
+
+// command returns the command line that runs s with the given flags.
+func (s *Scenario) command(flags []config.Flag) []string {
+	return slices.Insert(config.Command("run", flags), 2, config.Quote(s.Name))
+}
+
+// partsFrom returns the [result.File.Follows] of a baseline in dir.
+func (s *Scenario) partsFrom(dir string) ([]string, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	parts := scenario.Split(s.Name)
+	for i, part := range parts {
+		if scenario.Builtin(part) != nil {
+			continue
+		}
+		path, err := filepath.Abs(part)
+		if err == nil {
+			path, err = filepath.Rel(dir, path)
+		}
+		if err != nil {
+			return nil, err
+		}
+		parts[i] = filepath.ToSlash(asFile(path))
+	}
+	return parts, nil
+}
+
+// asFile keeps a path from being read as the name of a built-in scenario.
+func asFile(path string) string {
+	if scenario.Builtin(path) != nil {
+		return "./" + path
+	}
+	return path
+}
+
+// readScenario returns the scenario of a baseline as it is now, with the flags that the baseline was recorded with.
+func (s *Source) readScenario(o *Options, name string) (Scenario, error) {
+	flags := config.NewInput(config.RunSettings)
+	flags.AssignNamed(&s.Config, config.NamedIn(s.File.Rerun))
+	return o.ReadScenario(name, flags)
+}
+
+// followScenario gives s the current settings and expectations of its scenario.
+func (s *Source) followScenario(o *Options) error {
+	parts := lists.Map(s.File.Follows, func(part string) string {
+		if scenario.Builtin(part) != nil {
+			return part
+		}
+		return asFile(filepath.Join(filepath.Dir(s.Name), filepath.FromSlash(part)))
+	})
+	name := strings.Join(parts, scenario.Separator)
+	now, err := s.readScenario(o, name)
+	if err != nil {
+		return fmt.Errorf("%s needs its scenario %s; restore or correct that, or delete the baseline:\n%w", s.Name, name, err)
+	}
+	s.noteEdits(&now)
+	s.scenario, s.Config, s.followsDefaults = &now, now.Config, true
+	return nil
+}
+
+// compareScenario notes the edits of a scenario that s does not follow.
+func (s *Source) compareScenario(o *Options) {
+	if s.File.Scenario == "" || len(s.File.Rerun) == 0 || s.Virtual() == 0 {
+		return
+	}
+	now, err := s.readScenario(o, s.File.Scenario)
+	if err != nil {
+		s.edits = &result.GateScenario{Baseline: s.Name, Scenario: s.File.Scenario, Unusable: true}
+		return
+	}
+	s.noteEdits(&now)
+}
+
+// noteEdits records how a scenario differs from the configuration and the expectations of s.
+func (s *Source) noteEdits(now *Scenario) {
+	e := &result.GateScenario{Baseline: s.Name, Scenario: now.Name, Followed: len(s.File.Follows) > 0}
+	// The name of a file depends on the working directory, so only its content counts.
+	if reflect.DeepEqual(s.Config.Matrix, now.Config.Matrix) {
+		s.Config.Topology = now.Config.Topology
+	}
+	if reflect.DeepEqual(s.Config.CostModel, now.Config.CostModel) {
+		s.Config.Cost = now.Config.Cost
+	}
+	for _, d := range config.Differences(s.Config, now.Config) {
+		e.Settings = append(e.Settings, result.GateDefault{Setting: d.Name, Old: d.Old, New: d.New})
+	}
+	e.Inputs = e.Settings == nil && !sameInputs(&s.Config, &now.Config)
+
+	expected := now.Expect(s.File)
+	flags := config.NamedIn(s.File.Rerun)
+	if !slices.Contains(flags, "no-expect") {
+		e.Added = limitsOnlyIn(expected, s.File.Expectations)
+	}
+	if !slices.Contains(flags, "threshold") { // The file stores those among the expectations.
+		e.Removed = limitsOnlyIn(s.File.Expectations, expected)
+	}
+	if e.Inputs || len(e.Settings)+len(e.Added)+len(e.Removed) > 0 {
+		s.edits = e
+	}
+}
+
+// sameInputs compares the contents of the files that [config.Differences] knows only by name.
+func sameInputs(a, b *bench.Config) bool {
+	return reflect.DeepEqual(a.Matrix, b.Matrix) && reflect.DeepEqual(a.CostModel, b.CostModel)
+}
+
+// limitsOnlyIn returns the thresholds that a has for a protocol, and b has not.
+func limitsOnlyIn(a, b []result.Expectation) (limits []string) {
+	for _, x := range a {
+		if !slices.ContainsFunc(b, func(y result.Expectation) bool { return sameLimit(x, y) }) {
+			limits = append(limits, x.Threshold)
+		}
+	}
+	return lists.Unique(limits)
+}
+
+func sameLimit(a, b result.Expectation) bool {
+	return a.Protocol == b.Protocol && a.Threshold == b.Threshold
+}
+
+// addedRuns lists the runs of fresh that an edit of the scenario has added.
+func (s *Source) addedRuns(fresh *result.File) (skipped []result.GateSkip) {
+	const why = "only its expectations were checked, because the baseline lacks this run; --update adds it"
+	for _, r := range lists.Pointers(fresh.Runs) {
+		if s.scenario != nil && indexOfRun(s.File, r) < 0 {
+			skipped = append(skipped, result.GateSkip{Source: s.Name, Run: s.title(r), Why: why})
+		}
+	}
+	return skipped
+}

@@ -1,0 +1,88 @@
+package gatereport
+
+import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// reproduction returns the section that leads from a failure to its cause, if the gate has one.
+func (g *report) reproduction() []doc.Section {
+	r := g.Reproduction
+	// A stored file must not make the report recommend another command.
+	if r == nil || len(r.Command) < 2 || r.Command[1] != "run" {
+		return nil
+	}
+	s := doc.Section{Name: "Reproduction"}
+	if g.Conditions != nil {
+		s.Add(doc.Text(sharedConditions(g.Conditions)))
+	}
+	text := "This command repeats one seed" + g.place(&r.Row) + "."
+	if g.Conditions != nil {
+		text = "This command repeats one seed of the simplest workload with a confirmed harm to " +
+			r.Row.Metric + g.place(&r.Row) + "."
+	}
+	before, now := Values(&r.Row)
+	if r.Row.New != nil {
+		text += " In that run, " + r.Row.Metric + " is " + now
+		if r.Row.Old != nil && before != now {
+			text += " instead of " + before
+		}
+		text += "."
+	}
+	s.Add(doc.Text(text), doc.Facts{{Label: "Reproduce", Items: lists.Map(r.Command, doc.Clean), Command: true}})
+	return []doc.Section{s}
+}
+
+// sharedConditions says what the failing workloads have in common, and how usual that is.
+func sharedConditions(c *result.GateConditions) string {
+	if c.Failing == c.Workloads {
+		return fmt.Sprintf("All %d workloads of %s fail.", c.Failing, c.Protocol)
+	}
+	subject := fmt.Sprintf("The %d workloads with a confirmed regression of %s", c.Failing, c.Protocol)
+	if len(c.Shared) == 0 {
+		return subject + " share no condition that sets them apart."
+	}
+	return fmt.Sprintf("%s all have %s. That is true of %d of its %d workloads.",
+		subject, doc.And(lists.Map(c.Shared, doc.Keep)), c.Matching, c.Workloads)
+}
+
+// maxScenarios is the most changed scenarios that a report describes. A changed default affects all of them alike.
+const maxScenarios = 3
+
+// changedScenarios returns a paragraph for each scenario that differs from its baseline.
+func changedScenarios(g *result.Gate) []string {
+	if len(g.Scenarios) <= maxScenarios {
+		return lists.Map(g.Scenarios, changedScenario)
+	}
+	others := lists.Map(g.Scenarios[maxScenarios:], func(s result.GateScenario) string { return s.Scenario })
+	return append(lists.Map(g.Scenarios[:maxScenarios], changedScenario),
+		"These scenarios also differ from their baselines: "+doc.And(others)+".")
+}
+
+func changedScenario(s result.GateScenario) string {
+	if s.Unusable {
+		return "The scenario " + s.Scenario + " is missing or no longer valid. The gate used the settings in " + s.Baseline + "."
+	}
+	changes := lists.Map(s.Settings, func(d result.GateDefault) string {
+		return d.Setting + " went from " + d.Old + " to " + d.New
+	})
+	if s.Inputs {
+		changes = append(changes, "its topology or cost model has other values")
+	}
+	for _, limit := range s.Added {
+		changes = append(changes, "it now expects "+limit)
+	}
+	for _, limit := range s.Removed {
+		changes = append(changes, "it no longer expects "+limit)
+	}
+	text := "The scenario " + s.Scenario + " has changed: " + doc.And(changes) + "."
+	if s.Followed {
+		return text
+	}
+	return text + " The gate ignored this, and used the settings in " + s.Baseline + ". For a baseline that follows its scenario, run " +
+		doc.Keep(config.Program()+" gate --save DIR "+config.Quote(s.Scenario)) + "."
+}

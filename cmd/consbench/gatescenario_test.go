@@ -1,0 +1,92 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/consbench/consbench/bench/result"
+)
+
+// writeMine writes the scenario mine.yaml, with pairs of old and new texts replaced.
+func writeMine(t *testing.T, edits ...string) {
+	const text = `protocols: [raft]
+seed: 1
+timers: {election-timeout: 150ms-300ms}
+workload: {rate: 200/s, duration: 2s}
+faults: [crash leader at 200ms]
+expect: [p50<=50ms]
+`
+	if err := os.WriteFile("mine.yaml", []byte(strings.NewReplacer(edits...).Replace(text)), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// reproduceFailure runs a failing gate and then the command that it prints, which must give the reported figure. It
+// returns that command.
+func reproduceFailure(t *testing.T, flags string, want ...string) string {
+	t.Helper()
+	report := runLine(t, 99, "gate -o gate.json "+flags, want...)
+	report = strings.Join(strings.Fields(strings.ReplaceAll(report, `\`, "")), " ")
+	printed := regexp.MustCompile(`In that run, \S+ is (\S*\w).*? REPRODUCE consbench (run .*? --threshold '.*?')`).FindStringSubmatch(report)
+	if printed == nil {
+		t.Fatalf("no reproduction in: %s", report)
+	}
+	figure, command := printed[1], printed[2]
+	runLine(t, 99, command+" -o run.json", figure)
+	var g result.Gate
+	text, _ := os.ReadFile("gate.json")
+	if err := json.Unmarshal(text, &g); err != nil {
+		t.Fatal(err)
+	}
+	run, err := result.Load("run.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, row := run.Expectations[0], g.Reproduction.Row; got.Metric != row.Metric || *got.Value != *row.New {
+		t.Errorf("%s gives %s=%v, but the gate reported %s=%v", command, got.Metric, *got.Value, row.Metric, *row.New)
+	}
+	return command
+}
+
+func TestBaselineFollowsItsScenario(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeMine(t)
+	runLine(t, 0, "gate --save base mine.yaml --nodes 5 --seeds 12")
+	const check = "--baseline base --changes warn"
+	lacks(t, runLine(t, 0, "gate "+check), "has changed")
+
+	writeMine(t, "150ms-300ms", "400ms-500ms")
+	command := reproduceFailure(t, check, "The longest outage of raft rose", "election-timeout went from 150ms-300ms to 400ms-500ms")
+	writeMine(t)
+	runLine(t, 0, command)
+
+	writeMine(t, "p50<=50ms", "p50<=1us")
+	reproduceFailure(t, check, "misses the limit", "--update does not accept")
+	writeMine(t, "[raft]", "[raft, multipaxos]")
+	runLine(t, 0, "gate "+check, "the baseline lacks this run", "out of date")
+	writeMine(t, "[raft]", "[multipaxos]")
+	runLine(t, 99, "gate "+check, "raft is in the baseline but did not run")
+
+	writeMine(t, "150ms-300ms", "400ms-500ms", "seed: 1", "seed: 2")
+	runLine(t, 0, "gate --baseline base --update --seeds 12", "The longest outage of raft rose")
+	t.Chdir("base")
+	lacks(t, runLine(t, 0, "gate --baseline .", "raft/5/sim"), "has changed")
+	if err := os.Remove("../mine.yaml"); err != nil {
+		t.Fatal(err)
+	}
+	runLine(t, 2, "gate --baseline .", "mine.json needs its scenario")
+	runLine(t, 2, "gate --baseline . --update", "mine.json needs its scenario")
+}
+
+func TestResultOfRunKeepsItsSettings(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeMine(t)
+	runLine(t, 0, "run mine.yaml -p raft,multipaxos --q1 2 --loss 1% --threshold p50<=1s -o base.json")
+	lacks(t, runLine(t, 0, "gate --baseline base.json"), "The scenario")
+	writeMine(t, "150ms-300ms", "400ms-500ms", "p50<=50ms", "p50<=1us")
+	runLine(t, 0, "gate --baseline base.json", "mine.yaml has changed: election-timeout", "it now expects", "The gate ignored this")
+	reproduceFailure(t, "--baseline base.json --threshold unavailable<=10ms")
+}
