@@ -141,6 +141,7 @@ func (j *judgement) store(c *check) {
 	before, now := stat.Mean(j.old), stat.Mean(j.now)
 	c.seeds = len(j.old)
 	c.margin = &j.limit
+	c.setShares(j.old, j.now)
 	c.old = &values.Figure{Value: before, AtLeast: j.bounds[0] > 0}
 	c.new = &values.Figure{Value: now, AtLeast: j.bounds[1] > 0}
 	c.note = c.valueNote()

@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"golang.org/x/sync/errgroup"
@@ -76,17 +75,19 @@ func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 	}
 	slices.SortStableFunc(all, func(a, b *changedRun) int { return finding.CompareGateRows(worst[a], worst[b]) })
 	confirmed := false
-	for i, c := range all {
+	for i := range all {
+		skipped := confirmed && i >= alwaysJudged && !x.pickForCause(g, all[i:])
+		c := all[i]
 		looks := seedLooks(x.seedsFor(c))
 		switch {
 		case looks == nil:
 			x.markRest(c.checks, result.JudgedInconclusive)
 			x.warnOfOneSeed(g)
-		case confirmed && i >= alwaysJudged:
+		case skipped:
 			x.markRest(c.checks, result.JudgedSkipped)
 			g.skipAfterRegression(c.source.Name, "further seeds", c.first.Protocol+" "+c.source.workload)
 		default:
-			x.Progress.Stage(fmt.Sprintf("comparing further seeds: %s (%d of %d)", c.first.Protocol, i+1, len(all)))
+			x.Progress.Stage(stageOf("comparing seeds of "+c.first.Protocol, c.source.workloadName(), len(all)-i))
 			judgements, err := x.judgeRun(ctx, c, looks, significance/float64(len(all)), confirmed)
 			if err != nil {
 				return err

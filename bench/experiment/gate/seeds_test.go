@@ -295,7 +295,8 @@ func TestRegressionSkipsSlowerChecks(t *testing.T) {
 		(liveLayer{o}).compareLive(t.Context(), g, nil, nil, Defaults(), DefaultBudget))
 	g.conclude(o)
 	checks := lists.Distinct(g.Skipped, func(s result.GateSkip) string { return s.Check })
-	if err != nil || g.Failed != alwaysJudged || !slices.Equal(checks, []string{"further seeds", "instruction counts", "live runs"}) {
+	few := g.Failed >= alwaysJudged && g.Failed <= alwaysJudged+judgedForCause
+	if err != nil || !few || !slices.Equal(checks, []string{"further seeds", "instruction counts", "live runs"}) {
 		t.Errorf("%d rows failed, skipped %q, error %v", g.Failed, checks, err)
 	}
 	if omitted := gatereport.NotCovered(g.Gate); !strings.Contains(omitted, "real files") {
