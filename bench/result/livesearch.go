@@ -15,13 +15,29 @@ type LiveSearch struct {
 	CorrectAlone int // the undecided ones that were CORRECT when repeated alone
 
 	// These include the repeats of undecided cases, but not the replays after a search.
-	Faults        map[string]uint64 // injected faults, by action
-	LeaderChanges uint64            // in the time series of the runs
-	Operations    uint64            // answered operations in the checked histories
+	Faults          map[string]uint64 // injected faults, by action
+	LeaderChanges   uint64            // in the time series of the runs
+	Operations      uint64            // answered operations in the checked histories
+	HeavyOperations uint64            // those of them in the bursts and in the other cases with many clients
+
+	Overloaded bool // a case with many clients was UNDECIDED even alone, so no further ones were drawn
 
 	Omissions []Omission
 	Warnings  []LiveWarning
 	Failure   *LiveFailure // nil if the search found nothing
+}
+
+// Most bugs need a change of leader. Faults that suit the nodes' timers cause three or four per case.
+const minChangesPerCase, minChanges = 2, 20
+
+// FewLeaderChanges reports whether a search saw too few changes of leader to have tested them. It is false for a replay.
+func (t *LiveSearch) FewLeaderChanges() bool {
+	return t.Election > 0 && (t.LeaderChanges < minChanges || t.FaultsSeldomChangedLeader())
+}
+
+// FaultsSeldomChangedLeader reports whether the cases had far fewer changes of leader than their faults should cause.
+func (t *LiveSearch) FaultsSeldomChangedLeader() bool {
+	return t.LeaderChanges < minChangesPerCase*uint64(t.Cases)
 }
 
 // LiveWarning is a kind of warning in a [LiveSearch].

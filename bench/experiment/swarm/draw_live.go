@@ -18,6 +18,7 @@ type LiveCluster struct {
 	Verbs    []fault.Verb  // those of [fault.Basic] and [LiveDiskVerbs] that it supports; they must include Pause
 	Election time.Duration // its longest election timeout
 	Delay    time.Duration // the longest one-way delay to add to all links; it ends with the other faults
+	Short    bool          // the run is expensive, so it has only a few episodes
 }
 
 // LiveDiskVerbs are the faults of a live case that need control of the disks. A cluster has all of them or none.
@@ -53,8 +54,15 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 			pick(d, chosen...), d.blackout, d.forgetfulQuorum, d.forgetfulQuorum, d.forgottenElection,
 		}
 	}
+	reorders := d.supports(fault.Reorder)
+	if reorders {
+		chosen = append(chosen, d.lateMessages)
+	}
 	span := liveElections * d.election
-	churns := oneIn(d, 4) && !losesPower
+	if cluster.Short {
+		span /= 4
+	}
+	churns := oneIn(d, 4) && !losesPower && !cluster.Short
 	if churns {
 		span /= 7
 	}
@@ -74,6 +82,9 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 	}
 	if d.supports(fault.DiskSlow) && oneIn(d, 3) {
 		d.add(0, at, "disk slow %v %s", d.around(d.election/40), pick(d, "all", "all", "any"))
+	}
+	if reorders && oneIn(d, 3) {
+		d.delaySomeMessages(at)
 	}
 	if len(d.faults) == 0 {
 		d.failover(d.election)
@@ -188,6 +199,44 @@ func (d *liveDrawer) failover(at Time) (end Time) {
 		at += length - pick(d, 0, d.trip())
 	}
 	return at
+}
+
+// deliverLate delays the messages that a link carries during a short time by one to two times delay. They may arrive
+// twice. The caller must reorder all messages meanwhile, so that later ones can overtake these.
+func (d *liveDrawer) deliverLate(at, length, delay Time, link string) {
+	d.add(at, length, "delay %v %s", delay, link)
+	if oneIn(d, 2) {
+		d.add(at, length, "duplicate 100%% %s", link)
+	}
+}
+
+// delaySomeMessages delivers about a tenth of all messages late, some of them after the next election.
+func (d *liveDrawer) delaySomeMessages(end Time) {
+	e := d.election
+	d.add(0, end, "reorder 100%% all")
+	for at := d.around(e); at < end-e; at += d.around(e / 2) {
+		d.deliverLate(at, d.around(e/20), d.around(pick(d, e/10, e/3, e)), "all")
+	}
+}
+
+// lateMessages lets old requests of the leader, and old replies to it, arrive just after it has been cut off. A node
+// that takes them for current ones can discard or commit entries wrongly, and the leader cannot repair that.
+func (d *liveDrawer) lateMessages(at Time) (end Time) {
+	e := d.election
+	at += e // The previous episode may have left no leader.
+	held := d.around(e / 8)
+	cutOff := at + held + d.around(e/6) + d.trip() // Newer entries commit until then.
+	delay := cutOff - at
+	d.add(at-ms, delay+2*ms, "reorder 100%% all")
+	d.deliverLate(at, held, delay, "leader -> all")
+	if oneIn(d, 2) {
+		d.deliverLate(cutOff-held/2, held/2, held, "all -> leader")
+	}
+	d.add(cutOff, 3*e, "isolate leader")
+	if oneIn(d, 2) { // A state machine that has applied the discarded entries would hide their loss.
+		d.add(cutOff+held+delay, ms, "crash all")
+	}
+	return cutOff + 3*e
 }
 
 // staleQuorum lets followers fall behind, and removes the leader when they return. Only a bare majority then has

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -20,6 +21,26 @@ func LiveCheck(t *result.LiveSearch) *doc.Document {
 		verdict = "UNDECIDED after"
 	}
 	title := fmt.Sprintf("%s: %s %s in real time", t.Protocol, verdict, doc.Plural(t.Cases, "case"))
+	leaders := []string{doc.Plural(int(t.LeaderChanges), "change")}
+	var caveats []string
+	if t.Failure == nil && t.FewLeaderChanges() {
+		caveats = append(caveats, "the leader seldom changed")
+		advice := "search for longer to test more elections"
+		if t.FaultsSeldomChangedLeader() {
+			advice = fmt.Sprintf("if the nodes' timeout can exceed %v, set --election-timeout", t.Election)
+		}
+		leaders = append(leaders, advice)
+	}
+	if t.Failure == nil && t.Overloaded {
+		caveats = append(caveats, "heavy load stalled the nodes")
+	}
+	if len(caveats) > 0 {
+		title += ", but " + strings.Join(caveats, " and ")
+	}
+	checked := []string{doc.Plural(int(t.Operations), "operation")}
+	if t.HeavyOperations > 0 {
+		checked = append(checked, doc.Count(t.HeavyOperations)+" of them under heavy load")
+	}
 	cases := []string{fmt.Sprintf("%d passed", t.Passed)}
 	if t.Undecided > 0 {
 		cases = append(cases, fmt.Sprintf("%d undecided (%d correct when repeated alone)", t.Undecided, t.CorrectAlone))
@@ -28,8 +49,8 @@ func LiveCheck(t *result.LiveSearch) *doc.Document {
 	facts := doc.Facts{
 		{Label: "Cases", Items: cases},
 		{Label: "Faults", Items: liveFaults(t)},
-		{Label: "Leaders", Items: []string{doc.Plural(int(t.LeaderChanges), "change")}},
-		{Label: "Checked", Items: []string{doc.Plural(int(t.Operations), "operation")}},
+		{Label: "Leaders", Items: leaders},
+		{Label: "Checked", Items: checked},
 	}
 	if t.Failure == nil {
 		facts = append(facts, wording.Omitted(t.Omissions)...)

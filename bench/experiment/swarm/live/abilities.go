@@ -19,6 +19,7 @@ import (
 type abilities struct {
 	verbs    []fault.Verb
 	disks    bool          // cases may also have [swarm.LiveDiskVerbs]
+	heavy    bool          // cases may have heavy load
 	election time.Duration // the longest election timeout, to which the faults are scaled
 }
 
@@ -31,6 +32,7 @@ func (s *session) discover(ctx context.Context) (*abilities, error) {
 	if first.outcome != result.OutcomeCorrect {
 		s.settle(ctx, first)
 	}
+	s.runBursts(ctx)
 	if s.failure != nil {
 		return nil, nil
 	}
@@ -97,29 +99,4 @@ func (s *session) whyNoDisks(ctx context.Context, a *abilities) string {
 		s.settle(ctx, probe)
 	}
 	return ""
-}
-
-// maxElection is the longest election timeout that a search tries for nodes with their own timers.
-const maxElection = 8 * time.Second
-
-// measureElection estimates the election timeout of nodes with their own timers. It doubles the configured one until
-// a failover takes less than twice as long. Split votes can delay a failover, so each value gets two chances.
-func (s *session) measureElection(ctx context.Context) time.Duration {
-	for election := s.Base.ElectionMax; election <= max(maxElection, s.Base.ElectionMax); election *= 2 {
-		c := s.newCase(0)
-		c.set("duration", 2*election)
-		c.Faults = []string{"pause leader at 0s until healed"}
-		for range 2 {
-			a := s.attempt(ctx, c)
-			if a.outcome != result.OutcomeCorrect {
-				s.settle(ctx, a)
-				return election
-			}
-			if slices.ContainsFunc(a.run.Faults, func(f result.Fault) bool { return f.Until != nil }) {
-				return election
-			}
-		}
-	}
-	s.warn("no failover", 0, "no node replaced a paused leader in time; set --election-timeout to the nodes' own timeout")
-	return s.Base.ElectionMax
 }

@@ -30,7 +30,7 @@ type Case struct {
 
 // caseSettings lists the settings that a case may have. None of them starts a program or names a server.
 var caseSettings = []string{
-	"nodes", "duration", "rate", "keys", "batch", "delay", "jitter", "storage", "size",
+	"nodes", "duration", "rate", "clients", "think-time", "keys", "batch", "delay", "jitter", "storage", "size",
 	"election-timeout", "heartbeat", "pre-vote", "check-quorum",
 }
 
@@ -75,7 +75,7 @@ func parse(data []byte) (*Case, error) {
 	return c, err
 }
 
-// The clients of every case. Few requests are open, because each new leader gets all open reads again.
+// The clients of a case with a rate. Few requests are open, because each new leader gets all open reads again.
 const clients, inflight = 4, 4
 
 // config returns the configuration of the case's run, given that of the search.
@@ -83,6 +83,9 @@ func (c *Case) config(cfg config.Config) (config.Config, error) {
 	cfg.Seed, cfg.Faults = c.Seed, c.Faults
 	cfg.Check = config.CheckLinearizable
 	cfg.Clients, cfg.Inflight = clients, inflight
+	if c.hasHeavyLoad() {
+		cfg.Rate, cfg.Inflight = 0, 1
+	}
 	cfg.Warmup = 0
 	for _, name := range slices.Sorted(maps.Keys(c.Settings)) {
 		if !slices.Contains(caseSettings, name) {

@@ -57,8 +57,12 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 		cluster.Nodes = pick(rng, 5, 5, 4, 3, 3, 3, 3, 3, 3, 3)
 		c.set("nodes", cluster.Nodes)
 	}
-	if slices.Contains(a.verbs, fault.Delay) { // On slow links, a fault is likely to interrupt a round of messages.
-		cluster.Delay = s.Base.ElectionMin / 100 * pick[time.Duration](rng, 0, 1, 4, 8, 12)
+	isHeavy := a.heavy && seed%heavyEvery == 0
+	cluster.Short = isHeavy
+	if slices.Contains(a.verbs, fault.Delay) && !isHeavy {
+		// On slow links, a fault is likely to interrupt a round of messages.
+		shortestTimeout := time.Duration(float64(s.Base.ElectionMin) * a.election.Seconds() / s.Base.ElectionMax.Seconds())
+		cluster.Delay = shortestTimeout / 100 * pick[time.Duration](rng, 0, 1, 4, 8, 12)
 	}
 	faults, duration := swarm.DrawSchedule(cluster, seed)
 	c.Faults = lists.Map(faults, fault.Fault.String)
@@ -88,6 +92,11 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 	vary(capability.CheckQuorum, "check-quorum", false, false, true)
 	if rng.IntN(8) == 0 {
 		vary(capability.StorageChoice, "storage", config.StorageDisk)
+	}
+	if isHeavy {
+		c.useHeavyLoad(pick(rng, 8, 16, 32))
+		c.set("think-time", pick(rng, "0s", "20ms")) // With equal pauses, the requests arrive in groups.
+		delete(c.Settings, "batch")                  // It was chosen for the low rate.
 	}
 	return c
 }

@@ -41,9 +41,10 @@ func encode(c *Case) []byte {
 func TestCasesAreValid(t *testing.T) {
 	s := newSearch()
 	sets := [][]fault.Verb{{fault.Crash, fault.Pause}, fault.Basic, fault.Basic[1:], {fault.Pause}}
-	elections := []time.Duration{10 * time.Millisecond, 400 * time.Millisecond, maxElection}
+	elections := []time.Duration{10 * time.Millisecond, 400 * time.Millisecond, maxFailover}
 	for seed := range uint64(60) {
 		a := &abilities{verbs: sets[seed%4], election: elections[seed%3], disks: seed%4 < 2 && runtime.GOOS == "linux"}
+		a.heavy = true
 		c := s.draw(a, seed)
 		cfg, err := c.config(s.Base)
 		if err := errors.Join(err, cfg.Validate([]smr.Protocol{s.Protocol})); err != nil {
@@ -147,18 +148,74 @@ func TestVerdictOfSearch(t *testing.T) {
 }
 
 func TestFaultsFollowOwnTimers(t *testing.T) {
-	const failover = 3 * time.Second
-	s := &session{Search: newSearch()}
-	s.execute = func(_ context.Context, c *Case, _ bench.Options) (*result.Run, error) {
-		run := &result.Run{Verdict: result.Verdict{Correct: true}, Hidden: result.Aspects{result.AspectTimers}}
-		cfg, err := c.config(s.Base)
-		if cfg.Duration > failover {
-			run.Faults = []result.Fault{{Until: new(int64(failover))}}
-		}
-		return run, err
+	const ms = time.Millisecond
+	for _, tc := range []struct {
+		name      string
+		failovers [failoverSamples]time.Duration
+		want      time.Duration
+		warnings  int
+	}{
+		{"faster than configured", [...]time.Duration{150 * ms, 200 * ms, 250 * ms}, 600 * ms, 0},
+		{"less than twice as slow", [...]time.Duration{800 * ms, 900 * ms, 1100 * ms}, 1200 * ms, 0},
+		{"one early timeout", [...]time.Duration{500 * ms, 1500 * ms, 1600 * ms}, 2000 * ms, 0},
+		{"one split vote", [...]time.Duration{5000 * ms, 1100 * ms, 1200 * ms}, 1600 * ms, 0},
+		{"much slower", [...]time.Duration{2000 * ms, 6000 * ms, 7000 * ms}, 8000 * ms, 0},
+		{"no failover", [...]time.Duration{time.Hour, time.Hour, time.Hour}, 600 * ms, 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &session{Search: newSearch()}
+			s.Base.Dir, s.Base.ElectionMax = t.TempDir(), 600*ms
+			var runs atomic.Int32
+			s.execute = func(_ context.Context, c *Case, _ bench.Options) (*result.Run, error) {
+				run := &result.Run{Verdict: result.Verdict{Correct: true}, Hidden: result.Aspects{result.AspectTimers}}
+				cfg, err := c.config(s.Base)
+				if failover := tc.failovers[runs.Add(1)%failoverSamples]; cfg.Duration > failover {
+					run.Faults = []result.Fault{{Until: new(int64(failover))}}
+				}
+				return run, err
+			}
+			if got, err := s.run(t.Context()); err != nil || got.Election != tc.want || len(got.Warnings) != tc.warnings {
+				t.Errorf("%s: got %+v, %v; want a timeout of %v", tc.name, got, err, tc.want)
+			}
+		})
 	}
-	if got, err := s.run(t.Context()); err != nil || got.Election < failover/2 || got.Election > failover {
-		t.Errorf("got %+v, %v", got, err)
+}
+
+func TestHeavyLoad(t *testing.T) {
+	for _, tc := range []struct {
+		name              string
+		underLoad         result.Check // the cases with a low rate are correct
+		bursts, mixed     int32        // the runs with heavy load, without faults and with them
+		passed            int
+		fails, overloaded bool
+	}{
+		{name: "correct", underLoad: result.Check{OK: true}, bursts: 2, mixed: 1, passed: 6},
+		{name: "race", bursts: 1 + Replays, fails: true},
+		{name: "slow", underLoad: result.Check{Undecided: true}, bursts: 2, passed: 6, overloaded: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &session{Search: newSearch()}
+			s.Base.Dir, s.Path = t.TempDir(), filepath.Join(t.TempDir(), "case.json")
+			var bursts, mixed atomic.Int32
+			s.execute = func(_ context.Context, c *Case, _ bench.Options) (*result.Run, error) {
+				switch cfg, _ := c.config(s.Base); {
+				case cfg.Rate > 0 || cfg.Clients < 8:
+					return verdict(result.Check{OK: true})()
+				case len(cfg.Faults) == 0:
+					bursts.Add(1)
+				default:
+					mixed.Add(1)
+				}
+				return verdict(tc.underLoad)()
+			}
+			got, err := s.run(t.Context())
+			if err != nil || got.Passed != tc.passed || (got.Failure != nil) != tc.fails || got.Overloaded != tc.overloaded {
+				t.Errorf("%s: got %+v, %v", tc.name, got, err)
+			}
+			if bursts.Load() != tc.bursts || mixed.Load() != tc.mixed {
+				t.Errorf("%s: got %d bursts, and %d runs with heavy load and faults", tc.name, bursts.Load(), mixed.Load())
+			}
+		})
 	}
 }
 

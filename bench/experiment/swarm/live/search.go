@@ -87,7 +87,7 @@ func (s *session) run(ctx context.Context) (*result.LiveSearch, error) {
 	s.dir, s.began = dir, time.Now()
 	s.summary = result.LiveSearch{Protocol: s.Protocol.Name, Faults: map[string]uint64{}}
 	s.summary.Jobs = parallel.NewLimiter(s.Jobs).Workers(parallel.Unmeasured)
-	s.jobs = min(firstJobs, s.summary.Jobs)
+	s.jobs = s.initialJobs()
 	if s.Replay != nil {
 		err = s.replay(ctx)
 	} else {
@@ -109,6 +109,7 @@ func (s *session) search(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	s.jobs = s.initialJobs()
 	var started uint64
 	hasMore := func() bool {
 		timedOut := s.Time > 0 && started > 0 && time.Since(s.began) >= s.Time
@@ -121,6 +122,7 @@ func (s *session) search(ctx context.Context) error {
 				return nil
 			}
 			started++
+			abilities.heavy = !s.summary.Overloaded
 			return s.draw(abilities, s.First+started-1)
 		}
 		for a := range s.concurrently(ctx, next) {
@@ -147,7 +149,7 @@ func (s *session) search(ctx context.Context) error {
 	}
 	err = s.saveFailure()
 	if s.failure.outcome == result.OutcomeIncorrect {
-		s.countRecurrences(s.repeat(ctx, s.failure.c))
+		s.countRecurrences(s.repeat(ctx, s.failure.c, Replays))
 	}
 	return err
 }
@@ -163,7 +165,7 @@ func (s *session) replay(ctx context.Context) error {
 	if first := s.attempt(ctx, s.newCase(0)); first.err != nil {
 		return first.err
 	}
-	attempts := s.repeat(ctx, s.Replay)
+	attempts := s.repeat(ctx, s.Replay, Replays)
 	if refused := lists.Find(attempts, func(a *attempt) bool { return errors.Is(a.err, cluster.ErrDiskControl) }); refused != nil {
 		return (*refused).err
 	}
@@ -181,12 +183,12 @@ func (s *session) replay(ctx context.Context) error {
 	return err
 }
 
-// repeat runs a case [Replays] times.
-func (s *session) repeat(ctx context.Context, c *Case) []*attempt {
+// repeat runs a case several times.
+func (s *session) repeat(ctx context.Context, c *Case, times int) []*attempt {
 	started := 0
 	return slices.Collect(s.concurrently(ctx, func() *Case {
 		started++
-		if started > Replays {
+		if started > times {
 			return nil
 		}
 		return c
@@ -227,6 +229,13 @@ func (s *session) concurrently(ctx context.Context, next func() *Case) iter.Seq[
 	}
 }
 
+// initialJobs returns the number of cases that run at once at first. If the nodes' timers are longer than configured,
+// cases wait more and finish later, so more of them start.
+func (s *session) initialJobs() int {
+	scaled := int(firstJobs * s.summary.Election / s.Base.ElectionMax)
+	return min(max(scaled, firstJobs), s.summary.Jobs)
+}
+
 // adapt runs fewer cases at once if the machine was too slow for an attempt, and otherwise more. Overloaded clusters
 // only hold elections, which tests little.
 func (s *session) adapt(a *attempt) {
@@ -256,8 +265,14 @@ func (s *session) settle(ctx context.Context, a *attempt) {
 		case result.OutcomeCorrect:
 			s.summary.CorrectAlone++
 			s.warn("undecided", a.c.Seed, "the case was UNDECIDED, but CORRECT when repeated alone: "+a.headline())
-		case result.OutcomeIncorrect, result.OutcomeUndecided:
+		case result.OutcomeIncorrect:
 			s.failure = alone
+		case result.OutcomeUndecided:
+			if a.c.hasHeavyLoad() && s.Replay == nil {
+				s.stopHeavyLoad(alone)
+			} else {
+				s.failure = alone
+			}
 		}
 	}
 	s.summary.Elapsed = time.Since(s.began)

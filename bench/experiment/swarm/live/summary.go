@@ -30,6 +30,9 @@ func (s *session) countWork(a *attempt) {
 		return
 	}
 	t.Operations += uint64(a.seen.Operations)
+	if a.c.hasHeavyLoad() {
+		t.HeavyOperations += uint64(a.seen.Operations)
+	}
 	t.LeaderChanges += leaderChanges(a.run.Series)
 	s.countFaults(a.run.Faults)
 	for _, o := range a.run.Verdict.Omissions {
