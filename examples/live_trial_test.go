@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	liveTrial = flag.Bool("live.trial", false, "run check in real time on eighteen bugs, for up to two minutes each")
+	liveTrial = flag.Bool("live.trial", false, "run check in real time on twenty bugs, for up to two minutes each")
 	liveFirst = flag.String("live.first", "1", "the first seed of that trial")
 )
 

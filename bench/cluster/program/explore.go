@@ -12,6 +12,10 @@ const (
 	strayEvery = 5
 	// leaderReads is the most markers that each new leader is asked for.
 	leaderReads = 8
+	// deposedReadsPerWrite exceeds the number of requests that the leader gets for each successful write.
+	deposedReadsPerWrite = 4
+	// maxDeposedReads limits the entries that a deposed leader must keep and later discard.
+	maxDeposedReads = 300
 )
 
 // explore sends the requests of [cluster.Options.Explore] after n has acknowledged a write of key.
@@ -25,6 +29,7 @@ func (c *Cluster) explore(now smr.Time, n *node, key uint32) {
 	}
 	if n == c.leader && c.markers.readIn != c.term { // The final proof may reach only the last leader.
 		c.markers.readIn = c.term
+		c.deposedReads = 0
 		for _, other := range c.nodes {
 			if other != n && other.status.Role == smr.Leader { // It does not know yet that it has been deposed.
 				other.suspect()
@@ -34,6 +39,22 @@ func (c *Cluster) explore(now smr.Time, n *node, key uint32) {
 		for marker := c.markers.count; marker > 0; marker -= step {
 			n.ask(now, command.Read, uint32(c.opts.Clients.Keys+marker))
 		}
+	}
+	c.readAtDeposed(now, key)
+}
+
+// readAtDeposed sends reads to the nodes that wrongly believe that they lead, because their clients have left. If reads
+// go through the log, such a node ends up with a longer log than its successor, and must still lose the next election.
+func (c *Cluster) readAtDeposed(now smr.Time, key uint32) {
+	for _, n := range c.nodes {
+		isDeposed := n != c.leader && n.status.Role == smr.Leader
+		if !isDeposed || n.hindered() || !n.takesRequests() || c.deposedReads >= maxDeposedReads {
+			continue
+		}
+		for range deposedReadsPerWrite {
+			n.ask(now, command.Read, key)
+		}
+		c.deposedReads += deposedReadsPerWrite
 	}
 }
 

@@ -27,6 +27,7 @@ type gateway struct {
 	failed         errorAnswers
 	rejectedWrites []check.Operation // see [cluster.Outcome.Rejected]
 	markers        markers
+	deposedReads   int          // sent by [Cluster.readAtDeposed] since the leader changed
 	sized          *sizedValues // nil if the values are integers
 	swaps          swaps
 	proof          *finalProof // nil until it begins

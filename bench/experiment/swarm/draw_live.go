@@ -232,11 +232,14 @@ func (d *liveDrawer) lateMessages(at Time) (end Time) {
 	if oneIn(d, 2) {
 		d.deliverLate(cutOff-held/2, held/2, held, "all -> leader")
 	}
-	d.add(cutOff, 3*e, "isolate leader")
+	end = cutOff + 2*e
+	d.add(cutOff, end-cutOff, "isolate leader")
 	if oneIn(d, 2) { // A state machine that has applied the discarded entries would hide their loss.
 		d.add(cutOff+held+delay, ms, "crash all")
+		return end + e/2
 	}
-	return cutOff + 3*e
+	d.add(end-ms, 2*e, "isolate leader") // The old leader returns to an election, with its uncommitted entries.
+	return end + 2*e
 }
 
 // staleQuorum lets followers fall behind, and removes the leader when they return. Only a bare majority then has
