@@ -106,7 +106,7 @@ exec-trial: ## test the CI template for --exec on changes to the Python example
 library-trial: ## test the default gate on changes to the hashicorp example (slow)
 	$(GO) test -vet=off -tags long -count=1 -timeout 1h -v -run TestIntegrationHashicorpGate ./examples -gate.trial
 
-live-trial: ## run check in real time on eighteen bugs in the examples (slow)
+live-trial: ## run check in real time on planted bugs in the examples (slow)
 	$(GO) test -vet=off -tags long -count=1 -timeout 1h -v -run TestIntegrationLiveTrial ./examples -live.trial $(TRIAL)
 
 table: overlay ## count the seeds needed to detect each deliberate bug (slow)
