@@ -357,6 +357,9 @@ func (k *comparing) rerun(c *invocation, sides []compare.Side) []string {
 // report shows anyway, and settings that other differences imply.
 func differences(sides []compare.Side) []result.Difference {
 	out := []result.Difference{}
+	selections := lists.Distinct(sides, func(side compare.Side) [3]string {
+		return [3]string{side.Config.RateColumn, side.Config.RateFrom, side.Config.RateScale}
+	})
 	for i := range config.RunSettings {
 		s := &config.RunSettings[i]
 		if slices.Contains([]string{"protocol", "dir", "listen", "repeat"}, s.Name) {
@@ -373,7 +376,7 @@ func differences(sides []compare.Side) []result.Difference {
 				secretValues = append(secretValues, value)
 			}
 		}
-		if s.Name == "rate-file" { // Only the content counts.
+		if s.Name == "rate-file" && len(selections) == 1 { // Only the content counts.
 			contents := lists.Map(sides, func(side compare.Side) string { return side.Config.TraceSummary() })
 			if len(lists.Unique(contents)) != len(lists.Unique(d.Values)) {
 				d.Values = contents

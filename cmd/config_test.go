@@ -167,9 +167,10 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 		"propose": {"red at 0s", "red at 0s; blue to node 2 at 0s"}, "payload": {"random", "name"}, "cold-start": {"true", "false"},
 		"mix": {"ycsb-b", "ycsb-c", "ycsb-f"}, "read-mode": {"log", "index", "lease", "stale"}, "read-ratio": {"0", "7%", "0.95", "100%"},
 		"key-distribution": {"uniform", "latest"}, "conflicts": {"0%", "2%", "1"}, "max-clock-drift": {"0", "0", "1%"}, "apply-latency": {"0", "10us"},
-		"rate-file": {"every 1s: 100 2500 300", "every 2s: 0 0.5; every 3s: 1e6"},
-		"phase":     {"steady 10k/s for 5s", "ramp 1k/s to 2k/s for 1s; pause for 1s; burst 5 for 1s"},
-		"exec":      {""}, "maelstrom": {"false"}, "system": {""}, "storage-limit": {"0B"}, "start": {""}, "read": {""}, "kill": {""}, "restart": {""}, "pause": {""}, "resume": {""}, "disconnect": {""}, "reconnect": {""},
+		"rate-file":   {"every 1s: 100 2500 300", "every 2s: 0 0.5; every 3s: 1e6"},
+		"rate-column": {"sum"}, "rate-from": {"1s", "peak"}, "rate-scale": {"1", "2.5", "1/60"},
+		"phase": {"steady 10k/s for 5s", "ramp 1k/s to 2k/s for 1s; pause for 1s; burst 5 for 1s"},
+		"exec":  {""}, "maelstrom": {"false"}, "system": {""}, "storage-limit": {"0B"}, "start": {""}, "read": {""}, "kill": {""}, "restart": {""}, "pause": {""}, "resume": {""}, "disconnect": {""}, "reconnect": {""},
 		"cacert": {""}, "cert": {""}, "key": {""}, "insecure-skip-tls-verify": {"false"}, "user": {""}, "credentials": {""}, "key-prefix": {""}, "probe-interval": {"0s"}, // of systems that this program has not
 		"fault": {"crash leader at 0s for 1s", "partition {1,2} | {3} at 0s", "crash leader at 0s; pause follower at 0s for 1ms", "replace leader at 0s"}, "seed": {"0", "42", "18446744073709551615"},
 	}
@@ -189,6 +190,10 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 				continue
 			} else if i >= n*6/7 && !late {
 				odds = 16
+			}
+			hasTrace := slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--rate-file=") })
+			if config.SelectsTrace(o.Name) && !hasTrace {
+				continue
 			}
 			if list := values[o.Name]; rng.IntN(odds) == 0 && list != nil {
 				args = append(args, "--"+o.Name+"="+list[rng.IntN(len(list))])
@@ -211,7 +216,7 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 
 // TestOptionsCoverConfig finds fields of the configuration that no flag sets.
 func TestOptionsCoverConfig(t *testing.T) {
-	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "SyncFile": true, "RateFile": true, "Meter": true, "Watch": true}
+	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "SyncFile": true, "RateReading": true, "Meter": true, "Watch": true}
 	changed := map[string]bool{}
 	for _, o := range config.RunSettings {
 		c := bench.Defaults()

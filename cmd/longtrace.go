@@ -38,7 +38,7 @@ func longTraceWarnings(c *config.Config) []string {
 	if runs := len(c.Protocols) * c.Repetitions(); seconds*float64(runs) < longReplay.Seconds() {
 		return nil
 	}
-	text := fmt.Sprintf("--rate-file replays %s commands over %s, and %s; a shorter -d replays only the start",
+	text := fmt.Sprintf("--rate-file replays %s commands over %s, and %s; a shorter -d replays only a part, and --rate-from peak makes that the busiest one",
 		workload.Count(uint64(commands)), workload.FormatDuration(c.Duration), estimate)
 	return append(c.TraceWarnings(), text)
 }

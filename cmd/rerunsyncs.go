@@ -4,6 +4,7 @@ package cmd
 
 import (
 	"encoding/json"
+	"regexp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
@@ -15,10 +16,15 @@ import (
 // longestTypedTrace is the length up to which a report spells out a trace.
 const longestTypedTrace = 2000
 
+// selectsTrace matches a side or an axis that takes its own part of a trace. A stored trace has already been cut and
+// scaled, so it cannot stand for the file then.
+var selectsTrace = regexp.MustCompile(`(rate-(column|from|scale)|duration)=`)
+
 // withoutLostFiles returns the command that repeats f. If its flags name a file with sync latencies or a
 // trace that is gone or has changed, they get the stored content instead.
 func withoutLostFiles(f *export.Document, rerun []string) []string {
 	rerun = slices.Clone(rerun)
+	selects := slices.ContainsFunc(rerun, selectsTrace.MatchString)
 	for _, raw := range storedConfigs(f) {
 		c, _ := config.Read(raw)
 		for i, part := range rerun {
@@ -28,7 +34,8 @@ func withoutLostFiles(f *export.Document, rerun []string) []string {
 			}
 			trace := c.RateTrace.String()
 			namesTrace := part == "--rate-file "+config.Quote(c.RateFile)
-			if namesTrace && len(trace) <= longestTypedTrace && !c.RateTrace.IsIn(c.RateFile) {
+			canBeTyped := len(trace) <= longestTypedTrace && !selects && !c.HasTraceSelection()
+			if namesTrace && canBeTyped && !c.RateTrace.IsIn(c.RateFile) {
 				rerun[i] = "--rate-file " + config.Quote(trace)
 			}
 		}

@@ -243,7 +243,8 @@ func (c *invocation) unreadFlags() error {
 	_, unread := c.Resolve()
 	return c.Locate(slices.DeleteFunc(unread, func(err error) bool {
 		name := err.(*config.FieldError).Flag
-		return c.Settings.Find(name).Var == nil && !c.HasFlag(name)
+		dependsOnSide := name == "rate-file" // Each side may choose its own series.
+		return c.Settings.Find(name).Var == nil && (!c.HasFlag(name) || dependsOnSide)
 	})...)
 }
 

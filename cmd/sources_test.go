@@ -51,7 +51,8 @@ var companions = map[string]string{
 	"arrival": "--rate 100/s", "key-distribution": "--read-ratio 50%",
 	"max-clock-drift": "--read-mode lease --read-ratio 50%", "maelstrom": "--exec true",
 	"processes": "--network tcp", "listen": "--network tcp", "keep": "--network tcp --storage disk",
-	"cluster": "--insecure",
+	"cluster": "--insecure", "rate-column": "--rate-file 'every 1s: 5 9'", "rate-scale": "--rate-file 'every 1s: 5 9'",
+	"rate-from": "--rate-file 'every 1s: 5 9' -d 1s",
 }
 
 // attempted runs a command line without measuring anything. It returns the configurations that the command tried to

@@ -17,7 +17,8 @@ type Difference struct {
 // stores its files and listens, and the command of its program.
 func Differences(old, now Config) (all []Difference) {
 	old.SyncFile, now.SyncFile = "", "" // only the content counts
-	old.RateFile, now.RateFile = "", ""
+	old.forgetTraceSource()
+	now.forgetTraceSource()
 	add := func(name, a, b string) {
 		if a != b {
 			all = append(all, Difference{name, a, b})
@@ -55,7 +56,8 @@ func (c Config) WithDefaults(named []string) (Config, error) {
 	d := Defaults()
 	// These may come from files that no longer exist, so they are copied instead of parsed.
 	d.Topology, d.Matrix, d.Cost, d.CostModel = c.Topology, c.Matrix, c.Cost, c.CostModel
-	d.RateTrace, d.RateFile = c.RateTrace, c.RateFile
+	d.RateTrace = c.RateTrace
+	d.copyTraceSource(&c)
 	if c.SyncDistribution != nil {
 		d.SetSyncs(c.SyncDistribution, c.SyncFile)
 	}
@@ -100,7 +102,8 @@ func ExplicitArguments(c Config, named []string) []string {
 	have := NamedIn(args)
 	for i := range RunSettings {
 		s := &RunSettings[i]
-		if !slices.Contains(named, s.Name) || slices.Contains(have, s.Name) {
+		isApplied := SelectsTrace(s.Name) // The arguments hold the selected trace.
+		if !slices.Contains(named, s.Name) || slices.Contains(have, s.Name) || isApplied {
 			continue
 		}
 		for _, value := range occurrences(s.Value(&c)) {

@@ -83,9 +83,14 @@ type Config struct {
 	ThinkMin time.Duration `json:"think_min_ns,omitempty"`
 	ThinkMax time.Duration `json:"think_max_ns,omitempty"`
 
-	// A recorded load; see [Config.SetRateTrace]. Rate is then its mean over Duration.
+	// The replayed part of a recorded load, after scaling; see [Config.SetRateTrace]. Rate is then its mean over Duration.
 	RateTrace *loadtrace.Trace `json:"rate_trace,omitempty"`
-	RateFile  string           `json:"rate_file,omitempty"` // where it was read from; not part of the fingerprint
+	// These only say where RateTrace came from, so they are not part of the fingerprint.
+	RateFile    string             `json:"rate_file,omitempty"` // a file, or a typed trace from which RateTrace differs
+	RateColumn  string             `json:"rate_column,omitempty"`
+	RateFrom    string             `json:"rate_from,omitempty"`
+	RateScale   string             `json:"rate_scale,omitempty"` // a factor or a fraction; empty means 1
+	RateReading *loadtrace.Reading `json:"rate_reading,omitempty"`
 
 	// Saturate stands for --clients max: the command searches for Clients before it starts the run.
 	Saturate bool `json:"saturate,omitempty"`

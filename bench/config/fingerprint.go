@@ -21,7 +21,8 @@ func (c *Config) Fingerprint(protocol string) string {
 	comparable.Dir, comparable.Keep, comparable.Listen, comparable.GOGC = "", false, "", 0
 	comparable.VerifyAll = c.VerifyAll && c.Network != NetworkSim // it changes nothing in a simulation
 	comparable.Exec = ""                                          // a program stays comparable when its path changes
-	comparable.SyncFile, comparable.RateFile = "", ""
+	comparable.SyncFile = ""
+	comparable.forgetTraceSource()
 	comparable.Certs, comparable.Insecure = "", false
 	if c.ReadMode == smr.ReadLog && c.KeyDistribution != "" { // the default mode, and not what selects the workload
 		comparable.ReadMode = ""

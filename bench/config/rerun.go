@@ -50,7 +50,8 @@ func rerunFlags(c Config, usable func(*Setting) bool) (flags []Flag) {
 			}
 			continue
 		}
-		isDefault := want.String() == s.Value(&so).String() && s.Name != "seed"
+		isNeeded := s.Name == "seed" || (s.Name == "duration" && c.replaysPart())
+		isDefault := want.String() == s.Value(&so).String() && !isNeeded
 		if isDefault || s.Aside || !usable(s) {
 			continue
 		}
@@ -115,7 +116,9 @@ func Command(name string, flags ...[]Flag) []string {
 // Arguments returns the unquoted arguments that give another consbench run process the
 // configuration c.
 func Arguments(c Config) []string {
-	c.SyncFile, c.RateFile = "", "" // the other process gets their contents, because it may not have the files
+	// The other process gets the contents of files, because it may not have them.
+	c.SyncFile = ""
+	c.forgetTraceSource()
 	return lists.Map(RerunFlags(c), func(f Flag) string { return "--" + f.Setting.Name + "=" + f.Value })
 }
 

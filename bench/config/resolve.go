@@ -25,6 +25,9 @@ func (in *Input) Resolve() (Config, []error) {
 			errs = append(errs, &FieldError{Flag: a.Name, Msg: one.Error(), unread: true})
 		}
 	}
+	if err := in.selectTrace(&c); err != nil {
+		errs = append(errs, &FieldError{Flag: "rate-file", Msg: err.Error(), unread: true})
+	}
 	for i := range in.Settings {
 		if s := &in.Settings[i]; s.Derive != nil && !in.IsSet(s.Name) {
 			s.Derive(&c, in.IsSet)
@@ -108,6 +111,11 @@ func (in *Input) checkLoad(r *refusals) {
 			r.errs = append(r.errs, fmt.Errorf("%s and %s cannot be combined: a recorded load is an open loop with its own rates",
 				in.Origin("rate-file").Text, in.Origin(name).Text))
 			r.refused[name] = true
+		}
+	}
+	for _, name := range traceSelectors {
+		if in.IsSet(name) && !in.IsSet("rate-file") {
+			r.add(name, errors.New("applies only to a recorded load; add --rate-file"))
 		}
 	}
 	if r.refused["rate-file"] { // The times of faults cannot be checked without the length of the trace.

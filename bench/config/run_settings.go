@@ -78,15 +78,38 @@ var RunSettings = slices.Concat(Settings{execSetting, maelstromSetting}, service
 	},
 	{
 		Name: "rate-file", Group: "Workload", Key: "workload.rate-file",
-		Help: "open loop: replay a recorded load. The value is a CSV file of times and rates, the reply of a Prometheus " +
-			"range query, or commands per second such as 'every 10s: 100 2500 300'. -d replays only the start",
+		Help: "open loop: replay a recorded load. The value is a CSV file of times and rates, a reply of Prometheus or " +
+			"CloudWatch, or commands per second such as 'every 10s: 100 2500 300'. -d replays only a part",
 		Kind: "file", Example: "every 1s: 100 2500 300", DefaultHelp: "-",
 		Replaces: []string{"clients", "rate", "phase", "duration"},
 		Field:    func(c *Config) any { return traceValue{c} },
 		Needs:    needsNothing,
-		Except: except(idleTrials,
-			Exclusion{From: InAdvise, Reason: "it needs a constant load; give the peak of the trace as --rate"},
-			unswept("use --rate-file to replay the same load at every point")),
+		Except:   except(idleTrials, constantLoad, unswept("use --rate-file to replay the same load at every point")),
+	},
+	{
+		Name: "rate-column", Group: "Workload", Key: "workload.rate-column",
+		Help: "the series of --rate-file to replay: its name or a unique part of it, or 'sum' to add up all series",
+		Kind: "name|sum", Example: "sum", DefaultHelp: "-",
+		Field:  func(c *Config) any { return &c.RateColumn },
+		Needs:  needsNothing,
+		Except: except(idleTrials, constantLoad, unswept("use --rate-column to replay the same series at every point")),
+	},
+	{
+		Name: "rate-from", Group: "Workload", Key: "workload.rate-from",
+		Help: "where in --rate-file to start: an offset such as 90m or 2d12h, a time as the file writes it, " +
+			"or 'peak' for the busiest stretch of --duration",
+		Kind: "time|peak", Example: "peak", DefaultHelp: "the start",
+		Field:  func(c *Config) any { return &c.RateFrom },
+		Needs:  needsNothing,
+		Except: except(idleTrials, constantLoad),
+	},
+	{
+		Name: "rate-scale", Group: "Workload", Key: "workload.rate-scale",
+		Help:    "multiply the rates of --rate-file by a factor such as 2, or a fraction such as 1/60",
+		Example: "2", Default: "1",
+		Field:  func(c *Config) any { return (*scaleValue)(&c.RateScale) },
+		Needs:  needsNothing,
+		Except: except(idleTrials, constantLoad),
 	},
 	{
 		Name: "protocol", Short: "p", Group: "Cluster", Key: "protocols",

@@ -2,9 +2,11 @@ package config
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"math"
+	"slices"
 
 	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -13,9 +15,87 @@ import (
 
 // SetRateTrace makes c replay all of a recorded load. file names the file that t was read from, and may be empty.
 func (c *Config) SetRateTrace(t *loadtrace.Trace, file string) {
+	c.forgetTraceSource()
 	c.RateTrace, c.RateFile = t, file
 	c.Duration = t.Length()
 	c.Rate, _ = t.Rates(0, c.Duration)
+}
+
+// traceSelectors are the settings that choose a part of --rate-file and scale it.
+var traceSelectors = []string{"rate-column", "rate-from", "rate-scale"}
+
+// SelectsTrace reports whether a setting only says what to take from --rate-file.
+func SelectsTrace(name string) bool { return slices.Contains(traceSelectors, name) }
+
+// HasTraceSelection reports whether a setting other than the duration has chosen or scaled the trace.
+func (c *Config) HasTraceSelection() bool { return c.RateColumn+c.RateFrom+c.RateScale != "" }
+
+// forgetTraceSource keeps only the content of the trace, as if that had been typed.
+func (c *Config) forgetTraceSource() { c.copyTraceSource(new(Config)) }
+
+func (c *Config) copyTraceSource(from *Config) {
+	c.RateFile, c.RateReading = from.RateFile, from.RateReading
+	c.RateColumn, c.RateFrom, c.RateScale = from.RateColumn, from.RateFrom, from.RateScale
+}
+
+// traceScale returns the factor of --rate-scale.
+func (c *Config) traceScale() float64 {
+	scale, _ := loadtrace.ParseScale(c.RateScale)
+	return cmp.Or(scale, 1)
+}
+
+// selectTrace reads the part of --rate-file that the other settings in c select.
+func (in *Input) selectTrace(c *Config) (err error) {
+	source := traceValue{c}.String()
+	isTyped := loadtrace.Typed(source)
+	if source == "" || (isTyped && !c.HasTraceSelection()) {
+		return nil
+	}
+	s := loadtrace.Selection{Column: c.RateColumn, From: c.RateFrom, Scale: c.traceScale()}
+	if in.IsSet("duration") {
+		s.Length = max(c.Duration, 0)
+	}
+	saved := lists.Find(in.assigned, func(a Assignment) bool { return a.Name == "rate-file" }).saved
+	if saved != nil && !isTyped {
+		return c.selectSavedTrace(saved, s)
+	}
+	c.RateFile = source
+	c.RateTrace, c.RateReading, err = loadtrace.Select(source, s)
+	return err
+}
+
+// selectSavedTrace shortens or scales the trace of a result. As always, the scale refers to the rates of the file.
+func (c *Config) selectSavedTrace(saved *Config, s loadtrace.Selection) (err error) {
+	if saved.RateTrace == nil {
+		return errors.New("the result has no trace; name its file with --rate-file")
+	}
+	length := saved.RateTrace.Length()
+	otherLength := s.Length != 0 && s.Length != saved.Duration
+	otherStart := s.From != saved.RateFrom || (s.From == loadtrace.Peak && otherLength)
+	if s.Column != saved.RateColumn || otherStart || s.Length > length {
+		return fmt.Errorf("the result holds only the %s that it replayed; to replay another part, add --rate-file %s",
+			workload.FormatDuration(length), Quote(saved.RateFile))
+	}
+	if otherLength {
+		length = s.Length
+	}
+	c.RateTrace, err = saved.RateTrace.Part(length, s.Scale/saved.traceScale())
+	return err
+}
+
+// replaysPart reports whether the duration is needed to select the trace from its source.
+func (c *Config) replaysPart() bool {
+	return c.RateReading != nil && (c.RateReading.Length != c.Duration || c.RateFrom == loadtrace.Peak)
+}
+
+// replayed returns the trace without what follows the end of the run. A typed trace may go on, and so may that of an
+// older result.
+func (c *Config) replayed() *loadtrace.Trace {
+	if c.RateTrace == nil {
+		return nil
+	}
+	part, _ := c.RateTrace.Part(c.Duration, 1)
+	return cmp.Or(part, c.RateTrace)
 }
 
 // followTrace derives the rate and the duration from the trace, if there is one. A duration that the user has set
@@ -46,17 +126,22 @@ func (c *Config) TraceWarnings() []string {
 	if c.RateTrace == nil || c.RateFile == "" {
 		return nil
 	}
-	return lists.Map(c.RateTrace.Warnings(), func(warning string) string { return c.RateFile + ": " + warning })
+	warnings := c.RateTrace.Warnings()
+	if c.RateReading != nil {
+		warnings = c.RateReading.Warnings
+	}
+	return lists.Map(warnings, func(warning string) string { return c.RateFile + ": " + warning })
 }
 
 // TraceSummary describes the content of the trace briefly, so that two traces can be told apart.
 func (c *Config) TraceSummary() string {
 	const longest = 60
-	text := c.RateTrace.String()
+	trace := c.replayed()
+	text := trace.String()
 	if len(text) <= longest {
 		return cmp.Or(text, "none")
 	}
-	rows := workload.Count(uint64(len(c.RateTrace.Phases())))
+	rows := workload.Count(uint64(len(trace.Phases())))
 	return fmt.Sprintf("%s rows with the checksum %08x", rows, crc32.ChecksumIEEE([]byte(text)))
 }
 
@@ -78,25 +163,41 @@ func (c *Config) validateTrace() error {
 	return nil
 }
 
-// traceValue is the value of --rate-file.
+// traceValue is the value of --rate-file. [Input.selectTrace] reads a file once the other settings are known.
 type traceValue struct{ c *Config }
 
-func (v traceValue) Set(s string) error {
-	t, err := loadtrace.Load(s)
-	if err != nil {
+func (v traceValue) Set(s string) (err error) {
+	if s == "" || loadtrace.Typed(s) {
+		v.c.RateFile = ""
+		v.c.RateTrace, err = loadtrace.Parse(s)
 		return err
 	}
-	v.c.RateTrace, v.c.RateFile = t, s
-	if loadtrace.Typed(s) {
-		v.c.RateFile = ""
-	}
+	v.c.RateTrace, v.c.RateFile = nil, s
 	return nil
 }
 
 func (v traceValue) restore(saved *Config) error {
-	v.c.RateTrace, v.c.RateFile = saved.RateTrace, saved.RateFile
+	if loadtrace.Typed(saved.RateFile) {
+		return v.Set(saved.RateFile)
+	}
+	v.c.RateTrace, v.c.RateFile, v.c.RateReading = saved.RateTrace, saved.RateFile, saved.RateReading
 	return nil
 }
 
 func (v traceValue) String() string { return cmp.Or(v.c.RateFile, v.c.RateTrace.String()) }
 func (traceValue) Type() string     { return "name" }
+
+// scaleValue is the value of --rate-scale. It keeps the text, because no decimal number equals a fraction such as 1/60.
+type scaleValue string
+
+func (v *scaleValue) Set(s string) error {
+	scale, err := loadtrace.ParseScale(s)
+	if err != nil || scale == 1 {
+		s = ""
+	}
+	*v = scaleValue(s)
+	return err
+}
+
+func (v *scaleValue) String() string { return cmp.Or(string(*v), "1") }
+func (*scaleValue) Type() string     { return "factor" }

@@ -42,6 +42,7 @@ var (
 	onlySimulated  = Exclusion{From: InAdvise, Reason: "it only simulates the built-in protocols", AllowsDefault: true}
 	ownBuild       = Exclusion{From: InGate, Reason: "remote processes accept requests only from their own build; " +
 		"save a result with each build (run -o) and use consbench compare"}
+	constantLoad  = Exclusion{From: InAdvise, Reason: "it needs a constant load; give the peak of the trace as --rate"}
 	sharedBySides = Exclusion{From: InSide, Reason: "all sides share it"}
 )
 
@@ -76,7 +77,8 @@ func (t Settings) UsableIn(use Use) Settings {
 
 // Overrides reports whether a value of s takes the place of the named setting in a lower source.
 func (s *Setting) Overrides(name string) bool {
-	return s.Name == name || slices.Contains(s.Replaces, name)
+	replacesTrace := SelectsTrace(name) && slices.Contains(s.Replaces, "rate-file")
+	return s.Name == name || slices.Contains(s.Replaces, name) || replacesTrace
 }
 
 // AssignExcept calls assign, and discards its assignments for which skip returns true. skip does not see those that a

@@ -13,6 +13,7 @@ import (
 var workloadSettings = []string{
 	"mix", "read-ratio", "conflicts", "key-distribution", "phase", "client-regions", "propose", "rate", "clients", "arrival",
 	"inflight", "payload", "size", "check", "keys", "duration", "cold-start", "rate-file", "think-time",
+	"rate-column", "rate-from", "rate-scale",
 }
 
 // RegionalRate is the load that [OpenLoopAcrossRegions] chooses, in commands per second. It is close
@@ -137,6 +138,7 @@ func (c *Config) clientRegionList() (list []string) {
 // WorkloadDifferences returns the names of the settings that make a and b send different commands.
 // Without faults, a longer run only continues the same workload, so the duration does not count.
 func WorkloadDifferences(a, b *Config) (names []string) {
+	otherTrace := a.RateTrace.String() != b.RateTrace.String() && a.replayed().String() != b.replayed().String()
 	for _, name := range workloadSettings {
 		s := RunSettings.Find(name)
 		differs := s.Value(a).String() != s.Value(b).String()
@@ -144,7 +146,9 @@ func WorkloadDifferences(a, b *Config) (names []string) {
 		case "mix":
 			differs = differs && a.Operations() != b.Operations()
 		case "rate-file":
-			differs = a.RateTrace.String() != b.RateTrace.String()
+			differs = otherTrace
+		case "rate-column", "rate-from", "rate-scale":
+			differs = differs && otherTrace
 		case "duration":
 			differs = differs && len(a.Faults)+len(b.Faults) > 0
 		case "client-regions": // clients without a topology are in no region

@@ -8,75 +8,119 @@ import (
 	"sync"
 
 	"github.com/consbench/consbench/bench/support/fserr"
+	"github.com/consbench/consbench/bench/support/sheet"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
 const maxFile = 32 << 20 // bytes
 
-// loaded is the outcome of reading a file.
+// loaded is the outcome of reading a file, and of each selection from it.
 type loaded struct {
-	data  []byte
-	trace *Trace
-	err   error
+	data    []byte
+	err     error
+	columns map[string]func() (*recording, error)
+	parts   map[Selection]selected
 }
 
-// files maps the name of each file that was read to a loaded. A command resolves its settings many times, but parsing
-// a long trace takes a while, and a pipe delivers its content only once.
-var files sync.Map
+type selected struct {
+	trace   *Trace
+	reading *Reading
+	err     error
+}
 
-// Load returns the trace that value describes, which is text for [Parse] or the name of a file. Errors about a file
-// begin with its name and the position in it.
+// files holds each file that was read, by its name. A command resolves its settings many times, but parsing a long
+// trace takes a while, and a pipe delivers its content only once.
+var (
+	files      = map[string]*loaded{}
+	filesMutex sync.Mutex
+)
+
+// Load returns the whole trace that value describes; see [Select].
 func Load(value string) (*Trace, error) {
+	t, _, err := Select(value, Selection{})
+	return t, err
+}
+
+// Select returns a part of the load that value describes, which is text for [Parse] or the name of a file. Errors about
+// a file begin with its name. The caller must not change the results.
+func Select(value string, s Selection) (*Trace, *Reading, error) {
 	if runtime.GOOS == "js" || Typed(value) { // A browser has no files, so its build omits their readers.
-		return Parse(value)
+		t, err := Parse(value)
+		if err != nil {
+			return nil, nil, err
+		}
+		return recordingOf(t).part(s)
 	}
 	info, err := os.Stat(value)
 	if err != nil {
-		return nil, fmt.Errorf("%q: %w; expected a CSV file of times and rates, or the reply of a Prometheus range query",
+		return nil, nil, fmt.Errorf("%q: %w; expected a CSV file of times and rates, or a reply of Prometheus or CloudWatch",
 			value, fserr.Cause(err))
 	}
-	entry, _ := files.Load(value)
-	file, known := entry.(loaded)
-	if known && !info.Mode().IsRegular() {
-		return file.trace, file.err
-	}
-	data, err := textfile.Read(value, maxFile, "a recorded load")
-	if err != nil {
-		file = loaded{err: fmt.Errorf("%s: %w", value, err)}
-	} else if file.data == nil || !bytes.Equal(data, file.data) {
-		file = loaded{data: data}
-		if file.trace, err = parseFile(data); err != nil {
-			file.err = fmt.Errorf("%s:%w", value, err)
+	filesMutex.Lock()
+	defer filesMutex.Unlock()
+	if known := files[value]; known == nil || info.Mode().IsRegular() {
+		data, err := textfile.Read(value, maxFile, "a recorded load")
+		if known == nil || data == nil || !bytes.Equal(data, known.data) {
+			files[value] = &loaded{data, err, map[string]func() (*recording, error){}, map[Selection]selected{}}
 		}
 	}
-	files.Store(value, file)
-	return file.trace, file.err
+	p := files[value].part(s)
+	if _, hasPosition := p.err.(*sheet.Error); hasPosition {
+		return nil, nil, fmt.Errorf("%s:%w", value, p.err)
+	} else if p.err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", value, p.err)
+	}
+	return p.trace, p.reading, nil
 }
 
-// IsIn reports whether path is a regular file from which [Load] would read t.
+func (f *loaded) part(s Selection) selected {
+	if f.err != nil {
+		return selected{err: f.err}
+	}
+	if f.columns[s.Column] == nil {
+		f.columns[s.Column] = sync.OnceValues(func() (*recording, error) { return parseFile(f.data, s.Column) })
+	}
+	r, err := f.columns[s.Column]()
+	if err != nil {
+		return selected{err: err}
+	}
+	p, known := f.parts[s]
+	if !known {
+		p.trace, p.reading, p.err = r.part(s)
+		f.parts[s] = p
+	}
+	return p
+}
+
+// IsIn reports whether path is a regular file whose load begins with t.
 func (t *Trace) IsIn(path string) bool {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
+	if info, err := os.Stat(path); t == nil || err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
 		return false // Reading it might block.
 	}
-	current, err := Load(path)
+	current, _, err := Select(path, Selection{Length: t.Length()})
 	return err == nil && current.String() == t.String()
 }
 
-// parseFile recognizes the format of a file by its content. Errors begin with a line and a column.
-func parseFile(data []byte) (*Trace, error) {
+// parseFile reads a column of a file, whose format it recognizes by the content.
+func parseFile(data []byte, column string) (*recording, error) {
 	data = textfile.Decode(data)
 	content := string(bytes.TrimSpace(data))
+	parse := parseTable
 	switch {
 	case content == "":
 		return nil, fileStart.Errorf("the file is empty; %s", tableAdvice)
 	case content[0] == '{', bytes.Contains(data, []byte(`"resultType"`)):
-		return parsePrometheus(data)
+		parse = parseReply
 	case Typed(content):
 		t, err := Parse(content)
 		if err != nil {
-			return nil, fileStart.Errorf("%v", err)
+			return nil, err
 		}
-		return t, nil
+		return recordingOf(t), nil
 	}
-	return parseTable(data)
+	c, err := parse(data)
+	if err != nil {
+		return nil, err
+	}
+	return c.read(column)
 }

@@ -14,7 +14,20 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-func reply(values string) string {
+func readPart(text string, s Selection) (*Trace, *Reading, error) {
+	r, err := parseFile([]byte(text), s.Column)
+	if err != nil {
+		return nil, nil, err
+	}
+	return r.part(s)
+}
+
+func readAll(data []byte) (*Trace, error) {
+	t, _, err := readPart(string(data), Selection{})
+	return t, err
+}
+
+func rangeReply(values string) string {
 	return `{"status":"success","data":{"resultType":"matrix","result":[{"metric":{},"values":[` + values + `]}]}}`
 }
 
@@ -42,19 +55,23 @@ var spellings = map[string]string{
 	"UTF-16":             "\xff\xfe" + strings.Join(strings.Split("0\t1500\n60\t0\n120\t2.5\n", ""), "\x00") + "\x00",
 	"durations":          withTimes("t", "30s", "1m30s", "2.5 min"),
 	"unit in heading":    withTimes("elapsedMs", "0", "60000", "120000"),
+	"time of day":        withTimes("time of day (s)", "3600", "3660", "3720"),
+	"empty at both ends": "t,r\n0,NaN\n60,1500\n120,0\n180,2.5\n240,",
+	"remarks":            "t,r,note\n0,1500,start\n60,0,\n120,2.5,end",
+	"CloudWatch":         `{"Datapoints":[{"Timestamp":60,"Sum":0},{"Timestamp":120,"Sum":150},{"Timestamp":0,"Sum":9e4}]}`,
 	"Unix seconds":       withTimes("t", "1773480600.1", "1773480660.1", "1773480720.1"),
 	"Unix nanoseconds":   withTimes("t", "1773480600000000000", "1773480660000000000", "1773480720000000000"),
 	"serial dates":       withTimes("t", "46095.5", "46095.500694", "46095.501389"),
 	"past midnight":      withTimes("t", "23:59", "0:00", "0:01"),
 	"month first":        withTimes("t", "3/4/26 11:59 PM", "3/5/26 12:00 AM", "3/5/26 12:01 AM"),
 	"day first":          withTimes("t", "03/04/2026 23:59", "04/04/2026 00:00", "04/04/2026 00:01"),
-	"Prometheus":         reply(`[1773480600.781,"1500"],[1773480660.781,"0"],[1773480720.781,"2.5"]`),
+	"Prometheus":         rangeReply(`[1773480600.781,"1500"],[1773480660.781,"0"],[1773480720.781,"2.5"]`),
 	"typed":              spelled + "\n",
 }
 
 func TestSpellings(t *testing.T) {
 	for name, text := range spellings {
-		if got, err := parseFile([]byte(text)); err != nil || got.String() != spelled {
+		if got, err := readAll([]byte(text)); err != nil || got.String() != spelled {
 			t.Errorf("%s: got %v and the error %v", name, got, err)
 		}
 	}
@@ -62,36 +79,36 @@ func TestSpellings(t *testing.T) {
 
 func TestRefusals(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                                 "1:1: the file is empty",
-		"rate\n5\n6":                       "1:1: found no columns",
-		"t,r\n0,5":                         "1:1: a trace needs at least two rows",
-		"t,r\n0,5\n1,5\n3,5\n4,5":          "4:1: there is a gap of 2s",
-		"t,r\n0,5\n1,\n2,5":                "3:3: there is a gap",
-		"t,r\n0,NaN\n1,5\n2,5":             "2:3: there is a gap",
-		"s,t,r\na,0,\na,1,5\na,2,5":        "2:5: there is a gap",
-		"t,r\n0,5\n1,5\n2,":                "4:3: there is a gap",
+		"":                                  "1:1: the file is empty",
+		"rate\n5\n6":                        "1:1: found no columns",
+		"t,r\n0,5":                          "1:1: a trace needs at least two rows",
+		"t,r\n0,5\n1,5\n7,5\n8,5":           "4:1: there is a gap of 5s",
+		"t,r\n0,5\n1,\n2,\n3,\n4,\n5,\n6,5": "3:1: there is a gap of 5s",
+		"minute (s),r\n0,5\n1,5":            `1:1: "minute (s)" names several units`,
+		`{"Datapoints":[{"Timestamp":0,"Sum":1},{"Timestamp":60,"Sum":1},
+{"Timestamp":600,"Sum":1},{"Timestamp":3000,"Sum":1}]}`: "2:14: there is a gap of 8m",
+		`{"Datapoints":[{"Average":1}]}`:   "1:1: the data points are neither",
 		"t,r\n0,#DIV/0!\n1,5\n2,5":         `2:3: "#DIV/0!" is not a rate`,
 		"t,r\n0,5\n1,-2":                   "3:1: the rate -2 is negative",
 		"t,r\n0,5\n1,5e9":                  "3:1: the rate 5e+09 is out of range",
 		"t,r\n0,0\n1,0":                    "2:1: all rates are 0",
-		"t,a,b\n0,1,2\n1,1,2":              `1:5: both the column "a" and the column "b"`,
+		"t,a,b\n0,1,2\n1,1,2":              `1:1: 2 series could be the rates: "a", "b"`,
 		"t,r\n0,5\n1,5\n1,6":               "4:1: the time 1 is not later than 1",
 		"t,r\n0,5\nsoon,5\n2,5":            `3:1: "soon" is not a time`,
 		"t,r\n0,5 MB/s\n1,6 MB/s":          `2:3: "5 MB/s" is not a rate`,
 		"t,r\n0,5 ms\n1,6 ms":              `2:3: "5 ms" is not a rate`,
 		"t;r\n0;1,500\n1;900":              `2:3: "1,500" is ambiguous`,
-		"hour,r\n0,5\n25,5":                "3:1: the trace lasts longer than 48h",
+		"hour,r\n0,5\n25,5":                "the trace lasts longer than 48h",
 		`{"error":"bad step"}`:             "1:1: the query failed",
 		`{"data":{"resultType":"vector"}}`: "1:1: this JSON is not the reply",
 		"{\n\"data\":]":                    "2:8: the JSON is not valid",
 
-		reply(""):                                   "1:1: the reply has no values",
-		reply(`]},{"values":[`):                     "1:1: the reply has 2 series",
-		reply("[0,\"1\"],\n[15,\"NaN\"]"):           `2:1: [15,"NaN"] is not`,
-		reply("[0,\"1\"],\n[1,\"1\"],\n [9,\"1\"]"): "3:2: there is a gap of 8s",
-		strings.Repeat("1,1\n", maxLines+1):         "1:1: the trace has more than 200,000 rows",
+		rangeReply(""):                                    "1:1: the reply has no values",
+		rangeReply("[0,\"1\"],\n[15,\"+Inf\"]"):           `2:2: "+Inf" is not a rate`,
+		rangeReply("[0,\"1\"],\n[2,\"1\"],\n [90,\"1\"]"): "3:3: there is a gap of 1m26s",
+		strings.Repeat("1,1\n", maxLines+1):               "1:1: the file has more than 1,000,000 lines",
 	} {
-		if _, err := parseFile([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
+		if _, err := readAll([]byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%.80q: got %v, want %s", text, err, want)
 		}
 	}
@@ -104,11 +121,11 @@ func TestWarnings(t *testing.T) {
 		"0,10\n1,10\n2,10\n3,10":  "",
 		"0,10\n10,90\n15,5\n45,5": "between 5s and 30s apart",
 	} {
-		trace, err := parseFile([]byte(text))
+		_, reading, err := readPart(text, Selection{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Join(trace.Warnings(), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+		if got := strings.Join(reading.Warnings, "\n"); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
 	}
@@ -144,7 +161,7 @@ func TestDayOfRows(t *testing.T) {
 		}
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		trace, err := parseFile(data)
+		trace, err := readAll(data)
 		runtime.ReadMemStats(&after)
 		if err != nil || trace.Length() != time.Duration(rows)*time.Second {
 			t.Fatalf("%d rows: got %.40s and the error %v", rows, trace, err)
@@ -174,7 +191,10 @@ func checkParse(t *testing.T, data []byte) {
 			t.Errorf("%q: panic: %v", data, p)
 		}
 	}()
-	if trace, err := parseFile(data); err == nil {
+	for _, from := range []string{Peak, "09:31", "90s"} {
+		_, _, _ = readPart(string(data), Selection{Column: sum, From: from, Length: time.Minute})
+	}
+	if trace, err := readAll(data); err == nil {
 		if again, err := Parse(trace.String()); again.String() != trace.String() {
 			t.Errorf("%q: %v was restored as %v with the error %v", data, trace, again, err)
 		}

@@ -6,61 +6,85 @@ import (
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sheet"
-	"github.com/consbench/consbench/bench/workload"
 )
 
 // fileStart is the position of errors about a file as a whole.
 var fileStart = sheet.Cell{Line: 1, Column: 1}
 
-// sample is one row of a file.
+// sample is the value of a series at one time.
 type sample struct {
-	at   time.Time
-	rate float64    // commands per second
-	cell sheet.Cell // its time as the file spells it
+	at          time.Time
+	rate        float64     // commands per second
+	cell, value *sheet.Cell // its time and its value as the file spells them
+	missing     bool        // it has no value
+	partial     bool        // it is a sum, and some series have no value at its time
 }
 
-// fromSamples returns the trace in which each rate holds until the next sample, and the last one for the median
-// interval. The samples may be in descending order.
-func fromSamples(samples []sample) (*Trace, error) {
-	if len(samples) < 2 {
-		return nil, fileStart.Errorf("a trace needs at least two rows; for a constant load, use --rate")
-	}
-	descends := samples[1].at.Before(samples[0].at) && samples[len(samples)-1].at.Before(samples[0].at)
-	if descends {
+func byTime(a, b sample) int { return a.at.Compare(b.at) }
+
+// order puts samples in order of time. Unless their format is unordered, it only reverses them, because any other
+// disorder suggests several series or a change of the clock.
+func order(samples []sample, unordered bool) error {
+	descends := len(samples) > 1 && byTime(samples[1], samples[0]) < 0 && byTime(samples[len(samples)-1], samples[0]) < 0
+	if unordered {
+		slices.SortStableFunc(samples, byTime)
+	} else if descends {
 		slices.Reverse(samples)
 	}
-	lengths := make([]time.Duration, len(samples)-1)
 	for i, s := range samples[1:] {
-		lengths[i] = s.at.Sub(samples[i].at)
-		if lengths[i] <= 0 {
-			return nil, s.cell.Errorf("the time %s is not later than %s; export one series in order of time, "+
+		if byTime(s, samples[i]) <= 0 {
+			return s.cell.Errorf("the time %s is not later than %s; export one rate for each time, in order, "+
 				"with seconds and in UTC", s.cell.Text, samples[i].cell.Text)
 		}
 	}
-	step, regular := usualStep(lengths)
-	t := new(Trace)
-	for i, length := range append(lengths, step) {
-		if regular && length-step > step*3/4 {
-			next := samples[i+1].cell
-			return nil, next.Errorf("there is a gap of %s before the time %s, but the other rows are %s apart; "+
-				"add the missing rows, with 0 if there was no load", workload.FormatDuration(length), next.Text,
-				workload.FormatDuration(step))
-		}
-		if err := t.add(samples[i].rate, length); err != nil {
-			return nil, samples[i].cell.Errorf("%v", err)
-		}
-	}
-	if _, err := t.finish(); err != nil {
-		return nil, samples[0].cell.Errorf("%v", err)
-	}
-	return t, nil
+	return nil
 }
 
-// usualStep returns the median of the intervals between rows, and whether at least half of them are close to it. Only
-// then can a long interval be told from an intended one.
-func usualStep(lengths []time.Duration) (step time.Duration, regular bool) {
-	sorted := slices.Sorted(slices.Values(lengths))
-	step = min(sorted[(len(sorted)-1)/2], 2*MaxLength) // The limit prevents an overflow.
+// addUp returns the sum of several series. As in Prometheus, one that has no value at a time adds nothing.
+func addUp(all [][]sample) (total []sample, err error) {
+	var step time.Duration
+	var present []sample
+	for _, samples := range all {
+		samples = slices.DeleteFunc(samples, func(s sample) bool { return s.missing })
+		if own, regular := usualStep(samples); regular {
+			step = max(step, own)
+		}
+		present = append(present, samples...)
+	}
+	slices.SortFunc(present, byTime)
+	terms := 0
+	for _, s := range present {
+		if len(total) == 0 || byTime(s, total[len(total)-1]) > 0 {
+			total, terms = append(total, sample{at: s.at, cell: s.cell}), 0
+		}
+		terms++
+		last := &total[len(total)-1]
+		last.rate += s.rate
+		last.partial = terms < len(all)
+	}
+	if merged, _ := usualStep(total); merged < step/4*3 {
+		return nil, fileStart.Errorf("the series cannot be added up, because their times differ; export them with one step")
+	}
+	return total, nil
+}
+
+// intervals returns the times between consecutive samples.
+func intervals(samples []sample) (lengths []time.Duration) {
+	for i := 1; i < len(samples); i++ {
+		lengths = append(lengths, samples[i].at.Sub(samples[i-1].at))
+	}
+	return lengths
+}
+
+// usualStep returns the median of the intervals between samples, and whether at least half of them are close to it.
+// Only then can a gap be told from an interval that is meant to be long.
+func usualStep(samples []sample) (step time.Duration, regular bool) {
+	lengths := intervals(samples)
+	if lengths == nil {
+		return 0, false
+	}
+	slices.Sort(lengths)
+	step = lengths[(len(lengths)-1)/2]
 	usual := lists.Count(lengths, func(d time.Duration) bool { return (d - step).Abs() <= step/10 })
 	return step, 2*usual >= len(lengths)
 }

@@ -21,3 +21,11 @@ func ParseScale(text string) (float64, error) {
 	}
 	return 0, fmt.Errorf("%.40q is not a factor above 0, such as 2, 0.5 or 1/60", text)
 }
+
+// scaled multiplies a rate by [Selection.Scale]. It removes the rounding error, so that 1/60 of 6000 is 100.
+func scaled(rate, scale float64) float64 {
+	if scale != 0 && scale != 1 {
+		rate, _ = strconv.ParseFloat(strconv.FormatFloat(rate*scale, 'g', 12, 64), 64)
+	}
+	return rate
+}

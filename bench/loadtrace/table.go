@@ -2,11 +2,11 @@ package loadtrace
 
 import (
 	"bytes"
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/consbench/consbench/bench/support/lists"
@@ -16,11 +16,8 @@ import (
 
 const tableAdvice = "write the header time,rate and then one line for each time, such as 0,1500"
 
-// Limits that refuse a huge table before it is interpreted. They leave room for empty lines and for further columns.
-const (
-	maxLines = 3 * MaxRows
-	maxCells = 8 * MaxRows
-)
+// maxLines refuses a huge table before it is interpreted. It leaves room for a week with one row per second.
+const maxLines = 1_000_000
 
 var (
 	timeHeading = regexp.MustCompile(`(?i)^[_@]?(t|ts|time|timestamp|date|datetime|offset|elapsed|epoch|` +
@@ -34,41 +31,23 @@ type column struct {
 	cells   []sheet.Cell
 }
 
-// parseTable reads a table with a column of times and a column of rates.
-func parseTable(data []byte) (*Trace, error) {
+// parseTable reads a table with a column of times and columns of rates.
+func parseTable(data []byte) (*contents, error) {
 	if bytes.Count(data, []byte("\n")) > maxLines {
-		return nil, fileStart.Errorf("%v", errTooManyRows)
+		return nil, fileStart.Errorf("the file has more than %s lines, which is the limit; "+
+			"export a shorter time or a longer step", workload.Count(maxLines))
 	}
-	table, err := sheet.Split(data, maxCells, workload.Count(maxCells)+" cells")
+	limit := workload.Count(sheet.MaxCells) + " cells, so export fewer series or a shorter time"
+	table, err := sheet.Split(data, sheet.MaxCells, limit)
 	if err != nil {
 		return nil, err
 	}
 	columns, title := dataColumns(table)
-	times, rates, err := chooseColumns(columns)
-	if err != nil {
-		return nil, err
+	all := findSeries(columns)
+	if all == nil {
+		return nil, fileStart.Errorf("found no columns of times and rates; %s", tableAdvice)
 	}
-	if len(times.cells) > MaxRows {
-		return nil, times.cells[MaxRows].Errorf("%v", errTooManyRows)
-	}
-	anyValue := func(_, _ string) bool { return true }
-	decimal, err := sheet.DecimalMark(slices.Concat(rates.cells, times.cells), table.Separator, "numbers", anyValue)
-	if err != nil {
-		return nil, err
-	}
-	instants, err := readTimes(times, decimal)
-	if err != nil {
-		return nil, err
-	}
-	per := periodOfHeadings(rates.heading.Text, title)
-	samples := make([]sample, len(instants))
-	for i, at := range instants {
-		samples[i] = sample{at: at, cell: times.cells[i]}
-		if samples[i].rate, err = readRate(rates.cells[i], decimal, per); err != nil {
-			return nil, err
-		}
-	}
-	return fromSamples(samples)
+	return &contents{series: all, title: strings.TrimSpace(title), separator: table.Separator}, nil
 }
 
 // isValue reports whether a cell looks like a time or a rate, and not like a label.
@@ -77,13 +56,16 @@ func isValue(c sheet.Cell) bool {
 	return text != "" && '0' <= text[0] && text[0] <= '9' || namedMonth.MatchString(text)
 }
 
-// dataColumns returns the columns that hold values, without the rows above and below the data. title is the text
+// dataColumns returns the columns of a table, without the rows above and below the data. title is the text
 // above the header.
 func dataColumns(table *sheet.Table) (columns []column, title string) {
 	rows := table.Rows
 	first := slices.IndexFunc(rows, func(row []sheet.Cell) bool { return lists.Count(row, isValue) >= 2 })
 	if first < 0 {
 		return nil, ""
+	}
+	if first+1 < len(rows) && isHeaderOf(rows[first], rows[first+1]) {
+		first++
 	}
 	// A row of data may have a missing or invalid rate. It must be reported, and not skipped like a title.
 	for first > 0 && isDamagedData(rows[first-1], rows[first]) {
@@ -109,11 +91,20 @@ func dataColumns(table *sheet.Table) (columns []column, title string) {
 		} else if len(table.Comment) == len(rows[first]) {
 			c.heading.Text = strings.TrimSpace(table.Comment[i])
 		}
-		if slices.ContainsFunc(c.cells, isValue) {
-			columns = append(columns, c)
-		}
+		columns = append(columns, c)
 	}
 	return columns, title
+}
+
+// isHeaderOf reports whether row has a word above the first value of the next row. Its other headings may look like
+// values, as 200 and 99% do.
+func isHeaderOf(row, next []sheet.Cell) bool {
+	for i, c := range row {
+		if isValue(next[i]) && !isMissing(c) {
+			return !isValue(c)
+		}
+	}
+	return false
 }
 
 // isDamagedData reports whether the first value in row is of the same kind as in the next row, which holds data.
@@ -136,8 +127,9 @@ func isFooter(row []sheet.Cell) bool {
 	return isSummary || !slices.ContainsFunc(row, isValue)
 }
 
-// chooseColumns finds the times and the rates. It never chooses among several columns that could be the rates.
-func chooseColumns(columns []column) (times, rates column, err error) {
+// findSeries finds the column of times, and returns a series for each column of numbers and each label.
+func findSeries(all []column) (found []series) {
+	columns := lists.Filter(all, func(c column) bool { return slices.ContainsFunc(c.cells, isValue) })
 	if len(columns) > 2 && columns[0].numbersRows() && columns[1].heading.Text != "" {
 		columns = columns[1:]
 	}
@@ -149,39 +141,67 @@ func chooseColumns(columns []column) (times, rates column, err error) {
 	}
 	columns = slices.DeleteFunc(columns, column.isLabel)
 	if len(columns) < 2 {
-		return times, rates, fileStart.Errorf("found no columns of times and rates; %s", tableAdvice)
+		return nil
 	}
-	at := slices.IndexFunc(columns, column.hasClocks)
+	at := slices.IndexFunc(columns, column.hasDates)
 	if at < 0 {
 		at = max(0, slices.IndexFunc(columns, func(c column) bool { return timeHeading.MatchString(c.heading.Text) }))
 	}
-	times = columns[at]
-	others := slices.Delete(columns, at, at+1)
-	if len(others) > 1 {
-		return times, rates, others[1].heading.Errorf("both %s and %s could be the rates; "+
-			"keep only the times and one column of rates, or their sum", others[0].name(), others[1].name())
+	times := columns[at]
+	numbers := slices.DeleteFunc(slices.Delete(columns, at, at+1), column.hasDates)
+	for _, group := range groupRows(times, lists.Filter(all, column.isLabel)) {
+		ownTimes := times.only(group.Values)
+		for i, c := range numbers {
+			if c.heading.Text == "" && len(numbers) > 1 {
+				c.heading.Text = "series " + strconv.Itoa(i+1)
+			}
+			found = append(found, series{label: group.Key, times: ownTimes, values: c.only(group.Values)})
+		}
 	}
-	return times, others[0], nil
+	return found
 }
 
-// name describes c in an error.
-func (c column) name() string {
-	if c.heading.Text != "" {
-		return fmt.Sprintf("the column %.60q", c.heading.Text)
+// groupRows returns the rows of each series by its label. A table holds several series in one column only if its times
+// repeat. Otherwise the labels are remarks.
+func groupRows(times column, labels []column) (groups lists.Groups[string, int]) {
+	distinct := func(c column) int {
+		return len(lists.Distinct(c.cells, func(cell sheet.Cell) string { return cell.Text }))
 	}
-	example := lists.Find(c.cells, isValue)
-	return fmt.Sprintf("the column with %.40q in line %d", example.Text, example.Line)
+	labels = lists.Filter(labels, func(c column) bool { return distinct(c) > 1 })
+	if labels != nil && distinct(times) == len(times.cells) {
+		labels = nil
+	}
+	rows := make([]int, len(times.cells))
+	for i := range rows {
+		rows[i] = i
+	}
+	return lists.GroupBy(rows, func(row int) string {
+		return strings.TrimSpace(strings.Join(lists.Map(labels, func(c column) string { return c.cells[row].Text }), " "))
+	})
 }
+
+// only returns some rows of c.
+func (c column) only(rows []int) column {
+	if len(rows) < len(c.cells) {
+		c.cells = lists.Map(rows, func(row int) sheet.Cell { return c.cells[row] })
+	}
+	return c
+}
+
+// hasDates reports whether c begins with a date, a time of day or both.
+func (c column) hasDates() bool { return c.hasClocks() || isoDate.MatchString(c.cells[0].Text) }
 
 // hasClocks reports whether c begins with a time of day, with or without a date.
 func (c column) hasClocks() bool { return hasClock.MatchString(c.cells[0].Text) }
 
-// isLabel reports whether c repeats one text that is neither a number nor a time, such as the address of a server.
+// isLabel reports whether c has neither numbers nor times, but texts such as the addresses of servers.
 func (c column) isLabel() bool {
-	first := c.cells[0].Text
-	_, isNumber := sheet.SplitNumber(strings.TrimPrefix(first, "-"))
-	varies := slices.ContainsFunc(c.cells, func(cell sheet.Cell) bool { return cell.Text != first })
-	return !isNumber && !varies && !c.hasClocks()
+	return !c.hasDates() && !slices.ContainsFunc(c.cells, func(cell sheet.Cell) bool {
+		_, _, withPoint := readNumber(cell.Text, ".")
+		_, _, withComma := readNumber(cell.Text, ",")
+		_, err := time.ParseDuration(cell.Text)
+		return withPoint || withComma || err == nil || dateOnly.MatchString(cell.Text)
+	})
 }
 
 // numbersRows reports whether c is the index without a heading that pandas and R write.

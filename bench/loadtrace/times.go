@@ -3,9 +3,11 @@ package loadtrace
 import (
 	"math"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sheet"
 )
 
@@ -21,8 +23,11 @@ const (
 var (
 	hasClock   = regexp.MustCompile(`(^|[ T])\d\d?:\d\d($|\D)`)
 	dateOnly   = regexp.MustCompile(`^\d+[-/.]\d+[-/.]\d+$`)
+	isoDate    = regexp.MustCompile(`^\d{4}-\d\d-\d\d$`)
 	namedMonth = regexp.MustCompile(`^\pL{3,9} \d\d?,? \d{4}`)
 	word       = regexp.MustCompile(`\p{Lu}?\p{Ll}+|\p{Lu}+`)
+	// notUnit matches the phrases of a heading in which a word is not the unit of the times.
+	notUnit = regexp.MustCompile(`(?i:of[ _]?(the )?(hour|day|week))|US/`)
 
 	// plainDate removes the differences between spellings that the layouts do not cover.
 	plainDate = strings.NewReplacer(", ", " ", " @ ", " ", "\u00a0", " ", "\u202f", " ", "am", "AM", "pm", "PM")
@@ -54,8 +59,10 @@ func timeUnit(name string) time.Duration {
 		return time.Minute
 	case "h", "hr", "hrs", "hour", "hours":
 		return time.Hour
-	case "day", "days":
+	case "d", "day", "days":
 		return day
+	case "week", "weeks":
+		return 7 * day
 	}
 	return 0
 }
@@ -65,41 +72,53 @@ func notTime(c sheet.Cell) error {
 		"or as dates such as 2026-03-14 09:30:00", c.Text)
 }
 
-// readTimes returns the times of a column. Only their differences have a meaning.
-func readTimes(c column, decimal string) ([]time.Time, error) {
-	if c.hasClocks() {
+// readTimes returns the times of a column, and a function that reads a further time in the same manner.
+func readTimes(c column, decimal string) ([]time.Time, func(string) (time.Time, bool), error) {
+	if c.hasDates() {
 		return readDates(c.cells)
 	}
-	plainUnit, precision := unitOfColumn(c, decimal)
-	times := make([]time.Time, len(c.cells))
-	for i, cell := range c.cells {
-		offset, err := time.ParseDuration(cell.Text)
-		if value, name, isNumber := readNumber(cell.Text, decimal); isNumber {
+	names := word.FindAllString(notUnit.ReplaceAllString(c.heading.Text, ""), -1)
+	stated := lists.Filter(lists.Distinct(names, timeUnit), func(unit time.Duration) bool { return unit > 0 })
+	plainUnit, precision := unitOfNumbers(c, decimal)
+	if len(stated) > 1 {
+		return nil, nil, c.heading.Errorf("%.80q names several units of time; keep only that of the column", c.heading.Text)
+	} else if len(stated) == 1 {
+		plainUnit, precision = stated[0], time.Microsecond
+	}
+	parse := func(text string) (time.Time, bool) {
+		offset, err := time.ParseDuration(text)
+		value, name, isNumber := readNumber(text, decimal)
+		if isNumber {
 			unit := plainUnit
 			if name != "" {
 				unit = timeUnit(name)
 			}
 			if unit == 0 || math.Abs(value)*unit.Seconds() > latestSerial*day.Seconds() {
-				return nil, notTime(cell)
+				return time.Time{}, false
 			}
 			whole, fraction := math.Modf(value)
 			offset = time.Duration(whole)*unit + time.Duration(fraction*float64(unit))
-		} else if err != nil {
-			return nil, notTime(cell)
 		}
-		times[i] = time.Time{}.Add(offset.Round(precision))
+		return time.Unix(0, 0).UTC().Add(offset.Round(precision)), isNumber || err == nil
 	}
-	return times, nil
+	times := make([]time.Time, len(c.cells))
+	for i, cell := range c.cells {
+		var ok bool
+		if times[i], ok = parse(cell.Text); !ok {
+			return nil, nil, notTime(cell)
+		}
+	}
+	return times, func(text string) (time.Time, bool) {
+		if at, ok := parse(text); ok {
+			return at, true
+		}
+		return parseDate(text, "", times)
+	}, nil
 }
 
-// unitOfColumn returns the unit of the plain numbers in a column of times, and the precision that removes their
-// rounding errors.
-func unitOfColumn(c column, decimal string) (unit, precision time.Duration) {
-	for _, name := range word.FindAllString(c.heading.Text, -1) {
-		if unit = timeUnit(name); unit > 0 {
-			return unit, time.Microsecond
-		}
-	}
+// unitOfNumbers returns the unit that the size of the numbers in a column of times suggests, and the precision that
+// removes their rounding errors.
+func unitOfNumbers(c column, decimal string) (unit, precision time.Duration) {
 	first, _, _ := readNumber(c.cells[0].Text, decimal)
 	for unit = time.Second; unit > 0; unit /= 1000 {
 		if seconds := first * unit.Seconds(); earliestUnix <= seconds && seconds < latestUnix {
@@ -115,25 +134,50 @@ func unitOfColumn(c column, decimal string) (unit, precision time.Duration) {
 }
 
 // readDates reads cells that all have the same layout. If the day and the month can be swapped, it takes the reading
-// that covers less time, because the other one would exceed [MaxLength].
-func readDates(cells []sheet.Cell) ([]time.Time, error) {
+// that covers less time, because the other one would jump by a month at each midnight.
+func readDates(cells []sheet.Cell) ([]time.Time, func(string) (time.Time, bool), error) {
 	span := func(times []time.Time) time.Duration { return times[len(times)-1].Sub(times[0]).Abs() }
-	var best []time.Time
+	best, bestDate := readLayout(cells, time.DateOnly, true), ""
 	for _, date := range dateLayouts {
 		for _, clock := range clockLayouts {
 			for _, zone := range zoneLayouts {
 				times := readLayout(cells, date+clock+zone, date != "")
 				isShorter := len(times) == len(best) && len(times) > 0 && span(times) < span(best)
 				if len(times) > len(best) || isShorter {
-					best = times
+					best, bestDate = times, date
 				}
 			}
 		}
 	}
 	if len(best) < len(cells) {
-		return nil, notTime(cells[len(best)])
+		return nil, nil, notTime(cells[len(best)])
 	}
-	return best, nil
+	return best, func(text string) (time.Time, bool) { return parseDate(text, bestDate, best) }, nil
+}
+
+// parseDate reads a time that the user has typed for a file with the given times and layout of dates. It is in the
+// zone of the earliest time, unless it has its own. A time of day stands for its first occurrence.
+func parseDate(text, fileDate string, times []time.Time) (time.Time, bool) {
+	first := slices.MinFunc(times, time.Time.Compare)
+	if !hasClock.MatchString(text) {
+		text += " 00:00"
+	}
+	for _, date := range []string{fileDate, "2006-1-2 ", "2006-1-2T", ""} {
+		for _, clock := range clockLayouts {
+			for _, zone := range zoneLayouts {
+				at, err := time.ParseInLocation(date+clock+zone, plainDate.Replace(text), first.Location())
+				if err != nil {
+					continue
+				}
+				if date == "" {
+					sinceMidnight := func(t time.Time) time.Duration { return t.Sub(t.Truncate(day)) }
+					at = first.Add((sinceMidnight(at) - sinceMidnight(first) + day) % day)
+				}
+				return at, true
+			}
+		}
+	}
+	return time.Time{}, false
 }
 
 // readLayout returns the times of the cells before the first one that does not have the layout. A time without a date

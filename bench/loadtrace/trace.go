@@ -1,4 +1,4 @@
-// Package loadtrace reads recorded loads: tables of times and rates, and the replies of Prometheus range queries.
+// Package loadtrace reads recorded loads: tables of times and rates, and the replies of Prometheus and CloudWatch.
 package loadtrace
 
 import (
@@ -12,18 +12,18 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// Limits of a trace.
+// Limits of a trace. A file may exceed them, if only a part of it is replayed.
 const (
 	MaxRows   = 200_000
 	MaxLength = 48 * time.Hour
 	maxRate   = 1e9 // commands per second
 )
 
+const partAdvice = "replay a part of it, such as --rate-from peak -d 10m"
+
 var (
-	errTooManyRows = fmt.Errorf("the trace has more than %s rows, which is the limit; "+
-		"export a shorter time or a longer step", workload.Count(MaxRows))
-	errTooLong = fmt.Errorf("the trace lasts longer than %s, which is the limit; export a shorter time",
-		workload.FormatDuration(MaxLength))
+	errTooManyRows = fmt.Errorf("the trace has more than %s rows, which is the limit; %s", workload.Count(MaxRows), partAdvice)
+	errTooLong     = fmt.Errorf("the trace lasts longer than %s, which is the limit; %s", workload.FormatDuration(MaxLength), partAdvice)
 )
 
 // Trace is a sequence of rates, each of which holds for some time. It never changes once it has been created.
@@ -57,7 +57,7 @@ func (t *Trace) add(rate float64, length time.Duration) error {
 // finish completes a trace after its last row.
 func (t *Trace) finish() (*Trace, error) {
 	if workload.OpeningRate(t.rows) == 0 {
-		return nil, errors.New("all rates are 0, so no command would be sent")
+		return nil, errors.New("all rates are 0 in the replayed part, so no command would be sent")
 	}
 	var text []byte
 	for i, row := range t.rows {
@@ -158,7 +158,7 @@ func (t *Trace) Warnings() (warnings []string) {
 		warnings = append(warnings, "the values only rise, apart from any resets, so they may be a counter and not rates; "+
 			"if so, export its rate, as in rate(requests_total[1m])")
 	}
-	shortest, longest := MaxLength, time.Duration(0)
+	shortest, longest := longestRecording, time.Duration(0)
 	for _, row := range t.rows {
 		shortest, longest = min(shortest, row.For), max(longest, row.For)
 	}

@@ -32,7 +32,8 @@ func parsePrometheus(text string) (*Distribution, error) {
 		start = at[0]
 	}
 	var reply struct {
-		Data struct {
+		Warnings []string `json:"warnings"`
+		Data     struct {
 			Result []prometheusSeries `json:"result"`
 		} `json:"data"`
 	}
@@ -57,8 +58,12 @@ func parsePrometheus(text string) (*Distribution, error) {
 		return nil, fmt.Errorf("this reply of Prometheus has no buckets of etcd's sync latency; query %s", etcdBucket)
 	}
 	d, err := fromBuckets(buckets, text)
-	if err == nil && computed {
+	if err != nil {
+		return nil, err
+	}
+	d.source.warnings = reply.Warnings
+	if computed {
 		d.source.syncs = 0 // The values may be rates.
 	}
-	return d, err
+	return d, nil
 }

@@ -2,6 +2,7 @@ package synctime
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -19,5 +20,16 @@ func TestRoundingErrorsOfPrometheus(t *testing.T) {
 	}
 	if _, err := parsePrometheus(fmt.Sprintf(reply, "0.3001", "0.6")); err == nil {
 		t.Error("counts that really decrease were accepted")
+	}
+}
+
+func TestWarningsOfPrometheus(t *testing.T) {
+	d, err := parsePrometheus(`{"warnings": ["a store is down"], "data": {"resultType": "vector", "result": [
+		{"metric": {"le": "0.001"}, "value": [1, "5"]}, {"metric": {"le": "+Inf"}, "value": [1, "5"]}]}}`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if flaws := d.Flaws(); len(flaws) != 1 || !strings.Contains(flaws[0], "a store is down") {
+		t.Errorf("the flaws are %q", flaws)
 	}
 }

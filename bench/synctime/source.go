@@ -16,11 +16,15 @@ type source struct {
 	writes    uint64        // how many writes they covered
 	meanWrite time.Duration // of a write without its sync
 	queued    bool          // most requests were issued while others were still in flight
+	warnings  []string      // of the Prometheus server that replied
 }
 
 // Flaws returns the reasons why the measurement that d was read from may misrepresent its disk, each with a remedy.
 func (d *Distribution) Flaws() (flaws []string) {
 	s := d.source
+	for _, warning := range s.warnings {
+		flaws = append(flaws, fmt.Sprintf("data may be missing, because Prometheus warned: %.200q; repeat the query", warning))
+	}
 	if s.syncs > 0 && s.syncs < enoughSyncs {
 		flaws = append(flaws, fmt.Sprintf("the number of measured syncs is only %d, but their p99 needs %s; "+
 			"measure the disk for longer", s.syncs, workload.Count(enoughSyncs)))

@@ -45,6 +45,7 @@ func TestResultIsReproduced(t *testing.T) {
 		{"--rate 200/s -d 1s --topology input --mix workloadb", "a b 60ms\na c 20ms\nb c 70ms\n"},
 		{"--rate 200/s -d 1s --size 200B=95%,50KiB=5% --bandwidth 100Mbit/s", ""},
 		{"--rate-file input --size 100B-4KiB", "time,rate\n0,100\n1,333.3\n2,50\n"},
+		{"--rate-file input --rate-column sum --rate-from peak -d 1.5s --rate-scale 2/3", "t,a,b\n0,9,1\n1,70,5\n2,90,4\n"},
 		{"--clients 2 -d 1s --cost input --storage disk --fsync always --sync-latency 1ms-3ms", string(cost)},
 	} {
 		if err := os.WriteFile("input", []byte(c.input), 0o600); err != nil {

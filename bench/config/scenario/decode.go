@@ -488,7 +488,8 @@ func check(s *config.Setting, tag, text string) error {
 	}
 	switch kind {
 	case "text", "list", "name": // files are read later, when the sources are merged
-		if tag != "!!str" && (s == nil || s.Name != "leader") {
+		takesNumbers := s != nil && (s.Name == "leader" || config.SelectsTrace(s.Name))
+		if tag != "!!str" && !takesNumbers {
 			return fmt.Errorf("%s must be a string; put it in quotes, as in %[1]q", clip(text))
 		}
 		return nil

@@ -79,7 +79,8 @@ func (d definition) defines(name string) bool {
 // replaces reports whether a setting of a file gives way to the scenario. That includes the loads that have a duration
 // of their own.
 func (d definition) replaces(name string) bool {
-	return d.defines(name) || overrides(d.wins, name) || config.RunSettings.Find(name).Overrides("duration")
+	isTimedLoad := config.RunSettings.Find(name).Overrides("duration") || config.SelectsTrace(name)
+	return d.defines(name) || overrides(d.wins, name) || isTimedLoad
 }
 
 // suppliesDefault reports whether the scenario's value of a setting applies if the user's cluster leaves it open.

@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
@@ -68,6 +69,9 @@ func Is(arg string) bool {
 	return err == nil && !info.IsDir()
 }
 
+// ofLoad matches the keys of the replies of Prometheus and CloudWatch, and a table whose first column is the time.
+var ofLoad = regexp.MustCompile(`"(resultType|Datapoints)"|(?i)^\W{0,2}time(stamp)?"?[,;\t]`)
+
 // Load returns the built-in scenario named arg, or else reads the file arg. Use ./name for a file
 // that has the name of a built-in scenario. The file may also be a result of consbench run, and arg may name a
 // combination; see [Split] and [LoadAll].
@@ -104,6 +108,7 @@ func Load(arg string) (*Scenario, error) {
 			return parseResult(arg, whole)
 		}
 	}
+	isLoad := strings.EqualFold(filepath.Ext(arg), ".csv") || ofLoad.Match(text)
 	switch {
 	case err != nil:
 		return nil, err
@@ -111,6 +116,9 @@ func Load(arg string) (*Scenario, error) {
 		text = make([]byte, MaxSize+1) // too large; Parse rejects it by size alone
 	}
 	s, err := Parse(arg, text)
+	if err != nil && isLoad {
+		return nil, fmt.Errorf("%s is not a scenario; to replay it as a recorded load, use --rate-file %s", arg, config.Quote(arg))
+	}
 	dir := filepath.Dir(arg)
 	if err == nil && info.Mode().IsRegular() && dir != "/dev" && dir != "/dev/fd" { // not a pipe or redirected input
 		s.Dir = dir

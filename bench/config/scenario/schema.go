@@ -25,6 +25,7 @@ var kinds = map[string]object{
 	"range":       {"type": "string", "pattern": `^[0-9.a-zµμ]+(-[0-9.a-zµμ]+)?$`},
 	"size":        {"type": orNumber, "minimum": 0, "maximum": 0, "pattern": `^(0|[0-9.]+([KMGkmg][Ii]?)?[Bb])$`},
 	"rate":        {"type": "string", "pattern": `^[0-9.]+[kKMG]?/[smh]$`},
+	"factor":      {"type": orNumber, "exclusiveMinimum": 0, "pattern": `^[0-9.]+(/[0-9.]+)?$`},
 	"probability": {"type": orNumber, "minimum": 0, "exclusiveMaximum": 1, "pattern": `^[0-9.]+%?$`},
 	"percent":     {"type": orNumber, "minimum": 0, "maximum": 1, "pattern": `^[0-9.]+%?$`},
 	"bandwidth":   {"type": orNumber, "minimum": 0, "maximum": 0, "pattern": `^(0|[0-9.]+ ?([KMGkmg]i?)?([Bb]|[Bb]it)/s|[0-9.]+ ?[KMGkmg]?bps)$`},
@@ -71,7 +72,7 @@ func Schema() []byte {
 		if s.Name == "clients" {
 			p["type"], p["pattern"] = []string{"integer", "string"}, `^(max|.+=.+)$`
 		}
-		if s.Name == "leader" {
+		if s.Name == "leader" || config.SelectsTrace(s.Name) {
 			p["type"] = orNumber
 		}
 		if s.Default != "" && v.Type() != "list" {

@@ -21,10 +21,24 @@ type Cell struct {
 	Line, Column int // in the file, from 1
 }
 
-// Errorf returns an error that begins with the line and the column of c.
-func (c Cell) Errorf(format string, args ...any) error {
-	return fmt.Errorf("%d:%d: %s", c.Line, c.Column, fmt.Sprintf(format, args...))
+// Error is a mistake at a position in a file. Its message begins with the line and the column.
+type Error struct {
+	at   Cell
+	text string
 }
+
+func (e *Error) Error() string { return fmt.Sprintf("%d:%d: %s", e.at.Line, e.at.Column, e.text) }
+
+// Errorf returns an [Error] at c.
+func (c Cell) Errorf(format string, args ...any) error {
+	return &Error{c, fmt.Sprintf(format, args...)}
+}
+
+// start is the position of errors about a table as a whole.
+var start = Cell{Line: 1, Column: 1}
+
+// MaxCells limits the cells of any table, including the empty ones. Each takes about 100 bytes while it is read.
+const MaxCells = 4_000_000
 
 // Table holds the cells of a file. All rows are of one length, and none is empty.
 type Table struct {
@@ -72,7 +86,7 @@ var rule = regexp.MustCompile(`^[-+|:=\s]*[-=]{2}[-+|:=\s]*$`)
 func Split(data []byte, maxCells int, limit string) (*Table, error) {
 	for _, f := range noTable {
 		if bytes.HasPrefix(bytes.TrimSpace(data), []byte(f.magic)) {
-			return nil, fmt.Errorf("1:1: %s", f.what)
+			return nil, start.Errorf("%s", f.what)
 		}
 	}
 	lines := strings.SplitAfter(string(data), "\n")
@@ -89,6 +103,9 @@ func Split(data []byte, maxCells int, limit string) (*Table, error) {
 			if t.Separator == 0 {
 				t.Separator = separator(lines[i:])
 			}
+			if cells := countCells(data, t.Separator); cells > MaxCells {
+				return nil, start.Errorf("the table is too large (about %d cells); the limit is %s", cells, limit)
+			}
 			if comment != "" {
 				t.Comment, _ = reader(comment, separator([]string{comment})).Read()
 			}
@@ -96,6 +113,17 @@ func Split(data []byte, maxCells int, limit string) (*Table, error) {
 		}
 	}
 	return t, nil
+}
+
+// countCells estimates the size of a table without allocating its cells.
+func countCells(data []byte, separator rune) (cells int) {
+	if separator != ' ' {
+		return bytes.Count(data, []byte(string(separator))) + bytes.Count(data, []byte("\n"))
+	}
+	for range bytes.FieldsSeq(data) {
+		cells++
+	}
+	return cells
 }
 
 // firstOfPage blanks every line except the first Markdown table and the line above it, if there is
@@ -168,9 +196,9 @@ func (t *Table) read(lines []string, maxCells int, limit string) error {
 			break
 		}
 		if e := (*csv.ParseError)(nil); errors.As(err, &e) {
-			return fmt.Errorf("%d:%d: %w", e.Line, e.Column, e.Err)
+			return Cell{Line: e.Line, Column: e.Column}.Errorf("%v", e.Err)
 		}
-		var row []Cell
+		row := make([]Cell, 0, min(width, len(fields)))
 		filled := 0
 		for i, field := range fields {
 			field = strings.Trim(strings.TrimSpace(field), "*`") // the bold and the code of Markdown
@@ -197,7 +225,7 @@ func (t *Table) read(lines []string, maxCells int, limit string) error {
 		t.Rows = append(t.Rows, row)
 	}
 	if len(t.Rows)*width > maxCells {
-		return fmt.Errorf("1:1: the table is too large (%d rows of up to %d cells); the limit is %s", len(t.Rows), width, limit)
+		return start.Errorf("the table is too large (%d rows of up to %d cells); the limit is %s", len(t.Rows), width, limit)
 	}
 	for i, row := range t.Rows {
 		for last := row[len(row)-1]; len(row) < width; {

@@ -64,7 +64,7 @@ func Summary(c *result.Comparison, rerun []string) *doc.Document {
 			if c.Sides[0].Hides(result.AspectStorage) {
 				cfg.Storage = ""
 			}
-			texts := wording.Texts(wording.Headline(&cfg, run), wording.AboutLoad, wording.AboutSeed)
+			texts := wording.Texts(wording.Headline(&cfg, run), wording.AboutLoad, wording.AboutTrace, wording.AboutSeed)
 			conditions = wording.Conditions(doc.List(texts...), &cfg)
 			conditions[0].Label = "First side"
 		}
@@ -241,7 +241,7 @@ func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Fac
 
 // loadOfSides describes the workload of the first side, which is that of all sides unless the user said otherwise.
 func loadOfSides(cfg *config.Config, f *finding.Comparison) string {
-	isLoad := func(c wording.Condition) bool { return c.Topic == wording.AboutLoad }
+	isLoad := func(c wording.Condition) bool { return c.Topic == wording.AboutLoad || c.Topic == wording.AboutTrace }
 	parts := wording.Texts(lists.Filter(wording.Headline(cfg, &result.Run{}), isLoad))
 	parts = append(parts, doc.Short(int64(cfg.Duration))+" per run")
 	if cfg.KeyValue() {

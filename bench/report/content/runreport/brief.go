@@ -51,7 +51,7 @@ func briefRun(named namedRun) doc.Section {
 		doc.Labeled("Staleness", staleness(r)...), syncModel(c, r)))
 	s.Add(briefLatency(named)...)
 	s.Add(responseBySize(named)...)
-	s.Add(briefHistograms(named)...)
+	s.Add(briefChart(named)...)
 	s.Add(briefRegions(r), generators(r))
 	s.Add(periodBlocks(named, briefPeriods)...)
 	s.Add(faultTable(r, briefFaults)...)
@@ -63,6 +63,18 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(timelineOnRequest(named))
 	s.Add(slices.Concat(livelocks(r), keptLogs(r), briefVerdict(named), health(r), warnings(r)))
 	return s
+}
+
+// briefChart returns the main chart of a run. That of a replay shows the load and the response time, because a histogram
+// would mix its quiet and its busy times.
+func briefChart(r namedRun) []doc.Block {
+	f, exists := overTime(r).(*doc.Figure)
+	if !exists || r.file.config.RateTrace == nil {
+		return briefHistograms(r)
+	}
+	f.Panels = f.Panels[1:] // The first is the throughput.
+	f.Panels[0].Y.To = 0
+	return []doc.Block{f}
 }
 
 // briefExpectations is like [expectations], but omits those that were met without a doubt.

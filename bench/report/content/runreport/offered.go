@@ -37,16 +37,34 @@ func addOfferedCurve(p *doc.Panel, r *namedRun) bool {
 	return true
 }
 
+// loadPanel plots the recorded load of a run.
+func loadPanel(r *namedRun, acknowledged *doc.Curve) doc.Panel {
+	offered := offeredCurve(&r.file.config, r.Run, acknowledged)
+	offered.Style = r.style
+	return doc.Panel{Title: r.name, Y: doc.Axis{Title: "commands offered", Unit: doc.PerSecond}, Curves: []doc.Curve{offered}}
+}
+
+// addLoads puts the recorded loads of some runs above their response times. A load that all of them share appears once.
+func addLoads(f *doc.Figure, loads []doc.Panel) {
+	differs := func(p doc.Panel) bool { return !slices.Equal(p.Curves[0].Y, loads[0].Curves[0].Y) }
+	if !slices.ContainsFunc(loads, differs) {
+		loads = loads[:1]
+		loads[0].Title = "recorded load"
+	}
+	f.Title = "Load and response time"
+	f.Panels = append(loads, f.Panels...)
+}
+
 // addOfferedPanel adds the rate of a recorded load below the throughput, at the same scale. A terminal cannot draw
 // a line over bars.
-func addOfferedPanel(f *doc.Figure, c *config.Config, r *result.Run) {
+func addOfferedPanel(f *doc.Figure, r *namedRun) {
 	throughput := &f.Panels[0]
-	if c.RateTrace == nil || len(throughput.Curves[0].X) == 0 {
+	if r.file.config.RateTrace == nil || len(throughput.Curves[0].X) == 0 {
 		return
 	}
-	offered := offeredCurve(c, r, &throughput.Curves[0])
-	throughput.Y.To = max(slices.Max(offered.Y), slices.Max(throughput.Curves[0].Y))
-	axis := doc.Axis{Title: "commands offered", Unit: doc.PerSecond, To: throughput.Y.To}
-	f.Panels = slices.Insert(f.Panels, 1, doc.Panel{Y: axis, Curves: []doc.Curve{offered}})
+	offered := loadPanel(r, &throughput.Curves[0])
+	throughput.Y.To = max(slices.Max(offered.Curves[0].Y), slices.Max(throughput.Curves[0].Y))
+	offered.Title, offered.Y.To = "", throughput.Y.To
+	f.Panels = slices.Insert(f.Panels, 1, offered)
 	f.Extra = false
 }

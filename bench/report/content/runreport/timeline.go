@@ -29,7 +29,7 @@ func overTime(r namedRun) doc.Block {
 		latency = f.Panels[2]
 	}
 	f.Panels = []doc.Panel{f.Panels[0], latency}
-	addOfferedPanel(f, &r.file.config, r.Run)
+	addOfferedPanel(f, &r)
 	return f
 }
 
@@ -141,6 +141,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 	}
 	shaded, events, elections, bounds, bars := "faults", false, false, false, false
 	outages := false
+	var loads []doc.Panel
 	for i := range runs {
 		r := &runs[i]
 		f := timeline(r.Run)
@@ -158,6 +159,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 		bounds = bounds || r.Series[len(r.Series)-1].Unanswered > 0
 		if addOfferedCurve(&f.Panels[0], r) {
 			all[0].Key = offeredCaption
+			loads = append(loads, loadPanel(r, &f.Panels[0].Curves[0]))
 		}
 		for k, p := range f.Panels {
 			if k > 0 && !drawable(&p) {
@@ -174,11 +176,15 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 	if bounds {
 		all[1].Key = " If commands were never answered, the last point is a lower bound that includes their wait."
 	}
+	if loads != nil && all[1].Panels != nil {
+		addLoads(all[1], loads)
+		all[0], all[1] = all[1], all[0]
+	}
 	for _, f := range all {
 		if len(f.Panels) == 0 {
 			continue
 		}
-		if len(f.Panels) > 1 {
+		if len(f.Panels) > 1 && len(runs) > 1 {
 			f.Caption += " All runs have the same scale."
 		}
 		if events {

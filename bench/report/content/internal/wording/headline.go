@@ -82,6 +82,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	} else if c.RateTrace != nil {
 		_, peak := c.RateTrace.Rates(0, c.Duration)
 		add(AboutLoad, "recorded load mean "+doc.Number(c.Rate)+"/s peak "+doc.Number(peak)+"/s "+c.Arrival)
+		for _, text := range traceSource(c) {
+			add(AboutTrace, text)
+		}
 	} else if c.Rate > 0 {
 		add(AboutLoad, "open loop "+doc.Number(c.Rate)+"/s "+c.Arrival)
 	} else if c.Clients > 0 {
@@ -143,6 +146,7 @@ const (
 	AboutProtocol
 	AboutNetwork
 	AboutLoad
+	AboutTrace // how a recorded load was read
 	AboutSeed
 )
 

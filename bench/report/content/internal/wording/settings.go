@@ -1,10 +1,14 @@
 package wording
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // wordedSettings are the settings that [Headline] puts in words, or that a report states beside its figures.
@@ -13,7 +17,7 @@ var wordedSettings = []string{
 	"network", "processes", "topology", "delay", "jitter", "loss", "bandwidth", "packets", "cost", "cores",
 	"storage", "fsync", "sync-latency", "phase", "rate", "rate-file", "arrival", "propose", "cold-start", "size",
 	"keys", "conflicts", "key-distribution", "mix", "read-ratio", "read-mode", "max-clock-drift", "apply-latency", "read",
-	"seed", "repeat", "duration", "fault",
+	"seed", "repeat", "duration", "fault", "rate-column", "rate-from", "rate-scale",
 }
 
 // accessSettings say where a system and its files are, and how to reach them. They do not describe the benchmark,
@@ -21,6 +25,26 @@ var wordedSettings = []string{
 var accessSettings = []string{
 	"exec", "start", "system", "endpoints", "cluster", "load", "listen", "dir", "keep", "key-prefix", "storage-limit",
 	"certs", "insecure", "cacert", "cert", "key", "insecure-skip-tls-verify", "user", "credentials",
+}
+
+// traceSource says how a recorded load was read, and which part of it was replayed.
+func traceSource(c *config.Config) (texts []string) {
+	r := cmp.Or(c.RateReading, new(loadtrace.Reading))
+	if r.Column != "" {
+		texts = append(texts, fmt.Sprintf("column %.60q", r.Column))
+	}
+	if r.Unit != "" {
+		texts = append(texts, "read in "+r.Unit, "step "+workload.FormatDuration(r.Step))
+	}
+	if c.RateFrom == loadtrace.Peak {
+		texts = append(texts, "busiest "+workload.FormatDuration(c.Duration)+" from "+r.Start)
+	} else if r.Start != "" {
+		texts = append(texts, "from "+r.Start)
+	}
+	if c.RateScale != "" {
+		texts = append(texts, "scaled by "+c.RateScale)
+	}
+	return texts
 }
 
 // otherSettings returns the flags of all other settings that differ from their defaults, so that a headline cannot

@@ -1,0 +1,142 @@
+package loadtrace
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestSelections(t *testing.T) {
+	const (
+		gapped = "t,r\n0,5\n1,6\n2,4\n60,9\n61,8\n62,-1"
+		dated  = "t,r\n03/04/2026 23:59 +0200,3\n04/04/2026 00:00 +0200,2\n04/04/2026 00:01 +0200,1.5"
+		locust = "Timestamp,Type,Name,Requests/s,Failures/s\n0,GET,/a,1,0\n0,,Aggregated,3,0\n1,GET,/a,2,0\n1,,Aggregated,5,0"
+		pods   = `{"warnings":["a store is down"],"data":{"resultType":"matrix","result":[
+			{"metric":{"pod":"a"},"values":[[0,"3"],[1,"2"],[2,"1"]]},{"metric":{"pod":"b"},"values":[[1,"10"],[2,"5"]]}]}}`
+	)
+	for _, c := range []struct {
+		file    string // its name in testdata, or its content
+		s       Selection
+		want    string // empty if it is refused
+		message string // a part of the error or the warnings; empty if there are none
+	}{
+		{"per-5-minutes.csv", Selection{}, "every 5m: 100 200 50", ""},
+		{"kops-heading.csv", Selection{}, "every 10s: 1500 2000 1000", ""},
+		{"name-zookeeper-m1.csv", Selection{}, "every 15s: 100 200 50", ""},
+		{"name-prod-ms.csv", Selection{}, "every 15s: 100 200 50", ""},
+		{"count-per-minute.csv", Selection{}, "every 1m: 6000 12000 3000", "--rate-scale 1/60"},
+		{"count-per-minute.csv", Selection{Scale: 2}, "every 1m: 12000 24000 6000", "--rate-scale 1/60"},
+		{"count-per-minute.csv", Selection{Scale: 1.0 / 60}, "every 1m: 100 200 50", ""},
+		{"date,value\n2026-01-01,9\n2026-01-02,7", Selection{}, "every 24h: 9 7", "--rate-scale 1/86400"},
+		{"grafana-milli.csv", Selection{}, "every 15s: 2.5 0.4 1200", ""},
+		{"locust-history.csv", Selection{}, "every 1s: 100 200 50", ""},
+		{"locust-history.csv", Selection{Column: "sum"}, "", "already a total"},
+		{locust, Selection{}, "every 1s: 3 5", ""},
+		{locust, Selection{Column: "GET /a"}, "every 1s: 1 2", ""},
+		{"t,avg_latency_ms,throughput\n0,5,90\n1,6,80", Selection{}, "every 1s: 90 80", ""},
+		{"Requests per minute\nt,kops\n0,6\n1,3", Selection{}, "every 1s: 100 50", ""},
+		{"Report per team\nt,rate\n0,6\n1,3", Selection{}, "every 1s: 6 3", "was not read as a unit"},
+		{"cloudwatch-cli.json", Selection{}, "every 1m: 100 200 50", ""},
+
+		{"two-series.csv", Selection{}, "", `"cart", "search"`},
+		{"two-series.csv", Selection{Column: "basket"}, "", `"cart", "search"`},
+		{"two-series.csv", Selection{Column: "Cart"}, "every 15s: 60 150 20", ""},
+		{"two-series.csv", Selection{Column: "sum"}, "every 15s: 100 200 50", ""},
+		{"Time,200,500\n0,9,1\n1,5,2", Selection{Column: "500"}, "every 1s: 1 2", ""},
+		{"t,reads/s,writes/min\n0,9,60\n1,5,120", Selection{Column: "sum"}, "every 1s: 10 7", ""},
+		{"t,a,b\n0,1,\n1,,1\n2,1,\n3,,1", Selection{Column: "sum"}, "", "their times differ"},
+		{pods, Selection{Column: "pod=b"}, "every 1s: 10 5", "a store is down"},
+		{pods, Selection{Column: "sum"}, "every 1s: 3 12 6", "count as 0"},
+
+		{"one-missed-sample.csv", Selection{}, "every 1s: 100 200 150 150 120 50", "for 1s in all, first at line 5"},
+		{"one-missed-sample.csv", Selection{Length: 2 * time.Second}, "every 1s: 100 200", ""},
+		{"t,r\n0,5\n1,\n2,NaN\n3,4", Selection{}, "every 1s: 5; every 2s: 5; every 1s: 4", "the previous rate holds"},
+		{gapped, Selection{Length: 3 * time.Second}, "every 1s: 5 6 4", ""},
+		{gapped, Selection{Length: 4 * time.Second}, "", "5:1: there is a gap of 57s"},
+		{gapped, Selection{From: Peak, Length: 2 * time.Second}, "every 1s: 9 8", ""},
+
+		{"three-days.csv", Selection{}, "", "longer than 48h"},
+		{"three-days.csv", Selection{Length: 10 * time.Second}, "every 10s: 100", ""},
+		{"three-days.csv", Selection{From: Peak}, "", "-d 10m"},
+		{"three-days.csv", Selection{From: "1d12h"}, "every 12h: 200; every 24h: 50", ""},
+		{"three-days.csv", Selection{From: "2026-02-05"}, "every 24h: 50", ""},
+		{"three-days.csv", Selection{From: "3d"}, "", "outside the trace"},
+		{"three-days.csv", Selection{From: "noon"}, "", `such as "2026-02-03 00:00"`},
+		{"three-days.csv", Selection{From: "71h", Length: 2 * time.Hour}, "", "lasts 1h"},
+		{"locust-history.csv", Selection{From: "1770105601"}, "every 1s: 200 50", ""},
+		{"locust-history.csv", Selection{From: "2026-02-03T08:00:02Z"}, "every 1s: 50", ""},
+		{dated, Selection{From: "03/04/2026 23:59:30"}, "every 30s: 3; every 1m: 2 1.5", ""},
+		{dated, Selection{From: "00:01"}, "every 1m: 1.5", ""},
+	} {
+		text := c.file
+		if data, err := os.ReadFile("testdata/" + c.file); err == nil {
+			text = string(data)
+		}
+		trace, reading, err := readPart(text, c.s)
+		message := fmt.Sprint(err)
+		if err == nil {
+			message = strings.Join(reading.Warnings, "\n")
+		}
+		if trace.String() != c.want || !strings.Contains(message, c.message) || (c.message == "" && message != "") {
+			t.Errorf("%q with %+v: got %q and %q, want %q and %q", c.file, c.s, trace, message, c.want, c.message)
+		}
+	}
+}
+
+func TestPeakAgreesWithExhaustiveSearch(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	for range 500 {
+		text := "every 1s: 1"
+		for range rng.IntN(8) {
+			text += fmt.Sprintf("; every %ds: %d", 1+rng.IntN(5), rng.IntN(6))
+		}
+		trace, _ := Parse(text)
+		length := time.Duration(1+rng.IntN(int(trace.Length().Seconds()))) * time.Second
+		want, most := time.Duration(0), 0.0
+		for from := time.Duration(0); from+length <= trace.Length(); from += time.Second / 2 {
+			if mean, _ := trace.Rates(from, from+length); mean > most {
+				want, most = from, mean
+			}
+		}
+		if got := recordingOf(trace).busiest(length); got != want {
+			t.Fatalf("the busiest %v of %q start at %v, not %v", length, text, want, got)
+		}
+	}
+}
+
+func TestPartOfLongFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("parses several megabytes")
+	}
+	var text strings.Builder
+	for i := range MaxRows + 2 { // more than a month
+		fmt.Fprintf(&text, "%d,%d\n", 15*i, i%7+i/MaxRows*100)
+	}
+	trace, _, err := readPart(text.String(), Selection{From: Peak, Length: 30 * time.Second})
+	if trace.String() != "every 15s: 103 104" {
+		t.Errorf("got %v and the error %v", trace, err)
+	}
+}
+
+func TestHugeTableIsRefusedAtOnce(t *testing.T) {
+	data := []byte(strings.Repeat(strings.Repeat("1,", 999)+"1\n", 10_000))
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	_, err := parseFile(data, "")
+	runtime.ReadMemStats(&after)
+	if used := int(after.TotalAlloc - before.TotalAlloc); !strings.Contains(fmt.Sprint(err), "too large") || used > 3*len(data) {
+		t.Errorf("got the error %v after allocating %d bytes", err, used)
+	}
+}
+
+func TestParseScale(t *testing.T) {
+	for text, want := range map[string]float64{"2": 2, "0.5": 0.5, "3/4": 0.75, "0": 0, "-1/-2": 0, "1/0": 0, "NaN": 0, "2/x": 0} {
+		if got, err := ParseScale(text); got != want || (err != nil) != (want == 0) {
+			t.Errorf("%s: got %v and the error %v", text, got, err)
+		}
+	}
+}

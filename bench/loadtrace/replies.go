@@ -1,0 +1,113 @@
+package loadtrace
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/support/sheet"
+)
+
+// reply holds the fields of all supported kinds of JSON.
+type reply struct {
+	// Prometheus's /api/v1/query_range
+	Error    string
+	Warnings []string
+	Data     struct {
+		ResultType string
+		Result     []struct {
+			Metric map[string]string
+			Values [][2]json.RawMessage // seconds since 1970, and the value
+		}
+	}
+
+	// aws cloudwatch get-metric-statistics
+	Label      string
+	Datapoints []struct {
+		Timestamp, Sum, Average json.RawMessage
+		Unit                    string
+	}
+}
+
+// parseReply reads a reply of Prometheus or CloudWatch.
+func parseReply(data []byte) (*contents, error) {
+	var r reply
+	position := cursor{rest: data, Cell: fileStart}
+	err := json.Unmarshal(data, &r)
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		position.advance(int(syntax.Offset) - 1)
+		return nil, position.Errorf("the JSON is not valid: %v", err)
+	}
+	switch {
+	case r.Error != "":
+		return nil, fileStart.Errorf("the query failed: %.200q", r.Error)
+	case err != nil || (r.Data.ResultType != "matrix" && r.Datapoints == nil):
+		return nil, fileStart.Errorf("this JSON is not the reply of Prometheus's /api/v1/query_range " +
+			"or of aws cloudwatch get-metric-statistics; use one of them, or export CSV")
+	}
+	c := &contents{separator: ',', unordered: r.Datapoints != nil}
+	for _, warning := range r.Warnings {
+		c.warnings = append(c.warnings, fmt.Sprintf("data may be missing, because Prometheus warned: %.200q", warning))
+	}
+	for _, result := range r.Data.Result {
+		var s series
+		for _, name := range slices.Sorted(maps.Keys(result.Metric)) {
+			s.label += " " + name + "=" + result.Metric[name]
+		}
+		for _, pair := range result.Values {
+			position.addSample(&s, pair[0], pair[1])
+		}
+		c.series = append(c.series, s)
+	}
+	metric := series{label: r.Label}
+	for _, point := range r.Datapoints {
+		switch {
+		case point.Sum != nil && (cmp.Or(point.Unit, "None") == "None" || point.Unit == "Count"):
+			metric.values.heading.Text, metric.counts = "Sum", true
+			position.addSample(&metric, point.Timestamp, point.Sum)
+		case point.Average != nil && point.Unit == "Count/Second":
+			metric.values.heading.Text = point.Unit
+			position.addSample(&metric, point.Timestamp, point.Average)
+		default:
+			return nil, fileStart.Errorf("the data points are neither the Sum of a Count nor the Average of a Count/Second; " +
+				"export a count of requests with --statistics Sum")
+		}
+	}
+	c.series = slices.DeleteFunc(append(c.series, metric), func(s series) bool { return s.times.cells == nil })
+	if len(c.series) == 0 {
+		return nil, fileStart.Errorf("the reply has no values; check the metric and the time range of the query")
+	}
+	return c, nil
+}
+
+// cursor is a position in a file that only moves forward.
+type cursor struct {
+	sheet.Cell
+	rest []byte
+}
+
+// advance moves c by n bytes, unless n is negative.
+func (c *cursor) advance(n int) {
+	for ; n > 0 && len(c.rest) > 0; n-- {
+		c.Column++
+		if c.rest[0] == '\n' {
+			c.Line, c.Column = c.Line+1, 1
+		}
+		c.rest = c.rest[1:]
+	}
+}
+
+// addSample moves c to the next sample, and appends that to s.
+func (c *cursor) addSample(s *series, at, value json.RawMessage) {
+	c.advance(bytes.Index(c.rest, at))
+	c.Text = strings.Trim(string(at), `"`)
+	s.times.cells = append(s.times.cells, c.Cell)
+	c.Text = strings.Trim(string(value), `"`)
+	s.values.cells = append(s.values.cells, c.Cell)
+	c.advance(len(at))
+}

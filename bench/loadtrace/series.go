@@ -1,0 +1,190 @@
+package loadtrace
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/sheet"
+)
+
+// sum is the name of the sum of all series, unless one of them has that name.
+const sum = "sum"
+
+var (
+	// allRequests matches the headings that load generators give their total rate, beside latencies and failures.
+	allRequests = regexp.MustCompile(`(?i)^((requests|reqs?|ops)(/| per )(s|sec|second)|[qrt]ps|throughput( ?\(.*\))?)$`)
+	// Headings without a unit may still say whether their values are rates or counts.
+	rateHeading  = regexp.MustCompile(`(?i)rate|throughput`)
+	countHeading = regexp.MustCompile(`(?i)(\b|_)(` + nouns + `|total|sum|number)(\b|_)|(?-i)Count`)
+)
+
+// locustTotal is the label of the rows in which Locust adds up all requests.
+const locustTotal = "Aggregated"
+
+// contents holds the series of a file of any format. Their cells have not been interpreted yet.
+type contents struct {
+	series    []series
+	title     string // the text above the header
+	separator rune
+	unordered bool     // the format does not keep the samples in order of time
+	warnings  []string // that the file itself has
+}
+
+// series is a column of values with their times.
+type series struct {
+	label         string // tells it from other series with the same heading
+	times, values column
+	counts        bool // the format says that each value counts the commands of one step
+}
+
+func (s series) name() string { return strings.TrimSpace(s.label + " " + s.values.heading.Text) }
+
+func (s series) isTotal() bool {
+	return s.label == locustTotal || summaryLabel.MatchString(s.name()) || allRequests.MatchString(s.name())
+}
+
+// choose returns the series that a value of --rate-column selects. Only the sum has more than one.
+func (c *contents) choose(name string) ([]series, error) {
+	chosen := c.series
+	narrow := func(match func(series) bool) bool {
+		matching := lists.Filter(chosen, match)
+		if matching != nil {
+			chosen = matching
+		}
+		return matching != nil
+	}
+	switch {
+	case name == "", narrow(func(s series) bool { return strings.EqualFold(s.name(), name) }):
+	case name == sum:
+		if total := lists.Find(chosen, series.isTotal); total != nil && len(chosen) > 1 {
+			return nil, fileStart.Errorf("the series cannot be added up, because %q is already a total; "+
+				"name it with --rate-column", total.name())
+		}
+		return chosen, nil
+	case !narrow(func(s series) bool { return strings.Contains(s.name(), name) }):
+		return nil, fileStart.Errorf("--rate-column %q is not in the file, which has %s", name, listNames(chosen))
+	}
+	narrow(func(s series) bool { return allRequests.MatchString(s.values.heading.Text) })
+	narrow(func(s series) bool { return s.label == locustTotal })
+	if len(chosen) > 1 {
+		return nil, fileStart.Errorf("%d series could be the rates: %s; choose one with --rate-column NAME, "+
+			"or add them all up with --rate-column sum", len(chosen), listNames(chosen))
+	}
+	return chosen, nil
+}
+
+func listNames(all []series) string {
+	const most = 20
+	names := lists.Map(all[:min(len(all), most)], func(s series) string { return fmt.Sprintf("%.200q", s.name()) })
+	if len(all) > most {
+		names = append(names, "...")
+	}
+	return strings.Join(names, ", ")
+}
+
+// read interprets the series that name selects.
+func (c *contents) read(name string) (*recording, error) {
+	chosen, err := c.choose(name)
+	if err != nil {
+		return nil, err
+	}
+	numbers := lists.FlatMap(chosen, func(s series) []sheet.Cell { return s.values.cells })
+	anyValue := func(_, _ string) bool { return true }
+	decimal, err := sheet.DecimalMark(append(numbers, chosen[0].times.cells...), c.separator, "numbers", anyValue)
+	if err != nil {
+		return nil, err
+	}
+	r := &recording{Reading: Reading{Column: chosen[0].name(), Warnings: c.warnings}}
+	var all [][]sample
+	for _, s := range chosen {
+		samples, err := c.readSeries(s, decimal, r)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, samples)
+	}
+	samples := all[0]
+	if len(all) > 1 {
+		r.Column = fmt.Sprintf("sum of %d series", len(all))
+		if samples, err = addUp(all); err != nil {
+			return nil, err
+		}
+	}
+	return r, r.setRows(samples)
+}
+
+// readSeries returns the samples of s in order of time, and notes in r how it has read them.
+func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample, error) {
+	times, parseTime, err := readTimes(s.times, decimal)
+	if err != nil {
+		return nil, err
+	}
+	r.parseTime = parseTime
+	samples := make([]sample, len(times))
+	for i, at := range times {
+		samples[i] = sample{at: at, cell: &s.times.cells[i], value: &s.values.cells[i]}
+	}
+	if err := order(samples, c.unordered); err != nil {
+		return nil, err
+	}
+
+	heading := s.values.heading
+	plain, isClear := unitOfHeading(heading.Text) // the unit of plain numbers
+	if isClear && plain.period == 0 {
+		if ofTitle, ok := unitOfHeading(c.title); ok {
+			plain = plain.or(ofTitle)
+		} else { // A title is free text, so it may not be about the unit at all.
+			r.Warnings = []string{fmt.Sprintf("the title %.80q was not read as a unit; if it is one, use --rate-scale", c.title)}
+		}
+	}
+	if s.counts && len(samples) > 1 {
+		plain.period = slices.Min(intervals(samples)) // The longer ones are gaps.
+		r.Step = plain.period
+	}
+	units := map[string]unit{} // Parsing one is slow, and a column has few.
+	hasPlain, allWhole := false, true
+	for _, sample := range lists.Pointers(samples) {
+		if sample.missing = isMissing(*sample.value); sample.missing {
+			continue
+		}
+		value, suffix, isNumber := readNumber(sample.value.Text, decimal)
+		u, isUnit := units[suffix]
+		if !isUnit {
+			u, isUnit = unitOfCell(suffix)
+			units[suffix] = u
+		}
+		if !isNumber || !isUnit {
+			return nil, sample.value.Errorf("%.40q is not a rate of commands, such as 1500, 1.5k/s or 1.5K req/s", sample.value.Text)
+		}
+		sample.rate = u.rate(value)
+		if u.period == 0 {
+			sample.rate = plain.rate(sample.rate)
+			hasPlain = true
+		}
+		allWhole = allWhole && value == math.Trunc(value)
+	}
+	if hasPlain && !isClear {
+		return nil, heading.Errorf("cannot tell the unit of the rates from %.80q; "+
+			"change that text to a unit such as requests/s, kops/s or requests per 5 minutes", heading.Text)
+	}
+
+	description := "the units in its cells"
+	if hasPlain {
+		description = plain.String()
+	}
+	if r.Unit = cmp.Or(r.Unit, description); r.Unit != description {
+		r.Unit = "the unit of each series"
+	}
+	if hasPlain && plain.period == 0 && !rateHeading.MatchString(s.name()) {
+		step, _ := usualStep(samples)
+		// A mean over a minute or more is rarely a whole number.
+		r.mayCount = r.mayCount || countHeading.MatchString(s.name()) || (allWhole && step >= time.Minute)
+	}
+	return samples, nil
+}
