@@ -405,7 +405,9 @@ class Page {
     get("list").replaceChildren(...flags.map((f) => make("li", {}, make("span", {}, f[0] === "fault" ? f[1] : `${f[0]} ${f[1]}`),
       button("Remove", () => this.change(this.with(f[0], this.values(f[0]).filter((v) => v !== f[1]))), { "aria-label": `Remove: ${f[1]}` }))));
     get("none").hidden = flags.length > 0;
-    get("command").textContent = this.traces.map((t) => t.command).filter((c, i, all) => all.indexOf(c) === i).join("\n");
+    const commands = this.traces.map((t) => t.command).filter((c, i, all) => all.indexOf(c) === i).join("\n");
+    const parts = commands.split(/( )(--[\w-]+)/); // Browsers would break a flag after its dashes.
+    get("command").replaceChildren(...parts.map((part) => part.startsWith("--") ? make("span", {}, part) : part));
   }
 
   /**

@@ -126,6 +126,18 @@ func Number(x float64) string {
 	return strconv.FormatFloat(x, 'f', 2-int(math.Floor(math.Log10(a))), 64)
 }
 
+// Prefixed shows a count or a rate with up to three digits and a decimal prefix: 950, 12k, 1.5M.
+func Prefixed(v float64) string {
+	size, unit := 1.0, ""
+	for i, prefix := range []string{"k", "M", "G", "T"} {
+		if power := math.Pow10(3 * (i + 1)); v >= power*(1-1e-9) {
+			size, unit = power, prefix
+		}
+	}
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v/size, 'g', 3, 64), 64)
+	return strconv.FormatFloat(rounded, 'f', -1, 64) + unit
+}
+
 // FourDigits rounds a rate from a live run to four significant digits, because further digits are
 // noise.
 func FourDigits(x float64) float64 {
@@ -149,12 +161,14 @@ const (
 	PerSecond   Unit = "1/s"
 	Bytes       Unit = "B"
 	One         Unit = "1"
-	Whole       Unit = "n"   // a whole number, shown with all of its digits
-	Share       Unit = "%"   // a fraction: 0.05 is 5%
-	Quantile    Unit = "q"   // a fraction, with enough digits to distinguish it from 0 and 1: 0.9995 is 99.95%
-	Ratio       Unit = "x"   // of two values: 1.083
-	Change      Unit = "+%"  // relative: 0.123 is +12.3%
-	Instant     Unit = "t"   // nanoseconds since the start of a run
+	Whole       Unit = "n"  // a whole number, shown with all of its digits
+	Share       Unit = "%"  // a fraction: 0.05 is 5%
+	Quantile    Unit = "q"  // a fraction, with enough digits to distinguish it from 0 and 1: 0.9995 is 99.95%
+	Ratio       Unit = "x"  // of two values: 1.083
+	Change      Unit = "+%" // relative: 0.123 is +12.3%
+	Instant     Unit = "t"  // nanoseconds since the start of a run
+	BitRate     Unit = "bit/s"
+	ByteRate    Unit = "B/s"
 	Bar         Unit = "bar" // a fraction, drawn as a bar and not written
 	Sparkline   Unit = "~"   // several values, drawn as a small curve and not written
 )
@@ -180,6 +194,8 @@ func (u Unit) Format(v float64) string {
 		return quantile(v)
 	case Whole:
 		return Count(uint64(v))
+	case BitRate, ByteRate:
+		return Prefixed(v) + string(u)
 	case Instant:
 		return Seconds(int64(v))
 	}

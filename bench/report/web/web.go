@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -44,7 +45,16 @@ var (
 
 var style = Colors + rules
 
-var pageTemplate = template.Must(template.New("page").Parse(Head + source))
+var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{"prose": prose}).Parse(Head + source))
+
+// flagName matches a flag and the character before it. The limit on its length lets it fit on a narrow screen.
+var flagName = regexp.MustCompile(`(^|[^\w-])(--?[a-z][a-z0-9-]{0,30})`)
+
+// prose escapes a text and marks its flags, because browsers would otherwise break lines after their dashes.
+func prose(text any) template.HTML {
+	escaped := template.HTMLEscapeString(fmt.Sprint(text))
+	return template.HTML(flagName.ReplaceAllString(escaped, `$1<span class="whole">$2</span>`))
+}
 
 // policy returns a content security policy that allows only the style sheet and the given script.
 func policy(script string) string {

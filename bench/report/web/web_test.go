@@ -168,3 +168,9 @@ func TestCells(t *testing.T) {
 	}}}}})
 	inOrder(t, page, ">a</th>", `<rect class="bar s0" width="25"`, `<path class="curve s0" d="M1 7l49-6l49 3"/>`, `<th scope="row" colspan="3"> <small>slow disk</small></th>`, ">b</th>")
 }
+
+func TestFlagsStayWhole(t *testing.T) {
+	text := doc.Text("<b>A warm-up needs --sync-latency (or -d).")
+	page := written(t, &doc.Document{Sections: []doc.Section{{Blocks: []doc.Block{text}}}})
+	inOrder(t, page, `&lt;b&gt;A warm-up needs <span class="whole">--sync-latency</span> (or <span class="whole">-d</span>).`)
+}

@@ -52,8 +52,8 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		d.Title += ": " + doc.And(names)
 	}
 	top := doc.Section{Summary: true}
-	alarms := append(invalidRuns(runs), missed(files)...)
-	top.Add(alarms, safetyFacts(runs))
+	invalid, unmet := invalidRuns(runs), missed(files)
+	top.Add(slices.Concat(invalid, unmet), safetyFacts(runs))
 	top.Add(opening(runs, nil, "").Blocks...)
 	top.Add(interruption(files, runs), followed(files))
 	top.Add(diagnoses(runs)...)
@@ -75,8 +75,12 @@ func Runs(files []RunFile) (*doc.Document, error) {
 			d.Sections = append(d.Sections, s)
 		}
 	}
-	if len(alarms) > 0 {
+	if len(invalid) > 0 { // The sections that explain a failure come first.
 		add("Correctness", checks(runs)...)
+	}
+	expected := lists.FlatMap(files, func(f RunFile) []doc.Block { return expectations(f.File) })
+	if len(unmet) > 0 {
+		add("Expectations", expected...)
 	}
 	add("Capacity", searched.Figure(), searched.Table())
 	addEvents := func() {
@@ -84,7 +88,9 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		add("Periods", periodsOfRuns(runs)...)
 		add("Failures", failures(runs)...)
 	}
-	eventful := slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run)+len(r.Operations) > 0 })
+	eventful := slices.ContainsFunc(runs, func(r namedRun) bool {
+		return applied(r.Run)+len(r.Operations) > 0 || r.file.config.RateTrace != nil
+	})
 	if eventful {
 		addEvents()
 	}
@@ -101,11 +107,11 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	add("Regions", append(regionsOfRuns(runs), roundTripsOfRuns(runs)...)...)
 	add("Costs", costsOfRuns(runs))
 	add("Metrics", metricsOfRuns(runs)...)
-	if len(alarms) == 0 {
+	if len(invalid) == 0 {
 		add("Correctness", checks(runs)...)
 	}
-	for i := range files {
-		add("Expectations", expectations(files[i].File)...)
+	if len(unmet) == 0 {
+		add("Expectations", expected...)
 	}
 	for i := range runs {
 		d.Sections = append(d.Sections, runDetails(&runs[i]))

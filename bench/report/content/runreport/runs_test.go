@@ -219,3 +219,19 @@ func TestFewSamplesWarning(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+func TestMissedExpectationComesFirst(t *testing.T) {
+	for _, met := range []bool{false, true} {
+		files := fileOf(single())
+		cfg := contenttest.WithoutDelay()
+		files[0].Config = cfg.JSON()
+		files[0].Expectations = []result.Expectation{{Protocol: "raft", Seed: 42, Threshold: "response.p99<=1ms", Met: met}}
+		d, err := Runs(files)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if first := d.Sections[1].Name; (first == "Expectations") == met {
+			t.Errorf("met is %v, and the first section is %s", met, first)
+		}
+	}
+}

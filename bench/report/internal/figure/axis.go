@@ -44,6 +44,8 @@ func newAxis(a doc.Axis, vertical bool, values ...[]float64) *axis {
 		unit, x.tick = "%", .01
 	case doc.Bytes:
 		unit = "B"
+	case doc.BitRate, doc.ByteRate:
+		unit, x.tick = "M"+string(a.Unit), 1e6
 	case doc.PerSecond:
 		unit = "per second"
 	}

@@ -67,7 +67,8 @@ func Chart(tables []*doc.Table, id string) Drawing {
 		}
 	}
 	c.groups = slices.DeleteFunc(c.groups, func(g group) bool { return len(g.rows) == 0 })
-	if len(c.groups) == 0 {
+	hasChange := slices.ContainsFunc(values(c.groups), func(v float64) bool { return v != 0 })
+	if len(c.groups) == 0 || c.axis.Unit == doc.Change && !hasChange {
 		return Drawing{}
 	}
 	if len(c.groups) == 1 && !c.isBars() {
@@ -247,10 +248,8 @@ func (k *chart) draw(c *canvas) {
 	if k.kind != doc.Bars {
 		all, padding := values(k.groups), 0.0
 		if k.kind == doc.Changes {
-			all, padding = append(all, k.neutral()), .02
-		}
-		if k.axis.Scale == doc.Log { // a minimum range keeps ratios near 1 from looking large
-			all = append(all, .98, 1.02)
+			const leastRange = .02 // keeps tiny changes from looking large
+			all, padding = append(all, k.neutral()-leastRange, k.neutral()+leastRange), .02
 		}
 		shared = newAxis(k.axis, false, all)
 		shared.lay(left, right, padding, .02)

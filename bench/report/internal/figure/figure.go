@@ -262,9 +262,9 @@ func (p *plot) draw(c *canvas) {
 		}
 		repeatsLanes := i > 0 && len(p.panels) > maxAnnotated && sameSpans(panel.lanes, p.panels[i-1].lanes)
 		if !repeatsLanes {
-			for _, events := range panel.periods(x) {
+			for _, events := range panel.periods(x, c.W) {
 				y += laneHeight
-				c.lane(events, x, y+2)
+				c.lane(events, y+2)
 			}
 		}
 		for _, l := range panel.outages {

@@ -322,3 +322,34 @@ func TestLanes(t *testing.T) {
 		t.Errorf("lanes at %q in\n%s", y, w)
 	}
 }
+
+// TestLabelOfShortEvent checks that the label of a short event does not reach over the bar of the next one.
+func TestLabelOfShortEvent(t *testing.T) {
+	wide, narrow := drawn(t, &doc.Figure{
+		Panels: []doc.Panel{{Curves: []doc.Curve{{X: []float64{0, 13}, Y: []float64{1, 1}}}}},
+		Lanes:  []doc.Lane{{Spans: []doc.Span{{Name: "transfer", From: .9, To: .94}, {Name: "crash", From: 1, To: 2}}}},
+	})
+	for _, svg := range []string{wide, narrow} {
+		y := regexp.MustCompile(`<text class="note" x="[^"]*" y="([^"]*)"`).FindAllStringSubmatch(svg, -1)
+		if len(y) != 2 || y[0][1] == y[1][1] {
+			t.Errorf("labels at %q, want two in separate lanes", y)
+		}
+	}
+}
+
+// TestAxisWithoutRange checks that no axis magnifies values that are all 0, or nearly so.
+func TestAxisWithoutRange(t *testing.T) {
+	changes := func(by float64) string {
+		return string(Chart([]*doc.Table{{
+			Chart: doc.Chart{Kind: doc.Changes}, Columns: []doc.Column{{}, {}},
+			Rows: [][]doc.Cell{{doc.Words("p99"), {Value: by, Unit: doc.Change}}},
+		}}, "c").Wide)
+	}
+	if none, tiny := changes(0), changes(1e-7); none != "" || !strings.Contains(tiny, ">−2") {
+		t.Errorf("without a change: %s\nwith a tiny one: %s", none, tiny)
+	}
+	zeros, _ := drawn(t, &doc.Figure{Panels: []doc.Panel{{Curves: []doc.Curve{{X: []float64{1, 2}, Y: []float64{0, 0}}}}}})
+	if strings.Contains(zeros, "0.0000") {
+		t.Error(zeros)
+	}
+}

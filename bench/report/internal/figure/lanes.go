@@ -12,42 +12,67 @@ import (
 // laneHeight is the height of a lane above a panel, with its labels.
 const laneHeight = 19
 
-// periods arranges the events of a panel that last for some time in lanes, so that none overlaps another in its
-// lane.
-func (p *panel) periods(x *axis) (lanes [][]doc.Span) {
-	var all []doc.Span
+// maxLabeledLanes is the number of lanes beyond which none is added only to make room for a label.
+const maxLabeledLanes = 4
+
+// period is an event that lasts for some time, in the coordinates of the canvas.
+type period struct {
+	from, to           float64 // its bar
+	label              string  // may be empty
+	labelFrom, labelTo float64
+}
+
+// collides reports whether two periods need separate lanes. A label must not reach over the bar of another kind of
+// event, because it would seem to name that.
+func (a period) collides(b period) bool {
+	if a.label == b.label {
+		return a.from < b.to && b.from < a.to
+	}
+	return a.labelFrom < max(b.to, b.labelTo) && b.labelFrom < max(a.to, a.labelTo)
+}
+
+// periods arranges the events of a panel that last for some time in lanes, on a canvas of the given width. If there
+// is no room for all labels, the longest events get them.
+func (p *panel) periods(x *axis, width float64) (lanes [][]period) {
+	const noteScale, gap, letters = .86, 6, 60
+	var all []period
 	for _, l := range p.lanes {
 		for _, s := range l.Spans {
 			if s.Sign == 0 && s.From < s.To && x.Shows(s.From) && x.Shows(s.To) && x.pos(s.From) <= x.to {
-				s.Name = cmp.Or(s.Name, l.Name)
-				all = append(all, s)
+				e := period{from: max(x.pos(s.From), x.at), to: min(x.pos(s.To), x.to), label: clip(cmp.Or(s.Name, l.Name), letters)}
+				length := textWidth(e.label) * noteScale
+				e.labelFrom = min(e.from, width-length)
+				e.labelTo = e.labelFrom + length + gap
+				all = append(all, e)
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b doc.Span) int { return cmp.Compare(a.From, b.From) })
-	for _, s := range all {
-		free := slices.IndexFunc(lanes, func(lane []doc.Span) bool { return lane[len(lane)-1].To <= s.From })
+	slices.SortStableFunc(all, func(a, b period) int { return cmp.Compare(math.Round(b.to-b.from), math.Round(a.to-a.from)) })
+	for _, e := range all {
+		hasRoom := func(lane []period) bool { return !slices.ContainsFunc(lane, e.collides) }
+		if len(lanes) >= maxLabeledLanes && !slices.ContainsFunc(lanes[:maxLabeledLanes], hasRoom) && e.labelTo > e.to {
+			e.label, e.labelFrom, e.labelTo = "", e.from, e.from
+		}
+		free := slices.IndexFunc(lanes, hasRoom)
 		if free < 0 {
 			free = len(lanes)
 			lanes = append(lanes, nil)
 		}
-		lanes[free] = append(lanes[free], s)
+		lanes[free] = append(lanes[free], e)
 	}
 	return lanes
 }
 
-// lane draws events as bars that end at height y. It labels those that have room.
-func (c *canvas) lane(events []doc.Span, x *axis, y float64) {
-	const thick, noteScale = 4, .86
+// lane draws events as bars that end at height y. Events with the same label share it if they are close.
+func (c *canvas) lane(events []period, y float64) {
+	const thick = 4
 	named := math.Inf(-1) // the right edge of the last label
-	for _, s := range events {
-		from, to := max(x.pos(s.From), x.at), min(x.pos(s.To), x.to)
-		c.rect("lane", from, y-thick, max(to-from, 1.5), thick)
-		text := clip(s.Name, 40)
-		width := textWidth(text) * noteScale
-		if at := min(from, c.W-width); at > named {
-			c.text("note", "start", at, y-thick-3, text)
-			named = at + width + 6
+	slices.SortFunc(events, func(a, b period) int { return cmp.Compare(a.from, b.from) })
+	for _, e := range events {
+		c.rect("lane", e.from, y-thick, max(e.to-e.from, 1.5), thick)
+		if e.label != "" && e.labelFrom >= named {
+			c.text("note", "start", e.labelFrom, y-thick-3, e.label)
+			named = e.labelTo
 		}
 	}
 }

@@ -136,7 +136,7 @@ func (a *axis) name(v float64) string {
 		if v == 0 {
 			return "0"
 		}
-		return amount(v) + "/s"
+		return doc.Prefixed(v) + "/s"
 	}
 	return a.of.Format(v)
 }
@@ -147,17 +147,6 @@ func duration(ns float64) string {
 		return strconv.FormatFloat(ns/1e9, 'g', 3, 64) + "s"
 	}
 	return workload.FormatDuration(time.Duration(math.Round(ns)))
-}
-
-// amount names a count or rate: 950, 12k, 1.5M.
-func amount(v float64) string {
-	size, unit := 1.0, ""
-	for i, prefix := range []string{"k", "M", "G", "T"} {
-		if power := math.Pow10(3 * (i + 1)); v >= power*(1-1e-9) {
-			size, unit = power, prefix
-		}
-	}
-	return strconv.FormatFloat(round3(v/size), 'f', -1, 64) + unit
 }
 
 // round3 keeps three digits.

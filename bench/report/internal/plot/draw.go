@@ -346,7 +346,8 @@ func lane(l *doc.Lane, x *axis, cols int) string {
 	b := []rune(strings.Repeat(" ", cols))
 	at := func(v float64) int { return min(max(int(x.at(v)*float64(cols)+1e-9), 0), cols-1) }
 	for _, s := range l.Spans {
-		from, to := at(s.From), at(s.To-1)
+		last := s.To - min(1, (s.To-s.From)/1000) // To is exclusive, and an axis of shares has no whole units.
+		from, to := at(s.From), at(last)
 		switch {
 		case s.Sign != 0:
 			for c := from; c <= to; c++ {

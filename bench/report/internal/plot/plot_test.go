@@ -269,7 +269,7 @@ func TestSpark(t *testing.T) {
 
 func TestAmount(t *testing.T) {
 	for v, want := range map[float64]string{0: "0", 7: "7", 950: "950", 1000: "1k", 12_345: "12.3k", 1.5e6: "1.5M", 999.9999999999: "1k"} {
-		if got := amount(v); got != want {
+		if got := doc.Prefixed(v); got != want {
 			t.Errorf("%v: %s, want %s", v, got, want)
 		}
 	}

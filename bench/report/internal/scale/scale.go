@@ -62,7 +62,7 @@ func Fit(a doc.Axis, vertical bool, logRatio float64, values ...float64) Scale {
 		s.include(v)
 	}
 	switch width := s.hi - s.lo; {
-	case width < 0: // no values
+	case width < 0, s.Kind == doc.Linear && s.lo == 0 && s.hi == 0: // no values, or only zeros
 		s.lo, s.hi = 0, 1
 	case width > 0:
 	case s.Kind == doc.Linear: // a single value goes in the middle
