@@ -30,6 +30,7 @@ const (
 	simPrecision  = 0.02
 	findRange     = "rate=1k/s..10M/s"
 	freeRange     = "rate=1k/s..64k/s" // without a cost model, higher rates add no information
+	scaleRange    = "rate-scale=1..20"
 )
 
 // sweeping holds the arguments of consbench sweep.
@@ -72,7 +73,7 @@ SETTING is a flag name without the dashes. VALUES is a list or a numeric range:
 The first --over is the x-axis. A second --over draws one curve for each of its
 values. If you omit --over, --find-max searches rate=1k..10M. In a simulation
 without --cost or --bandwidth, nothing limits throughput, so the default range
-is only rate=1k..64k.
+is only rate=1k..64k. With --rate-file, it is rate-scale=1..20.
 `
 
 const sweepEnding = `

@@ -28,10 +28,12 @@ func kindOf(setting string) (sweep.Kind, error) {
 		return 0, fmt.Errorf("%q is not a setting%s", setting, cmp.Or(suggest.Hint(setting, names), ": use the name of a flag of run, such as rate or clients"))
 	case o.ExcludedFrom(config.InAxis) != nil:
 		return 0, fmt.Errorf("%s cannot be swept: %s", setting, o.ExcludedFrom(config.InAxis).Reason)
+	case o.Name == "disk-bandwidth":
+		return sweep.ByteRate, nil
 	}
 	return map[string]sweep.Kind{
 		"number": sweep.Whole, "rate": sweep.Rate, "size": sweep.Size, "duration": sweep.Duration, "probability": sweep.Share, "percent": sweep.Share,
-		"bandwidth": sweep.Bandwidth,
+		"bandwidth": sweep.Bandwidth, "factor": sweep.Factor,
 	}[o.Value(new(config.Config)).Type()], nil // any other type is sweep.Word
 }
 
@@ -68,7 +70,9 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	}
 	if len(k.over) == 0 && len(k.objective) > 0 {
 		over := findRange
-		if !base.RanksThroughput() {
+		if base.RateTrace != nil {
+			over = scaleRange
+		} else if !base.RanksThroughput() {
 			over = freeRange
 		}
 		k.AssignFlag("over", over)

@@ -42,7 +42,7 @@ const NoteNoCostModel = "This simulation has no cost model, so load adds no late
 // SweepAxis is a setting that is swept.
 type SweepAxis struct {
 	Setting string   `json:"setting"` // name of the flag
-	Kind    string   `json:"kind"`    // whole, rate (1/s), size (B), duration (ns), share (0 to 1) or word
+	Kind    string   `json:"kind"`    // whole, rate (1/s), size (B), duration (ns), share (0 to 1), bandwidth (bit/s), factor or word
 	Values  []string `json:"values,omitempty"`
 	From    string   `json:"from,omitempty"` // search: From and To are the range
 	To      string   `json:"to,omitempty"`
@@ -80,6 +80,9 @@ type SweepPoint struct {
 	Nearest       bool          `json:"nearest,omitempty"`        // as in [Run]
 	ClientRouting ClientRouting `json:"client_routing,omitempty"` // as in [Run]
 	Capacity      *Capacity     `json:"capacity,omitempty"`       // as in [Run]
+
+	// Short marks a point that a search tried only in one shortened run, to locate its bounds.
+	Short bool `json:"short,omitempty"`
 
 	// Means holds the arithmetic mean of each metric in Values, if the point has several simulated runs. Older
 	// files lack it.
@@ -230,21 +233,21 @@ func (p *SweepPoint) HasReads() bool { return p.Values["read.offered"].Count > 0
 
 // Figure returns the median and the quartiles of a metric of p.
 func (p *SweepPoint) Figure(metric string) (v Middle, known bool) {
-	v, known = p.Values[p.storedName(metric)]
+	v, known = p.Values[p.StoredName(metric)]
 	return v, known
 }
 
 // Average returns the mean of a metric over the runs of p or, if p has no means, the median.
 func (p *SweepPoint) Average(metric string) (v Average, known bool) {
-	if mean, known := p.Means[p.storedName(metric)]; known {
+	if mean, known := p.Means[p.StoredName(metric)]; known {
 		return mean, true
 	}
 	middle, known := p.Figure(metric)
 	return Average{middle.Median, middle.AtLeast}, known
 }
 
-// storedName returns the key of a metric in Values. A point without reads stores its writes as all of its commands.
-func (p *SweepPoint) storedName(metric string) string {
+// StoredName returns the key of a metric in Values. A point without reads stores its writes as all of its commands.
+func (p *SweepPoint) StoredName(metric string) string {
 	statistic, isWrite := strings.CutPrefix(metric, "write.")
 	if !isWrite || p.HasReads() {
 		return metric

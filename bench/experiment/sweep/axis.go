@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -25,15 +26,20 @@ const (
 	Duration       // ns
 	Share          // a fraction of 1
 	Bandwidth      // bits per second
+	ByteRate       // like Bandwidth, but its text is in bytes per second
+	Factor         // a positive multiplier
 )
 
 func (k Kind) String() string {
-	return [...]string{"word", "whole", "rate", "size", "duration", "share", "bandwidth"}[k]
+	return [...]string{"word", "whole", "rate", "size", "duration", "share", "bandwidth", "bandwidth", "factor"}[k]
 }
 
 // example is a range of the kind.
 func (k Kind) example() string {
-	return [...]string{"", "1..64:log7", "1k..100k:log8", "64B..16KiB:log5", "1ms..32ms:log6", "0%..5%:lin6", "1Mbit/s..1Gbit/s:log7"}[k]
+	return [...]string{
+		"", "1..64:log7", "1k..100k:log8", "64B..16KiB:log5", "1ms..32ms:log6", "0%..5%:lin6",
+		"1Mbit/s..1Gbit/s:log7", "10MB/s..1GB/s:log5", "0.5..8:log5",
+	}[k]
 }
 
 // Value is one value of a setting.
@@ -204,7 +210,10 @@ func (k Kind) Parse(s string) (Value, error) {
 	case Share:
 		p, err := workload.ParseProbability(s)
 		return k.at(p), err
-	case Bandwidth:
+	case Factor:
+		f, err := loadtrace.ParseScale(s)
+		return k.at(f), err
+	case Bandwidth, ByteRate:
 		b, _, err := workload.ParseBandwidth(s)
 		return k.at(8 * float64(b)), err
 	}
@@ -220,8 +229,11 @@ func (k Kind) at(v float64) Value {
 		return Value{workload.Size(v).String(), v}
 	case Duration:
 		return Value{workload.FormatDuration(time.Duration(v)), v}
-	case Bandwidth:
+	case Bandwidth, ByteRate:
 		b := workload.Bandwidth(v / 8)
+		if k == ByteRate && b > 0 {
+			return Value{workload.Size(b).String() + "/s", 8 * float64(b)}
+		}
 		return Value{b.String(), 8 * float64(b)}
 	case Share:
 		return Value{strconv.FormatFloat(trim(100*v), 'f', -1, 64) + "%", v}
@@ -251,6 +263,9 @@ func trim(v float64) float64 {
 
 // Round rounds v to three significant digits. Counts and sizes that are already whole are kept.
 func (k Kind) Round(v float64) Value {
+	if k == ByteRate {
+		return k.at(8 * Size.Round(v/8).Number)
+	}
 	counts := k == Whole || k == Size
 	whole := math.Round(v)
 	if counts && math.Abs(v-whole) <= 1e-9*math.Abs(v) {

@@ -25,28 +25,43 @@ const (
 	// standardErrors is the margin by which the mean of several seeds must meet a limit. Without a margin, a search
 	// would end where half of all fresh batches miss the limit.
 	standardErrors = 2
+
+	// clearErrors is a margin that further seeds are unlikely to use up. By Student's t, the mean of three more runs
+	// exceeds that of three earlier ones by so many standard errors in one of 400 cases.
+	clearErrors = 20
 )
 
-// confirm repeats a simulated search with a batch of seeds for each bound, and then tests the result on a batch of
-// fresh seeds. If that misses the objective, those seeds join the others, and the search continues. It returns
-// nil if the runs are not random or no value meets the objective.
+// confirm repeats the bounds of a simulated search at full length, and then with a batch of seeds. It tests the result
+// on a batch of fresh seeds. If that misses the objective, those seeds join the others, and the search continues. It
+// returns nil if the runs are not random or no value meets the objective.
 func (r *runner) confirm(ctx context.Context, curve int, s *search) (fresh *result.FreshRuns, err error) {
+	if err := r.repeatInFull(ctx, curve, s); err != nil {
+		return nil, err
+	}
 	bounds := s.bounds()
 	if !r.isRandom(curve, bounds.best) && !r.isRandom(curve, bounds.above) {
 		return nil, nil
 	}
-	batch := r.batchSize(curve, cmp.Or(bounds.best, bounds.above))
+	affordable := r.affordableSeeds(curve, cmp.Or(bounds.best, bounds.above))
+	batch := max(r.o.Repeat, fewestSeeds, min(mostSeeds, affordable))
+	// A few seeds can agree by chance if there are faults, for example because none of them has a split vote.
+	mayEndEarly := affordable == 0 && r.o.Repeat == 1 && len(r.o.Base.Faults) == 0
 	for test := 1; test <= freshTests; test++ {
 		seeds := test * batch
 		s.meets = func(v Value) (bool, error) { return r.meets(ctx, curve, v, seeds) }
-		if err := s.narrowAgain(); err != nil {
+		s.markStale(func(Value) bool { return true })
+		if err := s.narrow(); err != nil {
 			return nil, err
 		}
 		best := s.bounds().best
 		if best.Text == "" {
 			return nil, nil
 		}
-		if err := r.extend(ctx, curve, best, seeds+batch); err != nil {
+		p := r.point(curve, best.Text)
+		if mayEndEarly && best == bounds.best && withinNoise(&p, r.o.Objective, clearErrors) == "" {
+			return r.judgeFresh(curve, best, seeds-1), nil // The first seed alone chose this value.
+		}
+		if err := r.extend(ctx, curve, best, seeds+batch, 0); err != nil {
 			return nil, err
 		}
 		if fresh = r.judgeFresh(curve, best, batch); fresh.Holds {
@@ -62,12 +77,12 @@ func (r *runner) isRandom(curve int, v Value) bool {
 	return err == nil && cfg.Random()
 }
 
-// batchSize returns the number of seeds that the budget allows for values near v.
-func (r *runner) batchSize(curve int, v Value) int {
+// affordableSeeds returns the number of seeds that the budget allows for values near v.
+func (r *runner) affordableSeeds(curve int, v Value) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	work := cmp.Or(r.work[r.name(curve, v)], batchBudget) // it is unknown if the first run was not good
-	return max(r.o.Repeat, fewestSeeds, min(mostSeeds, int(batchBudget/work)))
+	return int(batchBudget / work)
 }
 
 // judgeFresh tests the objective on the last runs of a value, both together and one by one.
@@ -85,10 +100,23 @@ func (r *runner) judgeFresh(curve int, v Value, runs int) *result.FreshRuns {
 	return &result.FreshRuns{Runs: runs, Met: met, Holds: meet(fresh...)}
 }
 
-// missesWithAnySeeds reports whether a simulated point has a run that is not good, or a load above the capacity.
-// More seeds would be slow to simulate and would change neither.
-func missesWithAnySeeds(p *result.SweepPoint) bool {
-	return p.Good < len(p.Samples) || p.Overload != "" && !p.HasStalled()
+// mustMiss reports whether a simulated point misses the objective, and would still miss it with the given number of
+// runs. More seeds change neither a run that is not good nor a load above the capacity.
+func (r *runner) mustMiss(p *result.SweepPoint, runs int) bool {
+	if p.Good < len(p.Samples) || p.Overload != "" && !p.HasStalled() {
+		return true
+	}
+	for _, t := range r.o.Objective {
+		for _, s := range p.Samples {
+			// If one of n runs has the value x, the mean plus its margin is lowest if all others have 0. The mean and
+			// the standard error are then both x/n.
+			least := s.Values[p.StoredName(t.Metric.Name)] * (1 + standardErrors) / float64(max(runs, fewestSeeds))
+			if !t.AtLeast && !figure(t.Metric, result.Average{Value: least}).Meets(t) {
+				return r.whyMissed(p, r.o.Objective) != ""
+			}
+		}
+	}
+	return false
 }
 
 // whyMissed is like [missed], but the mean of several seeds must meet each limit by [standardErrors].
@@ -96,13 +124,18 @@ func (r *runner) whyMissed(p *result.SweepPoint, objective []stat.Threshold) str
 	if why := missed(p, objective); why != "" || !r.virtual || p.Good < fewestSeeds {
 		return why
 	}
+	return withinNoise(p, objective, standardErrors)
+}
+
+// withinNoise names a limit that the mean of the runs of p does not meet by the given standard errors, or returns "".
+func withinNoise(p *result.SweepPoint, objective []stat.Threshold, errors float64) string {
 	for _, t := range objective {
 		average, _ := p.Average(t.Metric.Name)
 		squares := lists.SumOf(p.Samples, func(s result.SweepSample) float64 {
-			deviation := s.Values[t.Metric.Name] - average.Value
+			deviation := s.Values[p.StoredName(t.Metric.Name)] - average.Value
 			return deviation * deviation
 		})
-		margin := standardErrors * math.Sqrt(squares/float64(p.Good*(p.Good-1)))
+		margin := errors * math.Sqrt(squares/float64(p.Good*(p.Good-1)))
 		cautious := figure(t.Metric, average)
 		if t.AtLeast {
 			cautious.Value -= margin

@@ -22,27 +22,27 @@ func Diff(a, b *result.Sweep, options []result.Difference) (*result.SweepDiff, e
 	d.Redefined = definitions[0] != definitions[1]
 	d.Means = a.HasMeans() && b.HasMeans()
 	points := 0
-	var pairs [][2]*result.SweepCurve
 	for k, s := range both {
 		for i := range s.Curves {
 			c := &s.Curves[i]
-			other := lists.Find(both[1-k].Curves, func(o result.SweepCurve) bool { return o.Protocol == c.Protocol && o.At == c.At })
+			other := lists.Find(both[1-k].Curves, func(o result.SweepCurve) bool { return o.Protocol == c.Protocol && sameValue(o.At, c.At) })
 			switch {
 			case other == nil:
 				d.OnlyCurve[k] = append(d.OnlyCurve[k], s.CurveName(c))
 			case k == 0:
 				one := diffCurves(s.CurveName(c), c, other, definitions, d.Means)
 				points += len(one.Points)
-				d.Curves, pairs = append(d.Curves, one), append(pairs, [2]*result.SweepCurve{c, other})
+				d.Curves = append(d.Curves, one)
 			}
 		}
 	}
-	if points == 0 {
+	hasSearches := slices.ContainsFunc(d.Curves, func(c result.SweepCurveDiff) bool { return c.Found != nil })
+	if points == 0 && !hasSearches {
 		return nil, fmt.Errorf("the sweeps over %s have no point in common (same protocol and value)", sweptOver(a))
 	}
-	for i, pair := range pairs {
+	for i := range d.Curves {
 		if d.Exact {
-			judgeDiff(&d.Curves[i], pair[0], pair[1], definitions, points)
+			judgeDiff(&d.Curves[i], definitions, points)
 		}
 	}
 	d.RunWarnings = comparedWarnings(d)
@@ -61,6 +61,13 @@ func comparedWarnings(d *result.SweepDiff) []result.CountedWarning {
 	return counter.Counts()
 }
 
+// sameValue reports whether two texts are the same value. Older sweeps give the bandwidth of a disk in bits.
+func sameValue(a, b string) bool {
+	x, errX := Bandwidth.Parse(a)
+	y, errY := Bandwidth.Parse(b)
+	return a == b || errX == nil && errY == nil && x == y
+}
+
 func sweptOver(s *result.Sweep) string {
 	names := lists.Map(s.Over, func(a result.SweepAxis) string { return a.Setting })
 	return strings.Join(names, " and ")
@@ -76,7 +83,9 @@ func diffCurves(name string, a, b *result.SweepCurve, definitions [2]int, means 
 		}
 		for i := range c.Points {
 			p := &c.Points[i]
-			other := both[1-k].PointAt(p.Value)
+			other := lists.Find(both[1-k].Points, func(o result.SweepPoint) bool {
+				return sameValue(o.Value, p.Value) && o.Short == p.Short
+			})
 			switch {
 			case p.Good == 0 && (other == nil || other.Good == 0):
 			case other == nil || other.Good == 0:
@@ -98,9 +107,9 @@ func diffCurves(name string, a, b *result.SweepCurve, definitions [2]int, means 
 }
 
 // judgeDiff adds the verdicts to the points of two simulated sweeps, of which there are n.
-func judgeDiff(d *result.SweepCurveDiff, a, b *result.SweepCurve, definitions [2]int, n int) {
+func judgeDiff(d *result.SweepCurveDiff, definitions [2]int, n int) {
 	for i := range d.Points {
-		p, q := a.PointAt(d.Points[i].Value), b.PointAt(d.Points[i].Value)
+		p, q := d.Points[i].Sources[0], d.Points[i].Sources[1]
 		c := newComparison(true, n, []result.Side{p.Side(), q.Side()})
 		c.Sides[0].Definitions, c.Sides[1].Definitions = definitions[0], definitions[1]
 		compare.Judge(c)

@@ -52,7 +52,8 @@
 //
 // With an objective, [Run] searches for the highest value that meets it. It doubles the value,
 // starting from the lowest, until the objective is missed. It then bisects on a logarithmic scale
-// (linear if the range starts at 0) until the two bounds are within the precision.
+// (linear if the range starts at 0) until the two bounds are within the precision. A simulation uses
+// short runs for this where it can, and then repeats both bounds at full length (see short.go).
 //
 // A run with too few samples for a percentile in the objective is repeated for longer. If that is
 // not possible, the search goes on to higher loads.

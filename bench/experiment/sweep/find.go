@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -27,7 +28,7 @@ func (r *runner) search(ctx context.Context) error {
 	var incorrect error
 	err := r.each(ctx, len(r.o.Curves), func(i int) error {
 		s := &search{kind: axis.Kind, from: axis.From.Number, to: axis.To.Number, precision: r.o.Precision, confirm: !r.virtual}
-		s.meets = func(v Value) (bool, error) { return r.meets(ctx, i, v, r.o.Repeat) }
+		s.meets = func(v Value) (bool, error) { return r.meetsBriefly(ctx, i, v) }
 		s.low = func(v Value) bool { return slices.Contains(Load, axis.Setting) && r.tooLow(i, v) }
 		if axis.Setting == "rate" && r.virtual {
 			s.transient = func(v Value) bool { return r.onlyOverloaded(i, v) }
@@ -45,12 +46,12 @@ func (r *runner) search(ctx context.Context) error {
 		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if o.best.Text == "" && o.above.Text == "" {
+		if o.best.Text == "" && o.above.Text == "" && err == nil {
 			o.above = o.below
 		}
 		c := &r.file.Curves[i]
 		c.Found = &result.SweepFound{
-			Value: o.best.Text, Above: o.above.Text, Unsettled: o.unsettled, Doubts: s.doubts(), Tries: len(s.tried), Fresh: fresh,
+			Value: o.best.Text, Above: o.above.Text, Unsettled: o.unsettled, Doubts: s.doubts(), Tries: len(c.Points), Fresh: fresh,
 			Uncertain: r.unmetNeed(c.PointAt(o.best.Text)),
 		}
 		switch {
@@ -93,28 +94,38 @@ func isIncorrect(err error) bool {
 func (r *runner) meets(ctx context.Context, curve int, v Value, runs int) (bool, error) {
 	if !r.virtual {
 		runs += len(r.point(curve, v.Text).Samples)
-	} else if err := r.extend(ctx, curve, v, r.o.Repeat); err != nil {
+	} else if err := r.extend(ctx, curve, v, r.o.Repeat, 0); err != nil {
 		return false, err
-	} else if p := r.point(curve, v.Text); missesWithAnySeeds(&p) {
+	} else if p := r.point(curve, v.Text); r.mustMiss(&p, runs) {
 		runs = len(p.Samples)
 	}
-	if err := r.extend(ctx, curve, v, runs); err != nil {
-		return false, err
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.decide(r.file.Curves[curve].PointAt(v.Text)), nil
+	err := r.extend(ctx, curve, v, runs, 0)
+	return err == nil && r.decide(curve, v), err
 }
 
-// decide records and reports whether a point meets the objective.
-func (r *runner) decide(p *result.SweepPoint) bool {
+// meetsBriefly is like meets, but makes one short run if that saves most of the work.
+func (r *runner) meetsBriefly(ctx context.Context, curve int, v Value) (bool, error) {
+	short := r.shortDuration(curve, v)
+	if short == 0 || len(r.point(curve, v.Text).Samples) > 0 {
+		return r.meets(ctx, curve, v, r.o.Repeat)
+	}
+	err := r.extend(ctx, curve, v, 1, short)
+	return err == nil && r.decide(curve, v), err
+}
+
+// decide records and reports whether the runs of a value meet the objective.
+func (r *runner) decide(curve int, v Value) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p := r.file.Curves[curve].PointAt(v.Text)
 	p.Why = r.whyMissed(p, r.o.Objective)
 	p.Met = new(p.Why == "")
 	return *p.Met
 }
 
-// extend runs a value until it has the given number of runs. An incorrect run is an error.
-func (r *runner) extend(ctx context.Context, curve int, v Value, runs int) error {
+// extend runs a value until it has the given number of runs. short is the duration of a short run, or 0 for full
+// runs, which replace a short one. An incorrect run is an error.
+func (r *runner) extend(ctx context.Context, curve int, v Value, runs int, short time.Duration) error {
 	c := &r.file.Curves[curve]
 	at := func() *result.SweepPoint { // with mu held
 		i := slices.IndexFunc(c.Points, func(p result.SweepPoint) bool { return p.Value == v.Text })
@@ -126,17 +137,19 @@ func (r *runner) extend(ctx context.Context, curve int, v Value, runs int) error
 	}
 	r.mu.Lock()
 	first := len(at().Samples)
+	if at().Short {
+		first = 0
+	}
 	r.mu.Unlock()
-	err := r.each(ctx, runs-first, func(rep int) error { return r.one(ctx, job{result.SweepPlace{Curve: curve}, first + rep, 0}, v, at) })
+	err := r.each(ctx, runs-first, func(rep int) error {
+		return r.one(ctx, job{result.SweepPlace{Curve: curve}, first + rep, short, short > 0}, v, at)
+	})
 	if err != nil {
 		return err
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	p := at()
-	for _, s := range p.Samples {
+	for _, s := range r.point(curve, v.Text).Samples {
 		if s.Status == result.Incorrect {
-			r.decide(p)
+			r.decide(curve, v)
 			return &result.OutcomeError{Outcome: result.OutcomeIncorrect, Reason: s.Detail}
 		}
 	}
@@ -155,7 +168,7 @@ func (r *runner) point(curve int, value string) result.SweepPoint {
 func (r *runner) tooLow(curve int, v Value) bool {
 	p := r.point(curve, v.Text)
 	return r.whyMissed(&p, slices.DeleteFunc(slices.Clone(r.o.Objective), func(t stat.Threshold) bool {
-		return t.AtLeast || p.Values[t.Metric.Name].Count < p.Good && tooFew(t.Metric, &p) != ""
+		return t.AtLeast || p.Values[p.StoredName(t.Metric.Name)].Count < p.Good && tooFew(t.Metric, &p) != ""
 	})) == ""
 }
 
@@ -206,7 +219,7 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 	for _, t := range objective {
 		m, known := p.Average(t.Metric.Name)
 		switch {
-		case !known || p.Values[t.Metric.Name].Count < p.Good:
+		case !known || p.Values[p.StoredName(t.Metric.Name)].Count < p.Good:
 			why = append(why, t.Metric.Name+" has no value"+tooFew(t.Metric, p))
 		case !figure(t.Metric, m).Meets(t):
 			why = append(why, t.Metric.Name+" "+show(t.Metric, m))

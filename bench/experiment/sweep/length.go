@@ -60,7 +60,7 @@ func sampledDuration(run *result.Run, cfg *bench.Config, objective []stat.Thresh
 	for _, t := range objective {
 		family, q, is := percentile(t.Metric)
 		if n := samples(values.Scope(run, t.Metric.Name), family); is && n > 0 && !measure.Enough(n, q) {
-			factor = max(factor, spare*10/(1-q)/float64(n))
+			factor = max(factor, samplesFor(q)/float64(n))
 		}
 	}
 	if seconds := factor * cfg.Duration.Seconds(); seconds <= longest.Seconds() {
@@ -68,6 +68,9 @@ func sampledDuration(run *result.Run, cfg *bench.Config, objective []stat.Thresh
 	}
 	return cfg.Duration
 }
+
+// samplesFor returns the number of samples that a run should have for the quantile q; see [measure.Enough].
+func samplesFor(q float64) float64 { return spare * 10 / (1 - q) }
 
 // percentile splits a latency metric such as response.p99 into its family and its quantile.
 func percentile(m measure.Metric) (family string, q float64, is bool) {

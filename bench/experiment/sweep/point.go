@@ -101,7 +101,7 @@ func mean(all []float64) float64 {
 }
 
 // Load lists the settings that increase the load. Only sweeps over these have a knee.
-var Load = []string{"rate", "clients", "inflight"}
+var Load = []string{"rate", "rate-scale", "clients", "inflight"}
 
 // knee finds the highest power of a curve.
 func knee(points []result.SweepPoint, setting string) *result.SweepKnee {

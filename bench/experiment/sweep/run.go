@@ -52,7 +52,7 @@ type Options struct {
 	// allows. ChooseDuration is only for runs without a schedule. A search uses it only for mixed sizes, for
 	// background work and for stalls of the disk.
 	ChooseSeeds, ChooseDuration bool
-	// ChooseWarmup lets --clients max set the warm-up of each point; see [SuitPeak].
+	// ChooseWarmup lets --clients max set the warm-up of each point (see [SuitPeak]), and a search that of a short run.
 	ChooseWarmup bool
 	// Budget limits the work of a run that a search lengthens; 0 selects [defaultBudget].
 	Budget float64
@@ -161,6 +161,7 @@ type job struct {
 	result.SweepPlace
 	rep      int
 	duration time.Duration // replaces that of the configuration, unless it is 0
+	short    bool          // see [result.SweepPoint.Short]
 }
 
 // sweep runs every value of every curve.
@@ -188,7 +189,7 @@ func (r *runner) sweep(ctx context.Context) error {
 			if !r.virtual && stat.First(rep) != 0 {
 				p = points[len(points)-1-k]
 			}
-			jobs = append(jobs, job{p, rep, 0})
+			jobs = append(jobs, job{p, rep, 0, false})
 		}
 	}
 	r.of = len(points) * r.o.Repeat
@@ -206,7 +207,7 @@ func (r *runner) sweep(ctx context.Context) error {
 				*r.file.Point(at) = newPoint(r.o.Over[0].Values[at.Point])
 			}
 			for rep := len(r.file.Point(at).Samples); rep < b.seeds; rep++ {
-				jobs = append(jobs, job{at, rep, b.duration})
+				jobs = append(jobs, job{at, rep, b.duration, false})
 			}
 		}
 	}
@@ -314,7 +315,11 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	if err == nil {
 		cfg.Repeat, cfg.Duration = 1, cmp.Or(j.duration, cfg.Duration)
 		cfg.Seed += uint64(rep)
-		s, run, err = r.sample(ctx, name, &cfg, rep)
+		sample := r.sample
+		if j.short {
+			sample = r.sampleBriefly
+		}
+		s, run, err = sample(ctx, name, &cfg, rep)
 	}
 	switch {
 	case errors.Is(err, bench.ErrInterrupted) || ctx.Err() != nil:
@@ -333,6 +338,10 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		s.Unhealthy = err.Error()
 	}
 	p := point()
+	if p.Short { // The short run stayed until now, so that an interrupted search can report it.
+		p.Config, p.Samples = nil, nil
+	}
+	p.Short = j.short
 	if len(p.Config) == 0 {
 		cfg.Seed -= uint64(rep)
 		p.Config, p.Capacity = cfg.JSON(), capacity

@@ -41,7 +41,7 @@ type search struct {
 type try struct {
 	v                   Value
 	met, low, transient bool
-	stale               bool // it has fewer runs than a bound needs
+	stale               bool // it has fewer or shorter runs than a bound needs
 }
 
 // outcome is what a search came to.
@@ -101,12 +101,13 @@ func (s *search) narrow() error {
 			return err
 		}
 	}
+	hasMoved := false
 	for len(s.tried) <= maxTries {
 		o := s.bounds()
 		var next Value
 		switch lower := cmp.Or(o.best, o.below); {
-		case s.isStale(o.best):
-			next = o.best
+		case s.isStale(lower):
+			next = lower
 		case s.isStale(o.above):
 			next = o.above
 		case lower.Text == "" && s.tried[0].v.Number > s.kind.at(s.from).Number: // only the upper end was tried
@@ -123,20 +124,55 @@ func (s *search) narrow() error {
 		if next.Text == "" {
 			return nil
 		}
-		if _, err := s.try(next); err != nil {
+		met, err := s.try(next)
+		isRefuted := next == o.best && !met || next == o.above && met
+		if err == nil && isRefuted && !hasMoved {
+			// A bound that did not hold is usually close to the answer, so one step may spare another bisection.
+			hasMoved, o = true, s.bounds()
+			if v := s.adjacent(next, met); o.best.Text != "" && o.best.Number < v.Number && v.Number < o.above.Number {
+				_, err = s.try(v)
+			}
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// narrowAgain repeats the search after the number of runs per value has grown. It tries an earlier value again
-// only if that is a bound.
-func (s *search) narrowAgain() error {
-	for i := range s.tried {
-		s.tried[i].stale = true
+// adjacent returns a value that is just within the precision above or below a bound, or else the bound.
+func (s *search) adjacent(bound Value, upward bool) Value {
+	for _, steps := range []float64{1, 0.85, 0.7, 0.5} { // Rounding can take a whole step beyond the precision.
+		if !upward {
+			steps = -steps
+		}
+		v := s.kind.Round(bound.Number * math.Pow(1+s.precision, steps))
+		if s.between(min(bound.Number, v.Number), max(bound.Number, v.Number)).Text == "" {
+			return v
+		}
 	}
-	return s.narrow()
+	return bound
+}
+
+// widen lowers the lower bound as far as the precision allows, so that it is more likely to hold in further runs.
+func (s *search) widen() error {
+	o := s.bounds()
+	v := s.adjacent(o.above, false)
+	if o.above.Text == "" || v.Number < s.from || v.Number >= o.best.Number {
+		return nil
+	}
+	met, err := s.try(v)
+	if met {
+		s.tried = slices.DeleteFunc(s.tried, func(t try) bool { return v.Number < t.v.Number && t.v.Number < o.above.Number })
+	}
+	return err
+}
+
+// markStale selects the values that need more or longer runs. narrow tries them again only if they are a bound.
+func (s *search) markStale(isStale func(Value) bool) {
+	for i := range s.tried {
+		s.tried[i].stale = isStale(s.tried[i].v)
+	}
 }
 
 func (s *search) isStale(v Value) bool {
@@ -205,7 +241,7 @@ func (s *search) between(lo, hi float64) Value {
 	v := s.kind.Round(middle)
 	if v.Number <= lo || v.Number >= hi { // rounded away
 		v = s.kind.at(middle)
-		if s.kind != Rate && s.kind != Share {
+		if s.kind != Rate && s.kind != Share && s.kind != Factor {
 			v = s.kind.at(math.Floor(middle))
 		}
 	}

@@ -26,6 +26,7 @@ func TestSearch(t *testing.T) {
 		{Rate, 1000, 1e6, .02, 123_456}, {Rate, 1000, 1e6, .001, 999}, {Rate, 1000, 1e6, .05, 999_999}, {Rate, 1, 1e9, .01, math.Pi},
 		{Duration, 1e5, 1e7, .02, 1.5e6}, {Duration, 0, 1e9, .01, 123e6}, {Share, 0, .5, .02, .123},
 		{Whole, 1, 4096, .02, 77.5}, {Whole, 1, 4096, .5, 1.5}, {Whole, 0, 10, .02, 3.5}, {Size, 64, 1 << 20, .02, 70_000},
+		{Factor, 1, 20, .001, 3.4712}, {Factor, .1, 20, .02, .25}, {ByteRate, 8e6, 8e9, .02, 1e9},
 	} {
 		s, o, err := trial(k.kind, k.from, k.to, k.precision, func(v float64) bool { return v <= k.true })
 		if err != nil || s.doubts() != "" {
@@ -186,5 +187,13 @@ func TestSearchAboveWhatIsTooLow(t *testing.T) {
 		if err != nil || !near(o.best.Number, c.best) || !near(o.above.Number, c.above) {
 			t.Errorf("%+v: found %s, above %s, %v", c, o.best.Text, o.above.Text, err)
 		}
+	}
+}
+
+// A disk's bandwidth is given in bytes, and still matches the text in bits that older sweeps have.
+func TestByteRate(t *testing.T) {
+	v, err := ByteRate.Parse("16Mbit/s")
+	if err != nil || v.Text != "2MB/s" || !sameValue(v.Text, "16Mbit/s") || sameValue(v.Text, "2Mbit/s") {
+		t.Errorf("got %+v, %v", v, err)
 	}
 }

@@ -212,6 +212,9 @@ func (f *Sweep) describe(s *result.Sweep) (configs []config.Config) {
 			if err != nil || c.Nodes <= 0 || c.Nodes > smr.MaxNodes { // it did not run, or the file is damaged
 				continue
 			}
+			if p.Short && !s.Interrupted { // The answer does not rest on it.
+				continue
+			}
 			configs = append(configs, c)
 			durations = append(durations, c.Duration)
 			f.Workload = append(f.Workload, config.WorkloadDifferences(&configs[0], &c)...)
@@ -233,7 +236,7 @@ func (f *Sweep) describe(s *result.Sweep) (configs []config.Config) {
 		setting := &config.RunSettings[i]
 		d := result.Difference{Option: setting.Name, Values: lists.Distinct(lists.Pointers(configs), setting.InWords)}
 		implied := lists.Count(lists.Pointers(configs), setting.Implied) == len(configs)
-		implied = implied || configs[0].Saturate && d.Option == "warmup" // It follows the duration of each point.
+		implied = implied || (configs[0].Saturate || len(s.Objective) > 0) && d.Option == "warmup" // It follows the duration of each point.
 		if len(d.Values) > 1 && !implied && !swept(d.Option) && !slices.Contains([]string{"protocol", "dir", "listen", "repeat", "duration"}, d.Option) {
 			f.Derived = append(f.Derived, d)
 		}

@@ -59,6 +59,9 @@ func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 // searchConclusion states the result of a single search. It does not rank several.
 func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 	objective, axis := strings.Join(s.Objective, " and "), s.Over[0].Setting
+	if s.Interrupted && len(s.Curves) > 1 {
+		return fmt.Sprintf("The search was interrupted. The table shows what is known about the highest %s that meets %s.", axis, objective)
+	}
 	if len(s.Curves) > 1 {
 		return fmt.Sprintf("The table shows the highest %s that met %s. Searches have no confidence intervals, so they are not ranked.", axis, objective)
 	}
@@ -81,7 +84,31 @@ func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 		}
 		return text
 	}
+	if s.Interrupted {
+		return fmt.Sprintf("The search was interrupted. So far, the highest %s at which %s meets %s is %s.",
+			axis, f.Sides[0].Name, objective, boundsSoFar(&s.Curves[0]))
+	}
 	return fmt.Sprintf("The search did not find the highest %s at which %s meets %s.", axis, f.Sides[0].Name, objective)
+}
+
+// boundsSoFar says what a search without a result knows about the highest value.
+func boundsSoFar(c *result.SweepCurve) string {
+	f := c.Found
+	switch {
+	case f != nil && f.Unfinished == "", hasIncorrect(c):
+		return "none"
+	case f == nil, f.Value == "" && f.Above == "":
+		return "unknown"
+	case f.Above == "":
+		return "at least " + f.Value + " (not confirmed)"
+	case f.Value == "":
+		return "below " + f.Above + " (not confirmed)"
+	}
+	return "between " + f.Value + " and " + f.Above + " (not confirmed)"
+}
+
+func hasIncorrect(c *result.SweepCurve) bool {
+	return slices.ContainsFunc(c.Points, func(p result.SweepPoint) bool { return p.Incorrect > 0 })
 }
 
 // whyUnranked says why the sides are not ranked. It returns "" if they are.
@@ -145,7 +172,7 @@ func searchTable(s *result.Sweep, f *finding.Sweep) *doc.Table {
 	held := make([]doc.Cell, len(t.Columns))
 	for i, p := range f.Points[""] {
 		if p == nil {
-			row = append(row, doc.Words("none"))
+			row = append(row, doc.Words(boundsSoFar(&s.Curves[i])))
 			continue
 		}
 		row = append(row, doc.Words(p.Value))

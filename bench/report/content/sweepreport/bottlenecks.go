@@ -78,7 +78,7 @@ func namePoints(s *result.Sweep, places []result.SweepPlace) string {
 // endsOfSearches says for each curve what limited the cluster at the lowest value that missed the objective.
 func endsOfSearches(s *result.Sweep) (lines []string) {
 	for _, c := range lists.Pointers(s.Curves) {
-		if c.Found == nil {
+		if c.Found == nil || c.Found.Unfinished != "" {
 			continue
 		}
 		if p := c.PointAt(c.Found.Above); p.Limit() != nil {

@@ -30,6 +30,7 @@ type plotter struct {
 func (s plotter) charts(chosen []measure.Metric) (figures []*doc.Figure, bars []doc.Block) {
 	usual := usualSeries(s.Sweep)
 	peaks := peaksOf(s.Sweep).Figure()
+	chosen = lists.Unique(slices.Concat(finding.MetricsNamed(s.ObjectiveMetrics()...), chosen))
 	var blocks []doc.Block
 	if len(chosen) == 0 {
 		outages := lists.Map(finding.OutageMetrics(s.Sweep), seriesOf)
@@ -92,12 +93,15 @@ type position func(*result.SweepPoint) (float64, bool)
 func (s plotter) plot(all []series, x position, fewest int) *doc.Figure {
 	f := &doc.Figure{Caption: pointsCaption(s.Sweep)}
 	var drawn []series
+	hasFaint := false
 	for _, one := range all {
 		panel := doc.Panel{Y: one.axis}
 		for i := range s.Curves {
 			panel.Curves = append(panel.Curves, s.sweptCurves(i, x, one.metric)...)
 		}
 		if slices.ContainsFunc(panel.Curves, func(c doc.Curve) bool { return len(c.X) >= fewest }) {
+			hasFaint = hasFaint || slices.ContainsFunc(panel.Curves, func(c doc.Curve) bool { return c.Faint })
+			panel.Curves = append(panel.Curves, s.limitLines(one.metric, panel.Curves)...)
 			f.Panels = append(f.Panels, panel)
 			drawn = append(drawn, one)
 		} else {
@@ -105,7 +109,7 @@ func (s plotter) plot(all []series, x position, fewest int) *doc.Figure {
 		}
 	}
 	curves := lists.FlatMap(f.Panels, func(p doc.Panel) []doc.Curve { return p.Curves })
-	if slices.ContainsFunc(curves, func(c doc.Curve) bool { return c.Faint }) {
+	if hasFaint {
 		f.Caption += " A line is dotted from its first overloaded or stalled point."
 	}
 	if slices.ContainsFunc(curves, func(c doc.Curve) bool { return slices.Contains(c.AtLeast, true) }) {
@@ -140,8 +144,12 @@ func (s plotter) loadFigure(latencies []series, fewest int) doc.Block {
 
 // settingFigure plots a panel for each series against the swept setting, if its values are numbers or ranges.
 func (s plotter) settingFigure(all []series) doc.Block {
-	kinds := map[string]doc.Unit{"duration": doc.Nanoseconds, "rate": doc.PerSecond, "size": doc.Bytes, "share": doc.Share, "whole": doc.Whole, "bandwidth": doc.PerSecond}
+	kinds := map[string]doc.Unit{"duration": doc.Nanoseconds, "rate": doc.PerSecond, "size": doc.Bytes, "share": doc.Share, "whole": doc.Whole, "bandwidth": doc.BitRate}
 	axis := &s.Over[0]
+	unit, perUnit := kinds[axis.Kind], 1.0
+	if axis.Setting == "disk-bandwidth" {
+		unit, perUnit = doc.ByteRate, 8
+	}
 	ticks := rangeTicks(axis)
 	number := func(p *result.SweepPoint) (float64, bool) {
 		if t := lists.Find(ticks, func(t doc.Tick) bool { return t.Text == p.Value }); t != nil {
@@ -150,7 +158,7 @@ func (s plotter) settingFigure(all []series) doc.Block {
 		if p.Number == nil {
 			return 0, false
 		}
-		return *p.Number, true
+		return *p.Number / perUnit, true
 	}
 	f := s.plot(all, number, 2)
 	if f.Panels == nil {
@@ -159,8 +167,46 @@ func (s plotter) settingFigure(all []series) doc.Block {
 	f.Title = "Over " + axis.Setting
 	f.Heading += " by " + s.settingName()
 	f.File += " by " + axis.Setting
-	f.X = doc.Axis{Title: axis.Setting, Unit: kinds[axis.Kind], Scale: doc.Log, Ticks: ticks}
+	f.X = doc.Axis{Title: axis.Setting, Unit: unit, Scale: doc.Log, Ticks: ticks}
+	s.markAnswers(f, number)
 	return f
+}
+
+// limitLines returns a horizontal line across the curves for each limit that the objective sets on a metric.
+func (s plotter) limitLines(metric string, curves []doc.Curve) (lines []doc.Curve) {
+	xs := lists.FlatMap(curves, func(c doc.Curve) []float64 { return c.X })
+	for _, text := range s.Objective {
+		if t, err := stat.ParseLimit(text); err == nil && t.Metric.Name == metric {
+			lines = append(lines, doc.Curve{
+				Name: "objective " + t.Operator() + t.LimitString(), Style: doc.Style(len(s.Curves) + 1),
+				X: []float64{slices.Min(xs), slices.Max(xs)}, Y: []float64{t.Limit, t.Limit},
+			})
+		}
+	}
+	return lines
+}
+
+// markAnswers adds a lane for each search, from the lowest value that met the objective to the answer.
+func (s plotter) markAnswers(f *doc.Figure, x position) {
+	for _, c := range lists.Pointers(s.Curves) {
+		lowest := lists.Find(c.Points, func(p result.SweepPoint) bool { return p.Met != nil && *p.Met })
+		if c.Found == nil || lowest == nil || c.PointAt(c.Found.Value) == nil || hasIncorrect(c) {
+			continue
+		}
+		span := doc.Span{Name: "met up to " + c.Found.Value}
+		if fresh := c.Found.Fresh; c.Found.Unfinished != "" || fresh != nil && !fresh.Holds {
+			span.Name += " (not confirmed)"
+		}
+		if len(s.Curves) > 1 {
+			span.Name += " by " + s.CurveName(c)
+		}
+		span.From, _ = x(lowest)
+		span.To, _ = x(c.PointAt(c.Found.Value))
+		f.Lanes = append(f.Lanes, doc.Lane{Name: c.Found.Value, Spans: []doc.Span{span}})
+	}
+	if slices.ContainsFunc(allPoints(s.Sweep), func(p *result.SweepPoint) bool { return p.Short }) {
+		f.Caption += " Some points are from short runs, which only guided the search."
+	}
 }
 
 // settingName returns the name of the swept setting for a title. It says what --loss drops, unless the curves differ
@@ -364,6 +410,9 @@ func (s plotter) pointText(p *result.SweepPoint, metric string) string {
 	}
 	if v := s.cell(p, metric); metric != "throughput" && metric != "response.p99" {
 		text += ", " + metric + " " + doc.Bound(v.Unit.Format(v.Value), v.AtLeast)
+	}
+	if p.Short {
+		text += ", short run"
 	}
 	if p.Overload != "" {
 		text += ", " + p.Unsteadiness() + ": " + p.Overload

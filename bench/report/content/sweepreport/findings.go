@@ -76,7 +76,7 @@ func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
 		invalid = append(invalid[:wording.MaxNamed], doc.Fact{Items: []string{"--verbose lists " + doc.Plural(more, "more point") + " with runs that are left out"}})
 	}
 	out = slices.Concat(out, invalid, unhealthy)
-	if s.Interrupted {
+	if s.Interrupted && len(s.Objective) == 0 { // A search says so in its first sentence.
 		out = append(out, doc.Fact{Label: "Interrupted", Tone: doc.Doubt, Items: []string{"the results cover only the runs that finished before the interruption"}})
 	}
 	return out
@@ -147,9 +147,9 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 	color, label := doc.Good, "FOUND"
 	switch {
 	case f.Unfinished != "":
-		color, label = doc.Doubt, "NOT FOUND"
-		if slices.ContainsFunc(c.Points, func(pt result.SweepPoint) bool { return pt.Incorrect > 0 }) {
-			color = doc.Bad
+		color, label = doc.Doubt, "SO FAR"
+		if hasIncorrect(c) {
+			color, label = doc.Bad, "NOT FOUND"
 		}
 		parts = append(parts, "the search did not finish: "+f.Unfinished)
 		if f.Value != "" {
@@ -157,6 +157,9 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 		}
 		if f.Above != "" {
 			parts = append(parts, fmt.Sprintf("%s missed the objective: %s", f.Above, point(f.Above).Why))
+		}
+		if point(f.Value).Short {
+			parts = append(parts, f.Value+" had only a short run, so the answer may be lower")
 		}
 		return color, label, strings.Join(parts, "; ")
 	case f.Value == "" && f.Above == "":
@@ -168,12 +171,15 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 			break
 		}
 		parts = append(parts, fmt.Sprintf("even the lowest %s, %s, missed the objective: %s", axis, f.Above, point(f.Above).Why))
-	case f.Above == "" && axis == "rate" && hasNoLimit(s):
+	case f.Above == "" && (axis == "rate" || axis == "rate-scale") && hasNoLimit(s):
 		return doc.Doubt, "NO LIMIT", fmt.Sprintf("%s %s met the objective, but nothing limits throughput in this simulation; add a limit with --cost epyc, --bandwidth 100Mbit/s or --network tcp", axis, f.Value)
 	case f.Above == "":
 		parts = append(parts, fmt.Sprintf("%s %s met the objective and is the end of the search range", axis, f.Value))
 	default:
 		parts = append(parts, fmt.Sprintf("%s %s met the objective; %s missed it: %s", axis, f.Value, f.Above, point(f.Above).Why))
+	}
+	if offered := point(f.Value).Offered; axis == "rate-scale" && offered != nil {
+		parts = append(parts, "the mean rate at "+f.Value+" was "+doc.PerSecond.Format(*offered))
 	}
 	if !s.Exact {
 		parts = append(parts, fmt.Sprintf("each bound is based on at least %s", doc.Plural(f.Confirmed, "run")))

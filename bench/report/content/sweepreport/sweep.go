@@ -266,7 +266,7 @@ func statistic(s *result.Sweep) string {
 }
 
 func isLoad(setting string) bool {
-	return setting == "rate" || setting == "clients" || setting == "inflight"
+	return setting == "rate" || setting == "rate-scale" || setting == "clients" || setting == "inflight"
 }
 
 // pointProblems returns the words for what is wrong with a point, such as "failed" or "OVERLOAD".
@@ -303,6 +303,9 @@ func sweepMark(c *result.SweepCurve, i int) string {
 			word = "meets"
 		}
 		words = append(words, word)
+	}
+	if pt.Short {
+		words = append(words, "short run")
 	}
 	if k := c.Knee; k != nil && k.Point == i && k.Edge == "" {
 		words = append(words, "knee")
@@ -347,7 +350,7 @@ func keysOfSweep(s *result.Sweep) *doc.Table {
 		c := &s.Curves[i]
 		at, note := -1, ""
 		switch {
-		case c.Found != nil:
+		case c.Found != nil && c.Found.Unfinished == "":
 			at = slices.IndexFunc(c.Points, func(p result.SweepPoint) bool { return p.Value == c.Found.Value })
 			k.Columns[1].Name, k.Title = "highest "+setting, ""
 		case c.Knee != nil && c.Knee.Edge == "":

@@ -157,3 +157,36 @@ func TestRoutingCaveat(t *testing.T) {
 		}
 	}
 }
+
+// TestInterruptedSearch checks the text and the chart of a search that has only bounds.
+func TestInterruptedSearch(t *testing.T) {
+	c := result.SweepCurve{Protocol: "raft", Points: []result.SweepPoint{sweptPoint(t, 1000, 1), sweptPoint(t, 5000, 1), sweptPoint(t, 7000, 1)}}
+	c.Points[0].Met = new(true)
+	c.Found = &result.SweepFound{Value: "5k/s", Above: "7k/s", Unfinished: "it was interrupted"}
+	d, err := Sweep(&result.Sweep{
+		Config: c.Points[0].Config, Interrupted: true, Objective: []string{"response.mean<=300us"},
+		Over: []result.SweepAxis{{Setting: "rate", Kind: "rate"}}, Curves: []result.SweepCurve{c},
+	}, nil, false, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := contenttest.Show(t, d, term.Options{Width: 80}); !strings.Contains(text, "between 5k/s and 7k/s (not confirmed)") || strings.Contains(text, "none") {
+		t.Error(text)
+	}
+	f := doc.Only[*doc.Figure](d.Blocks())[0]
+	mean, limit, answer := f.Panels[0].Curves[0], f.Panels[0].Curves[1], f.Lanes[0].Spans[0]
+	if mean.Y[1] != 200e3 || limit.Y[0] != 300e3 || answer.To != 5000 || answer.Name != "met up to 5k/s (not confirmed)" {
+		t.Errorf("the chart has %+v, %+v and %+v", mean, limit, answer)
+	}
+}
+
+func TestBandwidthAxis(t *testing.T) {
+	for setting, want := range map[string]string{"bandwidth": "16Mbit/s", "disk-bandwidth": "2MB/s"} {
+		curve := result.SweepCurve{Points: []result.SweepPoint{sweptPoint(t, 16e6, 1), sweptPoint(t, 32e6, 1)}}
+		s := &result.Sweep{Over: []result.SweepAxis{{Setting: setting, Kind: "bandwidth"}}, Curves: []result.SweepCurve{curve}}
+		f := plotter{s, finding.OfSweep(s, nil)}.settingFigure(usualSeries(s)).(*doc.Figure)
+		if got := f.X.Format(f.Panels[0].Curves[0].X[0]); got != want {
+			t.Errorf("%s: the first point is at %s, want %s", setting, got, want)
+		}
+	}
+}
