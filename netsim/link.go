@@ -144,14 +144,20 @@ func (l *Line) Clear(now smr.Time) bool { return l.last <= now && l.link.Perfect
 
 // Send decides what happens to a frame of size bytes that is sent at now.
 func (l *Line) Send(now smr.Time, size int) (f Fate) {
+	l.decide(&f, now, size)
+	return f
+}
+
+// decide is [Line.Send] without a copy of the result. f must be zero.
+func (l *Line) decide(f *Fate, now smr.Time, size int) {
 	k := &l.link
 	if k.Cut {
 		f.Dropped = DropCut
-		return f
+		return
 	}
 	if k.Loss > 0 && l.rng.Float64() < k.Loss {
 		f.Dropped = DropLost
-		return f
+		return
 	}
 	sent := now
 	if k.Bandwidth > 0 {
@@ -164,7 +170,7 @@ func (l *Line) Send(now smr.Time, size int) (f Fate) {
 		waiting := float64(float64(sent-now) / 1e9 * float64(k.Bandwidth)) // the conversion prevents a fused multiply-add below
 		if waiting > 0 && waiting+float64(size) > queue || length > float64(maxSend) {
 			f.Dropped = DropFull
-			return f
+			return
 		}
 		sent += smr.Time(length)
 		l.free = sent
@@ -194,5 +200,4 @@ func (l *Line) Send(now smr.Time, size int) (f Fate) {
 		f.Due[i] = inOrder
 		l.last, f.Waited = inOrder, inOrder-due
 	}
-	return f
 }

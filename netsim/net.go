@@ -51,6 +51,22 @@ func Lend(p Port, now smr.Time, to smr.NodeID, channel uint8, head, body []byte,
 	}
 }
 
+// Reader returns a function like p.Next, which returns nil after the last frame. Its result is valid until the
+// next call. If p has a method NextInPlace of that type, the frames are not copied.
+func Reader(p Port) func() *Mail {
+	if r, ok := p.(interface{ NextInPlace() *Mail }); ok {
+		return r.NextInPlace
+	}
+	var m Mail
+	return func() *Mail {
+		var ok bool
+		if m, ok = p.Next(); ok {
+			return &m
+		}
+		return nil
+	}
+}
+
 // Fetcher is an optional interface of a Port that does its I/O on background goroutines.
 // Those goroutines depend on the Go runtime's network poller, which runs only every 10 ms
 // when no processor is idle.

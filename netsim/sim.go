@@ -78,8 +78,11 @@ func (s *Sim) Step() bool {
 		s.slots.free(k.slot())
 	case s.next < len(s.instant):
 		e = s.instant[s.next]
+		s.instant[s.next] = event{}
 		s.next++
-		if s.next == len(s.instant) || s.next >= 1024 && s.next >= len(s.instant)/2 {
+		if s.next == len(s.instant) {
+			s.instant, s.next = s.instant[:0], 0
+		} else if s.next >= 1024 && s.next >= len(s.instant)/2 {
 			n := copy(s.instant, s.instant[s.next:])
 			clear(s.instant[n:])
 			s.instant, s.next = s.instant[:n], 0

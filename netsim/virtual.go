@@ -57,7 +57,11 @@ func NewVirtual(sim *Sim, seed uint64, link Link) *Virtual {
 	if err := link.Validate(); err != nil {
 		panic(err)
 	}
-	return &Virtual{MailBound: DefaultMailBound, sim: sim, seed: seed, link: link}
+	v := &Virtual{MailBound: DefaultMailBound, sim: sim, seed: seed, link: link}
+	for i := range v.memory {
+		v.memory[i].Confined = true
+	}
+	return v
 }
 
 // SetTracing turns the trace hash on or off. It costs a pass over every frame.
@@ -174,8 +178,7 @@ func (v *Virtual) line(from, to smr.NodeID) *Line {
 
 // Fire implements Handler; only the Sim calls it. It delivers the frame v.flight.items[n].
 func (v *Virtual) Fire(now smr.Time, n uint64) {
-	f := v.flight.items[n]
-	v.flight.free(uint32(n))
+	f := &v.flight.items[n]
 	p, from := f.to, f.from.id
 	switch {
 	case p.closed || f.from.closed && f.from.closedAt < f.left:
@@ -184,7 +187,8 @@ func (v *Virtual) Fire(now smr.Time, n uint64) {
 		p.discard(&f.mail, DropCut)
 	case !f.received && v.Receive != nil:
 		f.received = true
-		v.launch(v.Receive(now, p.id, f.mail.Size()), f)
+		v.sim.At(v.Receive(now, p.id, f.mail.Size()), v, n)
+		return
 	default:
 		if v.tracing {
 			v.trace.mix(uint64(now), uint64(from)<<32|uint64(p.id))
@@ -197,6 +201,7 @@ func (v *Virtual) Fire(now smr.Time, n uint64) {
 		p.mail = append(p.mail, f.mail)
 		p.waker.Wake()
 	}
+	v.flight.free(uint32(n))
 }
 
 // lose counts a frame that was lost at port p, and reports it to v.Lost.
@@ -247,17 +252,24 @@ func (p *virtualPort) release(mail []Mail) {
 	for i := range mail {
 		p.pending -= mail[i].Size() + frameCost
 		mail[i].release()
+		mail[i] = Mail{}
 	}
-	clear(mail)
 }
 
 func (p *virtualPort) Next() (Mail, bool) {
-	if p.next == len(p.taken) {
-		return Mail{}, false
+	if m := p.NextInPlace(); m != nil {
+		return *m, true
 	}
-	m := p.taken[p.next]
+	return Mail{}, false
+}
+
+// NextInPlace is for [Reader].
+func (p *virtualPort) NextInPlace() *Mail {
+	if p.next == len(p.taken) {
+		return nil
+	}
 	p.next++
-	return m, true
+	return &p.taken[p.next-1]
 }
 
 func (p *virtualPort) Send(now smr.Time, to smr.NodeID, channel uint8, head, body []byte) {
@@ -276,7 +288,8 @@ func (p *virtualPort) Lend(now smr.Time, to smr.NodeID, channel uint8, head, bod
 		return
 	}
 	line := v.line(p.id, to)
-	fate := line.Send(now, size)
+	var fate Fate
+	line.decide(&fate, now, size)
 	if fate.Copies == 0 {
 		v.lose(now, p, p.id, to, fate.Dropped, head, body)
 		return
@@ -288,9 +301,12 @@ func (p *virtualPort) Lend(now smr.Time, to smr.NodeID, channel uint8, head, bod
 			continue
 		}
 		dst.pending += size + frameCost
-		m := Mail{From: p.id, Channel: channel}
-		v.retain(&m, head, body, at)
-		v.launch(fate.Due[i], virtualFrame{from: p, to: dst, left: now, mail: m, sent: max(now, line.free), reordered: fate.Reordered[i], duplicate: i > 0})
+		f := v.launch(fate.Due[i])
+		f.from, f.to = p, dst
+		f.left, f.sent = now, max(now, line.free)
+		f.reordered, f.duplicate = fate.Reordered[i], i > 0
+		f.mail.From, f.mail.Channel = p.id, channel
+		v.retain(&f.mail, head, body, at)
 	}
 }
 
@@ -320,10 +336,11 @@ func (p *virtualPort) Drop(to smr.NodeID) {
 	p.net.drop(p.net.sim.Now(), p, p.id, to, DropFull)
 }
 
-func (v *Virtual) launch(due smr.Time, f virtualFrame) {
+// launch schedules the arrival of an empty frame, which the caller fills in. That is faster than copying one.
+func (v *Virtual) launch(due smr.Time) *virtualFrame {
 	n := v.flight.reserve()
-	v.flight.items[n] = f
 	v.sim.At(due, v, uint64(n))
+	return &v.flight.items[n]
 }
 
 func (p *virtualPort) Flush(smr.Time) {}

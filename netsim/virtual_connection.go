@@ -179,7 +179,7 @@ func (e *tcpEnd) read(now smr.Time) {
 		if v.Receive != nil {
 			at = v.Receive(now, e.port.id, f.mail.Size())
 		}
-		v.launch(at, virtualFrame{from: f.from, to: e.port.virtualPort, mail: f.mail, received: true})
+		*v.launch(at) = virtualFrame{from: f.from, to: e.port.virtualPort, mail: f.mail, received: true}
 	}
 }
 

@@ -56,11 +56,11 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 	c.election.Restart(now)
 
 	a := &c.acks
-	conflict, ok := c.checkConsistency(m)
+	ok := c.consistent(m)
 	if !ok && a.seq == 0 { // the leader has not found out yet how far the logs match
 		c.reached(probe.RaftAppendRejected)
 		a.rejected = true
-		a.reject = conflict
+		a.reject = c.rejection(m)
 		return nil
 	}
 	a.seq = max(a.seq, m.seq)
@@ -124,21 +124,23 @@ func (c *core) contradicts(m *appendEntries, entries []window.Encoded) bool {
 	return false
 }
 
-// checkConsistency reports whether the log contains the entry that precedes the new ones.
-// If it does not, checkConsistency also returns a rejection with hints. The leader uses
-// them to skip a whole term at a time as it searches backward for a matching entry (see the
-// end of section 5.3 of the Raft paper).
-func (c *core) checkConsistency(m *appendEntries) (appendReply, bool) {
+// consistent reports whether the log contains the entry that precedes the new ones.
+func (c *core) consistent(m *appendEntries) bool {
 	l := &c.log
 	if m.prevIndex < l.base() { // The entry is committed, so it matches.
-		return appendReply{}, true
+		return true
 	}
-	if m.prevIndex <= l.last() && l.term(m.prevIndex) == m.prevTerm {
-		return appendReply{}, true
-	}
+	return m.prevIndex <= l.last() && l.term(m.prevIndex) == m.prevTerm
+}
+
+// rejection returns the reply to an append that is not consistent with the log. The leader uses its
+// hints to skip a whole term at a time as it searches backward for a matching entry (see the
+// end of section 5.3 of the Raft paper).
+func (c *core) rejection(m *appendEntries) appendReply {
+	l := &c.log
 	k := min(m.prevIndex, l.last())
 	t := l.term(k)
-	return appendReply{seq: m.seq, rejected: true, last: k, conflictTerm: t, conflictIndex: l.firstFrom(t)}, false
+	return appendReply{seq: m.seq, rejected: true, last: k, conflictTerm: t, conflictIndex: l.firstFrom(t)}
 }
 
 // storeEntries adds the entries that follow index prev to the log. It skips those that the

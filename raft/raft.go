@@ -401,8 +401,10 @@ func (c *core) Peer(now smr.Time, id smr.NodeID, up bool) {
 
 // Status implements smr.Core.
 func (c *core) Status(s *smr.Status) {
-	*s = smr.Status{Role: c.role, Term: c.term, Leader: c.leaderHint(), First: c.log.w.First(),
-		Last: c.log.last(), Commit: c.log.commit, Durable: c.log.durable}
+	// Assigning each field is faster than a struct literal, which is built on the stack and then copied.
+	s.Role, s.Term, s.Leader = c.role, c.term, c.leaderHint()
+	s.First, s.Last = c.log.w.First(), c.log.last()
+	s.Commit, s.Durable = c.log.commit, c.log.durable
 }
 
 // reached records that this code path ran. Simulation tests use the counts to check their
@@ -442,9 +444,10 @@ func (c *core) shrink(force bool) {
 	wanted := c.wanted()
 	retain := c.cfg.RetainLimit()
 	retainSlots := (l.w.Limit() - l.base()) / 2
+	appliedEnd := l.end(l.applied)
 	// If an entry must be kept, so must all later ones.
 	to := lastWhere(l.base(), top, func(i uint64) bool {
-		rest := l.bytes(i, l.applied)
+		rest := int(appliedEnd - l.end(i))
 		unneeded := i < wanted || (rest >= retain && !c.reserved(i, rest-retain))
 		tooManySlots := l.applied-i >= retainSlots
 		if tooManySlots || (unneeded && rest >= c.cfg.Spare()) {

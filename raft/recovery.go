@@ -263,6 +263,9 @@ func (p *pins) add(index uint64) {
 
 // drop removes the snapshots up to index.
 func (p *pins) drop(index uint64) {
+	if p[0] == 0 {
+		return
+	}
 	_ = slices.DeleteFunc(p[:], func(v uint64) bool { return v <= index }) // It zeroes the rest.
 }
 

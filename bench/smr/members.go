@@ -28,6 +28,9 @@ func (s *Set) Remove(i int) { s[i>>6] &^= 1 << (i & 63) }
 // Union returns the replicas that are in s or in t.
 func (s *Set) Union(t Set) Set { return Set{s[0] | t[0], s[1] | t[1]} }
 
+// common returns the size of the intersection of s and t.
+func (s *Set) common(t *Set) int { return bits.OnesCount64(s[0]&t[0]) + bits.OnesCount64(s[1]&t[1]) }
+
 // Intersection returns the replicas that are in both s and t.
 func (s *Set) Intersection(t Set) Set { return Set{s[0] & t[0], s[1] & t[1]} }
 

@@ -63,8 +63,7 @@ func (q *Quorum) Counts(i int) bool { return q.voters[0].Has(i) || q.voters[1].H
 
 // Reached reports whether s is a quorum.
 func (q *Quorum) Reached(s Set) bool {
-	a, b := s.Intersection(q.voters[0]), s.Intersection(q.voters[1])
-	return a.Len() >= q.need[0] && b.Len() >= q.need[1]
+	return s.common(&q.voters[0]) >= q.need[0] && s.common(&q.voters[1]) >= q.need[1]
 }
 
 // Until returns the time at which the quorum is lost, if the replica at position i counts until

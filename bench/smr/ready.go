@@ -152,16 +152,23 @@ type Ready struct {
 // Reset empties rd but keeps the capacity of its slices. A core calls it at the start of
 // its Ready method.
 func (rd *Ready) Reset() {
-	clear(rd.Records)
-	clear(rd.Frames)
-	clear(rd.Committed)
 	// Assign field by field, because a composite literal would be built separately and
 	// copied.
-	rd.Records, rd.Frames, rd.Committed = rd.Records[:0], rd.Frames[:0], rd.Committed[:0]
+	rd.Records, rd.Frames, rd.Committed = emptied(rd.Records), emptied(rd.Frames), emptied(rd.Committed)
 	rd.Decided = rd.Decided[:0]
 	rd.Upcoming = rd.Upcoming[:0]
 	rd.Lost, rd.Reads, rd.SnapshotTo, rd.Events = rd.Lost[:0], rd.Reads[:0], rd.SnapshotTo[:0], rd.Events[:0]
 	rd.Number, rd.Sync, rd.Baseline, rd.Leader, rd.Deadline, rd.More = 0, SyncNone, false, None, Never, false
+}
+
+// emptied zeroes the elements of s and returns s[:0]. There are usually one or two, for which this loop is faster
+// than the call that clear or a range loop compiles to.
+func emptied[T any](s []T) []T {
+	var zero T
+	for i := len(s) - 1; i >= 0; i-- {
+		s[i] = zero
+	}
+	return s[:0]
 }
 
 // EventType identifies a step of an election, as seen by one replica.

@@ -40,8 +40,8 @@ type Memory struct {
 	stats         Stats // the totals of all incarnations
 
 	began   smr.Time   // when the sync under way began
-	before  Stats      // what was appended when it began
-	counted Stats      // what earlier syncs cover
+	before  amount     // what was appended when it began
+	counted amount     // what earlier syncs cover
 	observe func(Sync) // called after each sync of records; may be nil
 	stalled bool       // the Stall fault is active, so no sync ends
 	slow    smr.Time   // what the Slow fault adds to each sync
@@ -57,6 +57,11 @@ type Memory struct {
 	// Latencies, if not nil, replaces the latency that was given to [NewMemory].
 	Latencies Latencies
 }
+
+// amount is a number of records and their size.
+type amount struct{ records, bytes uint64 }
+
+func (m *Memory) appended() amount { return amount{m.stats.Records, m.stats.Bytes} }
 
 type point struct {
 	at     position
@@ -74,6 +79,7 @@ type snapshot struct {
 // NewMemory returns an empty log whose syncs take the given latency.
 func NewMemory(latency smr.Time) *Memory {
 	m := &Memory{latency: latency}
+	m.copies.Pool().Confined = true
 	m.saving.until = smr.Never
 	return m
 }
@@ -94,8 +100,8 @@ func (m *Memory) Append(now smr.Time, number uint64, sync smr.SyncKind, baseline
 	if baseline {
 		m.pending = append(m.pending, point{m.end, number})
 	}
-	for _, r := range records {
-		m.write(r)
+	for i := range records {
+		m.write(&records[i])
 	}
 	if sync != smr.SyncNone {
 		m.flush(now)
@@ -111,10 +117,11 @@ func (m *Memory) flush(now smr.Time) {
 	}
 }
 
-func (m *Memory) write(r smr.Record) {
+func (m *Memory) write(r *smr.Record) {
 	k := m.records.add()
 	end := m.end + uint64(recordHeader+len(r.Head)+len(r.Body))
-	*k = kept{start: m.end, head: m.copy(r.Head, &m.heads, m.end, end)}
+	k.start = m.end
+	k.head = m.copy(r.Head, &m.heads, m.end, end)
 	switch {
 	case m.Shared != nil && len(r.Body) > 0:
 		k.body = m.Shared.intern(r.Body)
@@ -176,7 +183,7 @@ func (m *Memory) sync(now smr.Time) {
 	m.until = m.ends(now)
 	m.covers = point{m.end, m.number}
 	m.began = now
-	m.before = m.stats
+	m.before = m.appended()
 	m.stats.Syncs++
 }
 
@@ -200,7 +207,7 @@ func (m *Memory) advance(now smr.Time) {
 			return
 		}
 		if m.observe != nil {
-			m.observe(Sync{m.until - m.began, int(m.before.Records - m.counted.Records), int(m.before.Bytes - m.counted.Bytes)})
+			m.observe(Sync{m.until - m.began, int(m.before.records - m.counted.records), int(m.before.bytes - m.counted.bytes)})
 		}
 		m.counted = m.before
 		if m.covers.number > m.persists+1 {
@@ -284,6 +291,12 @@ func (m *Memory) save(now smr.Time, index uint64, meta, image []byte, held Held)
 
 // Poll implements [Log].
 func (m *Memory) Poll(now smr.Time) (p Progress) {
+	m.PollInto(now, &p)
+	return p
+}
+
+// PollInto is [Memory.Poll] without a copy of the result, which would take longer than the poll.
+func (m *Memory) PollInto(now smr.Time, p *Progress) {
 	m.advance(now)
 	p.Number = m.persists
 	p.Snapshot = m.saved.index
@@ -292,7 +305,6 @@ func (m *Memory) Poll(now smr.Time) (p Progress) {
 	if m.running {
 		p.Next = min(p.Next, m.until)
 	}
-	return p
 }
 
 // Durable implements [Log].
@@ -327,7 +339,7 @@ func (m *Memory) Crash(now smr.Time) {
 	m.running = false
 	m.saving.busy = false
 	m.saving.until = smr.Never
-	m.counted = m.stats
+	m.counted = m.appended()
 }
 
 // fail marks the device as failed until Recover.

@@ -30,6 +30,7 @@ type port struct {
 	mail []frame          // collected by the last Poll
 	read int              // number of frames in mail that Next has processed
 	held *netsim.HoldBack // not yet due
+	last netsim.Mail      // the result of NextInPlace
 }
 
 // peer is a port's state for another node.
@@ -125,37 +126,47 @@ func (p *port) Poll(now smr.Time) {
 	p.held.Release()
 	for i := range p.mail {
 		p.mail[i].release()
+		p.mail[i] = frame{}
 	}
-	clear(p.mail)
 	p.mail, p.read = p.box.take(p.mail), 0
 }
 
-func (p *port) Next() (m netsim.Mail, ok bool) {
+func (p *port) Next() (netsim.Mail, bool) {
+	if m := p.NextInPlace(); m != nil {
+		return *m, true
+	}
+	return netsim.Mail{}, false
+}
+
+// NextInPlace is for [netsim.Reader].
+func (p *port) NextInPlace() *netsim.Mail {
+	m := &p.last
 	for p.held.Due() <= p.now {
-		due, _ := p.held.Next(p.now)
-		if p.peer(due.From).in.line.Cut() {
+		*m, _ = p.held.Next(p.now)
+		if p.peer(m.From).in.line.Cut() {
 			p.stats.Dropped[netsim.DropCut]++
 			continue
 		}
-		p.count(&due)
-		return due, true
+		p.count(m)
+		return m
 	}
 	for p.read < len(p.mail) {
 		f := &p.mail[p.read]
 		p.read++
+		*m = netsim.Mail{}
 		m.From, m.Channel, m.Data, m.Body = f.from, f.channel, f.head, f.body
 		if f.stamped {
 			m.Data = m.Data[netsim.StampSize:]
 		}
 		if p.held.Passes(p.now, f.due, m.From) {
-			p.count(&m)
-			return m, true
+			p.count(m)
+			return m
 		}
-		if !p.hold(f, m) {
+		if !p.hold(f, *m) {
 			p.stats.Dropped[netsim.DropFull]++
 		}
 	}
-	return netsim.Mail{}, false
+	return nil
 }
 
 // hold delays m, the contents of f, and reports whether there was room.

@@ -31,6 +31,8 @@ type Box struct {
 	in    []byte // being filled; guarded by mu
 	bound int
 
+	confined bool // see Confine; full then stays false
+
 	clock    func() smr.Time // nil unless arrivals are timed
 	arrivals Arrivals        // of the committed bytes of in; guarded by mu
 
@@ -62,12 +64,20 @@ func touched(n int) []byte {
 // TimeArrivals makes the box read clock once per Commit, for [Box.Arrived]. It must be called before the box is used.
 func (b *Box) TimeArrivals(clock func() smr.Time) { b.clock = clock }
 
+// Confine promises that one goroutine is the reader and the only writer, which saves the locks. It must be
+// called before the box is used.
+func (b *Box) Confine() { b.confined = true }
+
 // Arrived returns the mean time at which the bytes of the last Swap were committed. It returns Never unless
 // arrivals are timed. Only the reader may call it.
 func (b *Box) Arrived() smr.Time { return b.arrived }
 
 // Begin locks the box for Reserve. The caller must do nothing slow before Commit.
-func (b *Box) Begin() { b.mu.Lock() }
+func (b *Box) Begin() {
+	if !b.confined {
+		b.mu.Lock()
+	}
+}
 
 // Reserve appends n bytes to the queue and returns them. It must be called between Begin
 // and Commit, and the caller must write all n bytes before it calls Reserve again. If there
@@ -96,6 +106,9 @@ func (b *Box) grow(n int) bool {
 func (b *Box) Commit() {
 	if b.clock != nil {
 		b.arrivals.Add(b.clock(), len(b.in)-b.arrivals.bytes)
+	}
+	if b.confined {
+		return
 	}
 	if len(b.in) > 0 && !b.full.Load() {
 		b.full.Store(true)
@@ -132,15 +145,22 @@ func (b *Box) Peek(look func(unread []byte)) {
 // Swap removes and returns all bytes in the queue. The previous batch becomes invalid. If
 // the queue is empty, Swap costs one atomic load.
 func (b *Box) Swap() []byte {
-	if !b.full.Load() {
+	switch {
+	case b.confined && len(b.in) > 0:
+		b.swap()
+	case b.full.Load():
+		b.mu.Lock()
+		b.swap()
+		b.full.Store(false)
+		b.mu.Unlock()
+	default:
 		return nil
 	}
-	b.mu.Lock()
-	b.in, b.out = b.out[:0], b.in
-	arrivals := b.arrivals
-	b.arrivals = Arrivals{}
-	b.full.Store(false)
-	b.mu.Unlock()
-	b.arrived = arrivals.Mean()
 	return b.out
+}
+
+func (b *Box) swap() {
+	b.in, b.out = b.out[:0], b.in
+	b.arrived = b.arrivals.Mean()
+	b.arrivals = Arrivals{}
 }

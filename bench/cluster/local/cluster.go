@@ -38,7 +38,8 @@ type node struct {
 	connections *connectedPort // nil unless Options.Connections is set
 	incarnation int
 	paused      bool
-	durable     uint64 // bytes of the log that were durable at the last crash
+	turnAt      smr.Time // when its latest iteration began
+	durable     uint64   // bytes of the log that were durable at the last crash
 	memory      arena.Pool
 	disk        disk
 	clock       cluster.Clock // the core's clock
@@ -69,6 +70,7 @@ func (n *node) status() cluster.ReplicaStatus {
 
 // Turn implements [driver.Actor].
 func (n *node) Turn(now smr.Time) (wake smr.Time) {
+	n.turnAt = now
 	switch {
 	case n.crasher != nil:
 		wake = n.crasher.Turn(now, n.current)
@@ -158,6 +160,9 @@ func start(o Options, d driver.Driver, sim *netsim.Sim, network networks) (*Clus
 	for i, n := range c.nodes {
 		n.box = o.NewCommandBox()
 		n.box.TimeArrivals(d.Now)
+		if sim != nil {
+			n.box.Confine()
+		}
 		targets[i] = n.target(d.Waker(i))
 	}
 	workers, answers := c.Connect(&o.Options, targets, o.Distance)
@@ -178,6 +183,9 @@ func start(o Options, d driver.Driver, sim *netsim.Sim, network networks) (*Clus
 		c.join(n)
 	}
 	for i, w := range workers {
+		if sim != nil {
+			w.Answers.Confine()
+		}
 		d.Do(o.hosts()+i, func() { d.Set(o.hosts()+i, c.chargeClient(i, w)) })
 	}
 	c.startClientPorts()
@@ -205,8 +213,9 @@ func (c *Cluster) open(n *node) (err error) {
 	}
 	o := c.opts.Replica
 	o.Loop, o.Core.ID, o.Core.NonVoter = n.loop, n.id, n.disk.nonVoter
-	if c.sim == nil { // short simulations are faster without a memory pool
-		o.Core.Memory = &n.memory
+	o.Core.Memory = &n.memory
+	if c.sim != nil { // Page faults take no simulated time, so a restart need not reuse the memory.
+		o.Core.Memory = &arena.Pool{Confined: true}
 	}
 	o.Core.Prefault = o.Core.Prefault && n.incarnation == 0 // prefaulting would delay a restart
 	if first := c.opts.First == n.id; first || c.opts.Clocks {

@@ -163,7 +163,11 @@ func (c *Cluster) openLogs() (err error) {
 			}
 			n.log = n.database
 		}
-		cluster.RecordSyncs(n.recorded, n.log, c.opts.Measured, c.driver.Now)
+		clock := c.driver.Now
+		if c.sim == nil { // Reading the real clock would cost as much as a sync in memory.
+			clock = func() smr.Time { return n.turnAt }
+		}
+		cluster.RecordSyncs(n.recorded, n.log, c.opts.Measured, clock)
 	}
 	return nil
 }

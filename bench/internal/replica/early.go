@@ -94,7 +94,7 @@ func (r *earlyResponder) answer(c *chosenCommand) {
 	}
 	c.answered = true
 	g.answers = g.state.predict(g.answers, &c.Command)
-	g.recordApplied(*p, 1)
+	g.recordApplied(p, 1)
 	if len(g.answers) >= g.Limits.AnswersPerTurn {
 		g.flushAnswers()
 	}

@@ -34,6 +34,7 @@ type Host struct {
 	now         smr.Time                     // the time of the current iteration; it never decreases
 	err         error                        // the log's failure; once it is set, the host stays stopped
 	peerChanged func(id smr.NodeID, up bool) // the port's callback; it is stored so that iterations do not allocate
+	nextMail    func() *netsim.Mail          // see [netsim.Reader]
 	usage       usage
 	syncing     []*Group // with Devices.Blocking, the groups whose syncs the host waits for
 	blocked     bool     // the last iteration has only waited for them
@@ -46,7 +47,7 @@ type Host struct {
 // Core.NonVoter for every later incarnation.
 func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (*Host, wal.Recovery, error) {
 	o.Limits.setDefaults()
-	h := &Host{devices: d, heartbeat: o.Core.Heartbeat}
+	h := &Host{devices: d, heartbeat: o.Core.Heartbeat, nextMail: netsim.Reader(d.Port)}
 	if p.Recorded == nil {
 		p.Recorded = measure.NewSet(measure.NewLazyHistogram)
 	}
@@ -173,14 +174,14 @@ func (h *Host) receive() (more bool) {
 	until := smr.Never
 	bytes := 0
 	for n := 1; bytes < first.Limits.MailPerTurn; n++ {
-		m, ok := port.Next()
-		if !ok {
+		m := h.nextMail()
+		if m == nil {
 			return false
 		}
 		bytes += m.Size()
 		if h.mux == nil {
-			first.deliver(&m)
-		} else if !h.receiveShared(&m) {
+			first.deliver(m)
+		} else if !h.receiveShared(m) {
 			first.counters.Malformed++
 		}
 		if n%mailPerClockRead == 0 {

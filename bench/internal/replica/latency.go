@@ -49,7 +49,7 @@ func (g *Group) countDecision(path smr.Path, commands uint64) {
 // Reading the clock costs more than applying a small entry. Consecutive proposals that passed all stages
 // together therefore share one reading, until they have [timedTogether] commands. Where applying takes
 // simulated time, every proposal has its own reading.
-func (g *Group) recordApplied(p proposal, commands int) {
+func (g *Group) recordApplied(p *proposal, commands int) {
 	a := &g.untimed
 	if a.stages != p.stages || a.decided != p.decided {
 		g.flushApplied()

@@ -36,7 +36,11 @@ func (t *tagRing) add(times stages, commands int) smr.Tag {
 		}
 	}
 	tag := t.next
-	*t.slot(tag) = proposal{stages: times, commands: int32(commands), pending: true}
+	p := t.slot(tag)
+	*p = proposal{} // A full literal would be built on the stack and then copied.
+	p.stages = times
+	p.commands = int32(commands)
+	p.pending = true
 	t.next++
 	return tag
 }
@@ -52,15 +56,15 @@ func (t *tagRing) find(tag smr.Tag) *proposal {
 	return t.slot(tag)
 }
 
-// end marks a proposal as finished and returns it.
-func (t *tagRing) end(tag smr.Tag) (ended proposal, ok bool) {
+// end marks a proposal as finished and returns it. It is valid until the next call of add.
+func (t *tagRing) end(tag smr.Tag) (ended *proposal, ok bool) {
 	p := t.find(tag)
 	if p == nil {
-		return proposal{}, false
+		return nil, false
 	}
 	p.pending = false
 	for t.first < t.next && !t.slot(t.first).pending {
 		t.first++
 	}
-	return *p, true
+	return p, true
 }

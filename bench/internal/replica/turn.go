@@ -3,6 +3,7 @@ package replica
 import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"
 )
 
@@ -65,7 +66,12 @@ func (g *Group) deliver(m *netsim.Mail) {
 
 // pollLog tells the core which records have become durable. It reports whether there were any.
 func (g *Group) pollLog(now smr.Time) bool {
-	p := g.log.Poll(now)
+	var p wal.Progress
+	if memory, ok := g.log.(*wal.Memory); ok {
+		memory.PollInto(now, &p)
+	} else {
+		p = g.log.Poll(now)
+	}
 	d := &g.durable // Copying the fields is faster than copying the struct.
 	d.Snapshot = p.Snapshot
 	d.Next = p.Next

@@ -27,18 +27,29 @@ const (
 	tinyBlock = 256
 )
 
-// Block is a reference-counted piece of memory. Its methods are safe for concurrent use.
+// Block is a reference-counted piece of memory. Its methods are safe for concurrent use, unless its
+// pool is confined.
 type Block struct {
-	Bytes []byte
-	holds atomic.Int32
-	pool  *Pool
+	Bytes    []byte
+	holds    int32 // accessed atomically, unless confined is set
+	confined bool  // a copy of pool.Confined
+	pool     *Pool
 
 	size   int // the length of Bytes; a pinned block without references has a size but no Bytes
 	pinned int // guarded by pool.mu
 }
 
 // Hold adds a reference to b. Its bytes do not change until the matching Release.
-func (b *Block) Hold() { b.holds.Add(1) }
+func (b *Block) Hold() { b.add(1) }
+
+// add changes the number of references, and returns the result.
+func (b *Block) add(n int32) int32 {
+	if b.confined {
+		b.holds += n
+		return b.holds
+	}
+	return atomic.AddInt32(&b.holds, n)
+}
 
 // Release drops one reference. The caller must not read b afterwards, unless it holds
 // another reference.
@@ -47,7 +58,7 @@ func (b *Block) Release() { b.ReleaseN(1) }
 // ReleaseN drops n references at the cost of one Release. n must be positive.
 func (b *Block) ReleaseN(n int) {
 	// A count that passes zero is a caller's bug. Reusing the block makes that bug visible, as n calls of Release would.
-	if left := int(b.holds.Add(int32(-n))); left <= 0 && left+n > 0 {
+	if left := int(b.add(int32(-n))); left <= 0 && left+n > 0 {
 		b.pool.put(b)
 	}
 }
@@ -83,10 +94,13 @@ type Place struct {
 func (p Place) Bytes(n int) []byte { return p.Block.Bytes[p.Offset : p.Offset+n : p.Offset+n] }
 
 // Pool recycles blocks. The zero value is an empty pool. Its methods are safe for
-// concurrent use.
+// concurrent use, unless Confined is set.
 type Pool struct {
 	// BlockLimit, if not 0, lowers the size up to which the pool lets its blocks grow. It is not guarded by mu.
 	BlockLimit int
+	// Confined promises that only one goroutine at a time uses the pool and its blocks, which saves their locks
+	// and atomic operations. Set it before the first use.
+	Confined bool
 
 	mu   sync.Mutex
 	free []*Block
@@ -100,8 +114,10 @@ func (p *Pool) Get(n int) *Block { return p.get(n, 0) }
 
 // get is Get for a pool with a fixed block size. If size is 0, the pool chooses the size.
 func (p *Pool) get(n, size int) *Block {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	if !p.Confined {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+	}
 	for last := len(p.free) - 1; last >= 0; last-- {
 		b := p.free[last]
 		p.free[last], p.free = nil, p.free[:last]
@@ -130,7 +146,8 @@ func (p *Pool) issue(b *Block) *Block {
 	if b.Bytes == nil {
 		b.Bytes = make([]byte, b.size)
 	}
-	b.holds.Store(1)
+	b.holds = 1
+	b.confined = p.Confined
 	return b
 }
 
@@ -150,8 +167,10 @@ func (p *Pool) Prefault(n int) {
 
 func (p *Pool) put(b *Block) {
 	spoil(b.Bytes)
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	if !p.Confined {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+	}
 	if b.pinned == 0 {
 		p.free = append(p.free, b)
 		return
@@ -206,7 +225,7 @@ func (a *Arena) Take(n int) Place {
 		a.block, a.used, a.holds = a.Pool().Get(n), 0, 1
 	}
 	if a.holds == 1 {
-		a.block.holds.Add(holdsAtOnce)
+		a.block.add(holdsAtOnce)
 		a.holds += holdsAtOnce
 	}
 	a.used += n
@@ -217,7 +236,7 @@ func (a *Arena) Take(n int) Place {
 // Rewind restarts allocation at the beginning of the current block if all ranges taken from
 // it have been released. That memory is likely to be in the CPU cache.
 func (a *Arena) Rewind() {
-	if a.block != nil && int(a.block.holds.Load()) == a.holds {
+	if a.block != nil && int(atomic.LoadInt32(&a.block.holds)) == a.holds {
 		a.used = 0
 	}
 }

@@ -103,7 +103,8 @@ func (e *Encoded) decode(memory *arena.Arena, run []byte) (rest []byte, err erro
 	end := HeaderSize + len(e.Data)
 	at := memory.Take(size)
 	to := at.Bytes(size)
-	*(*[HeaderSize]byte)(to) = [HeaderSize]byte(run)
+	header := [HeaderSize]byte(run) // A direct copy could overlap, and would therefore be a call.
+	*(*[HeaderSize]byte)(to) = header
 	zeroPadding(to, end)
 	if crc32c.Copy(to[HeaderSize:], e.Data) != e.Sum {
 		at.Block.Release()
@@ -128,8 +129,8 @@ func Drop(entries []Encoded) {
 		if b := entries[i].Place.Block; b != nil {
 			b.Release()
 		}
+		entries[i] = Encoded{}
 	}
-	clear(entries)
 }
 
 // Peek is like Decode, but does not verify the checksum of the data. It is meant for

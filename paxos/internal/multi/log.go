@@ -213,7 +213,10 @@ func (m *MultiPaxos) record(rd *smr.Ready, typ byte, commit uint64, run []byte) 
 	m.heads = append(m.heads, typ, 0, 0, 0, 0, 0, 0, 0)
 	m.heads = binary.LittleEndian.AppendUint64(m.heads, uint64(m.promised))
 	m.heads = binary.LittleEndian.AppendUint64(m.heads, commit)
-	rd.Records = append(rd.Records, smr.Record{Head: m.heads[head:len(m.heads):len(m.heads)], Body: run, Place: m.win.Place(run)})
+	rd.Records = append(rd.Records, smr.Record{}) // A full literal would be built on the stack and then copied.
+	r := &rd.Records[len(rd.Records)-1]
+	r.Head = m.heads[head:len(m.heads):len(m.heads)]
+	r.Body, r.Place = run, m.win.Place(run)
 }
 
 // writeRecords logs what has changed. The commit index is piggybacked. It causes a write by itself

@@ -51,7 +51,11 @@ func (m *MultiPaxos) Ready(now smr.Time, rd *smr.Ready) {
 func (m *MultiPaxos) send(rd *smr.Ready, to smr.NodeID, kind smr.Kind, head *message, spans []span, body []byte) {
 	at := len(m.heads)
 	m.heads = appendMessage(m.heads, head, spans)
-	rd.Frames = append(rd.Frames, smr.Frame{To: to, Kind: kind, Head: m.heads[at:len(m.heads):len(m.heads)], Body: body, Place: m.win.Place(body)})
+	rd.Frames = append(rd.Frames, smr.Frame{}) // A full literal would be built on the stack and then copied.
+	f := &rd.Frames[len(rd.Frames)-1]
+	f.To, f.Kind = to, kind
+	f.Head = m.heads[at:len(m.heads):len(m.heads)]
+	f.Body, f.Place = body, m.win.Place(body)
 }
 
 // sendReplies sends the pending promises, rejections, dismissals and pre-vote replies. They reveal the

@@ -281,10 +281,10 @@ func (m *MultiPaxos) Persisted(now smr.Time, number uint64) {
 // Status implements smr.Core.
 func (m *MultiPaxos) Status(st *smr.Status) {
 	m.advanceDurable()
-	*st = smr.Status{
-		Role: m.role, Term: uint64(m.promised), Leader: m.leader,
-		First: m.win.First(), Last: m.win.Last(), Commit: m.commit, Durable: m.durable,
-	}
+	// Assigning each field is faster than a struct literal, which is built on the stack and then copied.
+	st.Role, st.Term, st.Leader = m.role, uint64(m.promised), m.leader
+	st.First, st.Last = m.win.First(), m.win.Last()
+	st.Commit, st.Durable = m.commit, m.durable
 }
 
 // reached records a coverage probe for simulation testing.
