@@ -13,7 +13,14 @@ import (
 type queue struct {
 	keys []key
 	seq  uint64
+
+	// unsorted is set unless the keys are in order. A sorted slice is a valid heap, and a short one is
+	// faster to maintain.
+	unsorted bool
 }
+
+// maxSorted is the length up to which a queue stays sorted. It is sorted again at half of that length.
+const maxSorted = 64
 
 // key is an element of a queue. rank holds a sequence number in its high bits and a slot
 // number in its low bits. Sequence numbers are unique, so they alone order the ranks.
@@ -40,6 +47,16 @@ func (q *queue) push(at smr.Time, slot uint32) {
 	q.seq++
 	q.keys = append(q.keys, k)
 	i := len(q.keys) - 1
+	q.unsorted = q.unsorted || i >= maxSorted
+	if !q.unsorted {
+		i = 0
+		for before(q.keys[i], k) { // The last key is k itself.
+			i++
+		}
+		copy(q.keys[i+1:], q.keys[i:])
+		q.keys[i] = k
+		return
+	}
 	for i > 0 {
 		parent := (i - 1) / 4
 		if before(q.keys[parent], k) {
@@ -70,13 +87,18 @@ func (q *queue) matching(match func(slot uint32) bool) (keys []*key) {
 
 // pop removes the first key. The queue must not be empty.
 func (q *queue) pop() key {
+	if q.unsorted && len(q.keys) <= maxSorted/2 {
+		q.restore()
+		q.unsorted = false
+	}
 	top := q.keys[0]
+	if !q.unsorted {
+		q.keys = q.keys[:copy(q.keys, q.keys[1:])]
+		return top
+	}
 	n := len(q.keys) - 1
 	k := q.keys[n]
 	q.keys = q.keys[:n]
-	if n == 0 {
-		return top
-	}
 	keys := q.keys
 	i := 0
 	for {

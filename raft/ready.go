@@ -51,10 +51,12 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 	}
 	rd.More = c.committed(rd) || rd.More
 
-	rd.Lost = append(rd.Lost, c.lost...)
-	rd.Events = append(rd.Events, c.events...)
-	c.lost = c.lost[:0]
-	c.events = c.events[:0]
+	if len(c.lost)+len(c.events) > 0 { // Appending nothing would still cost two calls.
+		rd.Lost = append(rd.Lost, c.lost...)
+		rd.Events = append(rd.Events, c.events...)
+		c.lost = c.lost[:0]
+		c.events = c.events[:0]
+	}
 	rd.Leader = c.leaderHint()
 	rd.Deadline = c.deadline()
 	if c.reads != nil {

@@ -39,10 +39,12 @@ func (m *MultiPaxos) Ready(now smr.Time, rd *smr.Ready) {
 		if m.reads != nil {
 			m.readyReads(now, rd)
 		}
-		rd.Events = append(rd.Events, m.events...)
-		m.events = m.events[:0]
-		rd.Lost = append(rd.Lost, m.lost...)
-		m.lost = m.lost[:0]
+		if len(m.events)+len(m.lost) > 0 { // Appending nothing would still cost two calls.
+			rd.Events = append(rd.Events, m.events...)
+			m.events = m.events[:0]
+			rd.Lost = append(rd.Lost, m.lost...)
+			m.lost = m.lost[:0]
+		}
 	}
 	m.deliver(rd)
 }
