@@ -47,6 +47,8 @@ type Logs struct {
 	Shared    *wal.Shared
 	Segment   int64         // the default size of a simulated segment in bytes; 0 leaves it to package wal
 	Throttle  *wal.Throttle // the bandwidth of the simulated disk; nil means no limit
+
+	Dictionary *wal.Dictionary // of the simulated disks; may be nil
 }
 
 // latencies returns the sync latencies of log i, or nil if they are fixed.
@@ -98,7 +100,7 @@ func (s Storage) open(l Logs, i int, o wal.Options) (wal.LargeLog, error) {
 		seed := l.Seed<<8 + uint64(l.Node) + uint64(i)<<16
 		return wal.NewSimulated(o, wal.Model{
 			Sync: l.Latency, Latencies: l.latencies(i), Jitter: s.Testing.Jitter, Seed: seed, Crashes: s.Testing.Crashes,
-			Throttle: l.Throttle,
+			Throttle: l.Throttle, Dictionary: l.Dictionary,
 		}), nil
 	}
 	dir := filepath.Join(s.Dir, l.Node.String())

@@ -68,10 +68,7 @@ func (d *auditedDisk) sample(m moment) {
 	if m == recordsReported && !a.corrupted {
 		a.fail(checkObsolete(d.log))
 	}
-	size := 1
-	for _, data := range d.files.files {
-		size += int(data.size)
-	}
+	size := 1 + int(d.files.size())
 	if !certain && a.rng.IntN(size) > trialBytes {
 		return
 	}

@@ -17,9 +17,24 @@ type pageCache struct {
 	spare   []*inode    // removed segments, whose files are reused
 	buffer  []byte      // an unused inode.replaced
 
+	dictionary *Dictionary // may be nil
+	long       bool        // the files have exceeded compressAbove at some time
+
 	// intercept, if not nil, is called before each operation that changes something. An error
 	// cancels the operation.
 	intercept func(opKind) error
+}
+
+// compressAbove is the size of all files above which further pages are compressed, in bytes. A shorter log
+// keeps overwriting the same two segments, which is faster.
+const compressAbove = 2 * FileSegment
+
+// size returns the bytes of all files.
+func (c *pageCache) size() (bytes int64) {
+	for _, data := range c.files {
+		bytes += data.size
+	}
+	return bytes
 }
 
 // inode is a file, under whichever name.
@@ -93,7 +108,7 @@ func (c *pageCache) create(f fileID, _ int64) error {
 		file = c.spare[n-1]
 		c.spare = c.spare[:n-1]
 	} else {
-		file = new(inode)
+		file = &inode{data: pagedFile{dictionary: c.dictionary}}
 	}
 	c.change(f, file)
 	c.files[f] = &file.data
@@ -126,8 +141,16 @@ func (c *pageCache) write(f fileID, off int64, data []byte) error {
 	if err != nil {
 		return err
 	}
-	c.remember(file, off, off+int64(len(data)))
+	end := off + int64(len(data))
+	c.remember(file, off, end)
 	file.data.write(off, data)
+	endsPage := off/filePage < end/filePage
+	if c.dictionary != nil && endsPage && f.kind == segmentFile {
+		c.long = c.long || c.size() > compressAbove
+		if c.long {
+			file.data.compress(off, end)
+		}
+	}
 	return nil
 }
 

@@ -49,6 +49,8 @@ type Model struct {
 	Crashes   Crashes
 	Latencies Latencies // if not nil, it replaces Sync
 	Throttle  *Throttle // if not nil, it replaces Bandwidth, which limits each queue of the device separately
+
+	Dictionary *Dictionary // if not nil, it saves memory in a long log
 }
 
 // Latencies is a source of sync latencies for one simulated device.

@@ -96,6 +96,7 @@ func NewSimulated(o Options, m Model) *Disk {
 		o.Segment = 1 << 20
 	}
 	s := newPageCache(o.Limits.ReadChunk)
+	s.dictionary = m.Dictionary
 	d := newDisk(o, s, newSimDevice(s, m), uint32(m.Seed))
 	d.crashes = m.Crashes
 	return d
@@ -191,6 +192,10 @@ func (d *Disk) record(flags byte, r smr.Record, alone bool) {
 	}
 }
 
+// largeBatch is the size in bytes above which the buffer of a batch doubles. Growing by a quarter, as append
+// does, would leave four times the size of a checkpoint as garbage.
+const largeBatch = 2 << 20
+
 // frame appends a frame to the current batch.
 func (d *Disk) frame(kind, flags byte, head, body []byte) {
 	f := d.fill
@@ -202,6 +207,9 @@ func (d *Disk) frame(kind, flags byte, head, body []byte) {
 	known := d.durable.end
 	if d.opts.Policy == Off {
 		known = 0
+	}
+	if len(f.buf) > largeBatch && cap(f.buf)-len(f.buf) < frameSize(len(head)+len(body)) {
+		f.buf = append(make([]byte, 0, 2*cap(f.buf)), f.buf...)
 	}
 	f.buf = appendFrame(f.buf, d.id, d.key, d.next, kind, flags, known, head, body)
 	d.next += place(len(f.buf) - max(f.parts[n].to, f.parts[n].from))

@@ -1,10 +1,6 @@
 package wal
 
-import (
-	"slices"
-
-	"github.com/consbench/consbench/bench/support/lists"
-)
+import "slices"
 
 // filePage is the size of a page of a [pagedFile], in bytes. A page needs few allocations for a busy log, and
 // still fits the processor's cache while it is cleared and filled.
@@ -13,8 +9,28 @@ const filePage = 256 << 10
 // pagedFile holds the bytes of a simulated file. A single slice would be copied several times as it grows to
 // the size of a segment. The zero value is an empty file.
 type pagedFile struct {
-	pages [][]byte // all but the last have filePage bytes
-	size  int64
+	pages      []page // all but the last have filePage bytes
+	size       int64
+	dictionary *Dictionary // nil if no page is ever compressed
+}
+
+// page is a part of a file. At most one of its fields is not empty.
+type page struct{ bytes, compressed []byte }
+
+// expanded returns page i, which is then no longer compressed.
+func (f *pagedFile) expanded(i int64) *page {
+	p := &f.pages[i]
+	if len(p.compressed) > 0 {
+		f.dictionary.expand(p)
+	}
+	return p
+}
+
+// compress compresses the pages whose last byte is in the range [from, to).
+func (f *pagedFile) compress(from, to int64) {
+	for i := from / filePage; i < to/filePage; i++ {
+		f.dictionary.compress(f.expanded(i))
+	}
 }
 
 // resize truncates the file, or extends it with zeros.
@@ -22,23 +38,28 @@ func (f *pagedFile) resize(size int64) {
 	for f.size < size {
 		i := f.size / filePage
 		if i == int64(len(f.pages)) {
-			// The first page grows on demand, because most files of a short simulation are small.
-			f.pages = append(f.pages, make([]byte, 0, min(f.size, filePage)))
+			f.pages = append(f.pages, page{})
+			if i > 0 { // The first page grows on demand, because most files of a short simulation are small.
+				f.pages[i].bytes = f.dictionary.emptyPage()
+			}
 		}
 		added := min(size, (i+1)*filePage) - f.size
-		f.pages[i] = append(f.pages[i], make([]byte, added)...)
+		f.pages[i].bytes = append(f.pages[i].bytes, make([]byte, added)...)
 		f.size += added
 	}
 	if size < f.size {
-		last := int(size / filePage)
-		f.pages = slices.Delete(f.pages, last+1, len(f.pages))
-		f.pages[last] = f.pages[last][:size%filePage]
+		last := size / filePage
+		f.pages = slices.Delete(f.pages, int(last)+1, len(f.pages))
+		p := f.expanded(last)
+		p.bytes = p.bytes[:size%filePage]
 		f.size = size
 	}
 }
 
 // restOfPage returns the bytes from off, which is in the file, to the end of their page.
-func (f *pagedFile) restOfPage(off int64) []byte { return f.pages[off/filePage][off%filePage:] }
+func (f *pagedFile) restOfPage(off int64) []byte {
+	return f.expanded(off / filePage).bytes[off%filePage:]
+}
 
 // write copies data to an offset, and extends the file with zeros as needed.
 func (f *pagedFile) write(off int64, data []byte) {
@@ -69,4 +90,10 @@ func (f *pagedFile) read(from, to int64) []byte {
 	return f.appendRange(nil, from, to)
 }
 
-func (f *pagedFile) clone() pagedFile { return pagedFile{lists.Map(f.pages, slices.Clone), f.size} }
+func (f *pagedFile) clone() pagedFile {
+	other := pagedFile{size: f.size, dictionary: f.dictionary}
+	for _, p := range f.pages {
+		other.pages = append(other.pages, page{slices.Clone(p.bytes), slices.Clone(p.compressed)})
+	}
+	return other
+}

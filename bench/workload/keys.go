@@ -72,6 +72,9 @@ const NamedSize = 16
 // the first command of the first client. A name that does not fit is omitted.
 func NewNames() *Payloads { return new(Payloads) }
 
+// Pool returns the bytes from which the payloads are sliced. They must not be modified.
+func (p *Payloads) Pool() []byte { return p.pool }
+
 // Names reports whether p was created by [NewNames].
 func (p *Payloads) Names() bool { return p.pool == nil }
 

@@ -140,12 +140,18 @@ func (c *Cluster) openLogs() (err error) {
 	if c.sim != nil && len(c.nodes) >= LargeCluster {
 		shared = new(wal.Shared)
 	}
+	var dictionary *wal.Dictionary
+	payloads := c.opts.Client.Payloads
+	// The tags in a log of several groups move the payloads to offsets at which a dictionary does not find them.
+	if payloads != nil && c.opts.Clients.Size >= wal.MinRepeat && !c.opts.Replica.Groups.Many() {
+		dictionary = &wal.Dictionary{Text: payloads.Pool()}
+	}
 	for i, n := range c.nodes {
 		core := &c.opts.Replica.Core
 		logs := cluster.Logs{
 			Node: n.id, Loop: n.loop, Groups: len(n.events), Latency: c.opts.SyncLatency, Syncs: c.opts.Syncs,
 			Simulated: c.sim != nil, Seed: core.Seed, Probes: core.Probes, Shared: shared,
-			Segment: c.opts.Disks.Segment, Throttle: c.throttle(n),
+			Segment: c.opts.Disks.Segment, Throttle: c.throttle(n), Dictionary: dictionary,
 		}
 		if c.sim == nil {
 			logs.Wake = c.driver.Waker(i)
