@@ -34,6 +34,7 @@ func (c *core) handleAppend(now smr.Time, from int, m *appendEntries, entries []
 	if m.term < c.term {
 		c.reached(probe.RaftAppendStale)
 		p.staleReplyDue = true
+		c.repliesDue = true
 		return nil
 	}
 	followsAnother := c.leader != smr.None && c.leader != p.id
@@ -198,6 +199,7 @@ func (c *core) handleVote(now smr.Time, from int, m *requestVote) {
 		c.becomeFollower(now, m.term, smr.None)
 	}
 	p.voteReplyDue = true
+	c.repliesDue = true
 	p.voteRound = m.round
 	switch {
 	case m.term < c.term || c.cfg.NonVoter: // refuse: the request is stale, or this server may not vote
@@ -227,6 +229,7 @@ func (c *core) handlePreVote(now smr.Time, from int, m *requestVote) {
 	voteAvailable := c.vote == smr.None || c.vote == p.id
 	canVote := term > c.term || (term == c.term && voteAvailable)
 	p.preReplyDue = true
+	c.repliesDue = true
 	p.preRound = m.round
 	protectsLeader := c.inLease(now) || c.reads.Withholds(now, c.heardAt)
 	willing := !c.cfg.NonVoter && canVote && !protectsLeader
@@ -242,6 +245,15 @@ func (c *core) sendReplies(now smr.Time, rd *smr.Ready) {
 	if !c.termDurable() {
 		return
 	}
+	if c.repliesDue {
+		c.sendRareReplies(rd)
+	}
+	c.acknowledge(now, rd)
+}
+
+// sendRareReplies sends the replies to vote requests and to the appends of earlier terms.
+func (c *core) sendRareReplies(rd *smr.Ready) {
+	c.repliesDue = false
 	for i := range c.peers {
 		p := &c.peers[i]
 		if p.voteReplyDue && (c.vote != p.id || c.voteDurable()) {
@@ -263,8 +275,8 @@ func (c *core) sendReplies(now smr.Time, rd *smr.Ready) {
 			m := appendReply{term: c.term, nonVoter: c.cfg.NonVoter}
 			c.send(rd, p.id, smr.Heartbeat, m.encode(c.heads), nil)
 		}
+		c.repliesDue = c.repliesDue || p.voteReplyDue
 	}
-	c.acknowledge(now, rd)
 }
 
 // acknowledge sends one reply for all appends received since the previous reply. It

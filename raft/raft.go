@@ -69,6 +69,8 @@ type core struct {
 	followed uint64         // last term for which the Following event was emitted
 	election timer.Election // stopped while this server leads
 
+	repliesDue bool // false only if no peer has a reply due; it saves a loop in each Ready
+
 	acks  acks          // follower: state of the next reply to the leader
 	early reorderBuffer // follower: entries that wait for their predecessors
 

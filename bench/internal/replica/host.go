@@ -35,6 +35,7 @@ type Host struct {
 	err         error                        // the log's failure; once it is set, the host stays stopped
 	peerChanged func(id smr.NodeID, up bool) // the port's callback; it is stored so that iterations do not allocate
 	nextMail    func() *netsim.Mail          // see [netsim.Reader]
+	lender      netsim.Lender                // the port, or nil if it is not a Lender
 	usage       usage
 	syncing     []*Group // with Devices.Blocking, the groups whose syncs the host waits for
 	blocked     bool     // the last iteration has only waited for them
@@ -48,6 +49,7 @@ type Host struct {
 func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (*Host, wal.Recovery, error) {
 	o.Limits.setDefaults()
 	h := &Host{devices: d, heartbeat: o.Core.Heartbeat, nextMail: netsim.Reader(d.Port)}
+	h.lender, _ = d.Port.(netsim.Lender)
 	if p.Recorded == nil {
 		p.Recorded = measure.NewSet(measure.NewLazyHistogram)
 	}
@@ -210,8 +212,8 @@ func (h *Host) send(now smr.Time, g *Group, channel uint8, f *smr.Frame) {
 	switch {
 	case h.mux != nil:
 		h.mux.bundle(now, g, channel, f)
-	case channel == channelCore:
-		netsim.Lend(h.devices.Port, now, f.To, channel, f.Head, f.Body, f.Place)
+	case channel == channelCore && h.lender != nil:
+		h.lender.Lend(now, f.To, channel, f.Head, f.Body, f.Place)
 	default:
 		h.devices.Port.Send(now, f.To, channel, f.Head, f.Body)
 	}

@@ -114,7 +114,10 @@ const (
 // has a single command.
 func (g *Group) batch(limit int) (bytes, commands, gets int) {
 	if size := g.retries.stride; size > 0 {
-		commands = max(min(min(len(g.inbound), limit)/size, g.Batch), 1)
+		commands = 1
+		if g.Batch > 1 && len(g.inbound) > size { // A single command saves the division.
+			commands = max(min(min(len(g.inbound), limit)/size, g.Batch), 1)
+		}
 		return commands * size, commands, 0
 	}
 	for bytes < len(g.inbound) && commands < g.Batch {

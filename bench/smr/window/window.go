@@ -148,7 +148,8 @@ func (w *Window[X]) Keep(tag smr.Tag, e *Encoded) *Slot[X] {
 		panic("window: ballot 0 marks an empty slot")
 	}
 	size := EncodedSize(len(e.Data))
-	if !w.fits(e.Index, size) {
+	fitsAtEnd := e.Index == w.last+1 && e.Index <= w.Limit() && size <= w.capacity-w.used // It saves a call.
+	if !fitsAtEnd && !w.fits(e.Index, size) {
 		return nil
 	}
 	at := e.Place
