@@ -164,8 +164,8 @@ type Config struct {
 	// entries conflict.
 	Accesses func(dst []Access, data []byte) []Access `json:"-"`
 
-	// Memory is a pool of buffers that outlives the core. The next incarnation can reuse the
-	// buffers without page faults. If Memory is nil, the core uses a private pool.
+	// Memory is a pool of buffers. In a live run it outlives the core, which saves the next incarnation page
+	// faults. In a simulation it is not safe for concurrent use. If Memory is nil, the core uses a private pool.
 	Memory *arena.Pool `json:"-"`
 
 	// Share is nil unless the replica's node runs several groups.

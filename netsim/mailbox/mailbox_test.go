@@ -61,6 +61,17 @@ func TestManyWriters(t *testing.T) {
 	}
 }
 
+func TestConfinedBoxReturnsEachBatchOnce(t *testing.T) {
+	b := New(16, 100)
+	b.Confine()
+	for _, want := range []string{"", "first", "second", ""} {
+		b.Append([]byte(want), nil)
+		if got := string(b.Swap()); got != want {
+			t.Errorf("took %q, want %q", got, want)
+		}
+	}
+}
+
 func TestBound(t *testing.T) {
 	b := New(16, 100)
 	for i := range 3 {

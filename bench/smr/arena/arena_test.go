@@ -17,6 +17,7 @@ func TestHeldBytesStay(t *testing.T) {
 			want []byte
 		}
 		var a Arena
+		a.Pool().Confined = seed%2 == 1
 		var held []piece
 		for step := range 5_000 {
 			if len(held) > 0 && rng.IntN(100) < 49 {
