@@ -30,7 +30,7 @@ func reproduceFailure(t *testing.T, flags string, want ...string) string {
 	t.Helper()
 	report := runLine(t, 99, "gate -o gate.json "+flags, want...)
 	report = strings.Join(strings.Fields(strings.ReplaceAll(report, `\`, "")), " ")
-	printed := regexp.MustCompile(`In that run, \S+ is (\S*\w).*? REPRODUCE consbench (run .*? --threshold '.*?')`).FindStringSubmatch(report)
+	printed := regexp.MustCompile(`With that seed, \S+ is (\S*\w).*? REPRODUCE consbench (run .*? --threshold '.*?')`).FindStringSubmatch(report)
 	if printed == nil {
 		t.Fatalf("no reproduction in: %s", report)
 	}

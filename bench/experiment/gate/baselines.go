@@ -195,6 +195,9 @@ func readElections(o *Options, path string) (Trials, error) {
 // resultFiles returns the JSON files in path if it is a directory, and otherwise path itself.
 func resultFiles(path string) ([]string, error) {
 	info, err := os.Stat(path)
+	if errors.Is(err, fs.ErrNotExist) && filepath.Ext(path) == "" {
+		return nil, fmt.Errorf("%s: no such file or directory; create it with consbench gate --save %s", path, config.Quote(path))
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s: no such file; create it with consbench run -o %s", path, config.Quote(path))
 	}

@@ -62,7 +62,9 @@ func asFile(path string) string {
 // readScenario returns the scenario of a baseline as it is now, with the flags that the baseline was recorded with.
 func (s *Source) readScenario(o *Options, name string) (Scenario, error) {
 	flags := config.NewInput(config.RunSettings)
-	flags.AssignNamed(&s.Config, config.NamedIn(s.File.Rerun))
+	saved := s.Config
+	saved.Exec = o.Exec // A file must not choose what is started.
+	flags.AssignNamed(&saved, config.NamedIn(s.File.Rerun))
 	return o.ReadScenario(name, flags)
 }
 

@@ -20,14 +20,14 @@ func (g *report) reproduction() []doc.Section {
 	if g.Conditions != nil {
 		s.Add(doc.Text(sharedConditions(g.Conditions)))
 	}
-	text := "This command repeats one seed" + g.place(&r.Row) + "."
+	text := "This command repeats one of the seeds" + g.place(&r.Row) + "."
 	if g.Conditions != nil {
 		text = "This command repeats one seed of the simplest workload with a confirmed harm to " +
 			r.Row.Metric + g.place(&r.Row) + "."
 	}
 	before, now := Values(&r.Row)
 	if r.Row.New != nil {
-		text += " In that run, " + r.Row.Metric + " is " + now
+		text += " With that seed, " + r.Row.Metric + " is " + now
 		if r.Row.Old != nil && before != now {
 			text += " instead of " + before
 		}
