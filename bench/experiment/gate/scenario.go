@@ -102,17 +102,16 @@ func (s *Source) compareScenario(o *Options) {
 // noteEdits records how a scenario differs from the configuration and the expectations of s.
 func (s *Source) noteEdits(now *Scenario) {
 	e := &result.GateScenario{Baseline: s.Name, Scenario: now.Name, Followed: len(s.File.Follows) > 0}
-	// The name of a file depends on the working directory, so only its content counts.
-	if reflect.DeepEqual(s.Config.Matrix, now.Config.Matrix) {
-		s.Config.Topology = now.Config.Topology
+	old := s.Config
+	// The path of a file depends on the working directory, so only its name and its content count.
+	sameFile := func(a, b string) bool { return filepath.Base(a) == filepath.Base(b) }
+	if sameFile(old.Topology, now.Config.Topology) && sameFile(old.Cost, now.Config.Cost) {
+		old.Topology, old.Cost = now.Config.Topology, now.Config.Cost
+		e.Inputs = !sameInputs(&old, &now.Config)
 	}
-	if reflect.DeepEqual(s.Config.CostModel, now.Config.CostModel) {
-		s.Config.Cost = now.Config.Cost
-	}
-	for _, d := range config.Differences(s.Config, now.Config) {
+	for _, d := range config.Differences(old, now.Config) {
 		e.Settings = append(e.Settings, result.GateDefault{Setting: d.Name, Old: d.Old, New: d.New})
 	}
-	e.Inputs = e.Settings == nil && !sameInputs(&s.Config, &now.Config)
 
 	expected := now.Expect(s.File)
 	flags := config.NamedIn(s.File.Rerun)

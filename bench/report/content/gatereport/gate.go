@@ -366,10 +366,14 @@ var changesChart = doc.Chart{Kind: doc.Changes, Title: "Changes", Caption: "Poin
 // gateTable returns the table of a run's metrics, followed by its notes.
 func gateTable(rows run) []doc.Block {
 	heading := strings.TrimSpace(doc.Keep(rows[0].Run) + " " + doc.Keep(rows[0].Workload))
+	old, limit := doc.Column{Name: "before"}, doc.Column{Name: "limit", Optional: 1}
+	if slices.ContainsFunc(rows, limitsValue) { // Such a row is judged without its old value.
+		old.Optional, limit.Optional = 1, 0
+	}
 	t := &doc.Table{
 		Columns: []doc.Column{
-			{Name: heading}, {Words: true}, {Name: "before", Optional: 1}, {Name: "now"}, {Name: "change"},
-			{Name: "limit"}, {Name: "MDE", Optional: 2},
+			{Name: heading}, {Words: true}, old, {Name: "now"}, {Name: "change"},
+			limit, {Name: "MDE", Optional: 2},
 		},
 		Chart: changesChart,
 	}
