@@ -60,7 +60,7 @@ func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 	objective, axis := strings.Join(s.Objective, " and "), s.Over[0].Setting
 	if s.Interrupted && len(s.Curves) > 1 {
-		return fmt.Sprintf("The search was interrupted. The table shows what is known about the highest %s that meets %s.", axis, objective)
+		return fmt.Sprintf("The search was interrupted. The table shows the bounds so far for the highest %s that meets %s.", axis, objective)
 	}
 	if len(s.Curves) > 1 {
 		return fmt.Sprintf("The table shows the highest %s that met %s. Searches have no confidence intervals, so they are not ranked.", axis, objective)
@@ -85,7 +85,7 @@ func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 		return text
 	}
 	if s.Interrupted {
-		return fmt.Sprintf("The search was interrupted. So far, the highest %s at which %s meets %s is %s.",
+		return fmt.Sprintf("The search was interrupted before it confirmed an answer. So far, the highest %s at which %s meets %s is %s.",
 			axis, f.Sides[0].Name, objective, boundsSoFar(&s.Curves[0]))
 	}
 	return fmt.Sprintf("The search did not find the highest %s at which %s meets %s.", axis, f.Sides[0].Name, objective)
@@ -100,11 +100,11 @@ func boundsSoFar(c *result.SweepCurve) string {
 	case f == nil, f.Value == "" && f.Above == "":
 		return "unknown"
 	case f.Above == "":
-		return "at least " + f.Value + " (not confirmed)"
+		return "at least " + f.Value
 	case f.Value == "":
-		return "below " + f.Above + " (not confirmed)"
+		return "below " + f.Above
 	}
-	return "between " + f.Value + " and " + f.Above + " (not confirmed)"
+	return f.Value + " to " + f.Above
 }
 
 func hasIncorrect(c *result.SweepCurve) bool {

@@ -197,12 +197,14 @@ func (s plotter) markAnswers(f *doc.Figure, x position) {
 		if fresh := c.Found.Fresh; c.Found.Unfinished != "" || fresh != nil && !fresh.Holds {
 			span.Name += " (not confirmed)"
 		}
+		lane := "met"
 		if len(s.Curves) > 1 {
 			span.Name += " by " + s.CurveName(c)
+			lane = cmp.Or(c.At, c.Protocol)
 		}
 		span.From, _ = x(lowest)
 		span.To, _ = x(c.PointAt(c.Found.Value))
-		f.Lanes = append(f.Lanes, doc.Lane{Name: c.Found.Value, Spans: []doc.Span{span}})
+		f.Lanes = append(f.Lanes, doc.Lane{Name: lane, Spans: []doc.Span{span}})
 	}
 	if slices.ContainsFunc(allPoints(s.Sweep), func(p *result.SweepPoint) bool { return p.Short }) {
 		f.Caption += " Some points are from short runs, which only guided the search."

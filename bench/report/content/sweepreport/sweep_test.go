@@ -170,7 +170,7 @@ func TestInterruptedSearch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if text := contenttest.Show(t, d, term.Options{Width: 80}); !strings.Contains(text, "between 5k/s and 7k/s (not confirmed)") || strings.Contains(text, "none") {
+	if text := contenttest.Show(t, d, term.Options{Width: 80}); !strings.Contains(text, "5k/s to 7k/s") || strings.Contains(text, "none") {
 		t.Error(text)
 	}
 	f := doc.Only[*doc.Figure](d.Blocks())[0]

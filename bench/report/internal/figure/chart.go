@@ -67,8 +67,7 @@ func Chart(tables []*doc.Table, id string) Drawing {
 		}
 	}
 	c.groups = slices.DeleteFunc(c.groups, func(g group) bool { return len(g.rows) == 0 })
-	hasChange := slices.ContainsFunc(values(c.groups), func(v float64) bool { return v != 0 })
-	if len(c.groups) == 0 || c.axis.Unit == doc.Change && !hasChange {
+	if len(c.groups) == 0 {
 		return Drawing{}
 	}
 	if len(c.groups) == 1 && !c.isBars() {

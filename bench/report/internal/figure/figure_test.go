@@ -318,7 +318,7 @@ func TestLanes(t *testing.T) {
 		},
 	})
 	y := regexp.MustCompile(`<rect class="lane" x="[^"]*" y="([^"]*)"`).FindAllStringSubmatch(w, -1)
-	if len(y) != 3 || y[0][1] != y[1][1] || y[0][1] == y[2][1] || !strings.Contains(w, ">pause<") {
+	if len(y) != 3 || y[1][1] != y[2][1] || y[0][1] == y[2][1] || !strings.Contains(w, ">pause<") {
 		t.Errorf("lanes at %q in\n%s", y, w)
 	}
 }
@@ -345,7 +345,7 @@ func TestAxisWithoutRange(t *testing.T) {
 			Rows: [][]doc.Cell{{doc.Words("p99"), {Value: by, Unit: doc.Change}}},
 		}}, "c").Wide)
 	}
-	if none, tiny := changes(0), changes(1e-7); none != "" || !strings.Contains(tiny, ">−2") {
+	if none, tiny := changes(0), changes(1e-7); !strings.Contains(none, ">−2") || !strings.Contains(tiny, ">−2") {
 		t.Errorf("without a change: %s\nwith a tiny one: %s", none, tiny)
 	}
 	zeros, _ := drawn(t, &doc.Figure{Panels: []doc.Panel{{Curves: []doc.Curve{{X: []float64{1, 2}, Y: []float64{0, 0}}}}}})

@@ -60,6 +60,7 @@ func (p *panel) periods(x *axis, width float64) (lanes [][]period) {
 		}
 		lanes[free] = append(lanes[free], e)
 	}
+	slices.Reverse(lanes) // The longest events have the widest bands, so their labels go next to the panel.
 	return lanes
 }
 
