@@ -66,6 +66,11 @@ type junitProblem struct {
 
 type junitSkipped struct {
 	Message string `xml:"message,attr"`
+	Text    string `xml:",chardata"` // repeats the message, because GitLab shows only the content
+}
+
+func skippedBecause(reason string) *junitSkipped {
+	return &junitSkipped{Message: junitText(reason), Text: junitText(reason)}
 }
 
 // writeJUnit writes a suite per run, a case per check of its verdict and per
@@ -191,7 +196,7 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 		case c.Violated():
 			t.Failure = problem("check", c.Detail)
 		case !c.OK && r.Interrupted:
-			t.Skipped = &junitSkipped{junitText(c.Detail)}
+			t.Skipped = skippedBecause(c.Detail)
 		case !c.OK:
 			t.Error = problem(undecided, c.Detail)
 		}
@@ -202,7 +207,7 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 			continue
 		}
 		if t := one("expected " + x.Threshold); !r.Verdict.Correct {
-			t.Skipped = &junitSkipped{"the run is " + r.Verdict.Word() + ", so its figures are not valid"}
+			t.Skipped = skippedBecause("the run is " + r.Verdict.Word() + ", so its figures are not valid")
 		} else if !x.Met {
 			t.Failure = problem("expectation", "expected "+x.Threshold+", found "+runreport.Found(x))
 		}
@@ -210,7 +215,7 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 	switch status(r) {
 	case interrupted:
 		if len(r.Verdict.Checks) == 0 {
-			one("verdict").Skipped = &junitSkipped{"interrupted before any check ran"}
+			one("verdict").Skipped = skippedBecause("interrupted before any check ran")
 		}
 	case unchecked:
 		one("verdict").Error = problem("unchecked", "no checks were run")

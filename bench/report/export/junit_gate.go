@@ -46,13 +46,13 @@ func gateSuites(d *Document) (suites []junitSuite) {
 		switch {
 		case r.Outcome == passed:
 		case intended(g):
-			c.Skipped = &junitSkipped{junitText(g.Verdict + ": " + gateSentence(r))}
+			c.Skipped = skippedBecause(g.Verdict + ": " + gateSentence(r))
 		case r.Outcome == changed:
-			c.Skipped = &junitSkipped{junitText("changed: " + gateSentence(r))}
+			c.Skipped = skippedBecause("changed: " + gateSentence(r))
 		case !found.Decides(r):
-			c.Skipped = &junitSkipped{junitText("not the cause: " + gateSentence(r))}
+			c.Skipped = skippedBecause("not the cause: " + gateSentence(r))
 		case r.Outcome == inconclusive && !strict:
-			c.Skipped = &junitSkipped{junitText("inconclusive: " + gateSentence(r))}
+			c.Skipped = skippedBecause("inconclusive: " + gateSentence(r))
 		default:
 			failed = true
 			c.Failure = problem(junitText(r.Outcome), gateSentence(r))
@@ -60,10 +60,10 @@ func gateSuites(d *Document) (suites []junitSuite) {
 	}
 	for _, skip := range g.Skipped {
 		name := cmp.Or(skip.Metric, skip.Check, "run")
-		one("skipped: "+skip.Source, junitSource(skip.Source)+skip.Run, name).Skipped = &junitSkipped{junitText(skip.Why)}
+		one("skipped: "+skip.Source, junitSource(skip.Source)+skip.Run, name).Skipped = skippedBecause(skip.Why)
 	}
 	remark := func(name, message string) {
-		one("warnings", "gate", name).Skipped = &junitSkipped{junitText(message)}
+		one("warnings", "gate", name).Skipped = skippedBecause(message)
 	}
 	for _, text := range gatereport.WarningTexts(g) {
 		remark("warning", text)
@@ -82,7 +82,7 @@ func gateSuites(d *Document) (suites []junitSuite) {
 		if message := gatereport.Conclusion(g); g.Exit != 0 {
 			c.Error = problem(junitText(g.Verdict), message)
 		} else {
-			c.Skipped = &junitSkipped{message}
+			c.Skipped = skippedBecause(message)
 		}
 	}
 	return suites

@@ -176,13 +176,13 @@ func TestJUnit(t *testing.T) {
 		`<testcase name="logs agree" classname="raft/3/sim seed 18446744073709551615 rep 1" time="0"></testcase>`,
 		`<failure message="n1 and n2 differ" type="check">n1 and n2 differ</failure>`,
 		`<error message="listen: address in use" type="failed">`,
-		`<skipped message="interrupted before any check ran">`,
+		`<skipped message="interrupted before any check ran">interrupted before any check ran</skipped>`,
 		`<system-out>the load generator was late</system-out>`,
 		`timestamp="2025-01-02T03:04:05"`,
 		`<testcase name="messages/commit" classname="results/base: raft/3/sim" time="0">`,
 		`<failure message="was 4, now 5: +25.0%, limit +-0.1%" type="fail">`,
 		`<skipped message="inconclusive: was 1,000,000/s, now 990,000/s: -1.0% [-5.0%, +3.0%], limit &gt;=-3%; needs about 80 pairs">`,
-		`<skipped message="live: not repeatable">`,
+		`<skipped message="live: not repeatable">live: not repeatable</skipped>`,
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %s in\n%s", want, text)
