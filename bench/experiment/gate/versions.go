@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
+	"github.com/consbench/consbench/bench/internal/environment"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -13,8 +14,9 @@ import (
 // from the running one.
 func otherVersion(recorded, running *result.Environment) string {
 	before, now := toolVersion(recorded), toolVersion(running)
+	bothKnown := before != "" && before != environment.Unversioned && now != environment.Unversioned
 	switch {
-	case before != now && before != "":
+	case bothKnown && before != now:
 		return before
 	case recorded.Definitions != running.Definitions:
 		return fmt.Sprintf("metric definitions %d", recorded.Definitions)
@@ -34,7 +36,7 @@ func toolVersion(e *result.Environment) string {
 	switch {
 	case e.Revision != "":
 		return e.Revision[:min(len(e.Revision), shortHash)]
-	case e.Version == "(devel)":
+	case e.Version == environment.Unversioned:
 		return "a development build"
 	}
 	return e.Version
@@ -62,5 +64,9 @@ func (g *ledger) noteOtherVersions(ctx context.Context, o *Options, baselines []
 	}
 	if versions != nil && !o.Update && !testsItself(ctx, o) {
 		g.OtherVersions = versions
+		if o.Exec != "" { // Nothing in the user's repository ties a developer's consbench to that of the CI job.
+			g.Warnings = append(g.Warnings, "Renewing helps only with the version of consbench that runs this gate ("+
+				toolVersion(&g.Environment)+"). In a CI template, SOURCE_REVISION or BINARY_URL selects that version.")
+		}
 	}
 }

@@ -23,6 +23,8 @@ func TestOtherVersion(t *testing.T) {
 		"unversioned builds":  {build{Definitions: 5}, build{Definitions: 6}, "metric definitions 5"},
 		"the user's commit":   {importing("v1", "01"), importing("v1", "02"), ""},
 		"an upgraded library": {importing("v1", "01"), importing("v2", "01"), "v1"},
+		"unknown before":      {importing("(devel)", "01"), importing("source checksum 12", "01"), ""},
+		"unknown now":         {importing("source checksum 12", "01"), importing("(devel)", "01"), ""},
 	} {
 		if got := otherVersion(&c.recorded, &c.running); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)

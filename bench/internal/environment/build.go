@@ -9,6 +9,31 @@ import (
 // build caches the build information, which is slow to read.
 var build = sync.OnceValues(debug.ReadBuildInfo)
 
+// Unversioned is the version that Go records for a module in a local directory.
+const Unversioned = "(devel)"
+
+// knownVersions holds the arguments of [KnowVersion].
+var knownVersions sync.Map
+
+// KnowVersion sets the version that [Modules] returns for a dependency.
+func KnowVersion(module, version string) { knownVersions.Store(module, version) }
+
+// Modules returns the versions of the program's dependencies. A replaced module has the version of its replacement.
+func Modules() map[string]string {
+	info, ok := build()
+	if !ok {
+		return nil
+	}
+	versions := make(map[string]string, len(info.Deps))
+	for _, m := range info.Deps {
+		versions[m.Path] = cmp.Or(m.Replace, m).Version
+		if known, ok := knownVersions.Load(m.Path); ok {
+			versions[m.Path] = known.(string)
+		}
+	}
+	return versions
+}
+
 // version returns the program's version and, if known, the commit that it was built from.
 func version(linked string) (name, revision string, isModified bool) {
 	name = linked
@@ -31,7 +56,7 @@ func version(linked string) (name, revision string, isModified bool) {
 // linker has set; if it is empty, the version of the main module is used.
 func ProgramVersion(linked string) string {
 	name, revision, _ := version(linked)
-	name = cmp.Or(name, "(devel)")
+	name = cmp.Or(name, Unversioned)
 	if revision != "" {
 		name += " (" + revision + ")"
 	}

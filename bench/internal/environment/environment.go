@@ -24,12 +24,7 @@ func Describe(linked string) result.Environment {
 		env.Online = have.Online
 	}
 	env.Version, env.Revision, env.Modified = version(linked)
-	if info, ok := build(); ok {
-		env.Modules = make(map[string]string, len(info.Deps))
-		for _, m := range info.Deps {
-			env.Modules[m.Path] = m.Version
-		}
-	}
+	env.Modules = Modules()
 	return env
 }
 

@@ -40,8 +40,18 @@ var ErrOwner = errors.New("another user owns the repository")
 // Current makes sure that a gate judges the working tree around the current directory. It returns a
 // new build of that tree if the binary at path is not one; the caller must run it instead and call
 // Remove. It returns nil if the binary is up to date, or if there is no source tree to judge. It calls
-// building before it starts the compiler.
+// building before it starts the compiler. A binary that is up to date also learns from the tree which
+// version of consbench it imports.
 func Current(ctx context.Context, path string, building func()) (*Binary, error) {
+	b, err := buildIfOutdated(ctx, path, building)
+	if b == nil && err == nil {
+		err = identifyImport(ctx)
+	}
+	return b, err
+}
+
+// buildIfOutdated returns the new build of [Current], or nil.
+func buildIfOutdated(ctx context.Context, path string, building func()) (*Binary, error) {
 	info, err := buildinfo.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("cannot tell what this binary was built from: %w", err)
