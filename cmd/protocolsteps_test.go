@@ -35,15 +35,16 @@ func (m *userModule) followSteps() {
 	}
 }
 
-// runTemplate runs the consbench commands of a job in the GitHub template, edited as the steps say.
+// runTemplate runs the consbench commands of a job in the GitHub template, as for a pull request.
 func (m *userModule) runTemplate(job string) {
 	var workflow struct {
+		Env  map[string]string
 		Jobs map[string]struct {
 			Env   map[string]string
 			Steps []struct{ Run string }
 		}
 	}
-	text := strings.ReplaceAll(m.read("../docs/ci/github.yml"), "--protocol raft", "--protocol mine")
+	text := m.read("../docs/ci/github.yml")
 	if err := yaml.Unmarshal([]byte(text), &workflow); err != nil {
 		m.t.Fatal(err)
 	}
@@ -51,6 +52,8 @@ func (m *userModule) runTemplate(job string) {
 	for name, value := range workflow.Jobs[job].Env {
 		m.t.Setenv(name, value)
 	}
+	m.t.Setenv("GATE_PROTOCOLS", workflow.Env["GATE_PROTOCOLS"])
+	m.t.Setenv("QUEUE_BASE", "")
 	for _, step := range workflow.Jobs[job].Steps {
 		if strings.Contains(step.Run, "consbench") {
 			m.must("sh", "-exc", step.Run)
@@ -85,6 +88,17 @@ func TestIntegrationProtocolSteps(t *testing.T) {
 	ci.must("git", "clone", "-q", "--depth=2", "file://"+author.dir, ".")
 	ci.runTemplate("exact")
 	ci.runTemplate("live")
+
+	const oneBaseline = "--baseline results/baseline/steady.json"
+	if g, report, _ := ci.gate(ci.dir, exitGood, oneBaseline); len(g.OtherVersions) > 0 {
+		t.Errorf("the same version of consbench:\n%s", report)
+	}
+	const vendored = "vendor/github.com/consbench/consbench/cmd/doc.go"
+	ci.write(vendored, ci.read(filepath.Join(ci.dir, vendored))+"\n// This is another release.\n")
+	if g, report, _ := ci.gate(ci.dir, exitGood, oneBaseline); len(g.OtherVersions) != 1 {
+		t.Errorf("an upgrade of consbench:\n%s", report)
+	}
+	ci.must("git", "checkout", "vendor")
 
 	// The leader now sends entries only with its heartbeats.
 	ci.write("mine.go", strings.Replace(source, "!due && (f.waiting || f.next > c.last())", "!due", 1))

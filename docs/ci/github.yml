@@ -4,7 +4,7 @@
 # If your go.mod replaces consbench with a local clone, run go mod vendor and commit vendor/,
 # because the runner has no such clone. See consbench's docs/protocol.md#steps.
 #
-# The "exact" job repeats the standard suite, which consbench gate --save PATH records in
+# The "exact" job repeats the standard suite, which consbench gate --save PATH -p mine records in
 # baselines that you commit. Simulation is deterministic, so a slow or noisy runner
 # cannot make this job fail. A workload that changed passes if several seeds show that it is
 # better or equal. To accept one that is worse, run consbench gate --baseline PATH --update and
@@ -12,7 +12,7 @@
 #
 # The "live" job is optional. It builds the target branch without the pull request, simulates the standard
 # suite in both builds and names the changed code that did not run. Then it runs both builds in
-# interleaved pairs: every protocol over TCP, then one protocol with its log on disk. The live
+# interleaved pairs: first over TCP, and then with the log on disk. The live
 # runs of each command take at most GATE_BUDGET, and stop earlier once there is a verdict.
 # Builds and simulated runs take additional time. Shared runners are often too noisy for a
 # verdict on small changes, so this job also counts CPU instructions with valgrind, and treats
@@ -26,9 +26,15 @@ name: consbench
 
 on:
   pull_request:
+  merge_group: # A merge queue waits for required checks on this event.
+  push: # This fills the cache for new pull requests, which cannot read each other's caches.
+    branches: [main] # your default branch
 
 permissions:
   contents: read
+
+env:
+  GATE_PROTOCOLS: mine # your protocols, separated by commas
 
 jobs:
   exact:
@@ -41,7 +47,7 @@ jobs:
           go-version-file: go.mod
       - run: go build -trimpath -o "$RUNNER_TEMP/consbench" ./cmd/consbench # your main package
       - name: Gate
-        run: '"$RUNNER_TEMP/consbench" gate --baseline results/baseline --changes warn -o gate.json' # your baselines
+        run: '"$RUNNER_TEMP/consbench" gate --baseline results/baseline --protocol "$GATE_PROTOCOLS" --changes warn -o gate.json' # your baselines
       - name: Export
         if: always()
         run: |
@@ -54,16 +60,18 @@ jobs:
           if-no-files-found: ignore
 
   live:
+    if: github.event_name != 'push'
     runs-on: ubuntu-latest
     timeout-minutes: 45
     env:
       GATE_BUDGET: 10m
+      QUEUE_BASE: ${{ github.event.merge_group.base_sha }} # A merge queue that rebases can add several commits.
     steps:
       # GitHub checks out a merge of the pull request into the target branch. The first
       # parent of that commit, HEAD^1, is the target branch without the pull request.
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 2
+          fetch-depth: 0
       - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
@@ -72,10 +80,10 @@ jobs:
         run: command -v valgrind || { sudo apt-get update -q && sudo apt-get install -qy valgrind; }
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json
+          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json
       - name: Gate on disk
-        run: | # your protocol
-          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --protocol raft --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.disk.json
+        run: |
+          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.disk.json
       - name: Export
         if: always()
         run: |

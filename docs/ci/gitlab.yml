@@ -1,12 +1,22 @@
 # GitLab CI jobs that check merge requests for regressions with consbench gate. Add them to
-# .gitlab-ci.yml and edit the paths marked "your". The comments in github.yml explain the
+# .gitlab-ci.yml and edit the lines marked "your". The comments in github.yml explain the
 # jobs. Failed metrics appear in the merge request as failed tests.
 # If your go.mod replaces consbench with a local clone, run go mod vendor and commit vendor/.
+#
+# The jobs join the branch or merge request pipelines of your other jobs. They never create a
+# pipeline, which could pass without your tests, because GitLab runs none that has only the stage
+# .post. If your project has no other jobs, you must therefore delete the line "stage: .post".
 .consbench:
+  stage: .post
+  needs: [] # do not wait for earlier stages
   image: golang:1.26 # use the Go version in go.mod
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
+  variables:
+    GATE_PROTOCOLS: mine # your protocols, separated by commas
   before_script:
+    - test -w "$HOME" || export HOME="$(mktemp -d)" # Git and Go write there
     - git config --global --add safe.directory "$CI_PROJECT_DIR" # the clone may belong to another user
     - go build -trimpath -o bin/consbench ./cmd/consbench # your main package
   after_script:
@@ -20,7 +30,7 @@
 consbench-exact:
   extends: .consbench
   script:
-    - bin/consbench gate --baseline results/baseline --changes warn -o gate.json # your baselines
+    - bin/consbench gate --baseline results/baseline --protocol "$GATE_PROTOCOLS" --changes warn -o gate.json # your baselines
 
 .consbench-against:
   extends: .consbench
@@ -34,13 +44,28 @@ consbench-exact:
 consbench-live:
   extends: .consbench-against
   script:
-    - command -v valgrind || { apt-get update -q && apt-get install -qy valgrind; }
-    - bin/consbench gate --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json
+    - &valgrind |
+      if ! command -v valgrind; then
+        if [ "$(id -u)" = 0 ]; then
+          apt-get update -q
+          apt-get install -qy valgrind
+        else
+          echo "Only root can install valgrind. To count CPU instructions, use an image that has it."
+        fi
+      fi
+    - &base |
+      base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
+      if [ -z "$base" ]; then # A branch pipeline has no target, so it uses the default branch.
+        git fetch --quiet origin "$CI_DEFAULT_BRANCH"
+        base=$(git merge-base FETCH_HEAD HEAD)
+      fi
+    - bin/consbench gate --against "$base" --protocol "$GATE_PROTOCOLS" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json
     - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi
 
 consbench-disk:
   extends: .consbench-against
   script:
-    - command -v valgrind || { apt-get update -q && apt-get install -qy valgrind; }
-    - bin/consbench gate --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --protocol raft --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json # your protocol
+    - *valgrind
+    - *base
+    - bin/consbench gate --against "$base" --protocol "$GATE_PROTOCOLS" --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json
     - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi

@@ -136,7 +136,8 @@ func install(t *testing.T, s, source *scratch, template, update string) *team {
 	m.cached = filepath.Join(bin, "consbench")
 	m.variables = fmt.Sprintf("PATH='%s':$PATH BUILD_COMMAND='%s' NODE_COMMAND='%s'; ",
 		bin, first.Env["BUILD_COMMAND"], first.Env["NODE_COMMAND"])
-	m.shell(t, first.Run, "RUNNER_TEMP="+bin, "CI_PROJECT_DIR="+bin, "SOURCE_URL="+source.origin, "SOURCE_REVISION=main")
+	m.shell(t, first.Run, "RUNNER_TEMP="+bin, "CI_PROJECT_DIR="+bin, "SOURCE_URL="+source.origin, "SOURCE_REVISION=main",
+		"GIT_CONFIG_GLOBAL="+filepath.Join(bin, "gitconfig"))
 	return m
 }
 

@@ -168,19 +168,6 @@ func TestTemplatesKeepResults(t *testing.T) {
 	}
 }
 
-// TestTemplatesPinOneRevision checks that the templates for --exec build the same commit of this repository.
-func TestTemplatesPinOneRevision(t *testing.T) {
-	pin := regexp.MustCompile(`SOURCE_REVISION: ([0-9a-f]{40}) `)
-	github := pin.FindStringSubmatch(read(t, filepath.Join(root, execTemplate)))
-	gitlab := pin.FindStringSubmatch(read(t, filepath.Join(root, execGitLabTemplate)))
-	if github == nil || !slices.Equal(github, gitlab) {
-		t.Fatalf("the templates pin %q and %q", github, gitlab)
-	}
-	if err := git(t.Context(), root, "merge-base --is-ancestor "+github[1]+" HEAD"); err != nil {
-		t.Errorf("%s is not in the history; in a shallow clone, run git fetch --unshallow: %v", github[1], err)
-	}
-}
-
 // fakeWorkflow runs a fake gate in two jobs. The file consbench stands for the program under test.
 const fakeWorkflow = `
 env:
@@ -201,7 +188,7 @@ jobs:
       - run: test "$(git rev-parse HEAD^1^{tree})" = "$(git -C ../origin rev-parse main^{tree})"
       - run: test "$GATE_BUDGET" != 10m && bash consbench gate "$JOB" -o live.json
       - name: Disk
-        run: test "$GATE_BUDGET" != 7s && bash consbench gate disk --protocol raft -o disk.json
+        run: test "$GATE_BUDGET" != 7s && bash consbench gate disk --storage disk -o disk.json
 `
 
 const fakeProgram = `
@@ -326,6 +313,7 @@ func TestUnsupportedWorkflows(t *testing.T) {
 		{"run: bash -n consbench", "run: a\n        continue-on-error: true", "continue-on-error"},
 		{"run: bash -n consbench", "uses: other/action@v1", "cannot run the action other/action@v1"},
 		{"run: bash -n consbench", "run: a\n        if: failure()", "cannot evaluate the condition"},
+		{"  live:", "  live:\n    if: failure()", "cannot evaluate the condition"},
 		{"bash -n consbench", "a ${{ b }}", "cannot evaluate the expression"},
 		{" -o exact.json", "", "runs consbench gate with -o FILE"},
 		{"$GATE_BUDGET", "10m", "no job takes the budget"},

@@ -20,7 +20,7 @@ type gitLabJob struct {
 		ExitCode int `yaml:"exit_codes"`
 	} `yaml:"allow_failure"`
 
-	Image, Rules, Cache, Artifacts any
+	Image, Stage, Rules, Cache, Artifacts any
 }
 
 // pipeline holds the jobs of a GitLab CI file by name.

@@ -112,9 +112,9 @@ func (s *scratch) run(ctx context.Context, j *job, budget time.Duration) ([]gate
 		if failed && st.If == "" {
 			continue
 		}
-		limit := budget
-		if strings.Contains(st.Run, " --protocol ") { // One protocol needs a third of the time of five.
-			limit /= 3
+		limit, protocols := budget, "all"
+		if strings.Contains(st.Run, " --storage disk ") { // One protocol covers the log, in a third of the time of five.
+			limit, protocols = budget/3, "raft"
 		}
 		var stdout, stderr bytes.Buffer
 		cmd := command(ctx, s.workspace, "bash", "-e", "-c", st.Run)
@@ -123,7 +123,7 @@ func (s *scratch) run(ctx context.Context, j *job, budget time.Duration) ([]gate
 			cmd.Env = append(cmd.Env, name+"="+value)
 		}
 		cmd.Env = append(cmd.Env, variables...)
-		cmd.Env = append(cmd.Env, "CI=true", budgetVariable+"="+limit.String())
+		cmd.Env = append(cmd.Env, "CI=true", budgetVariable+"="+limit.String(), protocolsVariable+"="+protocols)
 		busy := 0
 		if st.isGate() {
 			busy = j.busy

@@ -18,9 +18,16 @@ import (
 const (
 	// template is the workflow whose commands the trial runs by default, relative to the root of the repository.
 	template = "docs/ci/github.yml"
-	// budgetVariable holds the time budget of the live job. It is the only setting that the trial overrides.
+	// budgetVariable holds the time budget of the live job.
 	budgetVariable = "GATE_BUDGET"
+	// protocolsVariable names the protocols to check. The trial overrides only these two variables.
+	protocolsVariable = "GATE_PROTOCOLS"
+	// unlessPush is the only condition that a job may have. It holds for a pull request.
+	unlessPush = "github.event_name != 'push'"
 )
+
+// emptyExpression matches the expressions that are empty for a pull request in a repository without secrets.
+var emptyExpression = regexp.MustCompile(`\$\{\{ (secrets|github\.event\.merge_group)\.\w+ }}`)
 
 // workflow is the subset of a GitHub Actions workflow that the trial can run. Any other key is an
 // error, because ignoring one such as continue-on-error could change the outcome of a job.
@@ -33,6 +40,7 @@ type workflow struct {
 }
 
 type job struct {
+	If      string
 	RunsOn  string `yaml:"runs-on"`
 	Timeout int    `yaml:"timeout-minutes"`
 	Env     map[string]string
@@ -115,6 +123,9 @@ func installsPackage(command string) bool {
 
 // prepare removes the steps that set up a GitHub runner or upload files, and checks the others.
 func (j *job) prepare(global map[string]string) error {
+	if j.If != "" && j.If != unlessPush {
+		return fmt.Errorf("the trial cannot evaluate the condition %s", j.If)
+	}
 	var commands []step
 	for _, s := range j.Steps {
 		action, _, _ := strings.Cut(s.Uses, "@")
@@ -132,7 +143,9 @@ func (j *job) prepare(global map[string]string) error {
 		default:
 			env := map[string]string{}
 			for _, level := range []map[string]string{global, j.Env, s.Env} {
-				maps.Copy(env, level)
+				for name, value := range level {
+					env[name] = emptyExpression.ReplaceAllString(value, "")
+				}
 			}
 			s.Env = env
 			commands = append(commands, s)

@@ -1,6 +1,9 @@
 # A GitHub Actions workflow that checks a node in any language for regressions (see docs/guides/gate.md).
-# Copy it to .github/workflows/consbench.yml and set SOURCE_URL. For a node other than the Python
-# example, also edit the other lines marked "your", and add the steps that install your compiler.
+# Copy it to .github/workflows/consbench.yml, edit the lines marked "your", and add the steps that
+# install your compiler.
+#
+# If SOURCE_URL is private, use its HTTPS form, and store a token that can read its contents in the
+# secret CONSBENCH_TOKEN. Pull requests from forks get no secrets, but can read the cached binary.
 #
 # The "exact" job repeats the standard suite in simulated time, so a noisy runner cannot make it
 # fail. A change passes if it is better or equal. Create the baselines once, and commit them:
@@ -22,13 +25,16 @@ name: consbench
 
 on:
   pull_request:
+  merge_group: # A merge queue waits for required checks on this event.
+  push: # This fills the cache for new pull requests, which cannot read each other's caches.
+    branches: [main] # your default branch
 
 permissions:
   contents: read
 
 env:
   SOURCE_URL: "" # your Git URL of consbench
-  SOURCE_REVISION: fc5dffbf0cbb20badffc843c53cc99bcc8e3cc35 # Save the baselines with this commit of consbench.
+  SOURCE_REVISION: "" # your commit of consbench: the one in "consbench version" where you save the baselines
   # To download consbench instead of building it, set these two, and delete the step setup-go.
   BINARY_URL: "" # a copy of the Linux archive, or of the binary
   BINARY_SHA256: ""
@@ -53,6 +59,8 @@ jobs:
           cache: false
       - &install
         name: Install consbench
+        env:
+          SOURCE_TOKEN: ${{ secrets.CONSBENCH_TOKEN }}
         run: |
           binary="$RUNNER_TEMP/consbench"
           work=$(mktemp -d)
@@ -68,8 +76,10 @@ jobs:
             fi
             chmod +x "$binary"
           else
-            git clone --quiet --no-checkout "${SOURCE_URL:?set it to your Git URL of consbench}" "$work"
-            git -C "$work" checkout --quiet "$SOURCE_REVISION"
+            helper='!f() { echo username=x-access-token; echo "password=$SOURCE_TOKEN"; }; f'
+            git -c credential.helper= -c credential.helper="$helper" \
+              clone --quiet --no-checkout "${SOURCE_URL:?set it to your Git URL of consbench}" "$work"
+            git -C "$work" checkout --quiet "${SOURCE_REVISION:?set it to the commit that consbench version prints}"
             CGO_ENABLED=0 go build -C "$work" -trimpath -o "$binary" ./cmd/consbench
           fi
           rm -rf "$work"
@@ -90,19 +100,21 @@ jobs:
           if-no-files-found: ignore
 
   live:
+    if: github.event_name != 'push'
     runs-on: ubuntu-latest
     timeout-minutes: 45
     env:
       GATE_BUDGET: 10m
+      QUEUE_BASE: ${{ github.event.merge_group.base_sha }} # A merge queue that rebases can add several commits.
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 2 # HEAD^1 is the target branch without the pull request
+          fetch-depth: 0 # HEAD^1 is the target branch without the pull request
       - *cache
       - *go
       - *install
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --against HEAD^1 --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn -o gate.json
+          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn -o gate.json
       - *export
       - *upload

@@ -1,17 +1,26 @@
 # GitLab CI jobs that check a node in any language for regressions (see docs/guides/gate.md). Add them
-# to .gitlab-ci.yml and set SOURCE_URL. For a node other than the Python example, also edit the other
-# lines marked "your". The comments in github.yml explain the jobs.
+# to .gitlab-ci.yml and edit the lines marked "your". The comments in github.yml explain the jobs.
+#
+# The jobs join the branch or merge request pipelines of your other jobs. They never create a
+# pipeline, which could pass without your tests, because GitLab runs none that has only the stage
+# .post. If your project has no other jobs, you must therefore delete the line "stage: .post".
 .consbench:
+  stage: .post
+  needs: [] # do not wait for earlier stages
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
   variables:
     SOURCE_URL: "" # your Git URL of consbench
-    SOURCE_REVISION: fc5dffbf0cbb20badffc843c53cc99bcc8e3cc35 # Save the baselines with this commit of consbench.
+    SOURCE_REVISION: "" # your commit of consbench: the one in "consbench version" where you save the baselines
     # To download consbench instead of building it, set these two.
     BINARY_URL: "" # a copy of the Linux archive, or of the binary
     BINARY_SHA256: ""
     BUILD_COMMAND: "" # your build command, such as cargo build --release
     NODE_COMMAND: ./raft.py # your node, relative to the repository
+  before_script:
+    - test -w "$HOME" || export HOME="$(mktemp -d)" # Git and Go write there
+    - git config --global --add safe.directory "$CI_PROJECT_DIR" # the clone may belong to another user
 
 consbench-install:
   extends: .consbench
@@ -36,7 +45,7 @@ consbench-install:
         chmod +x "$binary"
       else
         git clone --quiet --no-checkout "${SOURCE_URL:?set it to your Git URL of consbench}" "$work"
-        git -C "$work" checkout --quiet "$SOURCE_REVISION"
+        git -C "$work" checkout --quiet "${SOURCE_REVISION:?set it to the commit that consbench version prints}"
         CGO_ENABLED=0 go build -C "$work" -trimpath -o "$binary" ./cmd/consbench
       fi
       rm -rf "$work"
@@ -47,8 +56,6 @@ consbench-install:
   extends: .consbench
   image: python:3 # your image, with git
   needs: [consbench-install]
-  before_script:
-    - git config --global --add safe.directory "$CI_PROJECT_DIR" # the clone may belong to another user
   after_script:
     - test ! -s gate.json || ./consbench export --to junit gate.json -o gate.xml
   artifacts:
@@ -70,5 +77,11 @@ consbench-live:
   allow_failure:
     exit_codes: 75 # the last line uses this status to show a noisy result as a warning
   script:
-    - ./consbench gate --against "${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}" --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn -o gate.json
+    - |
+      base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-$CI_MERGE_REQUEST_DIFF_BASE_SHA}
+      if [ -z "$base" ]; then # A branch pipeline has no target, so it uses the default branch.
+        git fetch --quiet origin "$CI_DEFAULT_BRANCH"
+        base=$(git merge-base FETCH_HEAD HEAD)
+      fi
+    - ./consbench gate --against "$base" --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn -o gate.json
     - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi
