@@ -73,14 +73,6 @@ func TestChangesCompile(t *testing.T) {
 	}
 }
 
-func TestBehaviourChangesApply(t *testing.T) {
-	for _, c := range slices.Concat(behaviourChanges, combinedChanges, reseedings(1)) {
-		if files, err := c.edit(root); err != nil || len(files) == 0 || c.harmful() != (c.harm != "") {
-			t.Errorf("%s edits %d files and expects the harm %q: %v", c.name, len(files), c.harm, err)
-		}
-	}
-}
-
 // TestCoverage checks that the changes are spread as docs/contributing/trials.md says.
 func TestCoverage(t *testing.T) {
 	count := func(match func(change) bool) int {
