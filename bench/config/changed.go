@@ -46,7 +46,7 @@ func (in *Input) Followed(before *Input) []Difference {
 			return in.Settings.Find(a.Name).Overrides(d.Name)
 		})
 		isSearched := now.Saturate && (d.Name == "duration" || d.Name == "warmup")
-		return isGiven || isSearched || d.Name == "inflight" || d.Name == "protocol"
+		return isGiven || isSearched || d.Name == "inflight" || d.Name == "protocol" || d.Name == "rate-file"
 	})
 }
 

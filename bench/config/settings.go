@@ -2,6 +2,7 @@ package config
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -143,6 +144,8 @@ func (s *Setting) InWords(c *Config) string {
 		return "none"
 	case s.Name == "rate-file" && c.RateFile == "":
 		return c.TraceSummary()
+	case s.Name == "rate" && c.RateTrace != nil: // It is a mean, which may have many digits.
+		return strconv.FormatFloat(c.Rate, 'f', 2, 64) + "/s"
 	case !s.meansUnset(value):
 		return Redact(s.Name, value)
 	case s.DefaultHelp == "" || s.DefaultHelp == "-":

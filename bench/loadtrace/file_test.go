@@ -57,7 +57,7 @@ var spellings = map[string]string{
 	"unit in heading":    withTimes("elapsedMs", "0", "60000", "120000"),
 	"time of day":        withTimes("time of day (s)", "3600", "3660", "3720"),
 	"empty at both ends": "t,r\n0,NaN\n60,1500\n120,0\n180,2.5\n240,",
-	"remarks":            "t,r,note\n0,1500,start\n60,0,\n120,2.5,end",
+	"remarks":            "t,r,note\n0,1500,time zero\n60,0,\n120,2.5,end",
 	"CloudWatch":         `{"Datapoints":[{"Timestamp":60,"Sum":0},{"Timestamp":120,"Sum":150},{"Timestamp":0,"Sum":9e4}]}`,
 	"Unix seconds":       withTimes("t", "1773480600.1", "1773480660.1", "1773480720.1"),
 	"Unix nanoseconds":   withTimes("t", "1773480600000000000", "1773480660000000000", "1773480720000000000"),

@@ -48,6 +48,7 @@ type recording struct {
 	Reading
 	rows      []row
 	parseTime func(string) (time.Time, bool) // reads a time in the manner of the file; nil for a typed trace
+	period    time.Duration                  // by which its values were divided; 0 if the file states none
 	mayCount  bool                           // its values were taken for rates, but look like counts
 }
 
@@ -69,6 +70,7 @@ func recordingOf(t *Trace) *recording {
 // setRows makes each rate hold until the next sample, and the last one for the median interval. It leaves out the
 // times before the first value and after the last one.
 func (r *recording) setRows(samples []sample) error {
+	all := len(samples)
 	samples = samples[max(0, slices.IndexFunc(samples, func(s sample) bool { return !s.missing })):]
 	for len(samples) > 0 && samples[len(samples)-1].missing {
 		samples = samples[:len(samples)-1]
@@ -78,6 +80,9 @@ func (r *recording) setRows(samples []sample) error {
 	}
 	if last := samples[len(samples)-1]; last.at.Sub(samples[0].at) > longestRecording {
 		return last.cell.Errorf("the time %s is decades after %s; write all times alike", last.cell.Text, samples[0].cell.Text)
+	}
+	if n := all - len(samples); n > 0 {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("rows without a rate at the start or the end were left out (%d of %d)", n, all))
 	}
 	add := func(s sample, length time.Duration) {
 		if !s.missing || !r.rows[len(r.rows)-1].missing {
@@ -177,7 +182,7 @@ func (r *recording) part(s Selection) (*Trace, *Reading, error) {
 	}
 	reading := r.Reading
 	reading.Length = rest
-	reading.Warnings = slices.Concat(r.Warnings, r.warningsOf(rows, s.Scale))
+	reading.Warnings = slices.Concat(r.Warnings, r.warningsOf(rows, s))
 	if s.From != "" {
 		reading.Start = r.timeAt(from)
 	}
@@ -185,11 +190,12 @@ func (r *recording) part(s Selection) (*Trace, *Reading, error) {
 }
 
 // warningsOf returns the doubts about a replay of some rows.
-func (r *recording) warningsOf(rows []row, scale float64) (warnings []string) {
+func (r *recording) warningsOf(rows []row, s Selection) (warnings []string) {
 	warn := func(format string, args ...any) { warnings = append(warnings, fmt.Sprintf(format, args...)) }
 	describe := func(some []row) string {
 		total := lists.SumOf(some, func(w row) time.Duration { return w.to - w.from })
-		return fmt.Sprintf("for %s in all, first at line %d", workload.FormatDuration(total), some[0].cell.Line)
+		return fmt.Sprintf("for %s in all, first at line %d (time %s)",
+			workload.FormatDuration(total), some[0].cell.Line, r.timeAt(some[0].from))
 	}
 	if gaps := lists.Filter(rows, func(w row) bool { return w.missing }); gaps != nil {
 		warn("samples are missing %s; the previous rate holds there", describe(gaps))
@@ -197,9 +203,15 @@ func (r *recording) warningsOf(rows []row, scale float64) (warnings []string) {
 	if partial := lists.Filter(rows, func(w row) bool { return w.partial }); partial != nil {
 		warn("some series have no value %s; they count as 0 in the sum", describe(partial))
 	}
+	if gaps := lists.Filter(r.rows, r.isLongGap); gaps != nil && s.From == Peak {
+		warn("the true peak may lie in a gap; the file has no samples %s", describe(gaps))
+	}
 	const jitter = 0.05 // of the step
-	dividesByStep := func(factor float64) bool { return math.Abs(factor*r.Step.Seconds()-1) < jitter }
-	if r.mayCount && !dividesByStep(1) && !dividesByStep(scale) {
+	dividesBy := func(factor float64, d time.Duration) bool { return math.Abs(factor*d.Seconds()-1) < jitter }
+	if r.period > time.Second && dividesBy(s.Scale, r.period) {
+		warn("the values were already converted to rates per second, and --rate-scale divides them again")
+	}
+	if r.mayCount && !dividesBy(1, r.Step) && !dividesBy(s.Scale, r.Step) {
 		warn("the values were read as rates per second, but each may count the commands of %s; "+
 			"if so, --rate-scale 1/%g gives the recorded load", workload.FormatDuration(r.Step), r.Step.Seconds())
 	}

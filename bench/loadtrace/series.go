@@ -18,9 +18,10 @@ const sum = "sum"
 
 var (
 	// allRequests matches the headings that load generators give their total rate, beside latencies and failures.
-	allRequests = regexp.MustCompile(`(?i)^((requests|reqs?|ops)(/| per )(s|sec|second)|[qrt]ps|throughput( ?\(.*\))?)$`)
+	allRequests    = regexp.MustCompile(`(?i)^((requests|reqs?|ops)(/| per )(s|sec|second)|[qrt]ps|throughput( ?\(.*\))?)$`)
+	failureHeading = regexp.MustCompile(`(?i)^(fail|err)`)
 	// Headings without a unit may still say whether their values are rates or counts.
-	rateHeading  = regexp.MustCompile(`(?i)rate|throughput`)
+	rateHeading  = regexp.MustCompile(`(?i)rate|throughput|(^|[ _-])[qrt]ps`)
 	countHeading = regexp.MustCompile(`(?i)(\b|_)(` + nouns + `|total|sum|number)(\b|_)|(?-i)Count`)
 )
 
@@ -49,29 +50,35 @@ func (s series) isTotal() bool {
 	return s.label == locustTotal || summaryLabel.MatchString(s.name()) || allRequests.MatchString(s.name())
 }
 
+// isRequestRate reports whether the heading of s says that it is a rate, and not one of failures.
+func (s series) isRequestRate() bool {
+	heading := s.values.heading.Text
+	u, _ := unitOfHeading(heading)
+	return (u.period > 0 || rateHeading.MatchString(heading)) && !failureHeading.MatchString(heading)
+}
+
 // choose returns the series that a value of --rate-column selects. Only the sum has more than one.
 func (c *contents) choose(name string) ([]series, error) {
-	chosen := c.series
-	narrow := func(match func(series) bool) bool {
-		matching := lists.Filter(chosen, match)
-		if matching != nil {
-			chosen = matching
-		}
-		return matching != nil
-	}
-	switch {
-	case name == "", narrow(func(s series) bool { return strings.EqualFold(s.name(), name) }):
-	case name == sum:
-		if total := lists.Find(chosen, series.isTotal); total != nil && len(chosen) > 1 {
+	chosen := lists.Filter(c.series, func(s series) bool { return name != "" && strings.EqualFold(s.name(), name) })
+	if chosen == nil && name == sum {
+		if total := lists.Find(c.series, series.isTotal); total != nil && len(c.series) > 1 {
 			return nil, fileStart.Errorf("the series cannot be added up, because %q is already a total; "+
 				"name it with --rate-column", total.name())
 		}
-		return chosen, nil
-	case !narrow(func(s series) bool { return strings.Contains(s.name(), name) }):
-		return nil, fileStart.Errorf("--rate-column %q is not in the file, which has %s", name, listNames(chosen))
+		return c.series, nil
 	}
-	narrow(func(s series) bool { return allRequests.MatchString(s.values.heading.Text) })
-	narrow(func(s series) bool { return s.label == locustTotal })
+	if chosen == nil {
+		chosen = lists.Filter(c.series, func(s series) bool { return strings.Contains(s.name(), name) })
+	}
+	if chosen == nil {
+		return nil, fileStart.Errorf("--rate-column %q is not in the file, which has %s", name, listNames(c.series))
+	}
+	if slices.ContainsFunc(chosen, func(s series) bool { return allRequests.MatchString(s.values.heading.Text) }) {
+		chosen = lists.Filter(chosen, series.isRequestRate)
+	}
+	if totals := lists.Filter(chosen, func(s series) bool { return s.label == locustTotal }); totals != nil {
+		chosen = totals
+	}
 	if len(chosen) > 1 {
 		return nil, fileStart.Errorf("%d series could be the rates: %s; choose one with --rate-column NAME, "+
 			"or add them all up with --rate-column sum", len(chosen), listNames(chosen))
@@ -140,7 +147,8 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 		if ofTitle, ok := unitOfHeading(c.title); ok {
 			plain = plain.or(ofTitle)
 		} else { // A title is free text, so it may not be about the unit at all.
-			r.Warnings = []string{fmt.Sprintf("the title %.80q was not read as a unit; if it is one, use --rate-scale", c.title)}
+			warning := fmt.Sprintf("the title %.80q was not read as a unit; if it is one, use --rate-scale", c.title)
+			r.Warnings = lists.Unique(append(r.Warnings, warning))
 		}
 	}
 	if s.counts && len(samples) > 1 {
@@ -176,7 +184,7 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 
 	description := "the units in its cells"
 	if hasPlain {
-		description = plain.String()
+		description, r.period = plain.String(), plain.period
 	}
 	if r.Unit = cmp.Or(r.Unit, description); r.Unit != description {
 		r.Unit = "the unit of each series"

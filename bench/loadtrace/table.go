@@ -64,23 +64,24 @@ func dataColumns(table *sheet.Table) (columns []column, title string) {
 	if first < 0 {
 		return nil, ""
 	}
-	if first+1 < len(rows) && isHeaderOf(rows[first], rows[first+1]) {
+	for first+1 < len(rows) && isHeaderOf(rows[first], rows[first+1]) {
 		first++
 	}
 	// A row of data may have a missing or invalid rate. It must be reported, and not skipped like a title.
-	for first > 0 && isDamagedData(rows[first-1], rows[first]) {
+	for first > 0 && isDamagedData(rows[first-1], rows[first]) && !isHeaderOf(rows[first-1], rows[first]) {
 		first--
 	}
 	header := table.Header(first)
 	if first > 0 && sheet.Filled(rows[first-1]) >= sheet.Filled(rows[first]) {
 		header = first - 1 // With two columns, a line such as "Host,db1" above it is as wide as the header.
 	}
+	hasUnitsRow := header > 0 && sheet.Filled(rows[header-1]) > 1 && namesTime(rows[header-1]) && !namesTime(rows[header])
 	for _, row := range rows[:first] {
 		if sheet.Filled(row) == 1 {
 			title += " " + row[0].Text
 		}
 	}
-	for len(rows) > first+1 && isFooter(rows[len(rows)-1]) {
+	for len(rows) > first+1 && isFooter(rows[len(rows)-1], rows[first]) {
 		rows = rows[:len(rows)-1]
 	}
 	for i, top := range rows[first] {
@@ -91,20 +92,32 @@ func dataColumns(table *sheet.Table) (columns []column, title string) {
 		} else if len(table.Comment) == len(rows[first]) {
 			c.heading.Text = strings.TrimSpace(table.Comment[i])
 		}
+		if hasUnitsRow {
+			c.heading.Text = rows[header-1][i].Text + " " + c.heading.Text
+		}
 		columns = append(columns, c)
 	}
 	return columns, title
 }
 
-// isHeaderOf reports whether row has a word above the first value of the next row. Its other headings may look like
-// values, as 200 and 99% do.
+// isHeaderOf reports whether row names the time, or has a word above the first value of the next row. Its other
+// headings may look like values, as 200 and 99% do.
 func isHeaderOf(row, next []sheet.Cell) bool {
+	for i, c := range row {
+		if timeHeading.MatchString(c.Text) && isValue(next[i]) {
+			return true
+		}
+	}
 	for i, c := range row {
 		if isValue(next[i]) && !isMissing(c) {
 			return !isValue(c)
 		}
 	}
 	return false
+}
+
+func namesTime(row []sheet.Cell) bool {
+	return slices.ContainsFunc(row, func(c sheet.Cell) bool { return timeHeading.MatchString(c.Text) })
 }
 
 // isDamagedData reports whether the first value in row is of the same kind as in the next row, which holds data.
@@ -121,9 +134,9 @@ func isDamagedData(row, next []sheet.Cell) bool {
 // isMissing reports whether a cell has no value. Grafana writes "undefined" into some.
 func isMissing(c sheet.Cell) bool { return sheet.Missing(c.Text) || c.Text == "undefined" }
 
-// isFooter reports whether a row is a total or a remark.
-func isFooter(row []sheet.Cell) bool {
-	isSummary := summaryLabel.MatchString(row[0].Text) && lists.Count(row, isValue) < 2
+// isFooter reports whether a row is a total or a remark below a table that starts with the row first.
+func isFooter(row, first []sheet.Cell) bool {
+	isSummary := summaryLabel.MatchString(row[0].Text) && (isValue(first[0]) || lists.Count(row, isValue) < 2)
 	return isSummary || !slices.ContainsFunc(row, isValue)
 }
 

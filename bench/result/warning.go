@@ -28,7 +28,7 @@ const (
 	WarnNoConflicts     WarningCode = "no_conflicts"     // the protocol orders only conflicting commands, and had none
 	WarnTimers          WarningCode = "timers"           // the election timeout or the heartbeat does not suit the run
 	WarnTopology        WarningCode = "topology"         // round-trip times were inferred or look wrong
-	WarnRateFile        WarningCode = "rate_file"        // the file of --rate-file may hold a counter, or has uneven rows
+	WarnRateFile        WarningCode = "rate_file"        // the file of --rate-file may have been misread, or lacks samples
 	WarnLinkOrder       WarningCode = "link_order"       // in-order delivery added to the delay of messages
 	WarnSocketBuffer    WarningCode = "socket_buffer"    // a link carried more in a round trip than TCP does by default
 	WarnTCPBackoff      WarningCode = "tcp_backoff"      // an outage outlasted a cut below TCP
