@@ -275,12 +275,13 @@ func (k *gating) saveSuite(ctx context.Context, ex *execution) (*outcome, error)
 		return nil, &failure{k.status(g, ex.status()), err}
 	}
 	saved := len(g.Baselines) - len(g.Unchanged)
-	switch {
-	case g.Changed > 0:
+	if g.Changed > 0 {
 		return k.report(ex, g, nil), nil
-	case saved == 0:
+	}
+	k.warn(g.Warnings...)
+	if saved == 0 {
 		_, err = fmt.Fprintf(k.stdout, "Nothing changed, so no baseline in %s was written.\n", k.save)
-	default:
+	} else {
 		_, err = fmt.Fprintf(k.stdout, "Saved %s in %s. Commit them, and check a change with:\n  %s --changes warn\n",
 			doc.Plural(saved, "baseline"), k.save, strings.Join(k.baselineCommand(k.save), " "))
 	}

@@ -85,7 +85,19 @@ func (in *invocation) workloadOf(s *scenario.Scenario) (gate.Scenario, error) {
 	})
 	return gate.Scenario{
 		Name: s.Name, Workload: strings.Join(stems, scenario.Separator), Config: cfg,
-		Flags:  in.RunFlags(),
+		Flags: in.RunFlags(), Overriding: overriding(in.RunFlags(), s),
 		Expect: func(file *result.File) []result.Expectation { return evaluate(s.Expect, file) },
 	}, err
+}
+
+// overriding returns the flags that contradict the user's scenario. Choosing its protocols or simulating it does not.
+func overriding(flags []config.Flag, s *scenario.Scenario) []config.Flag {
+	alone := config.NewInput(config.RunSettings)
+	s.Assign(alone)
+	own, _ := alone.Resolve()
+	return lists.Filter(flags, func(f config.Flag) bool {
+		name := f.Setting.Name
+		isChoice := s.Builtin || name == "protocol" || name == "network"
+		return !isChoice && alone.IsSet(name) && f.Setting.Value(&own).String() != f.Value
+	})
 }

@@ -90,3 +90,16 @@ func TestResultOfRunKeepsItsSettings(t *testing.T) {
 	runLine(t, 0, "gate --baseline base.json", "mine.yaml has changed: election-timeout", "it now expects", "The gate ignored this")
 	reproduceFailure(t, "--baseline base.json --threshold unavailable<=10ms")
 }
+
+func TestEditedDelay(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const fault = "faults: [crash leader at 200ms]"
+	writeMine(t, fault, "network: {delay: 5ms}")
+	runLine(t, 0, "gate --save base mine.yaml --seeds 6")
+	runLine(t, 0, "gate --save fixed mine.yaml --seeds 1 --delay 5ms")
+	writeMine(t, fault, "network: {delay: 20ms}")
+	runLine(t, 99, "gate --baseline base", "raft takes 300% more time to respond (median)")
+	runLine(t, 0, "gate --baseline fixed", "was saved with --delay 5ms, which overrides mine.yaml")
+	writeMine(t, fault, "", "p50<=50ms", "p50<=1us")
+	runLine(t, 0, "gate --baseline fixed --update --seeds 1", "so the gate will fail")
+}

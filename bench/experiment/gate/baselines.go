@@ -227,9 +227,7 @@ func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline
 		}
 		if b.source != nil {
 			noteDefaults(g, b.source.changedDefaults)
-			if b.source.edits != nil {
-				g.Scenarios = append(g.Scenarios, *b.source.edits)
-			}
+			g.noteScenario(b.source)
 		}
 		if followsDefaults := b.source != nil && b.source.followsDefaults; !followsDefaults && !x.Update && x.Against == "" {
 			g.Coverage.OmittedDefaults = append(g.Coverage.OmittedDefaults, b.name)

@@ -6,6 +6,8 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -61,11 +63,10 @@ func sharedSettings(runs []*comparedRun) (shared []string) {
 	return lists.Filter(lists.Unique(shared), func(d string) bool { return !slices.Contains(implied, d) })
 }
 
-// sharedConditions says what sets apart the workloads in which a protocol has regressed. It returns nil unless there
+// sharedConditions says what sets apart the workloads in which a protocol has the harms. It returns nil unless there
 // are several of those.
-func (x *exactLayer) sharedConditions(g *ledger, protocol string) *result.GateConditions {
-	regressed := x.runsOf(lists.Filter(g.checks, (*check).isRegression))
-	failing, all := onePerWorkload(regressed, protocol), onePerWorkload(x.compared, protocol)
+func (x *exactLayer) sharedConditions(harms []*check, protocol string) *result.GateConditions {
+	failing, all := onePerWorkload(x.runsOf(harms), protocol), onePerWorkload(x.compared, protocol)
 	if len(failing) < 2 {
 		return nil
 	}
@@ -94,24 +95,29 @@ const judgedForCause = 6
 func (x *exactLayer) nextForCause(g *ledger, rest []*changedRun) int {
 	worse := lists.Filter(g.checks, func(c *check) bool { return c.meaning == result.JudgedWorse })
 	harms := greatestHarm(worse)
-	known := x.runsOf(harms)
-	if len(known) == 0 {
+	confirmed := x.runsOf(harms)
+	if len(confirmed) == 0 {
 		return -1
 	}
-	simplest, shared := slices.MinFunc(known, simplerFirst), sharedSettings(known)
-	metric := harms[0].metric
+	simplest, shared := slices.MinFunc(confirmed, simplerFirst), sharedSettings(confirmed)
+	metrics := lists.Filter(judgedMetrics, func(m measure.Metric) bool { return harmAlike(m, harms[0].metric) })
 	candidates := lists.Filter(x.compared, func(r *comparedRun) bool {
 		if !slices.Contains(rest, r.changed) || r.fresh.Protocol != harms[0].run.protocol {
 			return false
 		}
-		old := reference{config: &r.config, run: r.old, samples: r.changed.old.samples}
-		looksWorse := harmOf(metric, old.samples[0], r.changed.now.samples[0]) > old.margin(metric)
-		return looksWorse && (simplerFirst(r, simplest) < 0 || !r.has(shared...))
+		return slices.ContainsFunc(metrics, r.looksWorse) && (simplerFirst(r, simplest) < 0 || !r.has(shared...))
 	})
 	if len(candidates) == 0 {
 		return -1
 	}
 	return slices.Index(rest, slices.MinFunc(candidates, simplerFirst).changed)
+}
+
+// looksWorse reports whether the first seed of a changed run is worse by more than other random numbers usually explain.
+func (r *comparedRun) looksWorse(m measure.Metric) bool {
+	old := reference{config: &r.config, run: r.old, samples: r.changed.old.samples}
+	chance := marginDeviations * stat.Deviation(known(old.samples, m.Name))
+	return harmOf(m, old.samples[0], r.changed.now.samples[0]) > max(old.tolerance(m), chance)
 }
 
 // pickForCause moves the run of [exactLayer.nextForCause] to the front of rest, and reports whether there is one.

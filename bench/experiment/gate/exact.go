@@ -233,7 +233,10 @@ func (s *Source) checks(fresh *result.File, thresholds []stat.Threshold) (checks
 		run := s.runID(old)
 		i := indexOfRun(fresh, old)
 		if i < 0 {
-			const note = "the baseline has this run, but this build did not produce it"
+			note := "the baseline has this run, but this build did not produce it"
+			if s.scenario != nil {
+				note = "the baseline has this run, but the scenario no longer does"
+			}
 			checks = append(checks, &check{run: run, metric: missingRun, outcome: outcomeFail, note: note})
 			continue
 		}

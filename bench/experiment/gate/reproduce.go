@@ -56,16 +56,27 @@ func (x *exactLayer) runsOf(checks []*check) []*comparedRun {
 }
 
 // greatestHarm returns the failed checks that show, in any workload, the harm with which a report of checks would start.
+// Those of its own metric come first.
 func greatestHarm(checks []*check) []*check {
 	harm := finding.ExplainGate(&result.Gate{Rows: rowsOf(checks)}).Harm
 	if harm == nil {
 		return nil
 	}
-	return lists.Filter(checks, func(c *check) bool {
-		sameSubject := c.metric.Name == harm.Row.Metric && c.run.protocol == harm.Row.Protocol
+	metric := measure.Lookup(harm.Row.Metric)
+	isOwn := func(c *check) bool { return c.metric.Name == harm.Row.Metric }
+	harms := lists.Filter(checks, func(c *check) bool {
+		isAlike := c.meaning == result.JudgedWorse && harmAlike(c.metric, metric)
+		sameSubject := (isOwn(c) || isAlike) && c.run.protocol == harm.Row.Protocol
 		sameFinding := c.limit.kind == harm.Row.LimitKind && string(c.meaning) == harm.Row.Judgement
 		return c.failed() && sameSubject && sameFinding
 	})
+	return lists.Unique(append(lists.Filter(harms, isOwn), harms...))
+}
+
+// harmAlike reports whether two metrics show the same harm. A simple workload may have response.p50 but no write.p50.
+// Costs and details share their concerns with unrelated ones.
+func harmAlike(a, b measure.Metric) bool {
+	return a == b || a.Concern == b.Concern && a.Concern != measure.ResourceUse && a.Concern != measure.Detail
 }
 
 // explain adds to g how to reproduce its greatest harm, and what the failing workloads share.
@@ -76,7 +87,7 @@ func (x *exactLayer) explain(ctx context.Context, g *ledger) error {
 		return nil
 	}
 	simplest := slices.MinFunc(runs, simplerFirst)
-	g.Conditions = x.sharedConditions(g, simplest.fresh.Protocol)
+	g.Conditions = x.sharedConditions(lists.Filter(harms, (*check).isRegression), simplest.fresh.Protocol)
 	var err error
 	g.Reproduction, err = simplest.reproduce(ctx, harms[slices.IndexFunc(harms, simplest.owns)])
 	return err

@@ -19,8 +19,10 @@ type Scenario struct {
 	Name     string // as it was typed
 	Workload string // the name of its baseline, without the extension
 	Config   bench.Config
-	Flags    []config.Flag // that override its settings
+	Flags    []config.Flag // given beside it
 	Expect   func(*result.File) []result.Expectation
+
+	Overriding []config.Flag // those of Flags for which its files have another value
 }
 
 // command returns the command line that runs s with the given flags.
@@ -143,6 +145,17 @@ func limitsOnlyIn(a, b []result.Expectation) (limits []string) {
 
 func sameLimit(a, b result.Expectation) bool {
 	return a.Protocol == b.Protocol && a.Threshold == b.Threshold
+}
+
+// noteScenario adds to g the edits of the scenario of s, and warns of the keys whose edits would have no effect.
+func (g *ledger) noteScenario(s *Source) {
+	if s.edits != nil {
+		g.Scenarios = append(g.Scenarios, *s.edits)
+	}
+	if s.scenario != nil && len(s.scenario.Overriding) > 0 {
+		flags := strings.Join(lists.Map(s.scenario.Overriding, config.Flag.String), " ")
+		g.Warnings = append(g.Warnings, fmt.Sprintf("%s was saved with %s, which overrides %s.", s.Name, flags, s.scenario.Name))
+	}
 }
 
 // addedRuns lists the runs of fresh that an edit of the scenario has added.

@@ -48,12 +48,6 @@ type seedPlan struct {
 // plan begins the renewal of s with next, which has the first seed. A protocol whose figures have not changed keeps
 // what the file has, so that the diff shows only what was accepted.
 func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renewal {
-	for _, x := range next.Expectations {
-		if !x.Met {
-			w.Progress.Warn(fmt.Sprintf("warning: %s: %s misses %s, so the gate will fail",
-				cmp.Or(next.Scenario, s.Name), x.Protocol, x.Threshold))
-		}
-	}
 	sameSettings := w.hasSettings(s)
 	current := sameSettings && s.File.Environment.Definitions == next.Environment.Definitions
 	r := &renewal{path: s.Name, content: next, source: s, next: next}
@@ -150,7 +144,7 @@ func (w recorder) announce(all []*renewal) {
 	for _, group := range lists.GroupBy(plans, func(p seedPlan) string { return p.reason }) {
 		runs = append(runs, doc.Plural(len(group.Values), "run")+" "+group.Key)
 	}
-	w.Progress.Warn(fmt.Sprintf("recording further seeds of %s. This may take %s. An interruption keeps the finished files.",
+	w.Progress.Warn(fmt.Sprintf("recording further seeds of %s. This may take %s. Ctrl-C keeps the finished files.",
 		doc.And(runs), workload.FormatDuration(total.Round(10*time.Second))))
 }
 
@@ -178,7 +172,7 @@ func (x *exactLayer) renew(ctx context.Context, g *ledger, flag string, all []*r
 		}
 	}
 	if stopped != nil {
-		return fmt.Errorf("%w after %d of %d baselines, which are saved; to continue, repeat the command with --update",
+		return fmt.Errorf("%w after %d of %d baselines, which are saved; another run with --update records the rest",
 			stopped, finished, len(all))
 	}
 	g.Verdict = result.GateUpdated
@@ -201,6 +195,10 @@ func (x *exactLayer) complete(ctx context.Context, g *ledger, all []*renewal) (f
 				r.next.Seeds = append(r.next.Seeds, encodeSamples(p.protocol, samples))
 			}
 			r.outdated = r.outdated || len(samples) > len(p.valid)
+		}
+		for _, e := range lists.Filter(r.next.Expectations, func(e result.Expectation) bool { return !e.Met }) {
+			g.Warnings = append(g.Warnings, fmt.Sprintf("In %s, %s misses the expectation %s, so the gate will fail.",
+				cmp.Or(r.next.Scenario, r.path), e.Protocol, e.Threshold))
 		}
 		if err := x.compareRuns(ctx, g, r.source, r.next, nil); err != nil {
 			return i, err

@@ -136,10 +136,30 @@ func promoteOutage(rows []*result.GateRow) {
 		unserved := longerOutage(r) || rowHarm(r).concern == measure.FailedCommands
 		return RunOf(r) == RunOf(rows[0]) && r.Judgement == rows[0].Judgement && unserved
 	})
+	moveToFront(rows, i)
+}
+
+// promoteMedian moves the median response time to the front of sorted rows, if they begin with a gap of the same run
+// that is about as long on both sides. Such a gap is the wait for an ordinary response, and not an outage.
+func promoteMedian(rows []*result.GateRow) {
+	if len(rows) == 0 || measure.Lookup(rows[0].Metric).Kind != measure.LongestGap || !rows[0].LimitKind.IsDefault() {
+		return
+	}
+	ordinary := func(gap, median *float64) bool { return gap != nil && median != nil && *gap <= 2**median }
+	gap := rows[0]
+	i := slices.IndexFunc(rows, func(r *result.GateRow) bool {
+		judgedAlike := RunOf(r) == RunOf(gap) && r.Judgement == gap.Judgement
+		return judgedAlike && r.Metric == "response.p50" && ordinary(gap.Old, r.Old) && ordinary(gap.New, r.New)
+	})
+	moveToFront(rows, i)
+}
+
+// moveToFront moves the row at index i to the front, unless i is negative.
+func moveToFront(rows []*result.GateRow, i int) {
 	if i > 0 {
-		outage := rows[i]
+		row := rows[i]
 		copy(rows[1:], rows[:i])
-		rows[0] = outage
+		rows[0] = row
 	}
 }
 
@@ -149,6 +169,7 @@ func byHarm(rows []*result.GateRow) (sorted []*result.GateRow, leading int) {
 	rows = slices.Clone(rows)
 	slices.SortStableFunc(rows, CompareGateRows)
 	promoteOutage(rows)
+	promoteMedian(rows)
 	type group struct {
 		run     GateRun
 		metric  string

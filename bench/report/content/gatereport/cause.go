@@ -22,8 +22,7 @@ func (g *report) reproduction() []doc.Section {
 	}
 	text := "This command repeats one of the seeds" + g.place(&r.Row) + "."
 	if g.Conditions != nil {
-		text = "This command repeats one seed of the simplest workload with a confirmed harm to " +
-			r.Row.Metric + g.place(&r.Row) + "."
+		text = "This command repeats one seed of the simplest failing workload" + g.place(&r.Row) + "."
 	}
 	before, now := Values(&r.Row)
 	if r.Row.New != nil {
@@ -42,11 +41,11 @@ func sharedConditions(c *result.GateConditions) string {
 	if c.Failing == c.Workloads {
 		return fmt.Sprintf("All %d workloads of %s fail.", c.Failing, c.Protocol)
 	}
-	subject := fmt.Sprintf("The %d workloads with a confirmed regression of %s", c.Failing, c.Protocol)
+	subject := fmt.Sprintf("The %d workloads in which this harm to %s was confirmed", c.Failing, c.Protocol)
 	if len(c.Shared) == 0 {
 		return subject + " share no condition that sets them apart."
 	}
-	return fmt.Sprintf("%s all have %s. That is true of %d of its %d workloads.",
+	return fmt.Sprintf("%s all have %s. In all, %d of %d workloads do.",
 		subject, doc.And(lists.Map(c.Shared, doc.Keep)), c.Matching, c.Workloads)
 }
 

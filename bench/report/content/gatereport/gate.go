@@ -198,6 +198,7 @@ func (g *report) opening() string {
 	// A harmless change does not explain why a gate has no verdict.
 	unexplained := g.found.NotWorse && !slices.Contains(
 		[]string{result.GatePass, result.GateFail, result.GateUpdated, result.GateInconclusive}, g.Verdict)
+	unexplained = unexplained || g.Verdict == result.GateInterrupted && g.Failed == 0
 	if harm := g.harm(); harm != "" && len(g.Tests) == 0 && !unexplained {
 		return harm
 	}
