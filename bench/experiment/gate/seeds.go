@@ -74,6 +74,7 @@ func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 		worst[c] = slices.MinFunc(lists.Pointers(rowsOf(c.checks)), finding.CompareGateRows)
 	}
 	slices.SortStableFunc(all, func(a, b *changedRun) int { return finding.CompareGateRows(worst[a], worst[b]) })
+	leaks := leakTest{exactLayer: x}
 	confirmed := false
 	for i := range all {
 		skipped := confirmed && i >= alwaysJudged && !x.pickForCause(g, all[i:])
@@ -93,10 +94,13 @@ func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 				return err
 			}
 			x.record(g, c, judgements)
+			if err := leaks.confirm(ctx, c.checks); err != nil {
+				return err
+			}
 			confirmed = confirmed || slices.ContainsFunc(c.checks, (*check).isRegression)
 		}
 	}
-	return nil
+	return leaks.confirm(ctx, lists.Filter(g.checks, (*check).awaitsJudgement)) // in the runs that behave as before
 }
 
 // judgeRun compares c at each look, and once more if it is then a suspect. These tests share the significance level.
