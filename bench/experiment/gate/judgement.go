@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -122,6 +123,9 @@ func (j *judgement) decide(tolerance, margin, p, level float64) {
 	case confirmed && !hidden:
 		j.verdict = result.JudgedBetter
 		j.limit = tolerance
+	case margin == 0 && !hidden && j.isTooRareForOldSeeds():
+		j.verdict = result.JudgedEqual
+		j.limit = rareShare * slices.Max(j.now)
 	case hidden || doubtful || harm+j.change.HalfWidth > margin:
 		j.verdict = result.JudgedInconclusive
 		j.open = true

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // A suspect is a run that is still undecided after the usual seeds. Among a hundred changed runs, chance alone often
@@ -57,4 +58,17 @@ func (j *judgement) addUnpaired(further []float64, confidence float64) {
 		j.now = all
 		j.change = change
 	}
+}
+
+// rareShare is the share of the seeds up to which an event is rare. The usual seeds more often lack such an event
+// than have it.
+const rareShare = 0.5 / DefaultSeeds
+
+// isTooRareForOldSeeds reports whether a detail that is 0 in all old seeds, such as needless elections, is so rare in
+// this build that the old side may have it as often. Such a metric has no margin, so no number of seeds could decide
+// it. What the event costs clients is judged by other metrics, to which this does not apply.
+func (j *judgement) isTooRareForOldSeeds() bool {
+	events := lists.Count(j.now, func(value float64) bool { return value != 0 })
+	seeds := min(len(j.now), suspectSeeds) // More seeds on both sides make more events significant.
+	return j.metric.Concern == measure.Detail && events > 0 && float64(events) <= rareShare*float64(seeds)
 }

@@ -46,14 +46,27 @@ func TestOnlyAnOutageWidensTheMarginOfATail(t *testing.T) {
 	}
 }
 
-func TestARareEventIsNotEqual(t *testing.T) {
-	metric := measure.Lookup("needless_elections")
-	none := []sample{{metric.Name: {}}}
-	old := reference{config: &crashRun, run: new(result.Run), samples: slices.Repeat(none, DefaultSeeds)}
-	now := slices.Repeat(none, suspectSeeds)
-	now[0] = sample{metric.Name: {Value: 1}}
-	if got := old.compare([]measure.Metric{metric}, now, 0.001, true)[0].verdict; got != result.JudgedInconclusive {
-		t.Errorf("an event that no old seed has is %s", got)
+func TestEventsThatNoOldSeedHas(t *testing.T) {
+	for _, c := range []struct {
+		metric        string
+		events, seeds int
+		want          meaning
+	}{
+		{"needless_elections", 1, DefaultSeeds, result.JudgedInconclusive},
+		{"needless_elections", 2, suspectSeeds, result.JudgedEqual},
+		{"needless_elections", 3, suspectSeeds, result.JudgedInconclusive},
+		{"needless_elections", 30, suspectSeeds, result.JudgedWorse},
+		{"operation.not_done", 1, suspectSeeds, result.JudgedInconclusive},
+	} {
+		none := []sample{{c.metric: {}}}
+		old := reference{config: &crashRun, run: new(result.Run), samples: slices.Repeat(none, DefaultSeeds)}
+		now := slices.Repeat(none, c.seeds)
+		for i := range c.events {
+			now[4*i] = sample{c.metric: {Value: 1}}
+		}
+		if got := old.compare([]measure.Metric{measure.Lookup(c.metric)}, now, 0.001, true)[0].verdict; got != c.want {
+			t.Errorf("%+v: got %s", c, got)
+		}
 	}
 }
 
