@@ -1,6 +1,12 @@
 package main
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
+
+// judgedChanges are the changes of -judge.
+var judgedChanges = slices.Concat(behaviourChanges, combinedChanges, harmlessChanges)
 
 // The areas of the changes in behaviour. Each has its own baselines.
 const (
@@ -63,6 +69,23 @@ var behaviourChanges = []change{
 		pairs: replace("bench/internal/replica/mux.go", "if !idleLeader || !awaitsTimer {", "if idleLeader || !awaitsTimer || wake > 0 {"),
 	},
 	{
+		name: "unaligned-heartbeats", area: raftArea, kind: message, harm: `frames|catch.up`,
+		what:  "Raft's heartbeat interval is 2% longer than the one to which its host aligns idle leaders",
+		pairs: replace("raft/raft.go", "c := &core{", "cfg.Heartbeat += cfg.Heartbeat / 50; c := &core{"),
+	},
+	{
+		name: "reply-leak", area: raftArea, kind: memory, harm: `heap`,
+		what: "a leader keeps 8 bytes of every reply",
+		pairs: replace("raft/raft.go", "type core struct {", "type core struct { kept []smr.Time") +
+			replace("raft/leader.go", "p.replies++", "c.kept = append(c.kept, now); p.replies++"),
+	},
+	{
+		name: "repair-leak", area: raftArea, kind: memory, harm: `heap|memory`,
+		what: "a leader keeps a copy of every retransmission",
+		pairs: replace("raft/raft.go", "type core struct {", "type core struct { kept [][]byte") +
+			replace("raft/replicate.go", "if lo <= p.sent {", "if lo <= p.sent { c.kept = append(c.kept, append([]byte(nil), run...))"),
+	},
+	{
 		name: "late-and-reseeded", area: raftArea, kind: failover, harm: longerOutage,
 		what:  "election timeouts are 60 ms longer, and come from another seed",
 		pairs: raftTimer("own.Seed += 99; own.ElectionMin += 60e6; own.ElectionMax += 60e6"),
@@ -79,7 +102,7 @@ var behaviourChanges = []change{
 			replace("raft/replicate.go", "run, next := c.log.w.Run(", "if lo <= p.backlog { limit = min(limit, 4096) }; run, next := c.log.w.Run("),
 	},
 	{
-		name: "small-window", area: raftArea, kind: roundTrip, harm: slowerAnswers + "|did not complete",
+		name: "small-window", area: raftArea, kind: roundTrip, harm: slowerAnswers + "|did not (complete|finish)",
 		what:  "at most 32 KiB are in flight to a follower",
 		pairs: replace("raft/replicate.go", "if inFlight >= limit {", "if inFlight >= min(limit, 32<<10) {"),
 	},

@@ -50,6 +50,7 @@ const (
 	newCheck    kind = "new check"
 	improvement kind = "improvement"
 	randomShift kind = "other random numbers"
+	tuning      kind = "tuned constant"
 )
 
 var harmfulKinds = []kind{cpuTime, allocation, message, sync, roundTrip, failover, memory}

@@ -60,4 +60,21 @@ var combinedChanges = []change{
 		pairs: replace("raft/follower.go", "flow.LargestWindow(&c.cfg)",
 			"min(flow.LargestWindow(&c.cfg), 64<<10)"),
 	},
+	{ // --rate 500/s --fault 'disk slow 200ms all at 1s for 200ms'
+		name: "silent-on-slow-disk", area: raftArea, kind: failover, harm: anyWait,
+		what:  "a follower's disk counts as hung after one heartbeat interval",
+		pairs: replace("raft/follower.go", "timer.Hung(&c.cfg)", "min(timer.Hung(&c.cfg), c.cfg.Heartbeat)"),
+	},
+	{ // --size 8KiB --delay 20ms --rate 2k/s --fault 'isolate follower at 1s for 400ms; crash leader at 1400ms'
+		name: "cautious-new-leader", area: raftArea, kind: failover, harm: anyWait,
+		what: "a new leader has at most 256 KiB in flight to a follower until its first commit",
+		pairs: replace("raft/replicate.go", "if inFlight >= limit {",
+			"if inFlight >= limit || !c.serving && inFlight >= 256<<10 {"),
+	},
+	{ // as the previous one, with --bandwidth 25MB/s
+		name: "laggards-do-not-count", area: raftArea, kind: failover, harm: anyWait,
+		what: "a follower that lacks over 100 committed entries does not count as a contact for CheckQuorum",
+		pairs: replace("raft/leader.go", "c.contacts.Heard(from, now)",
+			"if m.match+100 >= c.log.commit { c.contacts.Heard(from, now) }"),
+	},
 }

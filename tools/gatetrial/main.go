@@ -6,7 +6,7 @@
 //	make gate-trial                          # all changes
 //	make gate-trial TRIAL=-short             # the changes that .ci/run tries
 //	make gate-trial TRIAL='-v raft-quorum'   # one change, with the gate's reports
-//	make gate-trial TRIAL=-judge             # the changes of behaviour.go and combined.go, against baselines
+//	make gate-trial TRIAL=-judge             # changes in simulated behaviour, against baselines
 //	make gate-trial TRIAL='-reseedings 10'   # harmless changes of the random numbers, against baselines
 //
 // The exit status is 0 if every change had the expected result, 1 if not, and 2 for a usage error.
@@ -61,7 +61,7 @@ func main() {
 	flag.Parse()
 	all := changes
 	if o.behaviour {
-		all = slices.Concat(behaviourChanges, combinedChanges)
+		all = judgedChanges
 	}
 	if *reseeded > 0 {
 		o.behaviour = true
