@@ -55,14 +55,14 @@ func TestEventsThatNoOldSeedHas(t *testing.T) {
 		{"needless_elections", 1, DefaultSeeds, result.JudgedInconclusive},
 		{"needless_elections", 2, suspectSeeds, result.JudgedEqual},
 		{"needless_elections", 3, suspectSeeds, result.JudgedInconclusive},
-		{"needless_elections", 30, suspectSeeds, result.JudgedWorse},
+		{"needless_elections", 64, suspectSeeds, result.JudgedWorse},
 		{"operation.not_done", 1, suspectSeeds, result.JudgedInconclusive},
 	} {
 		none := []sample{{c.metric: {}}}
 		old := reference{config: &crashRun, run: new(result.Run), samples: slices.Repeat(none, DefaultSeeds)}
 		now := slices.Repeat(none, c.seeds)
 		for i := range c.events {
-			now[4*i] = sample{c.metric: {Value: 1}}
+			now[2*i] = sample{c.metric: {Value: 1}}
 		}
 		if got := old.compare([]measure.Metric{measure.Lookup(c.metric)}, now, 0.001, true)[0].verdict; got != c.want {
 			t.Errorf("%+v: got %s", c, got)
