@@ -160,6 +160,11 @@ func (k *checking) runLive(ctx context.Context, s *live.Search, progress *progre
 		progress.tell(fmt.Sprintf("%s  %s in real time  %d passed  %v",
 			t.Protocol, doc.Plural(t.Cases, "case"), t.Passed, t.Elapsed.Round(time.Second)))
 	}
+	s.Phase = func(phase string) {
+		text := s.Protocol.Name + "  " + phase
+		progress.tell(text)
+		progress.note(text) // On a terminal, tell drops a text that directly follows another.
+	}
 	progress.note(s.Protocol.Name + "  starting the first cases in real time")
 	summary, err := s.Run(ctx)
 	progress.done()

@@ -18,7 +18,7 @@ type LiveCluster struct {
 	Verbs    []fault.Verb  // those of [fault.Basic] and [LiveDiskVerbs] that it supports; they must include Pause
 	Election time.Duration // its longest election timeout
 	Delay    time.Duration // the longest one-way delay to add to all links; it ends with the other faults
-	Short    bool          // the run is expensive, so it has only a few episodes
+	Heavy    bool          // it is under heavy load, which is expensive, so it gets only a few episodes
 }
 
 // LiveDiskVerbs are the faults of a live case that need control of the disks. A cluster has all of them or none.
@@ -59,14 +59,15 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 		chosen = append(chosen, d.lateMessages)
 	}
 	span := liveElections * d.election
-	if cluster.Short {
-		span /= 4
-	}
-	churns := oneIn(d, 4) && !losesPower && !cluster.Short
+	churns := oneIn(d, 4) && !losesPower && !cluster.Heavy
 	if churns {
 		span /= 7
 	}
 	at := d.around(d.election)
+	if cluster.Heavy { // The nodes must answer the first requests of all clients before the faults begin.
+		at += d.election
+		span /= 3
+	}
 	for at < span {
 		d.focus = pick(d, d.focus, d.node())
 		at = pick(d, chosen...)(at)
@@ -80,7 +81,7 @@ func DrawSchedule(cluster LiveCluster, seed uint64) ([]fault.Fault, time.Duratio
 	if oneIn(d, 3) {
 		d.add(0, at, "%s %d%% all", pick(d, "loss", "loss", "duplicate", "reorder"), pick(d, 5, 15, 30))
 	}
-	if d.supports(fault.DiskSlow) && oneIn(d, 3) {
+	if d.supports(fault.DiskSlow) && oneIn(d, 3) && !cluster.Heavy {
 		d.add(0, at, "disk slow %v %s", d.around(d.election/40), pick(d, "all", "all", "any"))
 	}
 	if reorders && oneIn(d, 3) {

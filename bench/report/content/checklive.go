@@ -27,7 +27,7 @@ func LiveCheck(t *result.LiveSearch) *doc.Document {
 		caveats = append(caveats, "the leader seldom changed")
 		advice := "search for longer to test more elections"
 		if t.FaultsSeldomChangedLeader() {
-			advice = fmt.Sprintf("if the nodes' timeout can exceed %v, set --election-timeout", t.Election)
+			advice = fmt.Sprintf("search for longer, or raise --election-timeout if elections or restarts take more than %v", t.Election)
 		}
 		leaders = append(leaders, advice)
 	}

@@ -58,7 +58,7 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 		c.set("nodes", cluster.Nodes)
 	}
 	isHeavy := a.heavy && seed%heavyEvery == 0
-	cluster.Short = isHeavy
+	cluster.Heavy = isHeavy
 	if slices.Contains(a.verbs, fault.Delay) && !isHeavy {
 		// On slow links, a fault is likely to interrupt a round of messages.
 		shortestTimeout := time.Duration(float64(s.Base.ElectionMin) * a.election.Seconds() / s.Base.ElectionMax.Seconds())

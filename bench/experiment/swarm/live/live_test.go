@@ -219,6 +219,45 @@ func TestHeavyLoad(t *testing.T) {
 	}
 }
 
+// A race need not recur, so one exit is a violation, even when an overloaded case is repeated.
+func TestExitUnderHeavyLoadIsAViolation(t *testing.T) {
+	correct, undecided := verdict(result.Check{OK: true}), verdict(result.Check{Undecided: true})
+	exits := func() (*result.Run, error) { return nil, &program.NodeError{ExitStatus: 2} }
+	for name, endings := range map[string][]ending{
+		"in a burst": {exits}, "in the repeat": {undecided, exits}, "with faults": {correct, correct, exits},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &session{Search: newSearch()}
+			s.Base.Dir, s.Path = t.TempDir(), filepath.Join(t.TempDir(), "case.json")
+			var runs atomic.Int32
+			s.execute = func(_ context.Context, c *Case, _ bench.Options) (*result.Run, error) {
+				if c.hasHeavyLoad() && int(runs.Load()) < len(endings) {
+					return endings[runs.Add(1)-1]()
+				}
+				return correct()
+			}
+			got, err := s.run(t.Context())
+			if err != nil || got.Failure == nil || got.Failure.Outcome != result.OutcomeIncorrect || got.Overloaded {
+				t.Errorf("%s: got %+v, %v", name, got, err)
+			}
+		})
+	}
+}
+
+func TestSearchReportsFaultsWithoutTarget(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &session{Search: newSearch()}
+		s.Base.Dir, s.Replay = t.TempDir(), s.newCase(1)
+		s.execute = func(context.Context, *Case, bench.Options) (*result.Run, error) {
+			return &result.Run{Verdict: result.Verdict{Correct: true}, Faults: []result.Fault{{}, {Skipped: "no leader"}}}, nil
+		}
+		got, err := s.run(t.Context())
+		if err != nil || len(got.Omissions) != 1 || !strings.HasPrefix(got.Omissions[0].Reason, "5 of 10 had no target") {
+			t.Errorf("got %+v, %v", got, err)
+		}
+	})
+}
+
 // slowSearch returns a search whose cases are undecided while more than limit of them run at once.
 func slowSearch(t *testing.T, limit int32) *session {
 	s := &session{Search: newSearch()}

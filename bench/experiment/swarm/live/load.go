@@ -40,6 +40,7 @@ func (s *session) runBursts(ctx context.Context) {
 		if s.failure != nil || s.summary.Overloaded {
 			return
 		}
+		s.announce(fmt.Sprintf("running a burst of %d clients", clients))
 		c := s.newCase(0)
 		c.set("duration", burstTime)
 		c.useHeavyLoad(clients)

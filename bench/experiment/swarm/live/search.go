@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"iter"
 	"runtime"
 	"runtime/debug"
@@ -39,6 +40,9 @@ func DefaultJobs() int { return min(4*runtime.GOMAXPROCS(0), 16) }
 // firstJobs is the number of cases that run at once until some have finished in time.
 const firstJobs = 2
 
+// caseElections is the usual length of a case, in election timeouts.
+const caseElections = 20
+
 // errNothingPassed is the error of a search that has no violation, but no evidence of correctness either.
 var errNothingPassed = errors.New("no case passed at its first attempt, so nothing was shown to be correct; " +
 	"this machine may be too slow or too busy, so try --jobs 1 or a longer --election-timeout")
@@ -57,6 +61,7 @@ type Search struct {
 
 	Path     string                   // where a failing case is saved; empty means PROTOCOL-SEED.json
 	Progress func(*result.LiveSearch) // called after every case; may be nil
+	Phase    func(string)             // is told what the search does while no case finishes; may be nil
 }
 
 // session is the state of a running search.
@@ -69,6 +74,8 @@ type session struct {
 	jobs     int // the cases that may run at once now; see [session.adapt]
 	summary  result.LiveSearch
 	failure  *attempt // the one that ended the search
+
+	scheduledFaults, skippedFaults int
 }
 
 // Run runs the search, and saves a failing case with its evidence. If any case has finished, it returns the summary
@@ -93,6 +100,7 @@ func (s *session) run(ctx context.Context) (*result.LiveSearch, error) {
 	} else {
 		err = s.search(ctx)
 	}
+	s.reportSkippedFaults()
 	err = cmp.Or(context.Cause(ctx), err)
 	if err == nil && s.failure == nil && s.summary.Passed == 0 {
 		err = errNothingPassed
@@ -103,6 +111,12 @@ func (s *session) run(ctx context.Context) (*result.LiveSearch, error) {
 	return &s.summary, err
 }
 
+func (s *Search) announce(phase string) {
+	if s.Phase != nil {
+		s.Phase(phase)
+	}
+}
+
 // search runs the seeds, and replays the case of a violation.
 func (s *session) search(ctx context.Context) error {
 	abilities, err := s.discover(ctx)
@@ -110,6 +124,9 @@ func (s *session) search(ctx context.Context) error {
 		return err
 	}
 	s.jobs = s.initialJobs()
+	if s.failure == nil {
+		s.announce(fmt.Sprintf("starting cases of about %v each", (caseElections * s.summary.Election).Round(time.Second)))
+	}
 	var started uint64
 	hasMore := func() bool {
 		timedOut := s.Time > 0 && started > 0 && time.Since(s.began) >= s.Time
@@ -149,6 +166,7 @@ func (s *session) search(ctx context.Context) error {
 	}
 	err = s.saveFailure()
 	if s.failure.outcome == result.OutcomeIncorrect {
+		s.announce("replaying the case with the violation")
 		s.countRecurrences(s.repeat(ctx, s.failure.c, Replays))
 	}
 	return err
@@ -259,6 +277,7 @@ func (s *session) settle(ctx context.Context, a *attempt) {
 	case a.outcome == result.OutcomeIncorrect:
 		s.failure = a
 	case a.outcome == result.OutcomeUndecided:
+		s.announce("repeating an undecided case alone")
 		alone := s.attempt(ctx, a.c)
 		s.countWork(alone)
 		switch alone.outcome {

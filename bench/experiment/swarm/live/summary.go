@@ -1,6 +1,7 @@
 package live
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/result"
@@ -54,9 +55,11 @@ func leaderChanges(series []result.Interval) uint64 {
 
 // countFaults counts the faults that were injected, except those that only extended an equal one.
 func (s *session) countFaults(faults []result.Fault) {
+	s.scheduledFaults += len(faults)
 	latest := map[[2]string]result.Fault{}
 	for _, f := range faults {
 		if f.Skipped != "" {
+			s.skippedFaults++
 			continue
 		}
 		key := [2]string{f.Action, f.Target}
@@ -67,6 +70,16 @@ func (s *session) countFaults(faults []result.Fault) {
 		}
 		latest[key] = f
 	}
+}
+
+// reportSkippedFaults adds an omission if some faults were not injected. Slow restarts can leave most without a target.
+func (s *session) reportSkippedFaults() {
+	if s.skippedFaults == 0 {
+		return
+	}
+	reason := fmt.Sprintf("%d of %d had no target, because nodes were down or none was the leader",
+		s.skippedFaults, s.scheduledFaults)
+	s.omit(result.Omission{Check: "faults", Extent: result.OmissionSampled, Reason: reason})
 }
 
 // countRecurrences adds the replays of the failing case to the summary.

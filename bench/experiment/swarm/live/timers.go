@@ -18,6 +18,7 @@ const failoverSamples = 3
 // configured timeout, so that a user can correct an estimate that is too low.
 func (s *session) measureElection(ctx context.Context) time.Duration {
 	for wait := 4 * s.Base.ElectionMax; ; wait *= 2 {
+		s.announce("measuring the nodes' election timeout")
 		failovers := s.measureFailovers(ctx, wait)
 		switch {
 		case s.failure != nil || ctx.Err() != nil:
