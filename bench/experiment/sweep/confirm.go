@@ -143,7 +143,7 @@ func withinNoise(p *result.SweepPoint, objective []stat.Threshold, errors float6
 			cautious.Value += margin
 		}
 		if !cautious.Meets(t) {
-			return t.Metric.Name + " " + show(t.Metric, average) + " is within the noise of the limit"
+			return t.Metric.Name + " " + show(t, average) + " is within the noise of the limit"
 		}
 	}
 	return ""

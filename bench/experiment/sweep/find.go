@@ -222,7 +222,7 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 		case !known || p.Values[p.StoredName(t.Metric.Name)].Count < p.Good:
 			why = append(why, t.Metric.Name+" has no value"+tooFew(t.Metric, p))
 		case !figure(t.Metric, m).Meets(t):
-			why = append(why, t.Metric.Name+" "+show(t.Metric, m))
+			why = append(why, t.Metric.Name+" "+show(t, m))
 		}
 	}
 	if p.Overload != "" {
@@ -250,11 +250,14 @@ func figure(m measure.Metric, v result.Average) values.Figure {
 	return f
 }
 
-// show formats an average with three digits in the unit of its metric.
-func show(m measure.Metric, v result.Average) string {
+// show formats an average with three digits in the unit of a limit, or with five if it would seem to equal the limit.
+func show(t stat.Threshold, v result.Average) string {
 	text := strconv.FormatFloat(v.Value, 'g', 4, 64)
-	if kind := (map[string]Kind{measure.Nanoseconds: Duration, measure.PerSecond: Rate, measure.Bytes: Size})[m.Unit]; kind != Word {
+	if kind := (map[string]Kind{measure.Nanoseconds: Duration, measure.PerSecond: Rate, measure.Bytes: Size})[t.Metric.Unit]; kind != Word {
 		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v.Value, 'g', 3, 64), 64)
+		if rounded == t.Limit {
+			rounded, _ = strconv.ParseFloat(strconv.FormatFloat(v.Value, 'g', 5, 64), 64)
+		}
 		text = kind.at(rounded).Text
 	}
 	if v.AtLeast {

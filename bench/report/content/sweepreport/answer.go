@@ -39,6 +39,8 @@ func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 	switch {
 	case incorrect > 0:
 		return fmt.Sprintf("The sweep had %s, starting with %s.", doc.Plural(incorrect, "INCORRECT run"), first)
+	case good == 0 && s.Interrupted:
+		return "The sweep was interrupted before it had a result."
 	case good == 0:
 		return "The sweep has no valid results."
 	case len(s.Objective) > 0:

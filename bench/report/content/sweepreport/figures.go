@@ -196,6 +196,8 @@ func (s plotter) markAnswers(f *doc.Figure, x position) {
 		span := doc.Span{Name: "met up to " + c.Found.Value}
 		if fresh := c.Found.Fresh; c.Found.Unfinished != "" || fresh != nil && !fresh.Holds {
 			span.Name += " (not confirmed)"
+		} else if c.Found.Above == "" {
+			span.Name += " (the end of the range)"
 		}
 		lane := "met"
 		if len(s.Curves) > 1 {

@@ -76,7 +76,7 @@ func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
 		invalid = append(invalid[:wording.MaxNamed], doc.Fact{Items: []string{"--verbose lists " + doc.Plural(more, "more point") + " with runs that are left out"}})
 	}
 	out = slices.Concat(out, invalid, unhealthy)
-	if s.Interrupted && len(s.Objective) == 0 { // A search says so in its first sentence.
+	if s.Interrupted {
 		out = append(out, doc.Fact{Label: "Interrupted", Tone: doc.Doubt, Items: []string{"the results cover only the runs that finished before the interruption"}})
 	}
 	return out
