@@ -62,7 +62,7 @@ func TestPartOfRateFile(t *testing.T) {
 	runLine(t, 0, "run "+flags+"--rate-scale 2 -o saved.json --svg main.svg"+offers(300), "mean 150/s peak 200/s",
 		`column "requests per second"`, "step 1s", "busiest 2s from 2026-03-14 09:30:02", "commands offered", "--duration 2s")
 	fileSays(t, "saved.json", `"every 1s: 200 100"`)
-	fileSays(t, "main.svg", "commands offered", "longest response")
+	fileSays(t, "main.svg", "Load and response time")
 	runLine(t, 2, "run --rate-scale 2", "add --rate-file")
 	runLine(t, 2, "run load.csv", "use --rate-file load.csv")
 
