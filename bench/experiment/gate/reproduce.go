@@ -74,9 +74,13 @@ func greatestHarm(checks []*check) []*check {
 }
 
 // harmAlike reports whether two metrics show the same harm. A simple workload may have response.p50 but no write.p50.
-// Costs and details share their concerns with unrelated ones.
+// The same delay lowers the throughput of a closed loop, and lengthens the responses of an open one. Costs and details
+// share their concerns with unrelated ones.
 func harmAlike(a, b measure.Metric) bool {
-	return a == b || a.Concern == b.Concern && a.Concern != measure.ResourceUse && a.Concern != measure.Detail
+	speed := []measure.Concern{measure.ThroughputLoss, measure.ResponseTime}
+	bothSpeed := slices.Contains(speed, a.Concern) && slices.Contains(speed, b.Concern)
+	sameConcern := a.Concern == b.Concern && a.Concern != measure.ResourceUse && a.Concern != measure.Detail
+	return a == b || bothSpeed || sameConcern
 }
 
 // explain adds to g how to reproduce its greatest harm, and what the failing workloads share.

@@ -41,7 +41,7 @@ func sharedConditions(c *result.GateConditions) string {
 	if c.Failing == c.Workloads {
 		return fmt.Sprintf("All %d workloads of %s fail.", c.Failing, c.Protocol)
 	}
-	subject := fmt.Sprintf("The %d workloads in which this harm to %s was confirmed", c.Failing, c.Protocol)
+	subject := fmt.Sprintf("The %d workloads in which this kind of harm to %s was confirmed", c.Failing, c.Protocol)
 	if len(c.Shared) == 0 {
 		return subject + " share no condition that sets them apart."
 	}
