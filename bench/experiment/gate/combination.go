@@ -37,6 +37,8 @@ const (
 	followerCrash condition = "snapshot"
 	transfers     condition = "transfer"
 	replacement   condition = "replace"
+	neededLaggard condition = "behind"
+	slowDisks     condition = "slow-disk"
 )
 
 // axis lists conditions that exclude each other. A workload that has none of them has the mild value of the axis.
@@ -45,11 +47,11 @@ type axis []condition
 
 var (
 	readAxis  = axis{logReads, indexReads, leaseReads, followerReads}
-	faultAxis = axis{leaderCrash, followerLag, followerCrash, transfers, replacement}
+	faultAxis = axis{leaderCrash, followerLag, followerCrash, transfers, replacement, neededLaggard}
 
 	axes = []axis{
 		{largeCommands, mixedSizes}, {longDelay}, {messageLoss}, {narrowLinks}, {slowSyncs}, {highRate, closedLoop},
-		readAxis, {fiveNodes}, faultAxis,
+		readAxis, {fiveNodes}, faultAxis, {slowDisks},
 	}
 )
 
@@ -60,6 +62,7 @@ var readModes = map[condition]smr.ReadMode{
 // faultKinds holds what a protocol must survive to run with a condition.
 var faultKinds = map[condition]smr.Faults{
 	messageLoss: smr.Losses, leaderCrash: anyCrash, followerLag: smr.Cuts, followerCrash: smr.Crashes,
+	neededLaggard: anyCrash | smr.Cuts,
 }
 
 // combination is a workload that has at most one condition of each axis, in the order of the axes.
@@ -109,6 +112,9 @@ const (
 	longTrip  = 20 * time.Millisecond
 	syncTime  = 5 * time.Millisecond
 
+	// A slow disk is busy for longer than the shortest election timeout, so a replica that is silent meanwhile seems dead.
+	slowSyncTime = 200 * time.Millisecond
+
 	// A narrow link has room for half as much again as the writes and their headers. An overloaded one would
 	// determine every figure, and hide the effect of the other conditions.
 	narrowPercent = 150
@@ -135,6 +141,8 @@ func (c combination) settings(factor time.Duration, program bool) (flags []strin
 		duration = factor * 1500 * time.Millisecond
 		if c.hasSlowOperation() {
 			duration += factor * time.Second
+		} else if c.recoversLate() {
+			duration += factor * 500 * time.Millisecond
 		}
 		// A simple program can take a second to fail over. The median would jump if that were half of the run.
 		if program && c.has(leaderCrash) {
@@ -200,6 +208,11 @@ func (c combination) hasSlowOperation() bool {
 	return c.has(narrowLinks) && (c.has(replacement) || transfersUnderLoad)
 }
 
+// recoversLate reports whether a second fault delays the recovery, which must still end within the run.
+func (c combination) recoversLate() bool {
+	return c.has(neededLaggard) || c.has(slowDisks) && c.on(faultAxis) != ""
+}
+
 // size returns the value of --size, or "" for the default, and the mean size of a write in bytes.
 func (c combination) size() (text string, mean int) {
 	switch {
@@ -221,6 +234,22 @@ func (c combination) retained() string {
 
 // schedule returns the value of --fault with times that are longer by a factor, or "" if c has no fault.
 func (c combination) schedule(factor time.Duration, program bool) string {
+	first := c.firstFault(factor, program)
+	if !c.has(slowDisks) {
+		return first
+	}
+	// The disks become slow after the usual election, and just before an absent replica returns and catches up.
+	sync := workload.FormatDuration(factor * slowSyncTime)
+	start := workload.FormatDuration(factor * 550 * time.Millisecond)
+	second := fmt.Sprintf("disk slow %s all at %s for %s", sync, start, sync)
+	if first == "" {
+		return second
+	}
+	return first + "; " + second
+}
+
+// firstFault returns the part of the schedule that belongs to the axis of faults and operations.
+func (c combination) firstFault(factor time.Duration, program bool) string {
 	start := workload.FormatDuration(factor * 200 * time.Millisecond)
 	length := workload.FormatDuration(factor * 400 * time.Millisecond)
 	switch c.on(faultAxis) {
@@ -241,6 +270,9 @@ func (c combination) schedule(factor time.Duration, program bool) string {
 		return fmt.Sprintf("transfer to follower at %s every %s", start, workload.FormatDuration(factor*interval))
 	case replacement:
 		return "replace follower at " + start
+	case neededLaggard: // Without the leader, every quorum includes a replica of the minority.
+		end := workload.FormatDuration(factor * 600 * time.Millisecond)
+		return fmt.Sprintf("isolate minority without leader at %s for %s; crash leader at %s", start, length, end)
 	}
 	return ""
 }

@@ -39,8 +39,8 @@ func (x interaction) weight() int {
 			stressful = append(stressful, v.condition)
 		}
 	}
-	// The triples with both a read mode and a fault would double the suite.
-	tooMany := stressful.on(readAxis) != "" && stressful.on(faultAxis) != ""
+	// The triples with both a read mode and a fault would double the suite, and so would those with slow disks.
+	tooMany := stressful.on(readAxis) != "" && stressful.on(faultAxis) != "" || stressful.has(slowDisks)
 	isPair := x.values[1] == x.values[2]
 	switch {
 	case isPair && (!x.faultless || len(stressful) == 3):
@@ -57,11 +57,14 @@ func interactionsOf(c combination, axes []axis) (all []interaction) {
 	for i, a := range axes {
 		values = append(values, value{i, c.on(a)})
 	}
-	faultless := c.on(faultAxis) == ""
+	faultless := c.on(faultAxis) == "" && !c.has(slowDisks)
 	for i := range values {
 		for j := i + 1; j < len(values); j++ {
 			for k := j; k < len(values); k++ {
 				x := interaction{values: [3]value{values[i], values[j], values[k]}}
+				if c.has(slowDisks) && values[k].condition != slowDisks { // Their delay hides the harms of other conditions.
+					continue
+				}
 				all = append(all, x)
 				if faultless {
 					x.faultless = true

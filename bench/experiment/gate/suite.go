@@ -120,6 +120,11 @@ var featureWorkloads = []Workload{
 	},
 
 	{Name: "transfer", flags: "--rate 2k/s --duration 2s --fault transfer to follower every 200ms"},
+	{
+		Name: "failed-transfer", faults: smr.Cuts,
+		flags: "--leader 1 --rate 500/s --delay 5ms --duration 1s " +
+			"--fault transfer to node 2 at 200ms; isolate node 2 at 201ms for 500ms",
+	},
 	{Name: "drain", flags: "--groups 24 --rate 2k/s --duration 1s --fault drain leader every 200ms"},
 	{
 		Name:  "drain-set",
@@ -132,6 +137,11 @@ var featureWorkloads = []Workload{
 	{
 		Name:  "small-alpha",
 		flags: "--alpha 8 --rate 2k/s --duration 1s --fault add node 4 at 100ms; remove leader at 500ms",
+	},
+	{ // The delay looks like a queue, to which the learner's catch-up must yield.
+		Name: "yielding-learner",
+		flags: "--read-ratio 10% --size 2KiB --keys 2000 --retain 256KiB --rate 500/s --duration 1500ms " +
+			"--fault add learner 4 at 100ms; delay 10ms all at 130ms for 500ms",
 	},
 	{
 		Name: "absent-member", faults: smr.Cuts,
@@ -164,6 +174,21 @@ var featureWorkloads = []Workload{
 	{
 		Name: "full-window", faults: anyCrash,
 		flags: "--batch 1 --delay 20ms --rate 20k/s --duration 1s --fault crash leader at 300ms for 300ms",
+	},
+	{ // The logs in memory fill up, and the second stall lasts long enough for the disk to count as hung.
+		Name: "hung-disks", faults: smr.HungLogs,
+		flags: "--window 128KiB --retain 64KiB --size 4KiB --rate 200/s --duration 6s " +
+			"--fault disk stall leader at 200ms for 1800ms; disk stall follower at 2300ms for 3200ms",
+	},
+	{ // Each leader leaves uncommitted entries and gaps behind.
+		Name: "diverged-logs", faults: smr.Cuts | smr.Losses,
+		flags: "--nodes 5 --pre-vote false --batch 1 --loss 10% --delay 5ms --rate 300/s --duration 4s " +
+			"--fault partition minority with leader at 200ms every 500ms for 450ms",
+	},
+	{
+		Name: "bad-link", faults: smr.Losses | smr.Duplicates | smr.Reorders,
+		flags: "--leader 1 --retain 64KiB --size 2KiB --rate 500/s --duration 2s " +
+			"--fault loss 60% node 1 -> node 3 at 100ms for 1500ms; duplicate 10% all at 100ms; reorder 10% all at 100ms",
 	},
 	{Name: "slow-replica", flags: "--rate 1k/s --duration 3s --fault delay 500ms follower at 500ms for 1500ms"},
 	{
