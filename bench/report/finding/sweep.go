@@ -237,6 +237,7 @@ func (f *Sweep) describe(s *result.Sweep) (configs []config.Config) {
 		d := result.Difference{Option: setting.Name, Values: lists.Distinct(lists.Pointers(configs), setting.InWords)}
 		implied := lists.Count(lists.Pointers(configs), setting.Implied) == len(configs)
 		implied = implied || (configs[0].Saturate || len(s.Objective) > 0) && d.Option == "warmup" // It follows the duration of each point.
+		implied = implied || configs[0].RateTrace != nil && d.Option == "rate"                     // It is only the mean of the trace.
 		if len(d.Values) > 1 && !implied && !swept(d.Option) && !slices.Contains([]string{"protocol", "dir", "listen", "repeat", "duration"}, d.Option) {
 			f.Derived = append(f.Derived, d)
 		}
