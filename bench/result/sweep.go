@@ -59,10 +59,10 @@ type SweepCurve struct {
 
 // SweepPoint holds the results for one value of the first setting.
 type SweepPoint struct {
-	Value     string            `json:"value"`            // in the syntax of the flag
-	Number    *float64          `json:"number"`           // in the unit of the axis; null for a word
-	Config    json.RawMessage   `json:"config,omitempty"` // bench.Config of the first run, if one finished
-	Good      int               `json:"good"`             // this and the next three count runs by status
+	Value     string            `json:"value"`                    // in the syntax of the flag
+	Number    *float64          `json:"number"`                   // in the unit of the axis; null for a word
+	Config    json.RawMessage   `json:"config" strict:"nullable"` // bench.Config of the first run; null if none finished
+	Good      int               `json:"good"`                     // this and the next three count runs by status
 	Incorrect int               `json:"incorrect"`
 	Undecided int               `json:"undecided,omitempty"`
 	Failed    int               `json:"failed"`

@@ -265,6 +265,9 @@ func (w *walker) object(path string, at int, t reflect.Type) error {
 				continue
 			}
 			fields[name] = f.Type
+			if f.Tag.Get("strict") == "nullable" { // A raw message must otherwise be an object.
+				fields[name] = reflect.PointerTo(f.Type)
+			}
 			if options != "omitempty" && options != "omitzero" {
 				required = append(required, name)
 			}
