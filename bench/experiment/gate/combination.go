@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -98,6 +99,12 @@ func (c combination) workload() Workload {
 	w := Workload{Name: c.name(), conditions: c}
 	for _, k := range c {
 		w.faults |= faultKinds[k]
+	}
+	if c.has(slowDisks) {
+		w.warnings = append(w.warnings, result.WarnTimers)
+	}
+	if c.has(neededLaggard) && c.has(narrowLinks) { // The backlog can outlast the run.
+		w.warnings = append(w.warnings, result.FindingSlowRecovery)
 	}
 	return w
 }
@@ -208,7 +215,7 @@ func (c combination) hasSlowOperation() bool {
 	return c.has(narrowLinks) && (c.has(replacement) || transfersUnderLoad)
 }
 
-// recoversLate reports whether a second fault delays the recovery, which must still end within the run.
+// recoversLate reports whether a second fault delays the recovery, so that the run must be longer.
 func (c combination) recoversLate() bool {
 	return c.has(neededLaggard) || c.has(slowDisks) && c.on(faultAxis) != ""
 }

@@ -72,6 +72,11 @@ var purposes = map[string][]purpose{
 	"two-crashes":      {failsOver, restarts(6)},
 	"partition":        {failsOver, dropsMessages},
 	"full-window":      {failsOver, has("response.p99>=200ms")},
+	"failed-transfer":  {has("operation.not_done>=1"), answersAll},
+	"yielding-learner": {installsSnapshot, has("operation.not_done<=0")},
+	"hung-disks":       {installsSnapshot, has("unavailable<=1s")},
+	"diverged-logs":    {failsOver, dropsMessages},
+	"bad-link":         {dropsMessages, has("catch_up/commit>=0.1")},
 	"slow-replica":     {hasFault},
 	"snapshot":         {has("restart.catch_up>=10ms")},
 	"rate-trace":       {answersAll, func(c *bench.Config, _ *result.Run) bool { return c.RateTrace != nil }},
@@ -107,6 +112,8 @@ var conditionPurposes = map[condition][]purpose{
 	leaseReads:    {reads(smr.ReadLease)},
 	followerReads: {reads(smr.ReadFollower)},
 	leaderCrash:   {failsOver},
+	neededLaggard: {failsOver, dropsMessages},
+	slowDisks:     {has("response.max>=200ms")},
 	followerLag:   {catchesUpFromLog},
 	followerCrash: {func(c *bench.Config, r *result.Run) bool {
 		return installsSnapshot(c, r) || r.Protocol == "epaxos" // It can still repair this outage from its log.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -18,6 +19,8 @@ type Workload struct {
 	faults smr.Faults // the faults that a protocol must survive to run the workload
 
 	conditions combination // if set, they replace flags
+
+	warnings []result.WarningCode // follow from its design, in addition to [suiteWarnings]
 }
 
 // steady is the name of the first workload of a suite. It has the load of the live runs, so it is the only
@@ -121,7 +124,7 @@ var featureWorkloads = []Workload{
 
 	{Name: "transfer", flags: "--rate 2k/s --duration 2s --fault transfer to follower every 200ms"},
 	{
-		Name: "failed-transfer", faults: smr.Cuts,
+		Name: "failed-transfer", faults: smr.Cuts, warnings: []result.WarningCode{result.WarnOperation},
 		flags: "--leader 1 --rate 500/s --delay 5ms --duration 1s " +
 			"--fault transfer to node 2 at 200ms; isolate node 2 at 201ms for 500ms",
 	},
@@ -180,10 +183,12 @@ var featureWorkloads = []Workload{
 		flags: "--window 128KiB --retain 64KiB --size 4KiB --rate 200/s --duration 6s " +
 			"--fault disk stall leader at 200ms for 1800ms; disk stall follower at 2300ms for 3200ms",
 	},
-	{ // Each leader leaves uncommitted entries and gaps behind.
+	{ // Each leader that is cut off leaves uncommitted entries and gaps behind.
 		Name: "diverged-logs", faults: smr.Cuts | smr.Losses,
-		flags: "--nodes 5 --pre-vote false --batch 1 --loss 10% --delay 5ms --rate 300/s --duration 4s " +
-			"--fault partition minority with leader at 200ms every 500ms for 450ms",
+		flags: "--nodes 5 --pre-vote false --batch 1 --loss 10% --delay 5ms --rate 400/s --duration 4s " +
+			"--fault partition {1,2} at 200ms every 1200ms for 400ms; partition {3,4} at 600ms every 1200ms for 400ms; " +
+			"partition {1,5} at 1s every 1200ms for 400ms",
+		warnings: []result.WarningCode{result.FindingNeedlessElections, result.FindingUnrecovered},
 	},
 	{
 		Name: "bad-link", faults: smr.Losses | smr.Duplicates | smr.Reorders,

@@ -26,7 +26,8 @@ func expectedWarnings(s *Source, run *result.Run) []result.WarningCode {
 	if s.Config.RunsProgram() {
 		workloads = programSuite
 	}
-	if !slices.ContainsFunc(workloads, func(w Workload) bool { return w.Name == s.workloadName() }) {
+	w := lists.Find(workloads, func(w Workload) bool { return w.Name == s.workloadName() })
+	if w == nil {
 		return nil
 	}
 	// Clients never resend a write to a program, so an outage leaves some unanswered. Those were in flight but add
@@ -35,7 +36,7 @@ func expectedWarnings(s *Source, run *result.Run) []result.WarningCode {
 	if hasOutage && failuresOf(run).share() <= inFlightShare+outageShare(&s.Config, run) {
 		return append(slices.Clone(suiteWarnings), result.WarnUnanswered, result.WarnLittlesLaw)
 	}
-	return suiteWarnings
+	return slices.Concat(suiteWarnings, w.warnings)
 }
 
 // countSimulated counts the warnings of the simulated runs that were made to compare this build with s.
