@@ -29,6 +29,10 @@ const (
 	leakBytes      = 128 << 20
 )
 
+// backlogRatio is how many times a growth must exceed a suspected leak, on both sides, to have another cause. It is
+// well above the factor of two by which the steps of a growing slice can distort a leak.
+const backlogRatio = 4
+
 // leakTest confirms suspected leaks with longer runs.
 type leakTest struct {
 	*exactLayer
@@ -67,8 +71,9 @@ func (t *leakTest) confirm(ctx context.Context, checks []*check) error {
 
 // judge lengthens r until the additional growth that c has found is gone, or up to the limits.
 func (t *leakTest) judge(ctx context.Context, r *comparedRun, c *check) error {
+	suspected := max(c.new.Value-c.old.Value, c.limit.slack)
 	// A leak keeps its size per operation. Half of that leaves room for a slice that grows in steps.
-	allowed := max(c.new.Value-c.old.Value, c.limit.slack) / 2
+	allowed := suspected / 2
 	allowed = min(allowed, c.limit.slack) // A large bounded effect must not hide a smaller leak.
 	program := r.source.runNew
 	if program == nil {
@@ -94,9 +99,17 @@ func (t *leakTest) judge(ctx context.Context, r *comparedRun, c *check) error {
 			c.meaning, c.outcome = result.JudgedDetail, outcomeChanged
 			break
 		}
-		if heap.Operations >= leakOperations || heap.Growth >= leakBytes {
-			break
+		isLast := heap.Operations >= leakOperations || heap.Growth >= leakBytes || factor == slices.Max(leakFactors)
+		if !isLast {
+			continue
 		}
+		// Repeated faults can overload a cluster, whose backlog then says nothing about a much smaller leak.
+		if len(r.config.Faults) > 0 && min(excess, c.old.Value) > backlogRatio*suspected {
+			faultless := *r
+			faultless.config.Faults = nil
+			return t.judge(ctx, &faultless, c)
+		}
+		break
 	}
 	return nil
 }

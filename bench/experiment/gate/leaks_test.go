@@ -65,6 +65,28 @@ func TestALeakOfBothRevisionsIsNotNew(t *testing.T) {
 	}
 }
 
+func TestABacklogOfRepeatedFaultsIsNoLeak(t *testing.T) {
+	withFaults := func(bounded, always, onlyWithFaults int64) *fakeBuild {
+		return &fakeBuild{alter: func(c *bench.Config, r *result.Run) {
+			growing(0, bounded, always+onlyWithFaults*int64(len(c.Faults))).alter(c, r)
+		}}
+	}
+	run := crashRun
+	run.Duration = 4 * time.Second
+	for name, c := range map[string]struct {
+		old, now *fakeBuild
+		want     string
+	}{
+		"a backlog":               {withFaults(0, 0, 10_000), withFaults(2e6, 0, 10_000), result.GatePass},
+		"a leak beside a backlog": {withFaults(0, 0, 10_000), withFaults(0, 1000, 10_000), result.GateFail},
+		"a leak in each recovery": {withFaults(20e6, 0, 0), withFaults(20e6, 0, 1000), result.GateFail},
+	} {
+		if g := checkFile(t, c.now.options(), c.old.baseline(t, run)); g.Verdict != c.want {
+			t.Errorf("%s: got %s, want %s", name, g.Verdict, c.want)
+		}
+	}
+}
+
 func TestEveryWorkloadCanBeLengthened(t *testing.T) {
 	o := suiteOptions(builtin.Protocols()...)
 	faults := map[string]string{
