@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -46,7 +47,7 @@ func (h *History) LostWrite(m *Misfit) string {
 		confirmed = confirmed || lacksData && ok && o.Call > since
 		changed = changed || sameKey && o.Found != odd.Found
 	}
-	if changed && !confirmed {
+	if changed && (!confirmed || h.absentValueReturns()) {
 		return ""
 	}
 	text := fmt.Sprintf("%s was acknowledged%s at %s, but %v was answered%s at %s, and no later response returned that write",
@@ -55,6 +56,26 @@ func (h *History) LostWrite(m *Misfit) string {
 		text += fmt.Sprintf("; %d of the %d keys written until then were later reported absent", len(absent), len(written))
 	}
 	return text
+}
+
+// absentValueReturns reports whether a key was reported absent after a write whose value a later response returned.
+// An absent key then proves no loss: a node that had caught up may have restarted, and answer before it has recovered.
+func (h *History) absentValueReturns() bool {
+	lastFound := map[uint64]int64{} // the latest call that returned each value
+	absent := map[uint32][]int64{}  // the calls that found each key absent
+	for _, o := range h.Operations {
+		switch {
+		case o.Return < 0 || o.Stale:
+		case o.Found == 0:
+			absent[o.Key] = append(absent[o.Key], o.Call)
+		default:
+			lastFound[o.Found] = max(lastFound[o.Found], o.Call)
+		}
+	}
+	return slices.ContainsFunc(h.Operations, func(w Operation) bool {
+		isBetween := func(call int64) bool { return w.Return < call && call < lastFound[w.ID] }
+		return w.wrote() && slices.ContainsFunc(absent[w.Key], isBetween)
+	})
 }
 
 // wrote reports whether the operation is an acknowledged write.

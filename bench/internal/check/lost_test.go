@@ -24,6 +24,7 @@ func TestLostWriteOrStaleRead(t *testing.T) {
 		"a new leader overwrites it":      {[]Operation{write(2, 1, 30), read(2, 2, 20)}, false},
 		"a follower stays behind":         {[]Operation{write(1, 1, 30), read(2, 2, 0)}, false},
 		"the new leader lacks other keys": {[]Operation{write(2, 1, 30), read(2, 2, 0)}, true},
+		"it lacks them only for a while":  {[]Operation{write(2, 1, 30), read(2, 2, 0), read(2, 2, 20)}, false},
 	} {
 		h := History{Operations: append([]Operation{write(1, 1, 10), write(1, 2, 20), read(2, 1, 0)}, c.then...)}
 		for i := range h.Operations {
