@@ -87,6 +87,7 @@ func diffCurves(name string, a, b *result.SweepCurve, definitions [2]int, means 
 				return sameValue(o.Value, p.Value) && o.Short == p.Short
 			})
 			switch {
+			case p.Short && other == nil: // It only guided its own search.
 			case p.Good == 0 && (other == nil || other.Good == 0):
 			case other == nil || other.Good == 0:
 				d.Only[k] = append(d.Only[k], p.Value)
@@ -100,7 +101,9 @@ func diffCurves(name string, a, b *result.SweepCurve, definitions [2]int, means 
 			}
 		}
 	}
-	if a.Found != nil && b.Found != nil {
+	// The value of an unfinished search is only a bound.
+	hasAnswer := func(c *result.SweepCurve) bool { return c.Found != nil && c.Found.Unfinished == "" }
+	if hasAnswer(a) && hasAnswer(b) {
 		d.Found = &[2]string{a.Found.Value, b.Found.Value}
 	}
 	return d

@@ -41,6 +41,20 @@ func TestDiff(t *testing.T) {
 	}
 }
 
+func TestDiffOfAnInterruptedSearch(t *testing.T) {
+	a, b := swept("rate", "raft", 1000, "1k/s", "5k/s"), swept("rate", "raft", 1000, "1k/s", "5k/s")
+	a.Curves[0].Found = &result.SweepFound{Value: "5k/s"}
+	b.Curves[0].Found = &result.SweepFound{Value: "1k/s", Unfinished: "it was interrupted"}
+	b.Curves[0].Points[1].Short = true
+	d, err := Diff(a, b, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c := d.Curves[0]; c.Found != nil || len(c.Points) != 1 || c.Only[1] != nil {
+		t.Errorf("a bound or a short run was compared with an answer: %+v", c)
+	}
+}
+
 // TestDiffOfOthers: sweeps with nothing in common are refused.
 func TestDiffOfOthers(t *testing.T) {
 	a := swept("rate", "raft", 1, "1k/s")
