@@ -53,6 +53,9 @@ func TestIntegrationLiveCheckFails(t *testing.T) {
 	if !bytes.Contains(out, []byte("nodes sound:")) { // A run that a node ends has no warnings.
 		wantMatches(t, out, `term\s+and\s+vote`)
 	}
+	if _, err := os.Stat(filepath.Join(dir, "case-evidence", "case.json")); err != nil {
+		t.Error(err)
+	}
 	if _, err := os.Stat(filepath.Join(dir, "case-evidence", "timeline.txt")); err != nil {
 		t.Error(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/consbench/consbench/bench/result"
@@ -30,6 +31,9 @@ func (s *session) saveFailure() error {
 	folder, err := newFolder(strings.TrimSuffix(path, ".json") + "-evidence")
 	if err == nil {
 		err = os.CopyFS(folder, os.DirFS(a.evidence))
+	}
+	if err == nil { // A later search may replace the file at path with another case of the same seed.
+		err = atomicfile.Replace(filepath.Join(folder, "case.json"), a.c.Write)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot save the evidence: %w", err)
