@@ -40,7 +40,7 @@ var narrowImports = map[string][]string{
 	"raft":   {"smr"},
 	"paxos":  {"smr"},
 	"netsim": {"smr", "support"},
-	"report": {"config", "cost", "fault", "measure", "result", "smr", "support", "synctime", "topology", "workload"},
+	"report": {"config", "cost", "fault", "loadtrace", "measure", "result", "smr", "support", "synctime", "topology", "workload"},
 }
 
 // TestLayers checks the imports of all packages against the table in bench/doc.go.
