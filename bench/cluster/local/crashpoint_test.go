@@ -42,12 +42,24 @@ func losePower(t *testing.T, n int, everywhere bool) {
 			t.Parallel()
 			var sum [replica.Boundaries]uint64
 			total := 0
-			for seed := seeds[0]; total < cycles; seed++ {
+			// Only elections and the revocation of owned slots reach AfterVote.
+			reachable := func(b replica.Boundary) bool { return b != replica.AfterVote || !p.Leaderless || p.OwnedSlots }
+			// The few seeds of a shard can miss a rare boundary by chance, so they get more.
+			lacksBoundary := func() bool {
+				const mostCycles = 50 * cyclesPerSeed
+				for b := replica.TurnBegins; b < replica.Boundaries; b++ {
+					if reachable(b) && sum[b] == 0 {
+						return everywhere && total < mostCycles
+					}
+				}
+				return false
+			}
+			for seed := seeds[0]; total < cycles || lacksBoundary(); seed++ {
 				if *powerSeed != 0 {
 					seed = *powerSeed
 				}
 				l := newPowerLoss(t, p, seed)
-				for b, n := range l.run(min(cyclesPerSeed, cycles-total)) {
+				for b, n := range l.run(cyclesPerSeed) {
 					sum[b] += n
 					total += int(n)
 				}
@@ -61,8 +73,7 @@ func losePower(t *testing.T, n int, everywhere bool) {
 			var table []string
 			for b := replica.TurnBegins; b < replica.Boundaries; b++ {
 				table = append(table, fmt.Sprintf("%s %d", b, sum[b]))
-				// Only elections and the revocation of owned slots reach AfterVote.
-				if there := b != replica.AfterVote || !p.Leaderless || p.OwnedSlots; there != (sum[b] > 0) && everywhere {
+				if everywhere && reachable(b) != (sum[b] > 0) {
 					t.Errorf("%d crashes at %s", sum[b], b)
 				}
 			}
