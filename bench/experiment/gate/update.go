@@ -62,7 +62,7 @@ func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renew
 			p.reason = "without a baseline"
 		case !sameSettings:
 			p.reason = "with changed settings"
-		case s.hasRedefinedSeeds(protocol):
+		case !current && s.hasRedefinedSeeds(protocol):
 			p.reason = "with old metric definitions"
 		case slices.ContainsFunc(changes, (*check).outdatesSeeds):
 			p.reason = "with changed figures"
