@@ -207,7 +207,7 @@ func (r *recording) warningsOf(rows []row, s Selection) (warnings []string) {
 		warn("the true peak may lie in a gap; the file has no samples %s", describe(gaps))
 	}
 	const jitter = 0.05 // of the step
-	dividesBy := func(factor float64, d time.Duration) bool { return math.Abs(factor*d.Seconds()-1) < jitter }
+	dividesBy := func(factor float64, d time.Duration) bool { return math.Abs(float64(factor*d.Seconds())-1) < jitter }
 	if r.period > time.Second && dividesBy(s.Scale, r.period) {
 		warn("the values were already converted to rates per second, and --rate-scale divides them again")
 	}
