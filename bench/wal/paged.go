@@ -6,6 +6,9 @@ import "slices"
 // still fits the processor's cache while it is cleared and filled.
 const filePage = 256 << 10
 
+// zeroPage extends files. A temporary slice would be allocated in builds with the race detector.
+var zeroPage [filePage]byte
+
 // pagedFile holds the bytes of a simulated file. A single slice would be copied several times as it grows to
 // the size of a segment. The zero value is an empty file.
 type pagedFile struct {
@@ -44,7 +47,7 @@ func (f *pagedFile) resize(size int64) {
 			}
 		}
 		added := min(size, (i+1)*filePage) - f.size
-		f.pages[i].bytes = append(f.pages[i].bytes, make([]byte, added)...)
+		f.pages[i].bytes = append(f.pages[i].bytes, zeroPage[:added]...)
 		f.size += added
 	}
 	if size < f.size {
