@@ -128,7 +128,8 @@ func TestPartOfLongFile(t *testing.T) {
 }
 
 func TestHugeTableIsRefusedAtOnce(t *testing.T) {
-	data := []byte(strings.Repeat(strings.Repeat("1,", 999)+"1\n", 10_000))
+	// The table has few lines, because the race detector makes regular expressions allocate for each one.
+	data := []byte(strings.Repeat(strings.Repeat("1,", 19_999)+"1\n", 500))
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	_, err := parseFile(data, "")

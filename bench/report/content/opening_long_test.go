@@ -17,7 +17,7 @@ import (
 func TestLongReportsOpenWithFinding(t *testing.T) {
 	firstOnPage := regexp.MustCompile(`</h1>\n(?:<p class="finding alarm">.*\n)*<p class="finding">(.*)</p>`)
 	letters := func(s string) string { // the formats escape punctuation in different ways
-		return regexp.MustCompile(`</?code>|&#?\w+;|[^A-Za-z0-9]`).ReplaceAllString(doc.ASCII(s), "")
+		return regexp.MustCompile(`</?code>|</?span[^>]*>|&#?\w+;|[^A-Za-z0-9]`).ReplaceAllString(doc.ASCII(s), "")
 	}
 	runs := contenttest.Files(t)
 	for name, d := range documents(t) {
