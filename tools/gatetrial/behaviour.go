@@ -96,7 +96,7 @@ var behaviourChanges = []change{
 		pairs: replace("raft/transfer.go", "h.endAt = now + c.cfg.ElectionMax", "h.endAt = now + c.cfg.ElectionMax; h.sendAt = now + 10e6"),
 	},
 	{
-		name: "slow-catch-up", area: raftArea, kind: roundTrip, harm: `catch.up`,
+		name: "slow-catch-up", area: raftArea, kind: roundTrip, harm: slowerAnswers + `|catch.up`,
 		what: "a follower that is behind gets 4 KiB per round trip",
 		pairs: replace("raft/replicate.go", "if inFlight >= limit {", "if inFlight >= limit || p.next <= p.backlog && inFlight > 0 {") +
 			replace("raft/replicate.go", "run, next := c.log.w.Run(", "if lo <= p.backlog { limit = min(limit, 4096) }; run, next := c.log.w.Run("),
@@ -107,7 +107,7 @@ var behaviourChanges = []change{
 		pairs: replace("raft/replicate.go", "if inFlight >= limit {", "if inFlight >= min(limit, 32<<10) {"),
 	},
 	{
-		name: "small-syncs", area: raftArea, kind: sync, harm: slowerAnswers,
+		name: "small-syncs", area: raftArea, kind: sync, harm: slowerAnswers + `|operation\.duration`,
 		what: "the log syncs at most four records at a time",
 		pairs: replace("bench/wal/disk.go", "r, d.opts.Policy == Always)", "r, d.opts.Policy == Always || d.stats.Records%4 == 3)") +
 			replace("bench/wal/disk.go", "d.opts.Policy == Always && n > 0", "n > 0"),
