@@ -12,7 +12,7 @@ TRIAL   ?= # arguments of tools/gatetrial, such as -short
 TIME    ?= # how long make soak runs, such as 30m
 SOAK    ?= # flags of tools/soak, such as -only flow
 ALL     ?= # 1 adds the tests in .ci/variants
-AGAINST ?= 124319ac
+AGAINST ?= 2da1e540
 SPEED   ?= # flags of tools/speed, such as -budget 40m
 
 # All targets compile as a release and the gate do, so that they share their compiled packages with each other, with
