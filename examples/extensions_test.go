@@ -46,7 +46,7 @@ func documentedExtensions(t *testing.T) (names []string) {
 func declaredExtensions(t *testing.T, command string) []string {
 	const input = `{"src":"c1","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"],"consbench":` +
 		`{"data_dir":%q,"batch":1,"value_size":16,"heartbeat":50000000,"election_min":150000000,"election_max":300000000,` +
-		`"listen":%[2]q,"advertised":{"n1":%[2]q},"addresses":{"n1":%[2]q}}}}` + "\n"
+		`"progress_interval":10000000,"listen":%[2]q,"advertised":{"n1":%[2]q},"addresses":{"n1":%[2]q}}}}` + "\n"
 	node := exec.Command("/bin/sh", "-c", command)
 	node.Stdin = strings.NewReader(fmt.Sprintf(input, t.TempDir(), "127.0.0.1:0"))
 	node.Stderr = t.Output()

@@ -43,6 +43,8 @@ type options struct {
 	PreVote     bool              `json:"pre_vote"`
 	Batch       int               `json:"batch"`
 	ValueSize   int               `json:"value_size"`
+
+	ProgressInterval time.Duration `json:"progress_interval"`
 }
 
 // node is one server.
@@ -84,8 +86,14 @@ func run(direct bool) error {
 	if opts.ValueSize > 0 {
 		extensions = append(extensions, "sized_values")
 	}
+	if opts.ProgressInterval > 0 {
+		extensions = append(extensions, "progress")
+	}
 	n.send(first.Src, answer{Type: "init_ok", InReplyTo: first.Body.MsgID, Extensions: extensions})
 	status.start()
+	if opts.ProgressInterval > 0 {
+		go n.reportProgress(opts.ProgressInterval)
+	}
 	for {
 		var m message[request]
 		if err := input.Decode(&m); err != nil {

@@ -22,6 +22,8 @@ Entry = list[Any]  # [term, client, request], as JSON has no tuples
 Role = Literal["follower", "candidate", "leader"]
 
 EXTENSIONS = ["data_dir", "status", "timers", "simulation", "reuse"]
+# Older releases reject these extensions, so each is listed only if init has its field.
+IF_OFFERED = {"sized_values": "value_size", "progress": "progress_interval"}
 BATCH_BYTES = 1 << 20  # This keeps a message with large values within the limit of a line.
 MS = 1_000_000  # All times are in nanoseconds.
 encode = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
@@ -110,12 +112,13 @@ class Node:
         self.output: list[str] = []
         # These messages must wait until the storage is durable.
         self.after_sync: list[tuple[str, Json, str]] = []
+        self.reported_commit = 0
+        self.next_report = now
 
         answer: Json = {"type": "init_ok"}
         if options:
-            answer["extensions"] = EXTENSIONS
-        if "value_size" in options:
-            answer["extensions"] = EXTENSIONS + ["sized_values"]
+            offered = [name for name, field in IF_OFFERED.items() if field in options]
+            answer["extensions"] = EXTENSIONS + offered
         self.reply(init["src"], body, answer)
         self.flush()
         self.become("follower", None)
@@ -154,6 +157,17 @@ class Node:
         for dest, body, kind in self.after_sync:
             self.send(dest, body, kind)
         self.after_sync.clear()
+        if self.owes_progress() and now >= self.next_report:
+            self.reported_commit = self.commit
+            self.next_report = now + self.options["progress_interval"]
+            self.report({"type": "progress", "applied": self.commit})
+
+    def owes_progress(self) -> bool:
+        return "progress_interval" in self.options and self.commit != self.reported_commit
+
+    def wake(self) -> int:
+        """Return the time of the next tick, unless a message arrives before."""
+        return min(self.deadline, self.next_report) if self.owes_progress() else self.deadline
 
     def send(self, dest: str, body: Json, kind: str | None = None) -> None:
         message = {"src": self.id, "dest": dest, "body": body}
@@ -333,7 +347,7 @@ def run_real_time(init: Json) -> None:
     node = Node(init, time.monotonic_ns())
     partial = b""
     while True:
-        timeout = max(0, node.deadline - time.monotonic_ns()) / 1e9
+        timeout = max(0, node.wake() - time.monotonic_ns()) / 1e9
         if select.select([sys.stdin], [], [], timeout)[0]:
             data = os.read(sys.stdin.fileno(), 1 << 16)
             if not data:
@@ -352,7 +366,7 @@ def run_simulated(init: Json) -> None:
         message = json.loads(line)
         if message["body"]["type"] == "tick":
             node.tick(message["now"])
-            node.report({"type": "idle", "wake": node.deadline})
+            node.report({"type": "idle", "wake": node.wake()})
             node.flush()
         elif message["body"]["type"] == "init":  # This is the reuse extension.
             node.storage.close()

@@ -50,6 +50,9 @@ type Options struct {
 	// asked for that key too, because the last write is the most likely one to be lost.
 	Audit int
 
+	// WantsProgress offers the nodes the extension [Progress]. Without it, their Applied stays 0.
+	WantsProgress bool
+
 	// The cluster fails if the run needs something that its nodes cannot provide.
 	NeedsNetwork  bool   // it delays or impairs links
 	NeedsCallers  bool   // its links differ, or each has its own bandwidth

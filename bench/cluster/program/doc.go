@@ -22,6 +22,7 @@
 //	stderr.go    keeping the stderr of nodes
 //	partial.go   nodes that declare different extensions
 //	leader.go    status messages, and inferring the leader without them
+//	progress.go  how far the nodes have applied
 //	watchdog.go  detecting nodes that hang or flood
 //	wire.go      the format of the lines
 //	process.go   starting and ending processes, and the pool of reusable ones

@@ -66,8 +66,10 @@ type incarnation struct {
 	aim         aim
 	readsUntil  smr.Time // until then, it is taken to serve stale reads
 	rejected    bool     // it has rejected a request, and the clients do not know yet
+	applied     uint64   // the count in its last progress message
 
-	reportsStatus bool // it has declared [Status]
+	reportsStatus   bool // it has declared [Status]
+	reportsProgress bool // it has declared [Progress]
 	traffic
 	watchdog
 }
@@ -343,6 +345,8 @@ func (n *node) handle(now smr.Time, line []byte) error {
 		return errors.New("a message whose dest is not a node or a client (Maelstrom's services are not provided)")
 	case m.is("status"):
 		return n.setStatus(now, &m)
+	case m.is("progress"):
+		return n.setProgress(&m)
 	case m.is("sync"):
 		c.totals.Fsyncs++
 		c.disks.LeaveLatencyToNodes()
@@ -356,7 +360,7 @@ func (n *node) handle(now smr.Time, line []byte) error {
 			return errors.New("a wake that is neither null nor a whole number of nanoseconds")
 		}
 	default:
-		return errors.New("a message to consbench whose type is not status, sync or idle")
+		return errors.New("a message to consbench whose type is not status, progress, sync or idle")
 	}
 	return nil
 }

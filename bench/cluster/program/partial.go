@@ -9,7 +9,7 @@ import (
 
 // dispensable lists the extensions that consbench can ignore in a node that declares them. The others
 // change the route of the node's messages, so delays, faults and counts would apply to only some links.
-var dispensable = []Extension{DataDir, Status, Timers, Simulation, Reuse, SizedValues}
+var dispensable = []Extension{DataDir, Status, Timers, Simulation, Reuse, SizedValues, Progress}
 
 // agree reduces the extensions of the cluster to those that n has declared too. Its error describes them.
 func (c *Cluster) agree(n *node, declared []Extension) error {
@@ -17,6 +17,7 @@ func (c *Cluster) agree(n *node, declared []Extension) error {
 		declared = slices.DeleteFunc(declared, func(e Extension) bool { return e != Status && e != Transport })
 	}
 	n.reportsStatus = slices.Contains(declared, Status)
+	n.reportsProgress = slices.Contains(declared, Progress)
 	if c.declaredBy == smr.None {
 		c.extensions = declared
 		c.declaredBy = n.id

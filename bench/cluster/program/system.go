@@ -18,7 +18,8 @@ func (c *Cluster) Replicas() (all []cluster.ReplicaStatus) {
 	c.do(func() {
 		for _, n := range c.nodes {
 			up := n.process != nil
-			all = append(all, cluster.ReplicaStatus{ID: n.id, Up: up, Live: up && !n.paused, Opaque: true, View: replica.View{Status: n.status}})
+			view := replica.View{Status: n.status, Applied: n.reportedApplied()}
+			all = append(all, cluster.ReplicaStatus{ID: n.id, Up: up, Live: up && !n.paused, Opaque: true, View: view})
 		}
 	})
 	return all

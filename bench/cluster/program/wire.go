@@ -152,9 +152,10 @@ const (
 	Simulation  Extension = "simulation"
 	Reuse       Extension = "reuse"
 	SizedValues Extension = "sized_values"
+	Progress    Extension = "progress"
 )
 
-var allExtensions = []Extension{DataDir, Status, Timers, Transport, Proxy, Simulation, Reuse, SizedValues}
+var allExtensions = []Extension{DataDir, Status, Timers, Transport, Proxy, Simulation, Reuse, SizedValues, Progress}
 
 // initID is the msg_id of init. Requests are numbered after it.
 const initID = 1
@@ -172,6 +173,7 @@ func (n *node) initBody() []byte {
 	if n.cluster.sized != nil {
 		offer["value_size"] = o.Clients.Size
 	}
+	o.offerProgress(offer)
 	var names []string
 	for _, id := range core.Peers {
 		names = append(names, string(n.cluster.nodeName(id)))
