@@ -13,7 +13,7 @@ func OtherFile(schema string) error {
 	}
 	what, known := map[string]string{
 		"consbench.cost/v1":  "a cost model, not a result; use it with consbench run --cost FILE",
-		"consbench.trial/v1": "a trial of the regression gate, not a result; tools/trial in the source tree reads it",
+		"consbench.trial/v1": "a trial of the regression gate, not a result; consbench gate --self-test tests the gate on this machine",
 		"consbench.trend/v1": "the JSON output of consbench history trend, not a result; run that command on the store to see it as a report",
 		SweepDiffSchema:      "the difference of two sweeps, not a result; give the two sweeps to consbench history diff to see it as a report",
 	}[schema]

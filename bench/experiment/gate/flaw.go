@@ -24,16 +24,8 @@ const (
 const Burn = 20 * time.Microsecond
 
 // With returns copies of the protocols that have the flaw.
-func (f Flaw) With(known []smr.Protocol) []smr.Protocol { return withFlaw(known, f, Burn) }
-
-// Slower returns copies of the protocols in which every proposal uses burn more CPU time. It
-// serves to measure the gate's sensitivity.
-func Slower(known []smr.Protocol, burn time.Duration) []smr.Protocol {
-	return withFlaw(known, Slow, burn)
-}
-
-func withFlaw(known []smr.Protocol, f Flaw, burn time.Duration) []smr.Protocol {
-	if f == None || burn <= 0 {
+func (f Flaw) With(known []smr.Protocol) []smr.Protocol {
+	if f == None {
 		return known
 	}
 	out := slices.Clone(known)
@@ -43,7 +35,7 @@ func withFlaw(known []smr.Protocol, f Flaw, burn time.Duration) []smr.Protocol {
 			if err != nil {
 				return nil, err
 			}
-			return &flawed{Wrapper: smr.Wrapper{Core: core}, flaw: f, burn: burn}, nil
+			return &flawed{Wrapper: smr.Wrapper{Core: core}, flaw: f}, nil
 		}
 	}
 	return out
@@ -53,7 +45,6 @@ func withFlaw(known []smr.Protocol, f Flaw, burn time.Duration) []smr.Protocol {
 type flawed struct {
 	smr.Wrapper
 	flaw  Flaw
-	burn  time.Duration
 	waste *[32]byte
 	kept  [][]byte
 }
@@ -65,7 +56,7 @@ func (c *flawed) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 	case Leaky:
 		c.kept = append(c.kept, slices.Clone(data))
 	case Slow:
-		for start := time.Now(); time.Since(start) < c.burn; {
+		for start := time.Now(); time.Since(start) < Burn; {
 		}
 	}
 	return c.Core.Propose(now, tag, data)
