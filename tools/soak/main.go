@@ -1,6 +1,7 @@
 // Command soak runs the randomized tests on many more seeds than CI does.
 //
-//	make soak TIME=30m                       # continue for half an hour
+//	make soak                                # about half an hour on two CPUs
+//	make soak SOAK=-long TIME=1h             # continue the long soak for an hour
 //	make soak SOAK='-only flow -first 5001'  # some of the parts, on other seeds
 //
 // Each part in parts.go is divided into shards of at most about a minute, and all parts get the same time. The first
@@ -48,9 +49,10 @@ func main() {
 func parseFlags(args []string) (*soak, error) {
 	s := &soak{out: os.Stdout, progress: os.Stderr}
 	flags := flag.NewFlagSet("soak", flag.ExitOnError)
-	flags.DurationVar(&s.limit, "time", 0, "time to divide among the parts, such as 30m (default: run all shards)")
+	flags.DurationVar(&s.limit, "time", 0, "time to divide among the parts, such as 10m (default: run all shards)")
 	flags.IntVar(&s.jobs, "jobs", runtime.GOMAXPROCS(0), "number of shards to run in parallel")
 	flags.Uint64Var(&s.first, "first", 0, "first seed of each part (default: derived from the commit)")
+	long := flags.Bool("long", false, "run the long soak, which takes about five hours on two CPUs")
 	only := flags.String("only", "", "run only the parts whose names match this regular `expression`")
 	root := flags.String("root", "..", "root `directory` of the repository")
 	if err := flags.Parse(args); err != nil {
@@ -68,7 +70,7 @@ func parseFlags(args []string) (*soak, error) {
 	if err != nil {
 		return nil, fmt.Errorf("-only: %w", err)
 	}
-	s.parts = lists.Filter(allParts(), func(p part) bool { return selected.MatchString(p.name) })
+	s.parts = lists.Filter(allParts(*long), func(p part) bool { return selected.MatchString(p.name) })
 	if len(s.parts) == 0 {
 		return nil, fmt.Errorf("-only: no part matches %q; tools/soak/parts.go lists their names", *only)
 	}

@@ -10,6 +10,14 @@ type part struct {
 	flags     string // the test's flags, in which {first} and {seeds} stand for the seeds of a shard
 	seeds     int    // 1 if the test takes no seeds
 	perMinute int    // the seeds that one CPU runs in about a minute
+	long      bool   // it belongs to the long soak
+}
+
+// A row defines a part of both the default and the long soak.
+type row struct {
+	name, dir, test, flags  string
+	defaultSeeds, longSeeds int
+	perMinute               int
 }
 
 const (
@@ -21,61 +29,75 @@ const (
 	crosscheckFlags = "-crosscheck.seed {first} -crosscheck.configs {seeds}"
 )
 
-// allParts returns the parts in the order of the summary.
-func allParts() []part {
+// allParts returns the parts of the default or the long soak, in the order of the summary.
+func allParts(long bool) []part {
 	var parts []part
-	for _, p := range builtin.Protocols() {
-		parts = append(parts, part{"check/" + p.Name, swarmTests, "TestLongSearch/" + p.Name, sampleFlags, 100_000, 2000})
+	for _, r := range allRows() {
+		seeds := r.defaultSeeds
+		if long {
+			seeds = r.longSeeds
+		}
+		parts = append(parts, part{r.name, r.dir, r.test, r.flags, seeds, r.perMinute, long})
 	}
+	return parts
+}
+
+func allRows() []row {
+	var rows []row
+	for _, p := range builtin.Protocols() {
+		test := "TestLongSearch/" + p.Name
+		rows = append(rows, row{"check/" + p.Name, swarmTests, test, sampleFlags, 5000, 100_000, 3000})
+	}
+	rows = append(rows, row{"check/rare-probes", swarmTests, "TestRareProbes", "", 1, 1, 1})
 	for _, backend := range []string{"sim", "live", "library", "exec", "servers"} {
 		test := "TestCapabilities/" + backend + "-.*"
-		parts = append(parts, part{"capabilities/" + backend, "cmd/consbench-peers", test, "-capabilities.all", 1, 1})
+		rows = append(rows, row{"capabilities/" + backend, "cmd/consbench-peers", test, "-capabilities.all", 1, 1, 1})
 	}
-	return append(parts, []part{
-		{"flow/overload", systemTests, "TestFlowOverload", sampleFlags, 2000, 125},
-		{"flow/crash", systemTests, "TestFlowOverloadWithACrash", sampleFlags, 2000, 200},
-		{"flow/proposers", systemTests, "TestFlowOverloadWithCompetingProposers", sampleFlags, 2000, 400},
-		{"flow/partial-order", systemTests, "TestFlowOverloadWithPartialOrder", sampleFlags, 2000, 250},
-		{"flow/groups", systemTests, "TestFlowOverloadWithGroups", sampleFlags, 2000, 250},
-		{"flow/group-faults", systemTests, "TestFlowOverloadWithGroupsAndFaults", sampleFlags, 2000, 100},
-		{"flow/loss", systemTests, "TestFlowLoss", sampleFlags, 2000, 125},
-		{"flow/tcp", systemTests, "TestLongFaultsOverTCP", sampleFlags, 2000, 250},
-		{"flow/recovery", systemTests, "TestFlowRecovery", sampleFlags, 2000, 250},
+	return append(rows, []row{
+		{"flow/overload", systemTests, "TestFlowOverload", sampleFlags, 150, 2000, 125},
+		{"flow/crash", systemTests, "TestFlowOverloadWithACrash", sampleFlags, 200, 2000, 200},
+		{"flow/proposers", systemTests, "TestFlowOverloadWithCompetingProposers", sampleFlags, 200, 2000, 400},
+		{"flow/partial-order", systemTests, "TestFlowOverloadWithPartialOrder", sampleFlags, 200, 2000, 250},
+		{"flow/groups", systemTests, "TestFlowOverloadWithGroups", sampleFlags, 200, 2000, 250},
+		{"flow/group-faults", systemTests, "TestFlowOverloadWithGroupsAndFaults", sampleFlags, 100, 2000, 100},
+		{"flow/loss", systemTests, "TestFlowLoss", sampleFlags, 150, 2000, 125},
+		{"flow/tcp", systemTests, "TestLongFaultsOverTCP", sampleFlags, 200, 2000, 250},
+		{"flow/recovery", systemTests, "TestFlowRecovery", sampleFlags, 200, 2000, 250},
 
-		{"relations/links", systemTests, "TestRelationFasterLink", sampleFlags, 2000, 200},
-		{"relations/groups", systemTests, "TestRelationGroupsLikeOne", sampleFlags, 2000, 250},
-		{"relations/healing", systemTests, "TestRelationAfterHealing", sampleFlags, 2000, 100},
-		{"relations/gaps", systemTests, "TestRelationGapsFollowArrivals", sampleFlags, 2000, 500},
-		{"relations/burst", systemTests, "TestRelationBurstTakesItsBacklog", sampleFlags, 200, 10},
-		{"relations/handover", systemTests, "TestRelationHandoverBeatsCrash", sampleFlags, 2000, 250},
-		{"relations/catch-up", systemTests, "TestRelationSameCatchUp", sampleFlags, 2000, 250},
+		{"relations/links", systemTests, "TestRelationFasterLink", sampleFlags, 200, 2000, 200},
+		{"relations/groups", systemTests, "TestRelationGroupsLikeOne", sampleFlags, 200, 2000, 250},
+		{"relations/healing", systemTests, "TestRelationAfterHealing", sampleFlags, 150, 2000, 100},
+		{"relations/gaps", systemTests, "TestRelationGapsFollowArrivals", sampleFlags, 200, 2000, 500},
+		{"relations/burst", systemTests, "TestRelationBurstTakesItsBacklog", sampleFlags, 20, 200, 10},
+		{"relations/handover", systemTests, "TestRelationHandoverBeatsCrash", sampleFlags, 200, 2000, 250},
+		{"relations/catch-up", systemTests, "TestRelationSameCatchUp", sampleFlags, 200, 2000, 250},
 
-		{"slowness/no-fault", systemTests, "TestLongSlownessNoFault", sampleFlags, 2000, 400},
-		{"slowness/replica", systemTests, "TestLongSlownessOneReplica", sampleFlags, 2000, 200},
-		{"slowness/clients", systemTests, "TestLongSlownessClients", sampleFlags, 2000, 200},
-		{"slowness/groups", systemTests, "TestLongSlownessWithGroups", sampleFlags, 2000, 500},
+		{"slowness/no-fault", systemTests, "TestLongSlownessNoFault", sampleFlags, 200, 2000, 400},
+		{"slowness/replica", systemTests, "TestLongSlownessOneReplica", sampleFlags, 150, 2000, 200},
+		{"slowness/clients", systemTests, "TestLongSlownessClients", sampleFlags, 200, 2000, 200},
+		{"slowness/groups", systemTests, "TestLongSlownessWithGroups", sampleFlags, 200, 2000, 500},
 
-		{"cores/raft", "raft", "TestConformance", smrtestFlags, 5000, 625},
-		{"cores/multipaxos", "paxos/internal/multi", "TestMultiConformance", smrtestFlags, 5000, 625},
-		{"cores/paxos", "paxos/internal/basic", "TestBasicConformance", smrtestFlags, 5000, 625},
-		{"cores/mencius", "paxos/mencius", "TestConformance", smrtestFlags, 5000, 625},
-		{"cores/epaxos", "paxos/epaxos", "TestConformance", smrtestFlags, 5000, 625},
+		{"cores/raft", "raft", "TestConformance", smrtestFlags, 1000, 5000, 625},
+		{"cores/multipaxos", "paxos/internal/multi", "TestMultiConformance", smrtestFlags, 1000, 5000, 625},
+		{"cores/paxos", "paxos/internal/basic", "TestBasicConformance", smrtestFlags, 1000, 5000, 625},
+		{"cores/mencius", "paxos/mencius", "TestConformance", smrtestFlags, 1000, 5000, 625},
+		{"cores/epaxos", "paxos/epaxos", "TestConformance", smrtestFlags, 1000, 5000, 625},
 
-		{"operations", systemTests, "TestOperationsNeedEvidence", sampleFlags, 2000, 1000},
-		{"groups/faults", systemTests, "TestGroupsSurviveFaults", sampleFlags, 1000, 250},
-		{"groups/power-loss", swarmTests, "TestLongGroupsLosePower", sampleFlags, 250, 25},
+		{"operations", systemTests, "TestOperationsNeedEvidence", sampleFlags, 500, 2000, 1000},
+		{"groups/faults", systemTests, "TestGroupsSurviveFaults", sampleFlags, 300, 1000, 250},
+		{"groups/power-loss", swarmTests, "TestLongGroupsLosePower", sampleFlags, 30, 250, 25},
 
-		{"storage/power-loss", "bench/cluster/local", "TestLongPowerLoss", sampleFlags, 100, 50},
-		{"storage/values", systemTests, "TestValuesSurviveFaults", sampleFlags, 1000, 1000},
+		{"storage/power-loss", "bench/cluster/local", "TestLongPowerLoss", sampleFlags, 40, 100, 50},
+		{"storage/values", systemTests, "TestValuesSurviveFaults", sampleFlags, 400, 1000, 1000},
 		// These two tests share a shard, because each needs up to 6 GiB of memory.
-		{"storage/gibibyte", systemTests, "TestGibibyte(Snapshot|CatchUp)", "-values.large -catchup.large", 1, 1},
+		{"storage/gibibyte", systemTests, "TestGibibyte(Snapshot|CatchUp)", "-values.large -catchup.large", 1, 1, 1},
 
-		{"measurements/random", "bench/internal/crosscheck", "TestMeasurements", crosscheckFlags, 20_000, 800},
-		{"measurements/groups", "bench/internal/crosscheck", "TestGroupMeasurements", sampleFlags, 5000, 1000},
-		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 1000, 100},
-		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1},
-		{"capacity", "bench/experiment/sweep", "TestCapacityOfDrawnSimulations", sampleFlags, 200, 15},
-		{"peaks", "bench/experiment/sweep", "TestLongPeaksHold", sampleFlags, 200, 8},
-		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 250, 10},
+		{"measurements/random", "bench/internal/crosscheck", "TestMeasurements", crosscheckFlags, 2000, 20_000, 800},
+		{"measurements/groups", "bench/internal/crosscheck", "TestGroupMeasurements", sampleFlags, 600, 5000, 1000},
+		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 100, 1000, 100},
+		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1, 1},
+		{"capacity", "bench/experiment/sweep", "TestCapacityOfDrawnSimulations", sampleFlags, 30, 200, 15},
+		{"peaks", "bench/experiment/sweep", "TestLongPeaksHold", sampleFlags, 25, 200, 8},
+		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 30, 250, 10},
 	}...)
 }

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// TestHalfAnHourIsDivided simulates one job on a machine on which the parts take up to three times their nominal time.
+// TestHalfAnHourIsDivided simulates one job of the long soak, whose parts take up to three times their nominal time.
 func TestHalfAnHourIsDivided(t *testing.T) {
-	s := &soak{parts: allParts(), dir: t.TempDir(), first: 1}
+	s := &soak{parts: allParts(true), dir: t.TempDir(), first: 1}
 	shards, err := s.plan(nil)
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +44,7 @@ func TestCommitsChooseSeedsAndOrder(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := &soak{parts: allParts(), dir: t.TempDir(), first: first}
+		s := &soak{parts: allParts(true), dir: t.TempDir(), first: first}
 		shards, err := s.plan(nil)
 		if err != nil {
 			t.Fatal(err)

@@ -18,12 +18,13 @@ import (
 var (
 	missEvery = flag.Uint64("fake.miss", 0, "TestFake misses its bound on the multiples of this seed")
 	failAt    = flag.Uint64("fake.fail", 0, "TestFake fails on this seed")
+	strict    = flag.Bool("fake.strict", false, "TestFake's share is strict")
 	reachAt   = flag.Uint64("fake.reach", 1, "TestFake reaches its rare path on this seed")
 )
 
 // TestFake is the test that the other tests run in shards.
 func TestFake(t *testing.T) {
-	share := sample.Share{Name: "raft", Limit: 0.01}
+	share := sample.Share{Name: "raft", Limit: 0.01, Strict: *strict}
 	unreached := []string{"the rare path"}
 	for _, seed := range sample.Seeds(1) {
 		share.Cases++
@@ -42,7 +43,13 @@ func TestFake(t *testing.T) {
 }
 
 func fakePart(name, flags string) part {
-	return part{name, ".", "TestFake", sampleFlags + " " + flags, 450, 100}
+	return part{name: name, dir: ".", test: "TestFake", flags: sampleFlags + " " + flags, seeds: 450, perMinute: 100}
+}
+
+func longFakePart(name, flags string) part {
+	p := fakePart(name, flags)
+	p.long = true
+	return p
 }
 
 // runFake runs a soak on this test binary, whose version stands for its hash. It returns the progress and summary.
@@ -62,7 +69,9 @@ func runFake(ctx context.Context, t *testing.T, s *soak, version byte) (string, 
 		t.Fatal(err)
 	}
 	err = summarize(&out, s.parts, shards)
-	return strings.Join(strings.Fields(out.String()), " "), err
+	text := strings.Join(strings.Fields(out.String()), " ")
+	cpuTime := regexp.MustCompile(` \d+( \d+ of 450)`)
+	return cpuTime.ReplaceAllString(text, "$1"), err
 }
 
 func TestResume(t *testing.T) {
@@ -76,7 +85,7 @@ func TestResume(t *testing.T) {
 		want    string
 	}{
 		{t.Context(), 1, "a 8 of 450 8 0 incomplete b 0 of 450 0 - skipped"},
-		{interrupted, 1, "before it reached these parts: b 2 of 2 parts"},
+		{interrupted, 1, "b: all checks, because no shard has run 2 of 2 parts"},
 		{t.Context(), 1, "1 of 22 shards have already run on this code b, seeds 1 to 8: ok"},
 		{interrupted, 1, "2 of 2 parts are incomplete, and 2 of 22 shards have run"},
 		{t.Context(), 1, "seeds 9 to 16: ok"},
@@ -97,16 +106,41 @@ func TestVerdicts(t *testing.T) {
 		{fakePart("chance", "-fake.miss 60"), false, "450 of 450 450 7 passed raft 450 7 1.6%"},
 		// No single shard has significantly too many misses.
 		{fakePart("misses", "-fake.miss 30"), true, "raft: 15 of 450 cases missed"},
+		{fakePart("allowed", "-fake.miss 32"), false, "raft 450 14 3.1% (limit 1%, fails at 15)"},
+		{longFakePart("long", "-fake.miss 32"), true, "raft 450 14 3.1% (limit 1%, fails at 11)"},
+		{fakePart("strict-chance", "-fake.strict -fake.miss 60"), false, "has applied all checks"},
+		{fakePart("strict-misses", "-fake.strict -fake.miss 30"), true, "raft: 15 of 450 cases missed"},
+		{longFakePart("strict-long", "-fake.strict -fake.miss 90"), true, "raft: 5 of 450 cases missed"},
 		{fakePart("collapse", "-fake.fail 450"), true, "-run '^TestFake$' -sample.shard -sample.first 372 -sample.seeds 79"},
 		{fakePart("reached", "-fake.reach 222"), false, "passed"},
 		{fakePart("unreached", "-fake.reach 451"), true, "no seed reached the rare path"},
-		{part{"renamed", ".", "TestGone", "", 1, 1}, true, "TestGone is missing"},
+		{part{name: "renamed", dir: ".", test: "TestGone", seeds: 1, perMinute: 1}, true, "TestGone is missing"},
 	} {
 		s := &soak{parts: []part{c.part}, dir: t.TempDir(), first: 1, jobs: 2}
 		for _, invocation := range []string{"first", "resumed"} {
 			if out, err := runFake(t.Context(), t, s, 1); (err != nil) != c.fails || !strings.Contains(out, c.want) {
 				t.Errorf("%s, %s: want %q and failure=%v, got error %v and:\n%s", c.part.name, invocation, c.want, c.fails, err, out)
 			}
+		}
+	}
+}
+
+func TestSummaryNamesUnappliedChecks(t *testing.T) {
+	tiny := fakePart("tiny", "")
+	tiny.seeds = 1
+	for _, c := range []struct {
+		part part
+		want string
+	}{
+		{fakePart("a", "-fake.reach 400"), "a: the coverage, which still lacks the rare path"},
+		{longFakePart("b", "-fake.strict"), `b: the strict limit of "raft"`},
+		{tiny, `tiny: the limit of "raft", because it has too few cases (1) to fail`},
+	} {
+		oneShard := &soak{parts: []part{c.part}, dir: t.TempDir(), first: 1, jobs: 1, limit: -1}
+		out, err := runFake(t.Context(), t, oneShard, 1)
+		want := "The soak did not apply these checks: " + c.want
+		if err != nil || !strings.Contains(out, want) || strings.Contains(out, "has applied all checks") {
+			t.Errorf("want %q, got error %v and:\n%s", want, err, out)
 		}
 	}
 }
@@ -134,7 +168,7 @@ func testsIn(t *testing.T, dir string) map[string]string {
 
 // TestPartsMatchTheTests checks that each part has a test, and that each test with two bounds is a part.
 func TestPartsMatchTheTests(t *testing.T) {
-	parts := allParts()
+	parts := allParts(false)
 	for _, p := range parts {
 		top, _, _ := strings.Cut(p.test, "/")
 		pattern := regexp.MustCompile("^" + top + "$")
@@ -173,7 +207,7 @@ func TestRealPart(t *testing.T) {
 			t.Fatalf("%v\n%s", err, &out)
 		}
 	}
-	if !regexp.MustCompile(`(?s)1 of 1 shards have already run.*flow/crash +2 of 2 +4 +\d +passed`).MatchString(out.String()) {
+	if !regexp.MustCompile(`(?s)1 of 1 shards have already run.*flow/crash +\d+ +2 of 2 +4 +\d +passed`).MatchString(out.String()) {
 		t.Errorf("want the saved result of two seeds for each of two protocols, got:\n%s", &out)
 	}
 }

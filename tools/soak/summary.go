@@ -6,15 +6,21 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sample"
 )
 
+// defaultLevel is the level of the binomial test of each share in the default soak. It judges about 100 shares, so
+// chance fails at most 1% of the soaks, even if the true rate of every share is at its limit.
+const defaultLevel = 0.0001
+
 // total adds up the finished shards of one part.
 type total struct {
 	part     part
 	seeds    int
+	cpu      time.Duration
 	shares   []sample.Share
 	coverage *sample.Coverage // nil unless the test reports its coverage
 	failed   []*shard
@@ -27,6 +33,7 @@ func totalOf(p part, shards []*shard) *total {
 			continue
 		}
 		t.seeds += s.seeds
+		t.cpu += s.result.CPU
 		if s.result.Failure != "" {
 			t.failed = append(t.failed, s)
 		}
@@ -62,6 +69,49 @@ func (t *total) addCoverage(c sample.Coverage) {
 
 func (t *total) complete() bool { return t.seeds == t.part.seeds }
 
+// exceeded reports whether a share has too many misses. Only a long part has enough seeds to judge a strict share
+// without an allowance for chance.
+func (t *total) exceeded(share sample.Share) bool {
+	if t.part.long {
+		return share.Exceeded(t.complete())
+	}
+	return share.Significant(defaultLevel)
+}
+
+// fewestFailing returns the lowest number of misses with which a share fails. It returns false if there is none.
+func (t *total) fewestFailing(share sample.Share) (int, bool) {
+	for share.Misses = 1; share.Misses <= share.Cases; share.Misses++ {
+		if t.exceeded(share) {
+			return share.Misses, true
+		}
+	}
+	return 0, false
+}
+
+// unapplied describes each check that the finished shards of the part do not suffice for.
+func (t *total) unapplied() []string {
+	if t.seeds == 0 {
+		return []string{t.part.name + ": all checks, because no shard has run"}
+	}
+	var all []string
+	if t.coverage != nil && !t.complete() && len(t.coverage.Unreached) > 0 {
+		missing := strings.Join(t.coverage.Unreached, ", ")
+		all = append(all, fmt.Sprintf("%s: the coverage, which still lacks %s", t.part.name, missing))
+	}
+	for _, share := range t.shares {
+		_, canFail := t.fewestFailing(share)
+		awaitsAllSeeds := share.Strict && t.part.long && !t.complete()
+		switch {
+		case !canFail:
+			all = append(all, fmt.Sprintf("%s: the limit of %q, because it has too few cases (%d) to fail",
+				t.part.name, share.Name, share.Cases))
+		case awaitsAllSeeds:
+			all = append(all, fmt.Sprintf("%s: the strict limit of %q", t.part.name, share.Name))
+		}
+	}
+	return all
+}
+
 // failures describes each reason for which the part has failed.
 func (t *total) failures() []string {
 	var all []string
@@ -69,7 +119,7 @@ func (t *total) failures() []string {
 		all = append(all, fmt.Sprintf("%v: %s\n  log:    %s\n  replay: %s", s, s.result.Failure, s.logPath(), s.replay()))
 	}
 	for _, share := range t.shares {
-		if share.Exceeded(t.complete()) {
+		if t.exceeded(share) {
 			all = append(all, fmt.Sprintf("%s, %v", t.part.name, share))
 		}
 	}
@@ -81,7 +131,7 @@ func (t *total) failures() []string {
 
 // writeRows writes the row of the part, and one for each of its shares that has a miss.
 func (t *total) writeRows(table io.Writer, status string) {
-	fmt.Fprintf(table, "%s\t%d of %d\t", t.part.name, t.seeds, t.part.seeds)
+	fmt.Fprintf(table, "%s\t%.0f\t%d of %d\t", t.part.name, t.cpu.Seconds(), t.seeds, t.part.seeds)
 	if len(t.shares) == 0 {
 		fmt.Fprintf(table, "%d\t-\t%s\n", t.seeds, status)
 		return
@@ -95,7 +145,11 @@ func (t *total) writeRows(table io.Writer, status string) {
 	for _, share := range t.shares {
 		if share.Misses > 0 {
 			percent := 100 * float64(share.Misses) / float64(share.Cases)
-			fmt.Fprintf(table, "  %s\t\t%d\t%d\t%.1f%% (limit %g%%)\n", share.Name, share.Cases, share.Misses, percent, 100*share.Limit)
+			limit := fmt.Sprintf("limit %g%%", 100*share.Limit)
+			if fewest, canFail := t.fewestFailing(share); canFail {
+				limit += fmt.Sprintf(", fails at %d", fewest)
+			}
+			fmt.Fprintf(table, "  %s\t\t\t%d\t%d\t%.1f%% (%s)\n", share.Name, share.Cases, share.Misses, percent, limit)
 		}
 	}
 }
@@ -109,8 +163,8 @@ miss, and counts each seed as one case.
 // summarize prints the totals of the parts. It returns an error if any part has failed.
 func summarize(out io.Writer, parts []part, shards []*shard) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "PART\tSEEDS\tCASES\tMISSES\tRESULT")
-	var failures, failedParts, skipped []string
+	fmt.Fprintln(table, "PART\tCPU-SECONDS\tSEEDS\tCASES\tMISSES\tRESULT")
+	var failures, failedParts, unapplied []string
 	incomplete := 0
 	for _, p := range parts {
 		t := totalOf(p, shards)
@@ -121,8 +175,8 @@ func summarize(out io.Writer, parts []part, shards []*shard) error {
 		}
 		if t.seeds == 0 {
 			status = "skipped"
-			skipped = append(skipped, p.name)
 		}
+		unapplied = append(unapplied, t.unapplied()...)
 		if reasons := t.failures(); len(reasons) > 0 {
 			status = "FAILED"
 			failures = append(failures, reasons...)
@@ -135,8 +189,10 @@ func summarize(out io.Writer, parts []part, shards []*shard) error {
 	}
 	fmt.Fprint(out, legend)
 	fmt.Fprintf(out, "\nThe first seed of each part is %d.\n", shards[0].first)
-	if len(skipped) > 0 {
-		fmt.Fprintf(out, "\nThe soak ended before it reached these parts:\n  %s\n", strings.Join(skipped, "\n  "))
+	if len(unapplied) > 0 {
+		fmt.Fprintf(out, "\nThe soak did not apply these checks:\n  %s\n", strings.Join(unapplied, "\n  "))
+	} else if incomplete == 0 {
+		fmt.Fprintln(out, "The soak is complete, and has applied all checks of its parts.")
 	}
 	if incomplete > 0 {
 		finished := len(lists.Filter(shards, (*shard).finished))

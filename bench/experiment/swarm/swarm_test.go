@@ -43,18 +43,37 @@ func search(t *testing.T, n int, complete bool) {
 			if tally.Failed != nil {
 				t.Fatalf("%v\nreplay: consbench check -p %s --seed %d", tally.Violation, p.Name, tally.Failed.Seed)
 			}
-			for _, k := range swarm.Kinds {
-				if applies := k != swarm.Depose || p.Routing().HasLeader(); tally.Faults[k] == 0 && complete && applies { // Depose needs a leader.
-					t.Errorf("no %s in %d seeds", k, tally.Seeds)
-				}
+			undrawn := undrawnKinds(p, tally)
+			if complete && len(undrawn) > 0 && !sample.InShard() {
+				t.Errorf("no %s in %d seeds", strings.Join(undrawn, ", "), tally.Seeds)
 			}
-			if complete && ((tally.Changes > 0) != (p.Changes != smr.NoChanges) || (tally.Transfers > 0) != p.Transfers) {
+			if tally.Changes > 0 && p.Changes == smr.NoChanges || tally.Transfers > 0 && !p.Transfers {
 				t.Errorf("%d membership changes and %d transfers in %d seeds", tally.Changes, tally.Transfers, tally.Seeds)
 			}
-			sample.Unreached(t, lists.Map(tally.Missing(), probe.ID.String))
+			pinned := rareProbes(t)[p.Name]
+			isCommon := func(name string) bool { return pinned[name] == 0 }
+			unreached := lists.Filter(lists.Map(tally.Missing(), probe.ID.String), isCommon)
+			sample.Unreached(t, slices.Concat(undrawn, unreached))
 			t.Logf("%d seeds, %d events, %d entries chosen", tally.Seeds, tally.Events, tally.Chosen)
 		})
 	}
+}
+
+// undrawnKinds returns the kinds of faults and operations that p supports, but that no seed of a search had.
+func undrawnKinds(p smr.Protocol, tally *swarm.Tally) (undrawn []string) {
+	for _, k := range swarm.Kinds {
+		applies := k != swarm.Depose || p.Routing().HasLeader()
+		if applies && tally.Faults[k] == 0 {
+			undrawn = append(undrawn, string(k))
+		}
+	}
+	if p.Changes != smr.NoChanges && tally.Changes == 0 {
+		undrawn = append(undrawn, "membership-change")
+	}
+	if p.Transfers && tally.Transfers == 0 {
+		undrawn = append(undrawn, "transfer")
+	}
+	return undrawn
 }
 
 // TestToy checks that the example protocol survives all faults that it is meant for.

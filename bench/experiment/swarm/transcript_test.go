@@ -12,7 +12,7 @@ import (
 	"github.com/consbench/consbench/raft"
 )
 
-var update = flag.Bool("update", false, "rewrite the golden transcripts")
+var update = flag.Bool("update", false, "rewrite the golden transcripts, and the seeds of the rare probes")
 
 // forgetfulRaft returns a Raft that forgets its vote when it restarts.
 func forgetfulRaft() smr.Protocol {

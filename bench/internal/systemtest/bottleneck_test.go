@@ -286,7 +286,8 @@ func TestBottleneckByIntervention(t *testing.T) {
 		t.Skip("short tests skip simulated runs, so the sample would be empty")
 	}
 	seeds := sample.Seeds(sample.Size(2, 20))
-	large := len(seeds) >= 2*len(candidates) // A smaller sample is allowed more misses by chance.
+	// A smaller sample is allowed more misses by chance. The soak judges all of its shards together.
+	large := len(seeds) >= 2*len(candidates) || sample.InShard()
 	weak := sample.Share{Name: "doubling the bottleneck gains 10%", Limit: diagnosisMissing, Strict: large}
 	unknown := sample.Share{Name: "the bottleneck is known", Limit: diagnosisMissing, Strict: large}
 	named := map[result.Resource]int{}
@@ -315,9 +316,14 @@ func TestBottleneckByIntervention(t *testing.T) {
 	t.Log("named:", named)
 	sample.Judge(t, weak)
 	sample.Judge(t, unknown)
+	var unreached []string
 	for _, candidate := range append(slices.Clone(candidates), result.ResourceOutage) {
-		if named[candidate] == 0 && large {
-			t.Errorf("no run was limited by %s", candidate)
+		if named[candidate] == 0 {
+			unreached = append(unreached, fmt.Sprintf("the bottleneck %s", candidate))
 		}
+	}
+	sample.Unreached(t, unreached)
+	if large && !sample.InShard() && len(unreached) > 0 {
+		t.Errorf("no run had %s", strings.Join(unreached, ", "))
 	}
 }

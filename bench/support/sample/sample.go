@@ -37,6 +37,10 @@ func Seeds(n int) []uint64 {
 	return seeds
 }
 
+// InShard reports whether the test runs as a shard of the soak. A shard can have very few seeds, so it must leave any
+// requirement on all seeds together to [Judge] or [Unreached].
+func InShard() bool { return *inShard }
+
 // Report is one message from a test to the soak. Exactly one of its fields is set.
 type Report struct {
 	Share    *Share    `json:"share,omitempty"`
@@ -65,6 +69,7 @@ func Judge(t testing.TB, s Share) {
 }
 
 // Unreached tells the soak which code paths the test did not reach. Other runs are too short to reach them all.
+// A test calls it once.
 func Unreached(t testing.TB, paths []string) {
 	t.Helper()
 	if *inShard {

@@ -25,7 +25,13 @@ func (s Share) Exceeded(complete bool) bool {
 	if s.Strict && complete {
 		return float64(s.Misses) > s.Limit*float64(s.Cases)
 	}
-	return binomialTail(s.Cases, s.Misses, s.Limit) < significance
+	return s.Significant(significance)
+}
+
+// Significant reports whether a one-sided binomial test at the given level finds the rate of misses above the limit.
+// It ignores Strict.
+func (s Share) Significant(level float64) bool {
+	return binomialTail(s.Cases, s.Misses, s.Limit) < level
 }
 
 // String states the counts and the limit.
