@@ -9,8 +9,10 @@ DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 PREFIX  ?= /usr/local
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
-TIME    ?= # how long make soak runs, such as 30m
-SOAK    ?= # flags of tools/soak, such as -only flow
+TIME    ?= # a time limit for make soak, such as 10m
+SOAK    ?= # flags of tools/soak, such as -long or -only flow
+BASE    ?= # the revision from which make check counts changes, such as main (default: HEAD)
+RACE    ?= # the packages of make race, such as ./bench/wal (default: all with concurrency)
 ALL     ?= # 1 adds the tests in .ci/variants
 AGAINST ?= 2da1e540
 SPEED   ?= # flags of tools/speed, such as -budget 40m
@@ -23,6 +25,7 @@ export CGO_ENABLED ?= 0
 .PHONY: accuracy help run build install test long integration examples libraft short race lint lint-python api vuln fuzz
 .PHONY: bench soak speed prerelease figure16 kill conformance overlay mutants gate-trial exec-trial library-trial live-trial table
 .PHONY: docs cluster browser pages peers places etcd protocols groups disk pictures everywhere dist clean
+.PHONY: check gofmt concurrent-packages
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -46,7 +49,10 @@ install: ## install both programs and the manual in PREFIX (/usr/local)
 # Tests also wait for timers and files, so more packages run in parallel than there are CPUs.
 PARALLEL = $(shell echo $$((2 * $$(getconf _NPROCESSORS_ONLN))))
 
-# make lint runs go vet, so the test targets skip it.
+check: ## run the checks before a commit (BASE=main includes the commits since main)
+	@GO='$(GO)' MAKE='$(MAKE_COMMAND)' BASE='$(strip $(BASE))' .ci/check
+
+# make check and make lint run go vet, so the test targets skip it.
 test: ## run the unit tests, scripts, golden files and a few random seeds
 	$(GO) test -vet=off -p $(PARALLEL) ./...
 
@@ -62,8 +68,9 @@ long: ## run the long simulations
 	$(call tagged,TestLong)
 	$(GO) test -vet=off -run TestMeasurements ./bench/internal/crosscheck -crosscheck.configs $(if $(strip $(ALL)),1000,300)
 
+# Go's cache does not know which files another process reads, so these tests always run.
 integration: ## run the tests that use real time, the compiler or other processes
-	$(call tagged,TestIntegration)
+	$(call tagged,TestIntegration) -count=1
 
 examples: ## test the example nodes (examples/README.md lists the packages)
 	$(GO) test -vet=off -tags long -count=1 -parallel 3 -timeout 20m $(call skip) ./examples
@@ -83,8 +90,12 @@ short: ## run only the quick tests
 concurrent = $(sort $(dir $(shell grep -rlE --include='*.go' --exclude-dir=consbench-peers \
   '^\s*go [a-zA-Z]|"sync(/atomic)?"|errgroup"' ./bench ./cmd ./netsim ./paxos ./raft)))
 
+concurrent-packages:
+	@printf '%s\n' $(concurrent)
+
 race: ## run the tests that have concurrency with the race detector
-	CGO_ENABLED=1 $(GO) test -race -short -vet=off -tags long -timeout 1h $(call skip,^TestLong) $(concurrent)
+	CGO_ENABLED=1 $(GO) test -race -short -vet=off -tags long -timeout 1h $(call skip,^TestLong) \
+	  $(or $(strip $(RACE)),$(concurrent))
 
 # The deliberate bugs are inserted at build time by an overlay.
 MUTANTS := -tags mutants -overlay bin/overlay/overlay.json
@@ -112,8 +123,13 @@ live-trial: ## run check in real time on planted bugs in the examples (slow)
 table: overlay ## count the seeds needed to detect each deliberate bug (slow)
 	$(GO) run $(MUTANTS) ./cmd/consbench mutants --keys=false --kills 1 --seeds 5000
 
-lint: overlay ## run gofmt, vet and staticcheck
-	@out=$$(gofmt -l $$(git ls-files '*.go')); test -z "$$out" || { echo "gofmt would change:"; echo "$$out"; exit 1; }
+# This command prints the Go files that Git does not ignore, without those that have been deleted.
+sources = git ls-files --cached --others --exclude-standard '*.go' | while read -r file; do test ! -e "$$file" || echo "$$file"; done
+
+gofmt:
+	@out=$$($(sources) | xargs gofmt -l) || exit; test -z "$$out" || { echo "gofmt would change:"; echo "$$out"; exit 1; }
+
+lint: gofmt overlay ## run gofmt, vet and staticcheck
 	@GO='$(GO)' .ci/lint
 	$(GO) vet $(MUTANTS) ./...
 
@@ -133,7 +149,7 @@ fuzz: ## run every fuzz target for FUZZTIME (60s; ONLY=wal selects some)
 bench: ## run the Go benchmarks ten times each, for benchstat
 	$(GO) test -run '^$$' -bench . -benchmem -count 10 ./...
 
-soak: ## continue the long randomized tests, for example with TIME=30m
+soak: ## run the randomized tests on many seeds (30 minutes; 5 hours with SOAK=-long)
 	$(GO) run -C tools ./soak $(if $(strip $(TIME)),-time $(TIME)) $(SOAK)
 
 speed: ## compare live throughput with the revision AGAINST (20 minutes)

@@ -43,8 +43,27 @@ var narrowImports = map[string][]string{
 	"report": {"config", "cost", "fault", "loadtrace", "measure", "result", "smr", "support", "synctime", "topology", "workload"},
 }
 
+// dependOnSource makes Go's test cache track the source of all packages. A test that runs the go command must call
+// it, because the cache knows only the files that the test's own process has used.
+func dependOnSource(t *testing.T) {
+	t.Helper()
+	const format = `{{.Dir}}/..{{"\n"}}{{.Dir}}{{range .GoFiles}}{{"\n"}}{{$.Dir}}/{{.}}{{end}}` +
+		`{{range .IgnoredGoFiles}}{{"\n"}}{{$.Dir}}/{{.}}{{end}}{{"\n"}}{{.Module.GoMod}}`
+	out, err := exec.Command("go", "list", "-f", format, module+"...").Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	// The modification time of a directory shows a new file or package in it.
+	for line := range strings.Lines(string(out)) {
+		if _, err := os.Stat(strings.TrimSpace(line)); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // TestLayers checks the imports of all packages against the table in bench/doc.go.
 func TestLayers(t *testing.T) {
+	dependOnSource(t)
 	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}}{{range .Imports}} {{.}}{{end}}`, module+"...").Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
@@ -93,6 +112,7 @@ var pureImports = []string{
 // TestCoresArePure checks that the cores and the contract start no goroutine, take no lock, do no
 // I/O, read no clock and use only seeded randomness. It covers every package under raft and paxos.
 func TestCoresArePure(t *testing.T) {
+	dependOnSource(t)
 	list := exec.Command("go", "list", "-f", `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`,
 		"./raft/...", "./paxos/...", "./bench/smr", "./bench/smr/flow", "./bench/smr/probe", "./bench/smr/readindex", "./bench/smr/timer", "./bench/smr/window", "./bench/smr/fifo", "./bench/smr/minheap")
 	list.Dir = "../.."
@@ -147,6 +167,7 @@ func inspect(t *testing.T, name string, file *ast.File) {
 // TestPagesHaveNoNetworks checks that the WebAssembly build, which only simulates, omits TCP and TLS.
 // They would be a fifth of its size.
 func TestPagesHaveNoNetworks(t *testing.T) {
+	dependOnSource(t)
 	c := exec.Command("go", "list", "-deps", ".")
 	c.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 	out, err := c.Output()

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/repotest"
 )
 
 var (
@@ -26,7 +28,7 @@ var (
 // statuses and the output that the guide shows. make docs regenerates that output.
 func TestIntegrationGuides(t *testing.T) {
 	installAsUser(t)
-	for _, path := range findPages(t, "docs/guides/*.md") {
+	for _, path := range repotest.FindPages(t, "docs/guides/*.md") {
 		t.Run(filepath.Base(path), func(t *testing.T) { followGuide(t, path) })
 	}
 }
@@ -53,7 +55,7 @@ func installAsUser(t *testing.T) {
 }
 
 func followGuide(t *testing.T, path string) {
-	page := readPage(t, path)
+	page := repotest.ReadPage(t, path)
 	if !guideBlock.MatchString(page) || anyBlock.MatchString(guideBlock.ReplaceAllString(page, "")) {
 		t.Fatal("a guide must have commands, and each of its blocks must be fenced as sh or marked as output")
 	}

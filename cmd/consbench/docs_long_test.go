@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/support/repotest"
 	"github.com/consbench/consbench/cmd"
 )
 
@@ -38,9 +39,9 @@ func TestLongDocs(t *testing.T) {
 		}
 		return printed[command]
 	}
-	for _, path := range findPages(t, "*.md", "docs/*.md", "docs/*/*.md", "results/*.md", "results/*/*.md") {
+	for _, path := range repotest.FindPages(t, "*.md", "docs/*.md", "docs/*/*.md", "results/*.md", "results/*/*.md") {
 		t.Run(path, func(t *testing.T) {
-			page := readPage(t, path)
+			page := repotest.ReadPage(t, path)
 			if strings.Count(page, "\n<!-- consbench ") != len(shown.FindAllString(page, -1)) {
 				t.Error(`some output is not checked: its comment needs ": from TEXT", and a fenced block must follow`)
 			}
@@ -74,7 +75,7 @@ func checkExcerpt(t *testing.T, block, output, from, until string) string {
 // updatePage writes the page if the test runs with -update.
 func updatePage(t *testing.T, path, page string) {
 	t.Helper()
-	if !*update || page == readPage(t, path) {
+	if !*update || page == repotest.ReadPage(t, path) {
 		return
 	}
 	if err := os.WriteFile(path, []byte(page), 0o644); err != nil {

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/repotest"
 )
 
 // tableCommand matches the command in a row of the README's table of uses.
@@ -37,7 +39,7 @@ func TestIntegrationReadmeCommands(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir()) // The page of --open outlives the command.
 	dir := t.TempDir()
 	runGuideCommands(t, dir, "mkdir results\ncp -R \"$CHECKOUT/results/baseline\" results\n")
-	uses := commandWithAnswer.FindAllStringSubmatch(readPage(t, "README.md"), -1)
+	uses := commandWithAnswer.FindAllStringSubmatch(repotest.ReadPage(t, "README.md"), -1)
 	if len(uses) == 0 {
 		t.Error("README.md has no command with an answer")
 	}
@@ -46,7 +48,7 @@ func TestIntegrationReadmeCommands(t *testing.T) {
 	}
 	runGuideCommands(t, dir, copyCheckout)
 
-	_, table, found := strings.Cut(readPage(t, "README.md"), "| To | Run |\n|---|---|\n")
+	_, table, found := strings.Cut(repotest.ReadPage(t, "README.md"), "| To | Run |\n|---|---|\n")
 	if !found {
 		t.Fatal("README.md has no table of commands")
 	}

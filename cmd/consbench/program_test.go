@@ -32,6 +32,7 @@ func TestMain(m *testing.M) {
 func built(t *testing.T, flags string) string {
 	t.Helper()
 	if binaries[flags] == "" {
+		dependOnSource(t)
 		path := filepath.Join(binaryDir, fmt.Sprint(len(binaries)), "consbench")
 		build := exec.Command("go", append(append([]string{"build"}, strings.Fields(flags)...), "-o", path, "./cmd/consbench")...)
 		build.Dir = "../.."

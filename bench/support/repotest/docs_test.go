@@ -1,4 +1,4 @@
-package main
+package repotest
 
 import (
 	"os"
@@ -9,37 +9,14 @@ import (
 	"testing"
 )
 
-// findPages returns the files that match the patterns. Each pattern must match at least one.
-func findPages(t *testing.T, patterns ...string) []string {
-	t.Helper()
-	var pages []string
-	for _, pattern := range patterns {
-		matches, err := filepath.Glob(pattern)
-		if err != nil || len(matches) == 0 {
-			t.Fatalf("no page matches %s: %v", pattern, err)
-		}
-		for _, path := range matches {
-			pages = append(pages, filepath.ToSlash(path))
-		}
-	}
-	return pages
-}
-
-func readPage(t *testing.T, path string) string {
-	t.Helper()
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(page)
-}
+const root = "../../.."
 
 // TestLinks checks that the files and headings that the documentation links to exist.
 func TestLinks(t *testing.T) {
-	t.Chdir("../..")
-	pages := findPages(t, "*.md", "*/*.md", "*/*/*.md", "*/*/*/*.md")
+	t.Chdir(root)
+	pages := FindPages(t, "*.md", "*/*.md", "*/*/*.md", "*/*/*/*.md")
 	headings := func(path string) map[string]bool {
-		page := readPage(t, path)
+		page := ReadPage(t, path)
 		all := map[string]bool{}
 		for _, m := range heading.FindAllStringSubmatch(page, -1) {
 			name := punctuation.ReplaceAllString(strings.ToLower(m[1]), "")
@@ -49,7 +26,7 @@ func TestLinks(t *testing.T) {
 	}
 	links := 0
 	for _, path := range pages {
-		page := readPage(t, path)
+		page := ReadPage(t, path)
 		for _, m := range link.FindAllStringSubmatch(page, -1) {
 			links++
 			file, anchor, _ := strings.Cut(m[1]+m[2], "#")
@@ -76,11 +53,11 @@ var (
 )
 
 func TestManualIndexesListEveryPage(t *testing.T) {
-	t.Chdir("../..")
+	t.Chdir(root)
 	for _, dir := range []string{"docs/", "results/"} {
 		indexPath := dir + "README.md"
-		index := readPage(t, indexPath)
-		for _, path := range findPages(t, dir+"*.md", dir+"*/*.md") {
+		index := ReadPage(t, indexPath)
+		for _, path := range FindPages(t, dir+"*.md", dir+"*/*.md") {
 			listed := strings.Contains(index, "]("+strings.TrimPrefix(path, dir)+")")
 			if !listed && path != indexPath {
 				t.Errorf("%s does not link to %s", indexPath, path)
@@ -91,12 +68,12 @@ func TestManualIndexesListEveryPage(t *testing.T) {
 
 func TestManualNamesCommitsOnlyInFormats(t *testing.T) {
 	const formats = "docs/formats.md"
-	t.Chdir("../..")
-	if len(commitsIn(readPage(t, formats))) == 0 {
+	t.Chdir(root)
+	if len(commitsIn(ReadPage(t, formats))) == 0 {
 		t.Errorf("%s names no commit", formats)
 	}
-	for _, path := range findPages(t, "README.md", "docs/*.md", "docs/*/*.md") {
-		if commits := commitsIn(readPage(t, path)); len(commits) > 0 && path != formats {
+	for _, path := range FindPages(t, "README.md", "docs/*.md", "docs/*/*.md") {
+		if commits := commitsIn(ReadPage(t, path)); len(commits) > 0 && path != formats {
 			t.Errorf("%s names the commits %v; compatibility belongs in %s, and measurements in results/", path, commits, formats)
 		}
 	}

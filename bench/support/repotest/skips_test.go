@@ -1,4 +1,4 @@
-package main
+package repotest
 
 import (
 	"go/ast"
@@ -18,7 +18,7 @@ func TestNoSkipOnError(t *testing.T) {
 	skips := regexp.MustCompile(`\.Skip(f|Now)?\(`)
 	lookups := regexp.MustCompile(`exec\.LookPath\(|os\.Stat\("/bin/sh"\)|exec\.Command\("docker", "info"\)`)
 	allowed := 0
-	err := filepath.WalkDir("../..", func(path string, _ fs.DirEntry, err error) error {
+	err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, "_test.go") {
 			return err
 		}
