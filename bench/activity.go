@@ -120,14 +120,19 @@ func (s *activitySampler) bytes() int64 {
 // waitAndSample returns the function with which the runner waits in the measured period. A simulation takes samples
 // during the wait. That would disturb a live run, which takes them only when the runner is awake anyway.
 func (r *runner) waitAndSample(ctx context.Context, from smr.Time) func(until smr.Time, done func() bool) (bool, error) {
+	sample := func() {
+		now := r.clients.Now()
+		r.sampler.sample(now - from)
+		r.lags.sample(now, from)
+	}
 	var condition func() bool
 	poll := func() bool { // One function serves all waits, because allocations count as costs of the run.
-		r.sampler.sample(r.clients.Now() - from)
+		sample()
 		return condition != nil && condition()
 	}
 	return func(until smr.Time, done func() bool) (bool, error) {
-		r.sampler.sample(r.clients.Now() - from)
-		if r.sampler.source == nil || r.sampler.live {
+		sample()
+		if r.cfg.Network != NetworkSim {
 			return r.clients.Await(ctx, until, done)
 		}
 		condition = done

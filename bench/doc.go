@@ -58,6 +58,7 @@
 //
 //	internal/plan        translates a configuration into options for cores, clients and links
 //	internal/retained    measures the memory that a simulated cluster retains
+//	internal/lag         measures how far each replica is behind
 //	inject               applies the fault schedule to a cluster
 //	operate              carries out leadership transfers and membership changes
 //	report               findings, their wording, terminal reports, HTML pages and exports

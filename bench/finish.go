@@ -135,6 +135,7 @@ func (r *runner) recorded(p period, end ending, last stopped) *collect.Run {
 		Processors: p.processors,
 		Load:       p.load,
 		Activity:   p.activity,
+		Progress:   p.progress,
 
 		After:       end.stats,
 		Interrupted: end.interrupted,

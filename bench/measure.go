@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/activity"
+	"github.com/consbench/consbench/bench/internal/lag"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -32,6 +33,7 @@ type period struct {
 	processors     machine.Processors
 	load           machine.Load
 	activity       *activity.Log
+	progress       *lag.Log
 }
 
 // nextStep returns the end of the first step of the time series whose leader has not been recorded.
@@ -55,7 +57,8 @@ func (r *runner) stats() cluster.Stats {
 // measure runs the measured period and injects its faults. An interruption ends it early.
 func (r *runner) measure(ctx context.Context) (period, error) {
 	r.sampler = r.newActivitySampler()
-	r.heap.Exclude(r.sampler.bytes)
+	r.lags = r.newLagSampler()
+	r.heap.Exclude(func() int64 { return r.sampler.bytes() + r.lags.bytes() })
 	r.watchOutages()
 	p := period{atStart: r.stats(), step: seriesStep(r.cfg.Config)}
 	wall := time.Now()
@@ -89,6 +92,7 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	}
 	r.reportOutages()
 	p.activity = r.sampler.finish(max(r.clients.Now()-p.from, 0))
+	p.progress = r.lags.finish(r.clients.Now(), p.from)
 	if reason := abortOf(ctx); reason != nil && (p.interrupted || p.to == p.from) {
 		p.interrupted = true
 		p.aborted = reason.Error()
@@ -119,6 +123,7 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 	if _, err := r.clients.Await(ctx, p.from, nil); err != nil && !isAbort(ctx, err) {
 		return err
 	}
+	r.lags.sample(r.clients.Now(), p.from) // A fault at 0s must not hide what its target had applied.
 	length := p.to - p.from
 	wait := r.waitAndSample(ctx, p.from)
 	for now := p.from; now < p.to; now = r.clients.Now() {
@@ -135,6 +140,7 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 		for r.faults.Next() <= now && r.clients.Now() < p.to { // restarting a live replica takes time
 			r.faults.Step()
 			r.sampler.noteFault()
+			r.lags.noteFault()
 		}
 		r.observeCatchUps()
 		for r.nextProposal() <= now {

@@ -50,6 +50,7 @@ type runner struct {
 	operator    *operate.Operator
 
 	sampler   *activitySampler // set when the measured period begins
+	lags      lagSampler       // likewise
 	outages   outageWatch
 	catchUps  collect.CatchUps
 	proposals []workload.Proposal // remaining --propose values, in time order

@@ -22,6 +22,9 @@ type ReplicaStatus struct {
 	Acks     []replica.Ack // see [replica.Board.Acks]
 	Failed   error         // the log failure that stopped it; nil while it is up
 
+	// Reported is when the replica was asked for View. It is 0 if View is at most a few milliseconds old.
+	Reported smr.Time
+
 	Standstill measure.Standstill // the longest stall of its process, if it has its own
 }
 

@@ -98,6 +98,13 @@ type Preparing interface {
 	Ready() bool
 }
 
+// ProgressReader is implemented by a system that can update the result of [System.Replicas] without allocating.
+// Allocations count as costs of a run.
+type ProgressReader interface {
+	// ReadProgress stores the status of every replica in all, except for the fields Acks and Failed.
+	ReadProgress(all []ReplicaStatus)
+}
+
 // Volatile is implemented by a system whose replicas may be unable to restart.
 type Volatile interface {
 	// LosesLogs reports whether a replica that crashes loses its log.

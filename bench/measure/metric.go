@@ -111,7 +111,8 @@ func (m Metric) IsExtreme() bool { return m.Statistic == Minimum || m.Statistic 
 
 // DependsOnDuration reports whether m is a total or an extreme over the measured period.
 func (m Metric) DependsOnDuration() bool {
-	return m.Kind == CommandCount || m.Kind == FailureCount || m.Kind == LongestGap || m.IsExtreme()
+	return m.Kind == CommandCount || m.Kind == FailureCount || m.Kind == LongestGap || m.IsExtreme() ||
+		m.Name == "at_risk"
 }
 
 // Definitions is the version of the metric definitions, and is stored in results. In a result with

@@ -83,6 +83,7 @@ var equivalents = map[string]string{
 	"http_req_duration": "a statistic of the response time, such as p50 or p99",
 	"errors":            "late, refused, timed_out or unknown",
 	"downtime":          "unavailable",
+	"lag":               "lag.max or lag.end",
 	"outage":            "unavailable",
 }
 

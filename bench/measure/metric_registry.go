@@ -93,6 +93,14 @@ var registry = func() []Metric {
 		define("restart.catch_up", Nanoseconds, Lower, true, Other, FailoverTime, "Longest time from a restart in the "+
 			"measured period until that replica had applied as many entries as any replica had at the restart, summed "+
 			"over its groups. It is a lower bound if another crash or the end of the period came first."),
+		define("lag.max", Nanoseconds, Lower, true, Other, Detail, "Highest lag of any running voter. The lag of a replica is "+
+			"the time since any replica first had applied more entries than it has, summed over its groups. It is unknown "+
+			"if the replicas do not report their progress.").of(Maximum, 0),
+		define("lag.end", Nanoseconds, Lower, true, Other, Detail, "Highest lag of any running voter at the end of the "+
+			"measured period; see lag.max."),
+		define("at_risk", Nanoseconds, Lower, true, Other, Detail, "Total time in which one more failed replica would have "+
+			"left no quorum of current voters. A replica is current if it runs, can reach a quorum, and trails the quorum by "+
+			"no more than a heartbeat, a round trip and a sync."),
 		define("commands/entry", Count, Neither, true, Other, Detail, "Mean batch size: distinct commands committed divided by the log entries that hold them. For a protocol with an execution latency, it is the mean number of commands in a decided proposal, so that skipped slots do not count."),
 		define("allocs/commit", Count, Lower, false, Allocations, ResourceUse, "Heap objects allocated by the whole process per distinct command committed."),
 		define("instructions/commit", Count, Lower, false, Cost, ResourceUse, "CPU instructions executed by the whole process in a short simulation, per distinct command committed. consbench gate --against counts them if valgrind is installed."),

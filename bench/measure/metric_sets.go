@@ -13,6 +13,7 @@ import (
 var introduced = [...][]string{
 	1: {"restart.catch_up", "write.unavailable"},
 	2: {"tcp.*"},
+	3: {"lag.*", "at_risk"},
 }
 
 // MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set

@@ -54,7 +54,7 @@ func HasPeriods(metric string) bool {
 	switch family, _, _ := strings.Cut(metric, "."); family {
 	case "response", "read", "write", "commit":
 		return Lookup(metric).IsLatency()
-	case "throughput", "offered", "acknowledged":
+	case "throughput", "offered", "acknowledged", "lag", "at_risk":
 		return true
 	}
 	return false
@@ -62,8 +62,8 @@ func HasPeriods(metric string) bool {
 
 // NotPerPeriod returns the error for a period that follows a metric without [HasPeriods].
 func NotPerPeriod(metric string) error {
-	return fmt.Errorf("%s is not measured per period; a period can follow only throughput, offered, acknowledged "+
-		"and the latencies response.*, read.*, write.* and commit.*", metric)
+	return fmt.Errorf("%s is not measured per period; a period can follow only throughput, offered, acknowledged, "+
+		"lag.*, at_risk and the latencies response.*, read.*, write.* and commit.*", metric)
 }
 
 // in returns m restricted to the clients in a region, or to a period.

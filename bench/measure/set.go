@@ -35,7 +35,7 @@ const (
 
 	// Nanoseconds in which a resource of a host was busy, while that host was not merely a follower.
 	BusiestLink       // the busiest of its outgoing links with a bandwidth limit
-	QuorumLink        // the same, among the least busy links that form a quorum
+	QuorumLink        // the same, among the least busy links that form a quorum of answering voters
 	ProposerCPU       // its CPU under a cost model
 	ProposerInterface // the busier direction of its network interface under a cost model
 
@@ -56,6 +56,11 @@ const (
 	TCPCongestion
 	TCPSendBuffer
 	TCPReceiveWindow
+
+	// The same for the proposer's slowest link to any voter.
+	SlowestCongestion
+	SlowestSendBuffer
+	SlowestReceiveWindow
 	numCounters
 )
 
@@ -114,6 +119,10 @@ var Counters = [numCounters]Definition{
 	TCPCongestion:    {Name: "tcp_congestion", Dedicated: true},
 	TCPSendBuffer:    {Name: "tcp_send_buffer", Dedicated: true},
 	TCPReceiveWindow: {Name: "tcp_receive_window", Dedicated: true},
+
+	SlowestCongestion:    {Name: "slowest_congestion", Dedicated: true},
+	SlowestSendBuffer:    {Name: "slowest_send_buffer", Dedicated: true},
+	SlowestReceiveWindow: {Name: "slowest_receive_window", Dedicated: true},
 }
 
 // Set holds the counters and histograms that replicas record in the measured period. It is not safe

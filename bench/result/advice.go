@@ -145,7 +145,7 @@ type AdvisedCase struct {
 // AdvisedLoad is the load at which the p99 response time reaches twice its value under light load.
 type AdvisedLoad struct {
 	Cost  string   `json:"cost"`       // name of the cost model
-	Rate  float64  `json:"rate_per_s"` // highest rate that stayed within Limit; 0 if none did
+	Rate  float64  `json:"rate_per_s"` // highest rate that stayed within Limit and that every voter sustained; 0 if none did
 	Found bool     `json:"found"`      // a higher rate exceeded Limit
 	Limit int64    `json:"limit_ns"`
 	More  []string `json:"more"`
@@ -154,6 +154,16 @@ type AdvisedLoad struct {
 	EndedBy    *Bottleneck `json:"ended_by,omitempty"`   // the limit at the lowest rate that missed; nil in older files
 	Fresh      *FreshRuns  `json:"fresh,omitempty"`      // as in [SweepFound]
 	Uncertain  *Need       `json:"uncertain,omitempty"`  // as in [SweepFound]
+
+	// Voter is set if Rate is lower than the clients' limit, because that voter did not sustain more.
+	Voter *AdvisedVoter `json:"voter,omitempty"`
+}
+
+// AdvisedVoter is a voter that limits the load.
+type AdvisedVoter struct {
+	Node   uint32      `json:"node"`
+	Region string      `json:"region,omitempty"`
+	Limit  *Bottleneck `json:"limit,omitempty"` // as in [Growth]
 }
 
 // AdvisedEtcd holds the runs that predict real etcd servers.

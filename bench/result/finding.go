@@ -10,6 +10,7 @@ const (
 	FindingShortTimeout      WarningCode = "short_timeout"      // a fault's delay was too long for the election timeout
 	FindingOverloaded        WarningCode = "overloaded"         // the cluster fell behind its load
 	FindingFellBehind        WarningCode = "fell_behind"        // the cluster fell behind a part of a varying load
+	FindingLaggingReplica    WarningCode = "lagging_replica"    // a voter keeps falling behind the others
 	FindingSlowRecovery      WarningCode = "slow_recovery"      // responses were still slow at the end
 	FindingDegraded          WarningCode = "degraded"           // a period was far worse than the time before the faults
 	FindingNeedlessElections WarningCode = "needless_elections" // a healthy leader was replaced
@@ -26,6 +27,7 @@ var findingSeverities = map[WarningCode]Severity{
 	FindingShortTimeout:      SeverityQualifies,
 	FindingOverloaded:        SeverityQualifies,
 	FindingFellBehind:        SeverityQualifies,
+	FindingLaggingReplica:    SeverityQualifies,
 	FindingSlowRecovery:      SeverityQualifies,
 	FindingUnscheduledOutage: SeverityQualifies,
 	FindingDegraded:          SeverityQualifies,

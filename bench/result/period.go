@@ -36,6 +36,8 @@ type Period struct {
 	Write    *Latency `json:"write,omitempty"`
 	Commit   *Latency `json:"commit,omitempty"`
 
+	Lag *LagFigures `json:"lag,omitempty"` // nil if [Run.Lag] is
+
 	// Steady is set if the median response time of its last quarter was within 20% of that of the whole period.
 	// With reads, that must hold for reads and for writes.
 	Steady bool `json:"steady,omitempty"`

@@ -185,6 +185,9 @@ type Run struct {
 	// SlowMoments holds the few slowest moments of a simulation, the slowest first. It is empty if none stands out.
 	SlowMoments []SlowMoment `json:"slow_moments,omitempty"`
 
+	// Lag is nil if the replicas did not report their progress, and in older files.
+	Lag *Lag `json:"lag,omitempty"`
+
 	// Overloads are the times in which the cluster was behind a varying load. Older files mark only their periods.
 	Overloads []Overload `json:"overloads,omitempty"`
 

@@ -230,3 +230,12 @@ func TestLongAdviceForEtcdInTwoSites(t *testing.T) {
 		t.Errorf("the median is %g ns for etcd and %g ns without its model", etcd, ideal)
 	}
 }
+
+// TestLongMaxLoadHoldsForEveryVoter has a region whose connection carries less than the clients' quorum does.
+func TestLongMaxLoadHoldsForEveryVoter(t *testing.T) {
+	a := advise(t, append(words("-p raft -n 3 --packets cubic --loss 0.5% --size 2KiB --topology"), "a b 20ms; a c 70ms; b c 80ms")...)
+	// By Mathis's formula, the connection to c carries 1448 B / 70 ms * 1.22 / sqrt(0.005), or 170 commands per second.
+	if l := a.Load; l.Voter == nil || l.Voter.Region != "c" || l.Rate < 120 || l.Rate > 180 {
+		t.Errorf("got the maximum load %+v, limited by %+v", l, l.Voter)
+	}
+}

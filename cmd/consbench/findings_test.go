@@ -26,6 +26,7 @@ var seriousFindings = []struct {
 	{result.FindingShortTimeout, livelocked, "election timeout is too short", ""},
 	{result.FindingOverloaded, "--apply-latency 2ms --rate 1k/s -d 1s", "did not keep up", " grow"},
 	{result.FindingFellBehind, "--apply-latency 2ms --rate-file 'every 500ms: 100 900 100 100'", "fell behind the recorded", ""},
+	{result.FindingLaggingReplica, "--leader 1 --rate 200/s -d 2s --fault 'slow 20kB/s node 1 -> node 3 at 0s'", "n3 keeps falling behind", ""},
 	{result.FindingSlowRecovery, "--apply-latency 2ms --rate 400/s -d 3s --fault 'pause all at 500ms for 1s'", "backlog was shrinking", ""},
 	{result.FindingUnscheduledOutage, "--disk-bandwidth 2MB/s --size 200B=99.8%,1MiB=0.2% --rate 200/s -d 8s", "no scheduled fault was in force", ""},
 	{result.FindingDegraded, "--clients 2 -d 1s --fault 'delay 10ms all at 500ms'", "0.50s on, throughput was", ""},

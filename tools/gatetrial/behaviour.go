@@ -102,6 +102,12 @@ var behaviourChanges = []change{
 			replace("raft/replicate.go", "run, next := c.log.w.Run(", "if lo <= p.backlog { limit = min(limit, 4096) }; run, next := c.log.w.Run("),
 	},
 	{
+		name: "spare-follower-late", area: raftArea, kind: roundTrip, harm: `replication lag|time at risk`,
+		what: "in a cluster of five, the last follower learns of each commit 300 entries late",
+		pairs: replace("raft/replicate.go", "m.again = kind == smr.CatchUp",
+			"m.again = kind == smr.CatchUp; if p.id == 5 && kind == smr.Replication { m.commit -= min(m.commit, 300) }"),
+	},
+	{
 		name: "small-window", area: raftArea, kind: roundTrip, harm: slowerAnswers + "|did not (complete|finish)",
 		what:  "at most 32 KiB are in flight to a follower",
 		pairs: replace("raft/replicate.go", "if inFlight >= limit {", "if inFlight >= min(limit, 32<<10) {"),

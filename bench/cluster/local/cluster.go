@@ -65,7 +65,7 @@ func (n *node) up() bool { return n.current != nil && !n.disk.stopped.Load() }
 
 func (n *node) status() cluster.ReplicaStatus {
 	up := n.up()
-	return cluster.ReplicaStatus{ID: n.id, Up: up, Live: up && !n.paused, Gone: n.disk.gone != nil, NonVoter: n.disk.nonVoter, View: n.board.View(), Acks: n.board.Acks()}
+	return cluster.ReplicaStatus{ID: n.id, Up: up, Live: up && !n.paused, Gone: n.disk.gone != nil, NonVoter: n.disk.nonVoter, View: n.board.View()}
 }
 
 // Turn implements [driver.Actor].

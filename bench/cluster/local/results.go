@@ -43,11 +43,9 @@ func (c *Cluster) Stats() cluster.Stats {
 // Replicas implements [cluster.System].
 func (c *Cluster) Replicas() []cluster.ReplicaStatus {
 	all := make([]cluster.ReplicaStatus, c.opts.Nodes)
+	c.ReadProgress(all)
 	for i := range all {
-		all[i] = c.nodes[i].status()
-	}
-	for _, n := range c.nodes[c.opts.Nodes:] {
-		all[n.id-1].View.Add(n.board.View())
+		all[i].Acks = c.nodes[i].board.Acks()
 	}
 	for _, s := range c.Stops {
 		if r := &all[s.Node-1]; !r.Up {
@@ -55,6 +53,16 @@ func (c *Cluster) Replicas() []cluster.ReplicaStatus {
 		}
 	}
 	return all
+}
+
+// ReadProgress implements [cluster.ProgressReader].
+func (c *Cluster) ReadProgress(all []cluster.ReplicaStatus) {
+	for i := range all {
+		all[i] = c.nodes[i].status()
+	}
+	for _, n := range c.nodes[c.opts.Nodes:] {
+		all[n.id-1].View.Add(n.board.View())
+	}
 }
 
 // Settled implements [cluster.System].

@@ -116,6 +116,7 @@ func (r *report) view() replica.View {
 	return replica.View{
 		Status: r.Status, Applied: r.Applied, Executed: r.Executed, Chose: r.Chose, Leads: r.groups.leads,
 		Serving: r.admin.Serving, Received: r.admin.Received, Members: r.admin.Members, AppliedBy: r.admin.AppliedBy,
+		Installs: r.Totals.Installs,
 	}
 }
 

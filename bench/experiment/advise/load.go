@@ -21,7 +21,10 @@ const (
 	longestProbe = 10 * time.Second // longer runs at the highest load would take minutes
 )
 
-// load searches for the load at which the 99th percentile is twice that of the placement.
+// configAt returns the configuration of the search at a rate.
+type configAt = func(rate sweep.Value) (bench.Config, error)
+
+// load searches for the load at which the 99th percentile is twice that of the placement, or a voter falls behind.
 func (a *advisor) load() error {
 	place := &a.advice.Places[a.advice.Place]
 	p99 := place.Values["response.p99"].Average()
@@ -97,11 +100,30 @@ func (a *advisor) load() error {
 			"--over "+config.Quote("rate="+from.Text+".."+to.Text), "--precision "+workload.Probability(precision).String())
 	}
 	a.advice.Load = load
+	return a.limitToVoters(at, load)
+}
+
+// limitToVoters lowers the load to one that every voter sustains.
+func (a *advisor) limitToVoters(at configAt, load *result.AdvisedLoad) error {
+	rate, voter, err := a.lowerToSustained(at, sweep.Rate.Round(load.Rate))
+	if err != nil || voter == nil {
+		return err
+	}
+	// The other evidence of the search describes its higher rate.
+	*load = result.AdvisedLoad{Cost: load.Cost, Rate: rate.Number, Found: true, Limit: load.Limit, More: load.More, Voter: voter}
+	a.atMaxLoad = nil
+	if rate.Number > 0 {
+		cfg, err := at(rate)
+		if err != nil {
+			return err
+		}
+		load.More = config.Command("run", config.RerunFlags(lengthened(cfg)))
+	}
 	return nil
 }
 
 // search finds the highest sustainable rate that meets limit, as consbench sweep --find-max does.
-func (a *advisor) search(at func(sweep.Value) (bench.Config, error), from, to sweep.Value, limit stat.Threshold) (*result.SweepCurve, error) {
+func (a *advisor) search(at configAt, from, to sweep.Value, limit stat.Threshold) (*result.SweepCurve, error) {
 	base, err := at(from)
 	if err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/lag"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -34,6 +35,7 @@ type Run struct {
 	Faults   []*inject.Applied
 	Series   *measure.Series
 	Activity *activity.Log // nil unless the periods are to be diagnosed
+	Progress *lag.Log      // nil in election trials
 
 	Operations []result.Operation // as the operator recorded them; Result adds what the clients saw
 
@@ -62,6 +64,7 @@ type Run struct {
 
 	inFlight float64 // commands, mean over the measured period
 	regions  []result.Region
+	lags     *lag.Analysis // nil if the lag is unknown
 
 	generators []cluster.GeneratorStatus // the load generators in other processes
 	load       []result.Generator
@@ -104,6 +107,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		run.Goodput = float64(ledger.Goodput) / seconds
 	}
 	addRecorded(run, r.Outcome.Recorded)
+	r.addLag(run)
 	ofReads, ofWrites := r.readsAndWrites(run)
 	writeOutage, writeGaps := r.writeOutage()
 	run.WriteOutage = writeOutage
@@ -140,6 +144,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		r.Outcome.AddFacts(run)
 	}
 	run.TCP = r.tcpFigures(run)
+	r.addLimitsOfLag(run)
 	run.Limit = r.withUnscheduledOutages(run, r.limit(run, periods))
 	if len(run.Periods) == 1 && run.Periods[0].Names == nil && r.Config.RateTrace != nil && !run.Periods[0].Overload {
 		run.Periods = nil // Nothing has divided the trace, so the period only served to find the limit.

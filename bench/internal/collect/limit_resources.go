@@ -16,14 +16,18 @@ import (
 	"github.com/consbench/consbench/bench/wal"
 )
 
-// link returns the utilization of the busiest link that commits need. A fault can slow down links that they do not need.
+// link returns the utilization of the busiest link that commits need. After a fault or an operation, a link that
+// they do not need can be slow, or busy with a catch-up.
 func (d *diagnosis) link() result.Bottleneck {
-	if !d.slowedLinks() {
-		b := d.ofProposer(result.ResourceLink, measure.BusiestLink)
-		b.Amount = float64(d.Config.Bandwidth)
-		return b
+	counter := measure.BusiestLink
+	if len(d.injected())+len(d.Operations) > 0 {
+		counter = measure.QuorumLink
 	}
-	return d.ofProposer(result.ResourceLink, measure.QuorumLink)
+	b := d.ofProposer(result.ResourceLink, counter)
+	if !d.slowedLinks() {
+		b.Amount = float64(d.Config.Bandwidth)
+	}
+	return b
 }
 
 // slowedLinks reports whether a fault reduced the bandwidth of some link.

@@ -2,10 +2,9 @@ package collect
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
-	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -37,12 +36,12 @@ func (r *Run) livelocks(o *measure.Outages) (out []result.Livelock) {
 	return out
 }
 
-// stableLeaderSince returns when the last election in a gap was won, if its winner then led for more than an
-// election timeout and until the end of the gap. The rest of the gap has another cause than elections, such as a
-// backlog that the leader must apply. Without such a leader, it returns the end of the gap.
+// stableLeaderSince returns from when one replica led until the end of a gap, if that was for more than an election
+// timeout and it could reach a quorum. The rest of the gap has another cause than elections, such as a backlog that the
+// leader must apply, or a follower that must catch up. Without such a leader, it returns the end of the gap.
 func (r *Run) stableLeaderSince(gap measure.Gap) smr.Time {
 	from, to := r.From+gap.From, r.From+gap.To
-	won, winner := from, smr.None
+	won, winner := -smr.Never, smr.None
 	for _, log := range r.Outcome.Elections {
 		for _, e := range log.Events {
 			if e.Type == smr.Elected && won <= e.Time && e.Time < to {
@@ -53,7 +52,11 @@ func (r *Run) stableLeaderSince(gap measure.Gap) smr.Time {
 	_, step := r.Series.Span()
 	lastStep := min(int(gap.To/step), len(r.Leaders)-1)
 	stillLeads := winner != smr.None && lastStep >= 0 && r.Leaders[lastStep] == winner
+	won = max(won, from)
 	if !stillLeads || to-won <= smr.Time(r.Config.ElectionMax) {
+		return gap.To
+	}
+	if inForce := r.obstaclesAt((won+to)/2 - r.From); !inForce.reachesQuorum(winner) {
 		return gap.To
 	}
 	return won - r.From
@@ -116,53 +119,15 @@ func (r *Run) livelock(gap measure.Gap) result.Livelock {
 	return l
 }
 
-// hub is a replica that could speak with a quorum in the middle of a gap, both ways, the
-// first if there are several; None if there is none. With writing, replicas whose disks hang
-// do not count.
+// hub returns the first replica that could exchange messages with a quorum in the middle of a gap, or None. If writing is
+// set, replicas whose disks are stalled do not count.
 func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
-	at := (gap.From + gap.To) / 2
-	down, cut := map[smr.NodeID]bool{}, map[fault.Link]bool{}
-	for _, s := range r.Faults {
-		if s.Record.Skipped != "" || smr.Time(s.Record.At) > at || s.Until <= at {
-			continue
-		}
-		switch impact := s.Action.Fault.Verb.Impact(); {
-		case impact == fault.Kills, impact == fault.Suspends, impact == fault.BlocksWrites && writing:
-			for _, id := range s.Effect.Nodes {
-				down[id] = true
-			}
-		case s.Action.Fault.Silences():
-			for _, l := range s.Effect.Links {
-				cut[l] = true
-			}
-		}
+	inForce := r.obstaclesAt((gap.From + gap.To) / 2)
+	if writing {
+		maps.Copy(inForce.down, inForce.stalled)
 	}
-	for _, s := range r.Outcome.Stops {
-		if s.At <= r.From+at && !r.restarted(s, r.From+at) {
-			down[s.Node] = true
-		}
-	}
-	for _, back := range r.Outcome.Restarts {
-		if back.Lost && back.At <= r.From+at { // A replica that has lost its log no longer votes.
-			down[back.Node] = true
-		}
-	}
-	voters := measure.VotersAt(r.memberships(), r.From+at)
-	members := lists.Filter(cluster.Members(len(r.Replicas)), voters.Has)
-	for _, id := range members {
-		reaches := func(other smr.NodeID) bool {
-			return !down[id] && !down[other] && !cut[fault.Link{From: id, To: other}] && !cut[fault.Link{From: other, To: id}]
-		}
-		if lists.Count(members, reaches) >= max(voters.Q1, voters.Q2) {
-			return id
-		}
+	if i := slices.IndexFunc(inForce.voters, inForce.reachesQuorum); i >= 0 {
+		return inForce.voters[i]
 	}
 	return smr.None
-}
-
-// restarted reports whether a replica that stopped came back before an instant.
-func (r *Run) restarted(s cluster.Stop, before smr.Time) bool {
-	return slices.ContainsFunc(r.Outcome.Restarts, func(back cluster.Restart) bool {
-		return back.Node == s.Node && back.At >= s.At && back.At <= before
-	})
 }

@@ -30,11 +30,12 @@ type periodDiagnoser struct {
 	*divider
 	whole    *diagnosis
 	backlogs []measure.Gap // the times in which such commands of an open loop were waiting
+	repairs  []measure.Gap // the times in which a replica was catching up
 }
 
 // diagnosePeriods sets the limit of each period of the run.
 func (d *diagnosis) diagnosePeriods(periods *divider) {
-	g := periodDiagnoser{divider: periods, whole: d}
+	g := periodDiagnoser{divider: periods, whole: d, repairs: repairs(d.run.Lag)}
 	if d.Config.Rate > 0 {
 		g.backlogs = g.responses.Waits(g.unqueued)
 	}
@@ -64,6 +65,7 @@ func (g *periodDiagnoser) limitOf(p *result.Period, members []int) *result.Bottl
 
 // causeOfGaps diagnoses the times in p without acknowledgements. They are an outage, unless no fault blocked the cluster
 // and a resource was working on a large batch. A batch passes through the resources in turn, so half of the time suffices.
+// If commits waited for a replica to catch up, the resource that limited the catch-up is the cause as well.
 func (g *periodDiagnoser) causeOfGaps(p *result.Period, down []measure.Gap) *result.Bottleneck {
 	d := g.diagnosisOf(p, down)
 	d.overloaded = true
@@ -75,7 +77,8 @@ func (g *periodDiagnoser) causeOfGaps(p *result.Period, down []measure.Gap) *res
 	simulated := d.Config.Network == config.NetworkSim // Real CPUs can be busy with retries during any outage.
 	b := d.busiest()
 	responsesWaited := b.Is(result.ResourceGenerator) && b.Busy >= exhausted // A modelled one works only on responses.
-	if simulated && b.Busy >= heldBack && (responsesWaited || !slices.ContainsFunc(d.injected(), blocks)) {
+	waitedForCatchUp := d.run.Lag.WaitedFor(int64(overall.From), int64(overall.To)) != 0
+	if simulated && b.Busy >= heldBack && (responsesWaited || waitedForCatchUp || !slices.ContainsFunc(d.injected(), blocks)) {
 		return d.complete(b)
 	}
 	return d.complete(result.Bottleneck{Resource: result.ResourceOutage})
@@ -97,7 +100,16 @@ func (g *periodDiagnoser) whileServing(p *result.Period, times []measure.Gap, du
 	d.keptUp = float64(p.Completed) >= exhausted*due
 	onTheirWay := due * float64(g.unqueued) * float64(len(times)) / d.serving // at most, at the ends of the spans
 	d.overloaded = hasBacklog && float64(p.Completed) < float64(overload.KeepsUp*(due-onTheirWay))-1
-	return during(d.complete(d.decide()), times)
+	b := d.decide()
+	if b.Resource.IsLoad() && len(intersection(times, g.repairs)) > 0 {
+		b.Busiest, b.Busy = "", 0 // A catch-up uses whatever room is left, so it does not show how much the load needs.
+		if rest := intersection(times, outside(g.repairs)); totalLength(rest) >= g.resolution {
+			d = g.diagnosisOf(p, rest)
+			busiest := d.busiest()
+			b.Busiest, b.Busy = busiest.Resource, busiest.Busy
+		}
+	}
+	return during(d.complete(b), times)
 }
 
 // diagnosisOf collects the evidence of some times within p.
@@ -302,6 +314,16 @@ func intersection(a, b []measure.Gap) (both []measure.Gap) {
 		}
 	}
 	return both
+}
+
+// outside returns the times that lie in none of the given ones, which are ascending and without overlaps.
+func outside(times []measure.Gap) []measure.Gap {
+	rest := []measure.Gap{{To: smr.Never}}
+	for _, t := range times {
+		rest[len(rest)-1].To = t.From
+		rest = append(rest, measure.Gap{From: t.To, To: smr.Never})
+	}
+	return rest
 }
 
 // withUnscheduledOutages returns the limit of a run whose diagnosis gave b. Outages that nothing scheduled come first,

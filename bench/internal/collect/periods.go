@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/lag"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
@@ -28,6 +29,7 @@ type divider struct {
 	responses  *measure.Responses
 	assigned   *measure.Responses // the same, with each command moved to the span to which it belongs
 	commits    *measure.Responses // moved likewise; nil if the replicas do not record them
+	lags       *lag.Analysis      // nil if the lag is unknown
 	hasReads   bool
 	histogram  *measure.Histogram // reused, so that memory does not grow with the number of periods
 }
@@ -38,7 +40,7 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 	if responses == nil {
 		return nil
 	}
-	d := &divider{responses: responses, hasReads: run.Reads != nil, histogram: measure.NewLazyHistogram()}
+	d := &divider{responses: responses, lags: r.lags, hasReads: run.Reads != nil, histogram: measure.NewLazyHistogram()}
 	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
 		d.shortest = shortest
 	}
@@ -170,6 +172,9 @@ func (d *divider) period(members []int) result.Period {
 	}
 	if window > 0 {
 		p.Throughput = new(float64(p.Completed) / time.Duration(window).Seconds())
+	}
+	if d.lags != nil {
+		p.Lag = new(d.lags.During(due))
 	}
 	if d.commits != nil {
 		p.Commit = d.latency(d.commits, measure.AllCommands, due)

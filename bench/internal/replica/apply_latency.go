@@ -47,11 +47,7 @@ func newSlowApplier(g *Group) *slowApplier {
 	if g.ApplyLatency > 0 {
 		g.Batch = min(g.Batch, max(1, int(maxEntryApplyTime/g.ApplyLatency)))
 	}
-	a := &slowApplier{g: g, board: g.board, database: g.host.devices.Database}
-	if m := g.host.mux; m != nil {
-		a.board = m.board
-	}
-	return a
+	return &slowApplier{g: g, board: g.host.board, database: g.host.devices.Database}
 }
 
 // clock returns the time of the state machine, which does not advance while its database commits.

@@ -21,6 +21,7 @@ type Board struct {
 	chose    atomic.Int64 // when it last responded to a command that it proposed
 
 	appliedBy atomic.Int64
+	installs  atomic.Uint64
 
 	serving  atomic.Int64
 	received atomic.Uint64
@@ -32,8 +33,8 @@ type Board struct {
 
 // View is a copy of a Board. Its fields may come from consecutive iterations.
 //
-// With several groups, only AppliedBy is set, and Leads, Last, Commit, Applied and Executed, which are sums over
-// the groups. Executed is then a checksum of the term and the applied index of each group.
+// With several groups, only AppliedBy is set, and Leads, Last, Commit, Applied, Installs and Executed, which are sums
+// over the groups. Executed is then a checksum of the term and the applied index of each group.
 type View struct {
 	smr.Status
 	Applied uint64
@@ -43,6 +44,7 @@ type View struct {
 	Executed uint64   `json:",omitzero"` // see [State.Executed]
 	Serving  smr.Time `json:",omitzero"` // when it started to serve as the leader of Term; 0 if it does not
 	Received uint64   `json:",omitzero"` // bytes from peers in all incarnations; 0 unless the membership may change
+	Installs uint64   `json:",omitzero"` // the snapshots that it has received from peers; a restart may reset it
 	Members  Members  `json:",omitzero"` // zero unless the membership may change
 
 	// AppliedBy is when the state machines of all groups will have applied the entries that are known to be
@@ -67,6 +69,7 @@ func (b *Board) View() View {
 		Executed: b.executed.Load(),
 		Serving:  smr.Time(b.serving.Load()),
 		Received: b.received.Load(),
+		Installs: b.installs.Load(),
 
 		AppliedBy: smr.Time(b.appliedBy.Load()),
 	}

@@ -28,6 +28,7 @@ type Host struct {
 	Groups []*Group // in ascending order of their numbers; never empty
 
 	devices     Devices
+	board       *Board
 	mux         *mux                         // nil if the cluster has a single group
 	liveness    *liveness                    // nil unless idle groups sleep
 	heartbeat   smr.Time                     // the heartbeat interval of all groups
@@ -48,7 +49,7 @@ type Host struct {
 // Core.NonVoter for every later incarnation.
 func NewHost(d Devices, o Options, p Parts, b *Board, incarnation int) (*Host, wal.Recovery, error) {
 	o.Limits.setDefaults()
-	h := &Host{devices: d, heartbeat: o.Core.Heartbeat, nextMail: netsim.Reader(d.Port)}
+	h := &Host{devices: d, board: b, heartbeat: o.Core.Heartbeat, nextMail: netsim.Reader(d.Port)}
 	h.lender, _ = d.Port.(netsim.Lender)
 	if p.Recorded == nil {
 		p.Recorded = measure.NewSet(measure.NewLazyHistogram)
@@ -181,6 +182,7 @@ func (h *Host) receive() (more bool) {
 			return false
 		}
 		bytes += m.Size()
+		h.usage.spoke[uint8(m.From)] = true
 		if h.mux == nil {
 			first.deliver(m)
 		} else if !h.receiveShared(m) {

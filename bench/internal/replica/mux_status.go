@@ -49,5 +49,6 @@ func (v *View) Add(w View) {
 	v.Commit += w.Commit
 	v.Applied += w.Applied
 	v.Executed += w.Executed
+	v.Installs += w.Installs
 	v.AppliedBy = max(v.AppliedBy, w.AppliedBy)
 }

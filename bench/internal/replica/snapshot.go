@@ -294,6 +294,7 @@ func (s *snapshotter) install(now smr.Time, state *State) {
 		g.retries.forget() // The snapshot may lack commands that this replica has already answered.
 	}
 	g.counters.Installs++
+	g.host.board.installs.Add(1)
 	g.Core.Probes.Hit(probe.ReplicaSnapshotInstalled)
 	g.core.Installed(now, state.applied(), s.meta)
 }

@@ -54,10 +54,20 @@ type usage struct {
 	measuring bool     // the last sample was taken in the measured period
 	next      smr.Time // when the next one is due
 
-	links                   []uint64 // by position in Core.Peers
-	added                   []uint64 // scratch; the same since the sample before
+	// spoke marks the peers from which a frame has arrived since then, by ID. Any byte is a valid index, so marking a
+	// peer needs no check.
+	spoke [256]bool
+
+	links                   []linkUsage // by position in Core.Peers
+	answering               []smr.Time  // scratch; the busy times of the links to the voters that are not silent
 	cpu, sending, receiving smr.Time
 	tcp                     tcpUsage
+}
+
+// linkUsage describes the link to one peer.
+type linkUsage struct {
+	transmitting uint64
+	heardAt      smr.Time // the last sample before which the peer had sent something
 }
 
 // sampleUsage takes a sample at both ends of the measured period, and at intervals within it.
@@ -89,17 +99,43 @@ func (h *Host) recordUsage() {
 	if h.devices.TCP != nil {
 		h.recordTCP(proposes)
 	}
-	peers := g.Core.Peers
+	busiest, ofQuorum := h.sampleLinks()
+	record(measure.BusiestLink, busiest)
+	record(measure.QuorumLink, ofQuorum)
+}
+
+// sampleLinks returns for how long the busiest link has transmitted since the last sample, and the same among the least
+// busy links that form a quorum. The idle link to a learner or to a failed replica cannot be one of those.
+func (h *Host) sampleLinks() (busiest, ofQuorum smr.Time) {
+	g, u := h.Groups[0], &h.usage
 	if u.links == nil {
-		u.links, u.added = make([]uint64, len(peers)), make([]uint64, len(peers))
+		u.links = slices.Repeat([]linkUsage{{heardAt: h.now}}, len(g.Core.Peers))
 	}
 	stats := h.devices.Port.Stats()
-	for i, id := range peers {
-		u.added[i] = stats.Transmitting[id] - u.links[i]
-		u.links[i] = stats.Transmitting[id]
+	u.answering = u.answering[:0]
+	voters := 0
+	var busiestToVoter smr.Time
+	for i, id := range g.Core.Peers {
+		link := &u.links[i]
+		busy := smr.Time(stats.Transmitting[id] - link.transmitting) // It is 0 for the host itself.
+		link.transmitting = stats.Transmitting[id]
+		if u.spoke[id] || id == g.id {
+			link.heardAt, u.spoke[id] = h.now, false
+		}
+		busiest = max(busiest, busy)
+		if g.Core.Reconfigures && !g.admin.members.Votes(id) {
+			continue
+		}
+		voters++
+		busiestToVoter = max(busiestToVoter, busy)
+		if h.now-link.heardAt < g.Core.ElectionMin {
+			u.answering = append(u.answering, busy)
+		}
 	}
-	slices.Sort(u.added) // The first element stands for the host itself, which has no link.
-	_, quorum := g.Core.Quorums()
-	record(measure.BusiestLink, smr.Time(u.added[len(peers)-1]))
-	record(measure.QuorumLink, smr.Time(u.added[min(quorum, len(peers))-1]))
+	_, quorum := g.Core.QuorumSizes(voters)
+	if quorum < 1 || len(u.answering) < quorum { // A large frame on a slow link also keeps a peer silent.
+		return busiest, busiestToVoter
+	}
+	slices.Sort(u.answering)
+	return busiest, u.answering[quorum-1]
 }

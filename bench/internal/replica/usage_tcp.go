@@ -22,6 +22,8 @@ func (w tcpWait) total() smr.Time {
 	return w[netsim.TCPCongestion] + w[netsim.TCPSendBuffer] + w[netsim.TCPReceiveWindow]
 }
 
+func byTotalWait(a, b tcpWait) int { return cmp.Compare(a.total(), b.total()) }
+
 // recordTCP records what TCP has done since the last sample. Only a host that proposes records waits.
 func (h *Host) recordTCP(proposes bool) {
 	g, u := h.Groups[0], &h.usage.tcp
@@ -57,6 +59,12 @@ func (h *Host) recordTCP(proposes bool) {
 		counters[measure.TCPSendBuffer] += uint64(wait[netsim.TCPSendBuffer])
 		counters[measure.TCPReceiveWindow] += uint64(wait[netsim.TCPReceiveWindow])
 	}
+	if proposes && len(u.waits) > 0 {
+		slowest := slices.MaxFunc(u.waits, byTotalWait)
+		counters[measure.SlowestCongestion] += uint64(slowest[netsim.TCPCongestion])
+		counters[measure.SlowestSendBuffer] += uint64(slowest[netsim.TCPSendBuffer])
+		counters[measure.SlowestReceiveWindow] += uint64(slowest[netsim.TCPReceiveWindow])
+	}
 }
 
 // neededWait returns the longest wait among the links that commands need, which are those of the fastest quorum.
@@ -70,6 +78,6 @@ func (g *Group) neededWait(waits []tcpWait) tcpWait {
 	if needed == 0 {
 		return tcpWait{}
 	}
-	slices.SortStableFunc(waits, func(a, b tcpWait) int { return cmp.Compare(a.total(), b.total()) })
+	slices.SortStableFunc(waits, byTotalWait)
 	return waits[needed-1]
 }

@@ -88,6 +88,8 @@ func hasContent(b Block) bool {
 		return len(b) > 0
 	case *Table:
 		return len(b.Rows) > 0
+	case *Figure:
+		return b != nil
 	}
 	return b != nil && b != Text("") && b != Finding("") && b != Note("")
 }

@@ -3,6 +3,7 @@ package finding
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
@@ -110,6 +111,8 @@ func (f Finding) Doubts(m measure.Metric) string {
 		return missesStalls
 	case f.Code == result.FindingOverloaded && m.Kind == measure.ClientLatency:
 		return "the latencies grow with the length of the run"
+	case f.Code == result.FindingLaggingReplica && strings.HasPrefix(m.Name, "lag."):
+		return "the lag grows with the length of the run"
 	case (f.Code == result.WarnImprecise || f.Code == result.WarnLittlesLaw) && isRate:
 		return "a warning applies to the throughput"
 	}

@@ -41,6 +41,7 @@ var kinds = []kind{
 	{result.FindingFellBehind, fellBehind, func(f Finding) string {
 		return fmt.Sprintf("the cluster fell behind %s %s, and the response time rose to %s", f.Detail, f.Subject, timeText(f.Value))
 	}},
+	{result.FindingLaggingReplica, laggingReplica, laggingReplicaText},
 	{result.FindingSlowRecovery, slowRecovery, func(f Finding) string { return notRecovered + f.Detail }},
 	{result.FindingDegraded, degraded, func(f Finding) string { return changeText(f) + f.Detail }},
 	{result.FindingNeedlessElections, needlessElections, func(f Finding) string {

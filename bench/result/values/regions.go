@@ -64,6 +64,9 @@ func periodScope(p *result.Period, metric string) *result.Run {
 		return nil
 	}
 	part := &result.Run{Commands: result.Commands{Offered: p.Offered, Acknowledged: p.Acknowledged}, Latency: p.Latencies()}
+	if p.Lag != nil {
+		part.Lag = &result.Lag{LagFigures: *p.Lag}
+	}
 	if p.Throughput != nil {
 		part.Throughput = *p.Throughput
 	} else if metric == "throughput" {

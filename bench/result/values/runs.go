@@ -114,6 +114,7 @@ var ofRuns = func() map[string]ofRun {
 	}
 	m["election.rounds"] = summary("election.rounds", 0, mean)
 	addGroups(m)
+	addLag(m)
 	return m
 }()
 

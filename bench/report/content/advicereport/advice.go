@@ -193,7 +193,9 @@ func (t *report) estimates(verbose bool) (out doc.Facts) {
 		if need := l.Uncertain; need != nil {
 			items = append(items, "this is uncertain, because "+wording.WhyUncertain(*need)+" with sweep --find-max")
 		}
-		if l.EndedBy != nil {
+		if l.Voter != nil {
+			items = append(items, "bottleneck: "+slowVoter(l.Voter))
+		} else if l.EndedBy != nil {
 			items = append(items, "bottleneck: "+wording.WhatEndedSearch(l.EndedBy))
 		} else if b := l.Bottleneck; b != nil && (l.Found || verbose) {
 			items = append(items, wording.Limit(b))
@@ -247,4 +249,16 @@ func (t *report) notes() (notes []string) {
 		notes = append(notes, wording.NotThrifty)
 	}
 	return append(notes, wording.NotesBesides(t.Notes, t.RunWarnings)...)
+}
+
+// slowVoter says which voter limits the load.
+func slowVoter(v *result.AdvisedVoter) string {
+	text := fmt.Sprintf("replica n%d falls behind at a higher rate", v.Node)
+	if v.Region != "" {
+		text = "the replica in " + v.Region + " falls behind at a higher rate"
+	}
+	if v.Limit != nil {
+		text += ", limited by " + finding.LimitOfReplica(v.Limit)
+	}
+	return text
 }

@@ -64,6 +64,8 @@ var waits = map[string]string{
 	"write.unavailable":         "longest write outage",
 	"election.first_commit":     "median failover time",
 	"election.first_commit.p99": "p99 failover time",
+	"lag.max":                   "replication lag",
+	"at_risk":                   "time at risk",
 	"restart.catch_up":          "catch-up time after a restart",
 	"groups.recovery.median":    "median group failover time",
 	"groups.recovery.last":      "longest group failover time",

@@ -47,7 +47,7 @@ func briefRun(named namedRun) doc.Section {
 		return run(named)
 	}
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
-	s.Add(slices.Concat(throughput(c, r), unavailable(r), slowSnapshots(r), fastPath(c, r), slowestGroup(r),
+	s.Add(slices.Concat(throughput(c, r), unavailable(r), atRisk(r), slowSnapshots(r), fastPath(c, r), slowestGroup(r),
 		doc.Labeled("Staleness", staleness(r)...), syncModel(c, r)))
 	s.Add(briefLatency(named)...)
 	s.Add(responseBySize(named)...)
@@ -60,7 +60,7 @@ func briefRun(named namedRun) doc.Section {
 	if !r.Covers(result.AspectCommits) { // The setup names the assumptions made about an external cluster.
 		s.Add(doc.Labeled("Setup", r.Setup...))
 	}
-	s.Add(timelineOnRequest(named))
+	s.Add(timelineOnRequest(named), briefLagChart(named))
 	s.Add(slices.Concat(livelocks(r), keptLogs(r), briefVerdict(named), health(r), warnings(r)))
 	return s
 }

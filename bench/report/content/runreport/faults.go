@@ -28,7 +28,7 @@ func wasApplied(f result.Fault) bool { return f.Skipped == "" }
 // faults describes the injected faults and how the cluster recovered.
 func faults(r *result.Run) []doc.Block {
 	out := append(faultTable(r, listed), faultNotes(r)...)
-	facts := unavailable(r)
+	facts := append(unavailable(r), atRisk(r)...)
 	if wait := longestWait(r); wait != "" {
 		facts.Add("Worst wait", wait+": the longest response time; the clients of a failed replica can wait while others are served")
 	}
@@ -48,7 +48,7 @@ func faultTable(r *result.Run, limit int) []doc.Block {
 }
 
 // faultNotes names the faults that were skipped and the replicas that a fault stopped, and says how long
-// restarted replicas took to catch up.
+// replicas took to catch up.
 func faultNotes(r *result.Run) (out []doc.Block) {
 	injected := applied(r)
 	var skipped lists.Groups[string, result.Fault] // by their description
@@ -81,10 +81,7 @@ func faultNotes(r *result.Run) (out []doc.Block) {
 	if text := heldSyncs(r.Faults); text != "" {
 		out = append(out, doc.Note(text))
 	}
-	if f, known := values.Of(r, "restart.catch_up"); known {
-		out = append(out, doc.Note("the longest catch-up of a restarted replica took "+wording.Time(f)))
-	}
-	return out
+	return append(out, recoveryNotes(r)...)
 }
 
 // heldSyncs says how much the power losses of programs discarded, or returns "" if there were none.

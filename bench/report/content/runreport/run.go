@@ -112,7 +112,9 @@ func run(named namedRun) doc.Section {
 	s.Add(slowMoments(named)...)
 	s.Add(endpoints(r)...)
 	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))
-	s.Add(overTime(named), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
+	s.Add(overTime(named))
+	s.Add(lagTables(r)...)
+	s.Add(lagChart(named), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
 	return s
 }
 

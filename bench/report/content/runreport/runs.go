@@ -85,11 +85,12 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	add("Capacity", searched.Figure(), searched.Table())
 	addEvents := func() {
 		add("Over time", timeFigures(runs)...)
+		add("Lag", lagChart(runs...))
 		add("Periods", periodsOfRuns(runs)...)
 		add("Failures", failures(runs)...)
 	}
 	eventful := slices.ContainsFunc(runs, func(r namedRun) bool {
-		return applied(r.Run)+len(r.Operations) > 0 || r.file.config.RateTrace != nil
+		return applied(r.Run)+len(r.Operations) > 0 || r.file.config.RateTrace != nil || lagIsNotable(r.Run)
 	})
 	if eventful {
 		addEvents()
@@ -247,6 +248,7 @@ func runDetails(r *namedRun) doc.Section {
 	s.Add(latency(c, r.Run)...)
 	s.Add(slowMoments(*r)...)
 	s.Add(groupTables(r.Run)...)
+	s.Add(lagTables(r.Run)...)
 	s.Add(slices.Concat(doc.Only[doc.Facts](faults(r.Run))...))
 	s.Add(costs(c, &r.file.Environment, r.Run))
 	return s

@@ -1,0 +1,75 @@
+package collect
+
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// obstacles describes what kept the voters from forming a quorum at one time.
+type obstacles struct {
+	voters []smr.NodeID
+	quorum int
+
+	down    map[smr.NodeID]bool // crashed, paused, stopped or without a log
+	stalled map[smr.NodeID]bool // its disk completes no write
+	cut     map[fault.Link]bool
+}
+
+// obstaclesAt returns the obstacles at a time since the start of the measured period.
+func (r *Run) obstaclesAt(at smr.Time) obstacles {
+	voters := measure.VotersAt(r.memberships(), r.From+at)
+	o := obstacles{
+		voters: lists.Filter(cluster.Members(len(r.Replicas)), voters.Has), quorum: max(voters.Q1, voters.Q2),
+		down: map[smr.NodeID]bool{}, stalled: map[smr.NodeID]bool{}, cut: map[fault.Link]bool{},
+	}
+	for _, s := range r.Faults {
+		if s.Record.Skipped != "" || smr.Time(s.Record.At) > at || s.Until <= at {
+			continue
+		}
+		impact := s.Action.Fault.Verb.Impact()
+		for _, id := range s.Effect.Nodes {
+			switch impact {
+			case fault.Kills, fault.Suspends:
+				o.down[id] = true
+			case fault.BlocksWrites:
+				o.stalled[id] = true
+			}
+		}
+		if s.Action.Fault.Silences() {
+			for _, l := range s.Effect.Links {
+				o.cut[l] = true
+			}
+		}
+	}
+	for _, s := range r.Outcome.Stops {
+		if s.At <= r.From+at && !r.restarted(s, r.From+at) {
+			o.down[s.Node] = true
+		}
+	}
+	for _, back := range r.Outcome.Restarts {
+		if back.Lost && back.At <= r.From+at { // A replica that has lost its log no longer votes.
+			o.down[back.Node] = true
+		}
+	}
+	return o
+}
+
+// reachesQuorum reports whether a replica could exchange messages with a quorum.
+func (o *obstacles) reachesQuorum(id smr.NodeID) bool {
+	reaches := func(other smr.NodeID) bool {
+		return !o.down[other] && !o.cut[fault.Link{From: id, To: other}] && !o.cut[fault.Link{From: other, To: id}]
+	}
+	return !o.down[id] && lists.Count(o.voters, reaches) >= o.quorum
+}
+
+// restarted reports whether a replica that stopped came back before an instant.
+func (r *Run) restarted(s cluster.Stop, before smr.Time) bool {
+	return slices.ContainsFunc(r.Outcome.Restarts, func(back cluster.Restart) bool {
+		return back.Node == s.Node && back.At >= s.At && back.At <= before
+	})
+}

@@ -1,0 +1,18 @@
+// Package lag measures how far each replica is behind the others. docs/metrics.md defines the figures.
+//
+// A [Log] holds samples of what each replica has applied. [Analyze] turns them into two curves: the most entries that
+// any replica had applied by each time, and the most that a quorum had. Both are interpolated between samples.
+//
+// The lag of a replica is measured against the first curve, but whether it is current is decided against the second.
+// On full links, all followers learn of each commit late, although they hold the entries. Their lag is then high, but
+// a failure would cost no more time than usual.
+//
+// # Replicas that keep falling behind
+//
+// The test looks at the last span in which a voter was in service but not current. That span must last until the end
+// of the run, and it begins no earlier than the first progress of the voter after its last recovery. The mean lag must
+// rise from each quarter of the span to the next, and the number of entries that it lacks must not fall at the end.
+//
+// A leader sends a snapshot to a follower whose entries it has discarded. That lowers the lag of a follower which is
+// still too slow, so the test adds the amount back, and ignores a short time in which the follower is then current.
+package lag

@@ -1,0 +1,210 @@
+package runreport
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+const (
+	// notableLag is the lag from which a run without faults or operations reports its time at risk. A busy machine or
+	// a lost packet causes shorter ones.
+	notableLag = int64(time.Second)
+	// mostCurves is the number of replicas that a chart of lag can tell apart.
+	mostCurves = 7
+)
+
+// lagIsNotable reports whether a run was at risk for a reason that its reader should know.
+func lagIsNotable(r *result.Run) bool {
+	l := r.Lag
+	if l == nil {
+		return false
+	}
+	disturbed := applied(r)+len(r.Operations) > 0
+	farBehind := l.Max != nil && *l.Max >= notableLag
+	return l.AtRisk > 0 && (disturbed || farBehind) || len(l.FallingBehind()) > 0
+}
+
+// atRisk returns the time at risk, or nil if it is not notable.
+func atRisk(r *result.Run) doc.Facts {
+	if !lagIsNotable(r) || r.Lag.AtRisk == 0 {
+		return nil
+	}
+	return doc.Labeled("At risk", doc.Duration(float64(r.Lag.AtRisk))+
+		": the time in which one more failure would have left no quorum of current replicas")
+}
+
+// recoveryEvents names the causes of recoveries.
+var recoveryEvents = map[result.RecoveryCause]string{
+	result.AfterRestart: "its restart", result.AfterHealing: "the healing", result.AfterJoining: "it joined",
+}
+
+// withoutState qualifies the time of a catch-up.
+const withoutState = ", but that was a snapshot without state; --keys, --size and --read-ratio 0% give it a size"
+
+// recoveryNotes says how long replicas took to catch up and to be current. Of many recoveries, it has the longest.
+func recoveryNotes(r *result.Run) (notes []doc.Block) {
+	var all []result.LagRecovery
+	if r.Lag != nil {
+		all = r.Lag.Recoveries
+	}
+	qualifier := withoutState
+	if f, known := values.Of(r, "restart.catch_up"); known {
+		text := "the longest catch-up of a restarted replica took " + wording.Time(f)
+		if restoredWithoutState(r, all) {
+			text, qualifier = text+qualifier, ""
+		}
+		notes = append(notes, doc.Note(text))
+	}
+	shown, among := all, ""
+	if len(all) > few {
+		byLength := func(a, b result.LagRecovery) int { return cmp.Compare(a.Took, b.Took) }
+		shown = []result.LagRecovery{slices.MaxFunc(all, byLength)}
+		among = fmt.Sprintf(" (the longest of %d recoveries)", len(all))
+	}
+	for _, recovery := range shown {
+		state := "was current"
+		if recovery.AtLeast {
+			state = "was still not current"
+		}
+		text := fmt.Sprintf("%v %s %s after %s at %s%s", smr.NodeID(recovery.Node), state, timeToRecover(r, recovery),
+			recoveryEvents[recovery.Cause], doc.Seconds(recovery.At), among)
+		if recovery.Stateless && !recovery.AtLeast {
+			text, qualifier = text+qualifier, ""
+		}
+		notes = append(notes, doc.Note(text))
+	}
+	return notes
+}
+
+// timeToRecover formats the length of a recovery, which is known only to within one sample.
+func timeToRecover(r *result.Run, recovery result.LagRecovery) string {
+	if !recovery.AtLeast && recovery.Took <= r.Lag.Resolution {
+		return "at most " + doc.Short(r.Lag.Resolution)
+	}
+	return doc.Duration(float64(recovery.Took))
+}
+
+// restoredWithoutState reports whether the longest catch-up after a restart installed a snapshot without state.
+func restoredWithoutState(r *result.Run, recoveries []result.LagRecovery) bool {
+	longest := slices.MaxFunc(r.Totals.Recoveries, func(a, b result.Recovery) int { return cmp.Compare(a.CatchUp, b.CatchUp) })
+	return slices.ContainsFunc(recoveries, func(recovery result.LagRecovery) bool {
+		return recovery.Stateless && recovery.Node == longest.Node && recovery.At == longest.At
+	})
+}
+
+// lagTables returns a table with a row for each replica, and one of the recoveries if the notes do not list them all.
+func lagTables(r *result.Run) []doc.Block {
+	l := r.Lag
+	if l == nil {
+		return nil
+	}
+	t := &doc.Table{Title: "Lag", Columns: []doc.Column{
+		{}, {Name: "max"}, {Name: "end"}, {Name: "growth per second"}, {Name: "not current"},
+	}}
+	for _, replica := range l.Replicas {
+		name := smr.NodeID(replica.Node).String()
+		if replica.Learner {
+			name += " (learner)"
+		}
+		highest := doc.Time(replica.Max)
+		highest.AtLeast = replica.MaxAtLeast
+		var growth doc.Cell
+		if g := replica.Growth; g != nil {
+			growth = doc.Time(new(int64(g.Rate * float64(time.Second))))
+		}
+		t.Rows = append(t.Rows, []doc.Cell{doc.Words(name), highest, doc.Time(replica.End), growth, doc.Time(&replica.NotCurrent)})
+	}
+	t.Compact()
+	blocks := []doc.Block{t, doc.Note(fmt.Sprintf("lag has a resolution of %s; a current replica trails the quorum by at most %s",
+		doc.Duration(float64(l.Resolution)), doc.Duration(float64(l.Allowance))))}
+	if len(l.Recoveries) <= few {
+		return blocks
+	}
+	recoveries := &doc.Table{Title: "Recoveries", Columns: []doc.Column{{}, {Name: "at"}, {Name: "current after"}}}
+	for _, recovery := range l.Recoveries[:min(len(l.Recoveries), listed)] {
+		took := doc.Time(&recovery.Took)
+		took.AtLeast = recovery.AtLeast
+		name := fmt.Sprintf("%v, %s", smr.NodeID(recovery.Node), recovery.Cause)
+		recoveries.Rows = append(recoveries.Rows, []doc.Cell{doc.Words(name), {Value: float64(recovery.At), Unit: doc.Instant}, took})
+	}
+	return append(blocks, recoveries, notShown(len(l.Recoveries)-len(recoveries.Rows)))
+}
+
+// lagChart plots the lag of each replica over time, with one panel per run. It returns nil if no run has enough samples.
+func lagChart(runs ...namedRun) *doc.Figure {
+	f := &doc.Figure{
+		Title: "Lag over time", Extra: true, Key: "A line is interrupted while its replica is not running.",
+		X: doc.Axis{Title: "time since the start of the measured period", Unit: doc.Instant},
+	}
+	f.Caption = "The highest lag of each replica in each interval. " + f.Key
+	for _, r := range runs {
+		events := timeline(r.Run)
+		if r.Lag == nil || events == nil {
+			continue
+		}
+		p := doc.Panel{Y: doc.Axis{Title: "lag", Unit: doc.Nanoseconds}, Curves: lagCurves(r.Lag)}
+		if len(runs) > 1 {
+			p.Title = r.name
+		}
+		p.Lanes = lists.Filter(events.Lanes, func(l doc.Lane) bool {
+			isFault := func(f result.Fault) bool { return f.Action == l.Name }
+			return l.Name == "operation" || slices.ContainsFunc(r.Faults, isFault)
+		})
+		if len(r.Lag.Risks) > 0 {
+			p.Lanes = append(p.Lanes, doc.Lane{Name: "at risk", Bar: true, Spans: lists.Map(r.Lag.Risks, riskSpan)})
+		}
+		f.Panels = append(f.Panels, p)
+		f.X.To = max(f.X.To, float64(r.Measured))
+		f.Extra = f.Extra && !lagIsNotable(r.Run)
+	}
+	switch len(f.Panels) {
+	case 0:
+		return nil
+	case 1: // A terminal draws only the lanes of the whole figure.
+		f.Lanes, f.Panels[0].Lanes = f.Panels[0].Lanes, nil
+	}
+	return f
+}
+
+func riskSpan(s result.LagSpan) doc.Span {
+	text := doc.Seconds(s.From) + " to " + doc.Seconds(s.Until)
+	return doc.Span{From: float64(s.From), To: float64(s.Until), Sign: '!', Name: "one more failure would leave no current quorum", Text: text}
+}
+
+// lagCurves returns the curves of the replicas with the highest lag, in the order of their IDs.
+func lagCurves(l *result.Lag) []doc.Curve {
+	replicas := lists.Filter(l.Replicas, func(r result.ReplicaLag) bool { return r.Max != nil })
+	slices.SortStableFunc(replicas, func(a, b result.ReplicaLag) int { return cmp.Compare(*b.Max, *a.Max) })
+	replicas = replicas[:min(len(replicas), mostCurves)]
+	slices.SortFunc(replicas, func(a, b result.ReplicaLag) int { return cmp.Compare(a.Node, b.Node) })
+	return lists.Map(replicas, func(r result.ReplicaLag) doc.Curve {
+		curve := doc.Curve{Name: smr.NodeID(r.Node).String()}
+		for i, lag := range r.Series {
+			y := math.NaN()
+			if lag != nil {
+				y = float64(*lag)
+			}
+			curve.X, curve.Y = append(curve.X, float64(int64(i)*l.Step)), append(curve.Y, y)
+		}
+		return curve
+	})
+}
+
+// briefLagChart is like [lagChart], but a terminal draws it unasked only if a replica keeps falling behind.
+func briefLagChart(r namedRun) *doc.Figure {
+	f := lagChart(r)
+	if f != nil {
+		f.Extra = !r.has(result.FindingLaggingReplica)
+	}
+	return f
+}

@@ -1,0 +1,90 @@
+package finding
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// laggingReplica finds the voter that falls behind fastest. Its value is the growth of its lag in one second.
+func laggingReplica(c *config.Config, r *result.Run) []Finding {
+	all := r.Lag.FallingBehind()
+	if len(all) == 0 {
+		return nil
+	}
+	worst := slices.MaxFunc(all, func(a, b result.ReplicaLag) int { return cmp.Compare(a.Growth.Rate, b.Growth.Rate) })
+	f := Finding{Metrics: []string{"lag.end"}, From: worst.Growth.From}
+	f.Value = values.Figure{Value: worst.Growth.Rate * float64(time.Second)}
+	f.Subject = replicaName(c, worst.Node)
+	if worst.Growth.Reset {
+		f.Detail = " between snapshots"
+	} else if worst.End != nil {
+		f.Detail = ", and was " + doc.Duration(float64(*worst.End)) + " at the end"
+	}
+	if limit := worst.Growth.Limit; limit != nil {
+		f.Detail += "; it is limited by " + LimitOfReplica(limit)
+	}
+	others := lists.Filter(all, func(other result.ReplicaLag) bool { return other.Node != worst.Node })
+	if len(others) > 0 {
+		names := lists.Map(others, func(other result.ReplicaLag) string { return replicaName(c, other.Node) })
+		f.Detail += "; the lag of " + doc.And(names) + " grows too"
+	}
+	return []Finding{f}
+}
+
+func laggingReplicaText(f Finding) string {
+	return fmt.Sprintf("replica %s keeps falling behind: its lag grows by %s per second%s", f.Subject, timeText(f.Value), f.Detail)
+}
+
+// replicaName returns the name of a replica, with its region if it has one.
+func replicaName(c *config.Config, node uint32) string {
+	name := smr.NodeID(node).String()
+	if regions := c.NodeRegions(); int(node) <= len(regions) && regions[node-1] != "" {
+		name += " in " + regions[node-1]
+	}
+	return name
+}
+
+// resourcesOfReplica names the resources of [result.Growth.Limit].
+var resourcesOfReplica = map[result.Resource]string{
+	result.ResourceCPU:              "its CPU",
+	result.ResourceInterface:        "its network interface",
+	result.ResourceDisk:             "its disk",
+	result.ResourceLink:             "its link",
+	result.ResourceTCPCongestion:    "TCP's congestion control",
+	result.ResourceTCPSendBuffer:    "TCP's send buffer",
+	result.ResourceTCPReceiveWindow: "TCP's receive window",
+}
+
+// LimitOfReplica names a [result.Growth.Limit], with its evidence.
+func LimitOfReplica(b *result.Bottleneck) string {
+	name := cmp.Or(resourcesOfReplica[b.Resource], string(b.Resource))
+	if b.Resource.IsTCP() {
+		return fmt.Sprintf("%s (data waited %.0f%% of the time)", name, 100*b.Busy)
+	}
+	return fmt.Sprintf("%s (%.0f%% busy)", name, 100*b.Busy)
+}
+
+// waitedForCatchUp returns a clause if the longest gap that overlaps a time lasted because the quorum needed a replica
+// that was behind. Otherwise it returns "".
+func waitedForCatchUp(r *result.Run, from, until int64) string {
+	var longest result.Gap
+	for _, g := range r.Gaps {
+		if g.From < until && from < g.Until && g.Length() > longest.Length() {
+			longest = g
+		}
+	}
+	node := r.Lag.WaitedFor(longest.From, min(longest.Until, r.Measured))
+	if node == 0 {
+		return ""
+	}
+	return fmt.Sprintf(", because commits waited for %v to catch up", smr.NodeID(node))
+}

@@ -1,0 +1,73 @@
+package main
+
+import "testing"
+
+// slowFollower gives n3 half of the load.
+const slowFollower = "--leader 1 --rate 2k/s --size 1KiB --fault 'slow 1MB/s node 1 -> node 3 at 1s' "
+
+// TestReportsOfLag checks what reports say about replicas that are behind, and about the causes of their outages.
+func TestReportsOfLag(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates for about a second or more")
+	}
+	const restart = "--rate 5k/s --size 1KiB --bandwidth 100Mbit/s -d 11s --fault 'crash follower at 1s for 5s' "
+	for name, c := range map[string]struct {
+		flags       string
+		want, wrong []string
+	}{
+		"healthy": {"--rate 500/s -d 1s", nil, []string{"AT RISK", "LAG", "current"}},
+		"slow link": {slowFollower + "-d 20s", []string{
+			`^Replica n3 keeps falling behind: its lag grows by 5\d\dms per second, and was 10\.\ds at the end; it is limited by its link`,
+			`AT RISK 18\.\ds`, `LAG OVER TIME`, `slow >=+ at risk !+`,
+		}, nil},
+		"quorum needs the slow link": {slowFollower + "-d 30s --fault 'crash node 2 at 10s'", []string{
+			`for 10\.\ds, because commits waited for n3 to catch up`, `BOTTLENECK the leader's link`,
+		}, []string{"livelock", "--window"}},
+		"run ends in that wait": {slowFollower + "-d 12s --fault 'crash node 2 at 8s'", []string{
+			`an outage had not ended, because commits waited for n3 to catch up`,
+		}, []string{"livelock"}},
+		"lossy region": {"--topology 'a b 20ms; a c 70ms; b c 80ms' --packets cubic --loss 0.5% --size 2KiB --rate 300/s -d 30s",
+			[]string{`^Replica n3 in c keeps falling behind.* limited by TCP's congestion control`}, nil},
+		"empty snapshot": {restart, []string{
+			`took 1\d\dms, but that was a snapshot without state; --keys, --size and --read-ratio 0% give it a size`,
+		}, nil},
+		"catch-up from the log": {restart + "--retain 64MiB", []string{
+			`took 2\.\d+s\) \(n2 was current 3\.[5-8]\ds after its restart at 6.00s`,
+		}, []string{"snapshot", "falling behind"}},
+		"failure during the catch-up": {restart + "--retain 64MiB --fault 'crash node 1 at 8300ms'", []string{
+			`for [89]\d\dms, because commits waited for n2 to catch up`,
+		}, nil},
+		"new member": {"--keys 100000 --size 1000B --read-ratio 0% --rate 500/s --bandwidth 200Mbit/s --leader 1 -d 6s " +
+			"--fault 'crash node 3 at 500ms; replace node 3 at 1s'",
+			[]string{`kept up with the offered rate \(a link was 2% busy\)`, `n4 was current 4\.\d+s after it joined`},
+			[]string{"little or no room", "without state"}},
+		"catch-up on a modelled interface": {"--cost epyc --keys 100000 --size 1000B --read-ratio 0% --rate 500/s -d 2s " +
+			"--fault 'add node 4 at 500ms'", []string{`kept up with the offered rate`}, []string{"little or no room"}},
+		"table": {"--rate 500/s -d 1s --verbose", []string{`LAG max end not current n1 \S+ \S+ 0 n2 \S+ \S+ 0 n3`}, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := runLine(t, 0, "run --quiet "+c.flags)
+			for _, pattern := range c.want {
+				mustMatch(t, text, pattern)
+			}
+			lacks(t, text, c.wrong...)
+		})
+	}
+}
+
+func TestLagInLimitsAndExperiments(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates for about a second or more")
+	}
+	const flags = " --quiet -d 3s " + slowFollower
+	runLine(t, 99, "run --threshold 'lag.max<=500ms'"+flags, "lag.max<=500ms, found 1.0")
+	runLine(t, 99, "run --threshold 'at_risk@after<=1s'"+flags, "at_risk@after<=1s, found 1.8")
+	runLine(t, 0, "run --threshold 'lag.max@before<=10ms' --threshold 'lag.end<=2s'"+flags, "lag grows with the length")
+	runLine(t, 0, "compare raft:size=1KiB raft:size=100B --pairs 6 --metrics lag.max --quiet -d 3s --leader 1 --rate 2k/s "+
+		"--fault 'slow 1MB/s node 1 -> node 3 at 1s'", "keeps falling behind", "lag.max")
+
+	const search = "sweep --quiet -d 3s --leader 1 --size 1KiB --fault 'slow 1MB/s node 1 -> node 3 at 0s' --repeat 1 " +
+		"--precision 10% --over rate=500/s..2k/s --find-max "
+	runLine(t, 0, search+"'p50<=10ms'", "keeps falling behind")
+	mustMatch(t, runLine(t, 0, search+"'lag.max<=100ms'"), `[89]\d\d/s`)
+}
