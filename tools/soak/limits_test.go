@@ -62,7 +62,9 @@ func TestDefaultSoakFitsHalfAnHour(t *testing.T) {
 	}
 	var sum time.Duration
 	for _, next := range shards {
-		sum += next.nominalTime()
+		if !next.part.mostlyWaits() {
+			sum += next.nominalTime()
+		}
 	}
 	if elapsed := sum / cpus; elapsed > 30*time.Minute {
 		t.Errorf("the default soak takes %v on %d CPUs; give some parts fewer seeds", elapsed, cpus)

@@ -13,6 +13,9 @@ type part struct {
 	long      bool   // it belongs to the long soak
 }
 
+// mostlyWaits reports whether the part's runs are in real time, so that it needs little of a CPU.
+func (p part) mostlyWaits() bool { return p.dir == peersTests && p.name != "capabilities/sim" }
+
 // A row defines a part of both the default and the long soak.
 type row struct {
 	name, dir, test, flags  string
@@ -23,6 +26,7 @@ type row struct {
 const (
 	systemTests = "bench/internal/systemtest"
 	swarmTests  = "bench/experiment/swarm"
+	peersTests  = "cmd/consbench-peers"
 
 	sampleFlags     = "-sample.shard -sample.first {first} -sample.seeds {seeds}"
 	smrtestFlags    = "-smrtest.first {first} -smrtest.seeds {seeds}"
@@ -46,12 +50,12 @@ func allRows() []row {
 	var rows []row
 	for _, p := range builtin.Protocols() {
 		test := "TestLongSearch/" + p.Name
-		rows = append(rows, row{"check/" + p.Name, swarmTests, test, sampleFlags, 5000, 100_000, 3000})
+		rows = append(rows, row{"check/" + p.Name, swarmTests, test, sampleFlags, 7000, 100_000, 3000})
 	}
 	rows = append(rows, row{"check/rare-probes", swarmTests, "TestRareProbes", "", 1, 1, 1})
 	for _, backend := range []string{"sim", "live", "library", "exec", "servers"} {
 		test := "TestCapabilities/" + backend + "-.*"
-		rows = append(rows, row{"capabilities/" + backend, "cmd/consbench-peers", test, "-capabilities.all", 1, 1, 1})
+		rows = append(rows, row{"capabilities/" + backend, peersTests, test, "-capabilities.all", 1, 1, 1})
 	}
 	return append(rows, []row{
 		{"flow/overload", systemTests, "TestFlowOverload", sampleFlags, 150, 2000, 125},
@@ -77,11 +81,11 @@ func allRows() []row {
 		{"slowness/clients", systemTests, "TestLongSlownessClients", sampleFlags, 200, 2000, 200},
 		{"slowness/groups", systemTests, "TestLongSlownessWithGroups", sampleFlags, 200, 2000, 500},
 
-		{"cores/raft", "raft", "TestConformance", smrtestFlags, 1000, 5000, 625},
-		{"cores/multipaxos", "paxos/internal/multi", "TestMultiConformance", smrtestFlags, 1000, 5000, 625},
-		{"cores/paxos", "paxos/internal/basic", "TestBasicConformance", smrtestFlags, 1000, 5000, 625},
-		{"cores/mencius", "paxos/mencius", "TestConformance", smrtestFlags, 1000, 5000, 625},
-		{"cores/epaxos", "paxos/epaxos", "TestConformance", smrtestFlags, 1000, 5000, 625},
+		{"cores/raft", "raft", "TestConformance", smrtestFlags, 1500, 5000, 1000},
+		{"cores/multipaxos", "paxos/internal/multi", "TestMultiConformance", smrtestFlags, 1500, 5000, 1000},
+		{"cores/paxos", "paxos/internal/basic", "TestBasicConformance", smrtestFlags, 1500, 5000, 1000},
+		{"cores/mencius", "paxos/mencius", "TestConformance", smrtestFlags, 1500, 5000, 1000},
+		{"cores/epaxos", "paxos/epaxos", "TestConformance", smrtestFlags, 1500, 5000, 1000},
 
 		{"operations", systemTests, "TestOperationsNeedEvidence", sampleFlags, 500, 2000, 1000},
 		{"groups/faults", systemTests, "TestGroupsSurviveFaults", sampleFlags, 300, 1000, 250},

@@ -30,6 +30,7 @@ type soak struct {
 
 	out      io.Writer // receives the summary
 	progress io.Writer
+	mu       sync.Mutex // guards the schedules and progress while shards run
 }
 
 // binary is the compiled tests of one package.
@@ -117,29 +118,38 @@ func (s *soak) plan(binaries map[string]binary) ([]*shard, error) {
 	return shards, nil
 }
 
-// runMissing runs the shards without a result until the time is up. A failed shard does not stop it.
+// runMissing runs the shards without a result until the time is up. A failed shard does not stop it. The parts that
+// mostly wait run one after another in an additional job, so that they leave no CPU idle.
 func (s *soak) runMissing(ctx context.Context, shards []*shard, scratch string) error {
-	turns := newSchedule(shards)
-	missing := len(turns.waiting)
-	fmt.Fprintf(s.progress, "%d of %d shards have already run on this code\n", len(shards)-missing, len(shards))
+	finished := lists.Count(shards, (*shard).finished)
+	fmt.Fprintf(s.progress, "%d of %d shards have already run on this code\n", finished, len(shards))
+	waiting := lists.Filter(shards, func(next *shard) bool { return next.part.mostlyWaits() })
+	computing := lists.Filter(shards, func(next *shard) bool { return !next.part.mostlyWaits() })
+	queues, ctx := errgroup.WithContext(ctx)
+	queues.Go(func() error { return s.runQueue(ctx, newSchedule(computing), s.jobs, scratch) })
+	queues.Go(func() error { return s.runQueue(ctx, newSchedule(waiting), 1, scratch) })
+	return queues.Wait()
+}
+
+// runQueue runs the shards of a schedule, at most parallel at once.
+func (s *soak) runQueue(ctx context.Context, turns *schedule, parallel int, scratch string) error {
 	start := time.Now()
-	var mu sync.Mutex // guards turns and s.progress
 	jobs, ctx := errgroup.WithContext(ctx)
-	jobs.SetLimit(s.jobs)
-	for i := range missing {
+	jobs.SetLimit(parallel)
+	for i := range len(turns.waiting) {
 		jobs.Go(func() error {
 			timeIsUp := s.limit != 0 && time.Since(start) >= s.limit
 			if timeIsUp && i > 0 { // Every invocation makes progress.
 				return nil
 			}
-			mu.Lock()
+			s.mu.Lock()
 			next := turns.take()
-			mu.Unlock()
+			s.mu.Unlock()
 			if err := next.run(ctx, scratch); err != nil {
 				return fmt.Errorf("%v: %w", next, err)
 			}
-			mu.Lock()
-			defer mu.Unlock()
+			s.mu.Lock()
+			defer s.mu.Unlock()
 			turns.finish(next)
 			fmt.Fprintf(s.progress, "%v: %s (%.0f CPU-seconds)\n", next, cmp.Or(next.result.Failure, "ok"), next.result.CPU.Seconds())
 			return nil

@@ -59,7 +59,8 @@ func runFake(ctx context.Context, t *testing.T, s *soak, version byte) (string, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	shards, err := s.plan(map[string]binary{".": {path: path, hash: [32]byte{version}}})
+	self := binary{path: path, hash: [32]byte{version}}
+	shards, err := s.plan(map[string]binary{".": self, peersTests: self})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,6 +123,17 @@ func TestVerdicts(t *testing.T) {
 				t.Errorf("%s, %s: want %q and failure=%v, got error %v and:\n%s", c.part.name, invocation, c.want, c.fails, err, out)
 			}
 		}
+	}
+}
+
+func TestWaitingPartHasItsOwnJob(t *testing.T) {
+	live := fakePart("live", "")
+	live.dir = peersTests
+	// With a limit that has already passed, each queue runs one shard.
+	s := &soak{parts: []part{fakePart("a", ""), fakePart("b", ""), live}, dir: t.TempDir(), first: 1, jobs: 1, limit: -1}
+	const want = "a 8 of 450 8 0 incomplete b 0 of 450 0 - skipped live 8 of 450"
+	if out, err := runFake(t.Context(), t, s, 1); err != nil || !strings.Contains(out, want) {
+		t.Errorf("want %q, got error %v and:\n%s", want, err, out)
 	}
 }
 

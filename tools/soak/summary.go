@@ -12,7 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/support/sample"
 )
 
-// defaultLevel is the level of the binomial test of each share in the default soak. It judges about 100 shares, so
+// defaultLevel is the level of the binomial test of each share in the default soak. It judges under 100 shares, so
 // chance fails at most 1% of the soaks, even if the true rate of every share is at its limit.
 const defaultLevel = 0.0001
 
