@@ -118,7 +118,7 @@ func TestStoredScenario(t *testing.T) {
 	}
 	now := exported(t, path)
 	for _, line := range exported(t, was[0]) {
-		mayDiffer := []string{",allocs/", ",cpu/", ",heap.", ",heartbeats/", ",restart.catch_up,"} // The file lacks the last.
+		mayDiffer := []string{",allocs/", ",cpu/", ",heap.", ",heartbeats/", ",restart.catch_up,", ",lag.", ",at_risk,"} // The file lacks the last three.
 		other := slices.ContainsFunc(mayDiffer, func(metric string) bool { return strings.Contains(line, metric) })
 		if !other && !slices.Contains(now, line) {
 			t.Errorf("%s has %s, but the new run does not", was[0], line)

@@ -10,8 +10,11 @@
 // # Replicas that keep falling behind
 //
 // The test looks at the last span in which a voter was in service but not current. That span must last until the end
-// of the run, and it begins no earlier than the first progress of the voter after its last recovery. The mean lag must
-// rise from each quarter of the span to the next, and the number of entries that it lacks must not fall at the end.
+// of the run. The mean lag must rise from each quarter of the span to the next, and from each eighth unless it rises
+// by a second in all. The number of entries that the voter lacks must not fall at the end.
+//
+// The span begins after the voter's last recovery. If that did not finish, it begins with the recovery's first snapshot,
+// and the voter must make progress in its second half. One that makes none is probably receiving that snapshot.
 //
 // A leader sends a snapshot to a follower whose entries it has discarded. That lowers the lag of a follower which is
 // still too slow, so the test adds the amount back, and ignores a short time in which the follower is then current.

@@ -16,18 +16,23 @@ const (
 	sufficientGrowth = smr.Time(5 * time.Second)
 )
 
-// backlogNoise is the share by which the missing entries of a replica may fall by chance.
-const backlogNoise = 0.02
+const (
+	// largeGrowth is the least growth that counts although it was unsteady. Lost packets make a lag wander by less.
+	largeGrowth = smr.Time(time.Second)
+	// backlogNoise is the share by which the missing entries of a replica may fall by chance.
+	backlogNoise = 0.02
+)
 
 // growth returns how fast a voter keeps falling behind, or nil if it does not. See the package comment.
 func (a *Analysis) growth(node int, recoveries []result.LagRecovery) *result.Growth {
-	first := a.finalDelay(node, a.afterRecovery(node, recoveries))
+	earliest, recovering := a.afterRecovery(node, recoveries)
+	first := a.finalDelay(node, earliest)
 	if first == len(a.log.times) {
 		return nil
 	}
 	from := a.log.times[first]
 	needed := min(max((a.options.Length-a.lastChange(node))/4, shortestGrowth), sufficientGrowth)
-	const parts = 8 // of which the last two show whether the replica has begun to catch up
+	const parts = 8
 	if a.options.Length-from < needed || len(a.log.times)-first < parts {
 		return nil
 	}
@@ -42,11 +47,15 @@ func (a *Analysis) growth(node int, recoveries []result.LagRecovery) *result.Gro
 		lags = append(lags, float64(own.lag))
 		missing = append(missing, float64(a.frontier[k].entries-own.furthest))
 	}
-	quarters := means(withoutDrops(lags, installs), 4)
-	for i := 1; i < len(quarters); i++ {
-		if quarters[i]-quarters[i-1] < float64(a.allowance)/4 {
-			return nil
-		}
+	unreset := withoutDrops(lags, installs)
+	quarters, step := means(unreset, 4), float64(a.allowance)/4
+	isLarge := quarters[3]-quarters[0] >= float64(largeGrowth)
+	if !rises(quarters, step) || !isLarge && !rises(means(unreset, parts), step) {
+		return nil
+	}
+	last, middle := len(a.log.times)-1, first+len(lags)/2
+	if awaitsSnapshot := a.statesOf(last)[node].furthest == a.statesOf(middle)[node].furthest; recovering && awaitsSnapshot {
+		return nil
 	}
 	// When the load falls, the lag keeps growing until the replica has applied the entries of the higher load.
 	backlog := means(withoutDrops(missing, installs), parts)
@@ -73,19 +82,34 @@ func withoutDrops(values []float64, indexes []int) []float64 {
 	return raised
 }
 
-// afterRecovery returns the first sample that can show whether a replica keeps up after its last recovery. That is the
-// one with its first progress, because its lag also grows while it receives the snapshot that will end it.
-func (a *Analysis) afterRecovery(node int, recoveries []result.LagRecovery) int {
+// afterRecovery returns the first sample that can show whether a replica keeps up after its last recovery. The first
+// snapshot belongs to the recovery, and the lag grows until it is installed. recovering is set if the replica has not
+// been current since.
+func (a *Analysis) afterRecovery(node int, recoveries []result.LagRecovery) (first int, recovering bool) {
 	if len(recoveries) == 0 {
-		return 0
+		return 0, false
 	}
-	k := max(a.firstAt(smr.Time(recoveries[len(recoveries)-1].At)), 1)
-	for ; k < len(a.log.times); k++ {
-		if own := a.statesOf(k)[node]; own.current || own.furthest > a.statesOf(k - 1)[node].furthest {
-			break
+	last := recoveries[len(recoveries)-1]
+	if !last.AtLeast {
+		return a.firstAt(smr.Time(last.At + last.Took)), false
+	}
+	first = a.firstAt(smr.Time(last.At))
+	for k := first; k < len(a.log.times); k++ {
+		if a.installed(node, k) {
+			return k, true
 		}
 	}
-	return k
+	return first, true
+}
+
+// rises reports whether each value exceeds the previous one by at least the given step.
+func rises(values []float64, step float64) bool {
+	for i := 1; i < len(values); i++ {
+		if values[i]-values[i-1] < step {
+			return false
+		}
+	}
+	return true
 }
 
 // finalDelay returns the sample from which a voter was in service but not current until the end of the run. It is not

@@ -154,6 +154,10 @@ func TestRecoveryIsNotFallingBehind(t *testing.T) {
 			c.Keys, c.KeyDistribution, c.Retain = 10_000, "uniform", 256<<10
 			c.Rate, c.Bandwidth, c.Faults = 500, 2e6, []string{"crash node 3 at 0s for 2s"}
 		},
+		"snapshot before the end": func(c *bench.Config) {
+			c.Keys, c.KeyDistribution, c.Retain = 5000, "uniform", 256<<10
+			c.Rate, c.Bandwidth, c.Faults = 500, 2e6, []string{"crash node 3 at 100ms for 1900ms"}
+		},
 		"lower load": func(c *bench.Config) {
 			c.Rate, c.Phases = 640, []string{"steady 1k/s for 3s", "steady 100/s for 2s"}
 			c.Faults = []string{"slow 500kB/s node 1 -> node 3 at 0s"}
