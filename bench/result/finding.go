@@ -17,6 +17,7 @@ const (
 	FindingUnscheduledOutage WarningCode = "unscheduled_outage" // there was an outage while no fault was in force
 	FindingOutage            WarningCode = "outage"             // a fault caused an outage
 	FindingSlowTakeover      WarningCode = "slow_takeover"      // a new leader first had to apply its backlog
+	FindingReplicaWasBehind  WarningCode = "replica_was_behind" // a voter fell behind for a while
 	FindingLastingChange     WarningCode = "lasting_change"     // a median improved, or rose moderately, until the end
 )
 
@@ -33,9 +34,10 @@ var findingSeverities = map[WarningCode]Severity{
 	FindingDegraded:          SeverityQualifies,
 	FindingNeedlessElections: SeverityQualifies,
 
-	FindingOutage:        SeverityMinor,
-	FindingSlowTakeover:  SeverityMinor,
-	FindingLastingChange: SeverityMinor,
+	FindingOutage:           SeverityMinor,
+	FindingSlowTakeover:     SeverityMinor,
+	FindingReplicaWasBehind: SeverityMinor,
+	FindingLastingChange:    SeverityMinor,
 }
 
 // Finding is a serious conclusion about a run that none of its warnings states.

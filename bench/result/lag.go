@@ -39,6 +39,9 @@ type ReplicaLag struct {
 	End        *int64 `json:"end_ns"`         // null unless it was a running member at the end
 	NotCurrent int64  `json:"not_current_ns"` // includes the time in which it was down
 
+	// Slipped is its highest lag as a voter in service that was neither current nor recovering, while others made progress.
+	Slipped int64 `json:"slipped_ns,omitempty"`
+
 	Series []*int64 `json:"series_ns"`        // its highest lag in each interval; null if it was not a running member
 	Growth *Growth  `json:"growth,omitempty"` // nil unless it is a voter that keeps falling behind
 }

@@ -18,7 +18,7 @@ func TestReportsOfLag(t *testing.T) {
 		"healthy": {"--rate 500/s -d 1s", nil, []string{"AT RISK", "LAG", "current"}},
 		"slow link": {slowFollower + "-d 20s", []string{
 			`^Replica n3 keeps falling behind: its lag grows by 5\d\dms per second, and was 10\.\ds at the end; it is limited by its link`,
-			`AT RISK 18\.\ds`, `LAG OVER TIME`, `slow >=+ at risk !+`,
+			`AT RISK 18\.\ds`, `LAG OVER TIME`, `slow >=+ risk !+`,
 		}, nil},
 		"quorum needs the slow link": {slowFollower + "-d 30s --fault 'crash node 2 at 10s'", []string{
 			`for 10\.\ds, because commits waited for n3 to catch up`, `BOTTLENECK the leader's link`,
@@ -43,6 +43,11 @@ func TestReportsOfLag(t *testing.T) {
 			[]string{"little or no room", "without state"}},
 		"catch-up on a modelled interface": {"--cost epyc --keys 100000 --size 1000B --read-ratio 0% --rate 500/s -d 2s " +
 			"--fault 'add node 4 at 500ms'", []string{`kept up with the offered rate`}, []string{"little or no room"}},
+		"new member without state": {"--rate 5k/s --retain 256KiB -d 2s --fault 'replace follower at 1s'",
+			[]string{`longest pause for clients was \S+ The new replica only had to receive a snapshot without state`}, nil},
+		"burst": {"--leader 1 --size 1KiB --rate-file 'every 3s: 500 2000 500' --fault 'slow 1MB/s node 1 -> node 3 at 0s'",
+			[]string{`^Throughput .* Replica n3 fell up to 3\.\d+s behind, and was 3\.\d+s behind at the end`}, []string{"keeps"}},
+		"long outage": {"--rate 500/s --election-timeout 2s-3s -d 6s --fault 'crash leader at 1s for 4s'", nil, []string{"behind"}},
 		"table": {"--rate 500/s -d 1s --verbose", []string{`LAG max end not current n1 \S+ \S+ 0 n2 \S+ \S+ 0 n3`}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -63,8 +68,8 @@ func TestLagInLimitsAndExperiments(t *testing.T) {
 	runLine(t, 99, "run --threshold 'lag.max<=500ms'"+flags, "lag.max<=500ms, found 1.0")
 	runLine(t, 99, "run --threshold 'at_risk@after<=1s'"+flags, "at_risk@after<=1s, found 1.8")
 	runLine(t, 0, "run --threshold 'lag.max@before<=10ms' --threshold 'lag.end<=2s'"+flags, "lag grows with the length")
-	runLine(t, 0, "compare raft:size=1KiB raft:size=100B --pairs 6 --metrics lag.max --quiet -d 3s --leader 1 --rate 2k/s "+
-		"--fault 'slow 1MB/s node 1 -> node 3 at 1s'", "keeps falling behind", "lag.max")
+	runLine(t, 0, "compare raft mencius --pairs 6 --quiet -d 3s --leader 1 --rate 2k/s --size 1KiB "+
+		"--fault 'slow 1MB/s node 1 -> node 3 at 1s'", "keeps falling behind", "lag.max", "at_risk")
 
 	const search = "sweep --quiet -d 3s --leader 1 --size 1KiB --fault 'slow 1MB/s node 1 -> node 3 at 0s' --repeat 1 " +
 		"--precision 10% --over rate=500/s..2k/s --find-max "

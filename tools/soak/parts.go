@@ -99,6 +99,7 @@ func allRows() []row {
 		{"measurements/random", "bench/internal/crosscheck", "TestMeasurements", crosscheckFlags, 2000, 20_000, 800},
 		{"measurements/groups", "bench/internal/crosscheck", "TestGroupMeasurements", sampleFlags, 600, 5000, 1000},
 		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 100, 1000, 100},
+		{"measurements/risk", systemTests, "TestRiskPredictsTheOutage", sampleFlags, 400, 2000, 1000},
 		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1, 1},
 		{"capacity", "bench/experiment/sweep", "TestCapacityOfDrawnSimulations", sampleFlags, 30, 200, 15},
 		{"peaks", "bench/experiment/sweep", "TestLongPeaksHold", sampleFlags, 25, 200, 8},

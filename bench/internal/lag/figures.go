@@ -30,6 +30,7 @@ func (a *Analysis) Result() *result.Lag {
 		recoveries := a.recoveries(node)
 		l.Recoveries = append(l.Recoveries, recoveries...)
 		if replica, wasMember := a.replica(node, step); wasMember {
+			replica.Slipped = int64(a.slipped(node, recoveries))
 			replica.Growth = a.growth(node, recoveries)
 			l.Replicas = append(l.Replicas, replica)
 		}

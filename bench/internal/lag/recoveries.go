@@ -33,6 +33,24 @@ func (a *Analysis) recoveries(node int) (all []result.LagRecovery) {
 	return all
 }
 
+// slipped returns [result.ReplicaLag.Slipped], given the replica's recoveries.
+func (a *Analysis) slipped(node int, recoveries []result.LagRecovery) (highest smr.Time) {
+	for k := 1; k < len(a.log.times); k++ {
+		now := int64(a.start(k))
+		for len(recoveries) > 0 && recoveries[0].At+recoveries[0].Took < now {
+			recoveries = recoveries[1:]
+		}
+		recovering := len(recoveries) > 0 && recoveries[0].At <= now
+		own := a.statesOf(k)[node]
+		isBehind := a.log.sample(k)[node].voter && own.inService && !own.current
+		// In an outage, the lag of a replica that lacks only the last commit grows too.
+		if progress := a.frontier[k].entries > a.frontier[k-1].entries; isBehind && progress && !recovering {
+			highest = max(highest, own.lag)
+		}
+	}
+	return highest
+}
+
 // healings maps the first sample after the end of each fault of a replica to the time of that end.
 func (a *Analysis) healings(node int) map[int]smr.Time {
 	ends := map[int]smr.Time{}

@@ -74,6 +74,9 @@ var kinds = []kind{
 		return fmt.Sprintf("the new leader, %s, was elected after %s, but then spent %s applying its backlog (%s)",
 			f.Subject, timeText(f.Before), timeText(f.Value), f.Detail)
 	}},
+	{result.FindingReplicaWasBehind, replicaWasBehind, func(f Finding) string {
+		return fmt.Sprintf("replica %s fell up to %s behind%s", f.Subject, timeText(f.Value), f.Detail)
+	}},
 	{result.FindingLastingChange, lastingChanges, changeText},
 }
 

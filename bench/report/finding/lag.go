@@ -29,6 +29,9 @@ func laggingReplica(c *config.Config, r *result.Run) []Finding {
 	} else if worst.End != nil {
 		f.Detail = ", and was " + doc.Duration(float64(*worst.End)) + " at the end"
 	}
+	if r.Groups != nil {
+		f.Detail += " (on average over its groups, so some are further behind)"
+	}
 	if limit := worst.Growth.Limit; limit != nil {
 		f.Detail += "; it is limited by " + LimitOfReplica(limit)
 	}
@@ -42,6 +45,33 @@ func laggingReplica(c *config.Config, r *result.Run) []Finding {
 
 func laggingReplicaText(f Finding) string {
 	return fmt.Sprintf("replica %s keeps falling behind: its lag grows by %s per second%s", f.Subject, timeText(f.Value), f.Detail)
+}
+
+// hasLaggingReplica reports whether a replica kept falling behind in some run of a side.
+func hasLaggingReplica(side result.Side) bool {
+	return slices.ContainsFunc(side.Samples, func(s result.Sample) bool {
+		return slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Code == result.FindingLaggingReplica })
+	})
+}
+
+// NotableLag is the lag from which a report mentions it. A busy machine or a lost packet causes shorter ones.
+const NotableLag = int64(time.Second)
+
+// replicaWasBehind finds the voter that fell furthest behind for a while, although nothing kept it from replicating.
+func replicaWasBehind(c *config.Config, r *result.Run) []Finding {
+	if r.Lag == nil || len(r.Lag.Replicas) == 0 || len(r.Lag.FallingBehind()) > 0 {
+		return nil
+	}
+	worst := slices.MaxFunc(r.Lag.Replicas, func(a, b result.ReplicaLag) int { return cmp.Compare(a.Slipped, b.Slipped) })
+	if worst.Slipped < NotableLag {
+		return nil
+	}
+	f := Finding{Metrics: []string{"lag.max"}}
+	f.Subject, f.Value = replicaName(c, worst.Node), values.Figure{Value: float64(worst.Slipped)}
+	if worst.End != nil && *worst.End >= NotableLag {
+		f.Detail = ", and was " + doc.Duration(float64(*worst.End)) + " behind at the end"
+	}
+	return []Finding{f}
 }
 
 // replicaName returns the name of a replica, with its region if it has one.

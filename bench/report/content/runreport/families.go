@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -137,7 +138,11 @@ func sideBySide(runs []namedRun) *doc.Table {
 		t.Title = "Medians"
 	}
 	reads := allHaveReads(runs)
-	for _, m := range measure.SideBySide() {
+	metrics := measure.SideBySide()
+	if slices.ContainsFunc(runs, func(r namedRun) bool { return lagIsNotable(r.Run) }) {
+		metrics = append(metrics, finding.MetricsNamed("lag.max", "at_risk")...)
+	}
+	for _, m := range metrics {
 		if reads && strings.HasSuffix(m.Name, "/commit") { // the costs per operation replace them
 			continue
 		}

@@ -9,19 +9,15 @@ import (
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-const (
-	// notableLag is the lag from which a run without faults or operations reports its time at risk. A busy machine or
-	// a lost packet causes shorter ones.
-	notableLag = int64(time.Second)
-	// mostCurves is the number of replicas that a chart of lag can tell apart.
-	mostCurves = 7
-)
+// mostCurves is the number of replicas that a chart of lag can tell apart.
+const mostCurves = 7
 
 // lagIsNotable reports whether a run was at risk for a reason that its reader should know.
 func lagIsNotable(r *result.Run) bool {
@@ -30,7 +26,7 @@ func lagIsNotable(r *result.Run) bool {
 		return false
 	}
 	disturbed := applied(r)+len(r.Operations) > 0
-	farBehind := l.Max != nil && *l.Max >= notableLag
+	farBehind := l.Max != nil && *l.Max >= finding.NotableLag
 	return l.AtRisk > 0 && (disturbed || farBehind) || len(l.FallingBehind()) > 0
 }
 
@@ -39,8 +35,11 @@ func atRisk(r *result.Run) doc.Facts {
 	if !lagIsNotable(r) || r.Lag.AtRisk == 0 {
 		return nil
 	}
-	return doc.Labeled("At risk", doc.Duration(float64(r.Lag.AtRisk))+
-		": the time in which one more failure would have left no quorum of current replicas")
+	text := doc.Duration(float64(r.Lag.AtRisk)) + ": the time in which one more failure would have left no quorum of current "
+	if r.Groups != nil {
+		return doc.Labeled("At risk", text+"nodes; a node that is behind in some groups can still be current in others")
+	}
+	return doc.Labeled("At risk", text+"replicas")
 }
 
 // recoveryEvents names the causes of recoveries.
@@ -49,7 +48,7 @@ var recoveryEvents = map[result.RecoveryCause]string{
 }
 
 // withoutState qualifies the time of a catch-up.
-const withoutState = ", but that was a snapshot without state; --keys, --size and --read-ratio 0% give it a size"
+const withoutState = "a snapshot without state; --keys, --size and --read-ratio 0% give it a size"
 
 // recoveryNotes says how long replicas took to catch up and to be current. Of many recoveries, it has the longest.
 func recoveryNotes(r *result.Run) (notes []doc.Block) {
@@ -57,7 +56,7 @@ func recoveryNotes(r *result.Run) (notes []doc.Block) {
 	if r.Lag != nil {
 		all = r.Lag.Recoveries
 	}
-	qualifier := withoutState
+	qualifier := ", but that was " + withoutState
 	if f, known := values.Of(r, "restart.catch_up"); known {
 		text := "the longest catch-up of a restarted replica took " + wording.Time(f)
 		if restoredWithoutState(r, all) {
@@ -78,12 +77,23 @@ func recoveryNotes(r *result.Run) (notes []doc.Block) {
 		}
 		text := fmt.Sprintf("%v %s %s after %s at %s%s", smr.NodeID(recovery.Node), state, timeToRecover(r, recovery),
 			recoveryEvents[recovery.Cause], doc.Seconds(recovery.At), among)
-		if recovery.Stateless && !recovery.AtLeast {
+		if recovery.Stateless && !recovery.AtLeast && recovery.Cause != result.AfterJoining { // The opening has that case.
 			text, qualifier = text+qualifier, ""
 		}
 		notes = append(notes, doc.Note(text))
 	}
 	return notes
+}
+
+// joinedWithoutState returns a sentence if a new member's catch-up was a snapshot without state, and otherwise "".
+func joinedWithoutState(r *result.Run) string {
+	applies := func(recovery result.LagRecovery) bool {
+		return recovery.Cause == result.AfterJoining && recovery.Stateless
+	}
+	if r.Lag == nil || !slices.ContainsFunc(r.Lag.Recoveries, applies) {
+		return ""
+	}
+	return "The new replica only had to receive " + withoutState + "."
 }
 
 // timeToRecover formats the length of a recovery, which is known only to within one sample.
@@ -143,8 +153,9 @@ func lagTables(r *result.Run) []doc.Block {
 // lagChart plots the lag of each replica over time, with one panel per run. It returns nil if no run has enough samples.
 func lagChart(runs ...namedRun) *doc.Figure {
 	f := &doc.Figure{
-		Title: "Lag over time", Extra: true, Key: "A line is interrupted while its replica is not running.",
-		X: doc.Axis{Title: "time since the start of the measured period", Unit: doc.Instant},
+		Title: "Lag over time", Extra: true,
+		Key: "A line is interrupted while its replica is not running. Shaded areas are faults, and a bar marks the time at risk.",
+		X:   doc.Axis{Title: "time since the start of the measured period", Unit: doc.Instant},
 	}
 	f.Caption = "The highest lag of each replica in each interval. " + f.Key
 	for _, r := range runs {
@@ -161,7 +172,7 @@ func lagChart(runs ...namedRun) *doc.Figure {
 			return l.Name == "operation" || slices.ContainsFunc(r.Faults, isFault)
 		})
 		if len(r.Lag.Risks) > 0 {
-			p.Lanes = append(p.Lanes, doc.Lane{Name: "at risk", Bar: true, Spans: lists.Map(r.Lag.Risks, riskSpan)})
+			p.Lanes = append(p.Lanes, doc.Lane{Name: "risk", Bar: true, Spans: lists.Map(r.Lag.Risks, riskSpan)})
 		}
 		f.Panels = append(f.Panels, p)
 		f.X.To = max(f.X.To, float64(r.Measured))
@@ -198,6 +209,14 @@ func lagCurves(l *result.Lag) []doc.Curve {
 		}
 		return curve
 	})
+}
+
+// lagOfRuns returns the section of a page about lag. The times at risk of several runs are in their side-by-side table.
+func lagOfRuns(runs []namedRun) []doc.Block {
+	if len(runs) == 1 {
+		return []doc.Block{atRisk(runs[0].Run), lagChart(runs...)}
+	}
+	return []doc.Block{lagChart(runs...)}
 }
 
 // briefLagChart is like [lagChart], but a terminal draws it unasked only if a replica keeps falling behind.

@@ -189,5 +189,5 @@ func findingOfOperations(r *result.Run) string {
 	if pause, known := values.Of(r, "operation.pause"); known {
 		text += ", and the longest pause for clients was " + wording.Time(pause) + inOneGroup(r)
 	}
-	return text + "."
+	return wording.Sentences(text+".", joinedWithoutState(r))
 }

@@ -85,7 +85,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	add("Capacity", searched.Figure(), searched.Table())
 	addEvents := func() {
 		add("Over time", timeFigures(runs)...)
-		add("Lag", lagChart(runs...))
+		add("Lag", lagOfRuns(runs)...)
 		add("Periods", periodsOfRuns(runs)...)
 		add("Failures", failures(runs)...)
 	}
