@@ -259,6 +259,9 @@ type Sample struct {
 	// Only a run with a topology has these fields.
 	Leaders []uint32       `json:"leaders,omitempty"` // the node that won each election, in order
 	Regions []RegionSample `json:"regions,omitempty"`
+
+	// EmptySnapshot is set if a replica caught up by a snapshot without state; see [LagRecovery.Stateless].
+	EmptySnapshot bool `json:"empty_snapshot,omitempty"`
 }
 
 // RegionStatistics are the statistics of the response time that a [RegionSample] holds.

@@ -1,6 +1,10 @@
 package result
 
-import "github.com/consbench/consbench/bench/support/lists"
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/support/lists"
+)
 
 // Codes of findings. A warning records what only the runner could observe, whereas a finding follows from the figures
 // of a run. Each code needs a row in findingSeverities, and docs/reading.md lists them too.
@@ -48,6 +52,11 @@ type Finding struct {
 
 // IsFinding reports whether c is the code of a finding, and not that of a warning.
 func (c WarningCode) IsFinding() bool { return findingSeverities[c] != "" }
+
+// Found reports whether the run of s had a serious finding with the given code.
+func (s *Sample) Found(code WarningCode) bool {
+	return slices.ContainsFunc(s.Findings, func(f Finding) bool { return f.Code == code })
+}
 
 // WithFindings returns findings in the form of warnings, followed by the given warnings.
 func WithFindings(findings []Finding, warnings []Warning) []Warning {

@@ -22,6 +22,7 @@ func TestReportsOfLag(t *testing.T) {
 		}, nil},
 		"quorum needs the slow link": {slowFollower + "-d 30s --fault 'crash node 2 at 10s'", []string{
 			`for 10\.\ds, because commits waited for n3 to catch up`, `BOTTLENECK the leader's link`,
+			`n3 fell up to 1\d\.\ds behind`,
 		}, []string{"livelock", "--window"}},
 		"run ends in that wait": {slowFollower + "-d 12s --fault 'crash node 2 at 8s'", []string{
 			`an outage had not ended, because commits waited for n3 to catch up`,
@@ -70,9 +71,12 @@ func TestLagInLimitsAndExperiments(t *testing.T) {
 	runLine(t, 0, "run --threshold 'lag.max@before<=10ms' --threshold 'lag.end<=2s'"+flags, "lag grows with the length")
 	runLine(t, 0, "compare raft mencius --pairs 6 --quiet -d 3s --leader 1 --rate 2k/s --size 1KiB "+
 		"--fault 'slow 1MB/s node 1 -> node 3 at 1s'", "keeps falling behind", "lag.max", "at_risk")
+	runLine(t, 0, "compare raft raft:retain=256KiB --pairs 6 --quiet --rate 2k/s -d 6s --bandwidth 1MB/s "+
+		"--fault 'crash follower at 0s for 2s'", "at_risk", "snapshot without state")
 
 	const search = "sweep --quiet -d 3s --leader 1 --size 1KiB --fault 'slow 1MB/s node 1 -> node 3 at 0s' --repeat 1 " +
 		"--precision 10% --over rate=500/s..2k/s --find-max "
 	runLine(t, 0, search+"'p50<=10ms'", "keeps falling behind")
-	mustMatch(t, runLine(t, 0, search+"'lag.max<=100ms'"), `[89]\d\d/s`)
+	// The link carries 930/s. A run of three seconds would stay within this limit at 1,400/s, and shows a growth of 10%.
+	mustMatch(t, runLine(t, 0, search+"'lag.max<=1s'"), `^raft meets lag.max<=1s (on average )?up to rate ([89]\d\d|1k)/s`)
 }

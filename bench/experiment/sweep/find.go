@@ -223,12 +223,25 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 			why = append(why, t.Metric.Name+" has no value"+tooFew(t.Metric, p))
 		case !figure(t.Metric, m).Meets(t):
 			why = append(why, t.Metric.Name+" "+show(t, m))
+		case limitsLag(t) && mostlyLags(p):
+			why = append(why, t.Metric.Name+" would miss in a longer run, because a replica keeps falling behind")
 		}
 	}
 	if p.Overload != "" {
 		why = append(why, p.Unsteadiness()+": "+p.Overload)
 	}
 	return strings.Join(why, ", ")
+}
+
+// limitsLag reports whether t sets a maximum for a figure that grows for as long as a replica falls behind.
+func limitsLag(t stat.Threshold) bool {
+	return !t.AtLeast && slices.Contains([]string{"lag.max", "lag.end", "at_risk"}, t.Metric.Name)
+}
+
+// mostlyLags reports whether a replica kept falling behind in most runs of p.
+func mostlyLags(p *result.SweepPoint) bool {
+	lagging := lists.Count(p.Samples, func(s result.SweepSample) bool { return s.Found(result.FindingLaggingReplica) })
+	return 2*lagging > p.Good
 }
 
 // tooFew explains why a point has no value for m, if m is a percentile that needs more commands.

@@ -42,6 +42,7 @@ const (
 	NotInterleaved                         // the sides' live runs were recorded at another time
 	StaleReads                             // the sides' reads are not linearizable
 	NoConflicts                            // the sides order only conflicting commands, and none conflict
+	EmptySnapshots                         // the sides' time at risk rests on snapshots without state
 	NotThrifty                             // three replicas of EPaxos meet conflicts; see [ThriftyMatters]
 	Pipes                                  // only these sides use pipes and JSON
 	OwnTimers                              // the sides ignore the run's timeouts
@@ -120,6 +121,10 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	sides(NotInterleaved, func(_ int, s *result.Side) bool { return !c.Exact && s.File != "" && len(s.Samples) > 0 })
 	sides(StaleReads, func(i int, s *result.Side) bool { return has(s, "stale_reads") || consistencyOf(&configs[i]) == Stale })
 	sides(NoConflicts, func(_ int, s *result.Side) bool { return s.NoConflicts })
+	showsRisk := cell(func(l *result.Line) bool { return l.Metric == "at_risk" })
+	sides(EmptySnapshots, func(_ int, s *result.Side) bool {
+		return showsRisk && slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return s.EmptySnapshot })
+	})
 	sides(NotThrifty, func(i int, s *result.Side) bool { return ThriftyMatters(&configs[i], s.Protocol) })
 	builtIn := slices.ContainsFunc(c.Sides, func(s result.Side) bool { return s.Good > 0 && !s.Hides(result.AspectInternals) })
 	sides(Pipes, func(_ int, s *result.Side) bool { return builtIn && s.Hides(result.AspectInternals) })

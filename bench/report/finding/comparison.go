@@ -498,7 +498,7 @@ func usualLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 	// These hold for all sides alike, so that no side lacks a row.
 	faults := slices.ContainsFunc(c.Sides, hadFaults)
 	nearest := anyNearest(c)
-	lagging := slices.ContainsFunc(c.Sides, hasLaggingReplica)
+	lagging := lagMatters(c)
 	clustered := slices.ContainsFunc(lists.Pointers(c.Sides), (*result.Side).Clustered)
 	lacksOutages := slices.ContainsFunc(c.Against, func(a result.Against) bool { return len(a.Lines) > 0 && !hasOutages(a) })
 	for i := range a.Lines {

@@ -3,6 +3,7 @@ package finding
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -29,9 +30,7 @@ func laggingReplica(c *config.Config, r *result.Run) []Finding {
 	} else if worst.End != nil {
 		f.Detail = ", and was " + doc.Duration(float64(*worst.End)) + " at the end"
 	}
-	if r.Groups != nil {
-		f.Detail += " (on average over its groups, so some are further behind)"
-	}
+	f.Detail += overGroups(r)
 	if limit := worst.Growth.Limit; limit != nil {
 		f.Detail += "; it is limited by " + LimitOfReplica(limit)
 	}
@@ -47,11 +46,25 @@ func laggingReplicaText(f Finding) string {
 	return fmt.Sprintf("replica %s keeps falling behind: its lag grows by %s per second%s", f.Subject, timeText(f.Value), f.Detail)
 }
 
-// hasLaggingReplica reports whether a replica kept falling behind in some run of a side.
-func hasLaggingReplica(side result.Side) bool {
-	return slices.ContainsFunc(side.Samples, func(s result.Sample) bool {
-		return slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Code == result.FindingLaggingReplica })
-	})
+// overGroups qualifies the lag of a node with several groups, and is otherwise "".
+func overGroups(r *result.Run) string {
+	if r.Groups == nil {
+		return ""
+	}
+	return " (on average over its groups, so some may be much further behind)"
+}
+
+// lagMatters reports whether a replica kept falling behind in some run of a comparison, or whether its sides differ
+// notably in their time at risk.
+func lagMatters(c *result.Comparison) bool {
+	keptFalling := func(side result.Side) bool {
+		return slices.ContainsFunc(side.Samples, func(s result.Sample) bool { return s.Found(result.FindingLaggingReplica) })
+	}
+	differs := func(l result.Line) bool {
+		return l.Metric == "at_risk" && l.Ranked() && math.Abs(l.A.Median-l.B.Median) >= float64(NotableLag)
+	}
+	return slices.ContainsFunc(c.Sides, keptFalling) ||
+		slices.ContainsFunc(c.Against, func(a result.Against) bool { return slices.ContainsFunc(a.Lines, differs) })
 }
 
 // NotableLag is the lag from which a report mentions it. A busy machine or a lost packet causes shorter ones.
@@ -63,14 +76,15 @@ func replicaWasBehind(c *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	worst := slices.MaxFunc(r.Lag.Replicas, func(a, b result.ReplicaLag) int { return cmp.Compare(a.Slipped, b.Slipped) })
-	if worst.Slipped < NotableLag {
+	if worst.Slipped < NotableLag || worst.Max == nil {
 		return nil
 	}
 	f := Finding{Metrics: []string{"lag.max"}}
-	f.Subject, f.Value = replicaName(c, worst.Node), values.Figure{Value: float64(worst.Slipped)}
+	f.Subject, f.Value = replicaName(c, worst.Node), values.Figure{Value: float64(*worst.Max), AtLeast: worst.MaxAtLeast}
 	if worst.End != nil && *worst.End >= NotableLag {
 		f.Detail = ", and was " + doc.Duration(float64(*worst.End)) + " behind at the end"
 	}
+	f.Detail += overGroups(r)
 	return []Finding{f}
 }
 

@@ -36,6 +36,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.NotInterleaved:       "The runs of {sides} were not interleaved with the others, so changes in the machine's speed may look like differences.",
 	finding.StaleReads:           "The reads of {sides} are not linearizable.",
 	finding.NoConflicts:          "No commands conflict, which is the best case for {sides}; see --conflicts and --mix.",
+	finding.EmptySnapshots:       "With {sides}, a replica caught up by a snapshot without state, which shortens the time at risk; --keys, --size and --read-ratio 0% give it a size.",
 	finding.NotThrifty:           NotThrifty,
 	finding.Pipes:                "Only the messages of {sides} pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Neither are differences in response time that this could explain. Live runs show round trips only with --topology, or --delay 5ms or more.",
 	finding.OwnTimers:            "The nodes of {sides} use their own timeouts, which affect failover times and message counts.",
