@@ -99,8 +99,8 @@ var registry = func() []Metric {
 		define("lag.end", Nanoseconds, Lower, true, Other, Detail, "Highest lag of any running voter at the end of the "+
 			"measured period; see lag.max."),
 		define("at_risk", Nanoseconds, Lower, true, Other, Detail, "Total time in which one more failed replica would have "+
-			"left no quorum of current voters. A replica is current if it runs, can reach a quorum, and trails the quorum by "+
-			"no more than a heartbeat, a round trip and a sync."),
+			"left no quorum of current voters. A replica is current if it runs, can reach a quorum, and neither applies nor "+
+			"syncs later than the quorum by more than a heartbeat, a round trip and a sync."),
 		define("commands/entry", Count, Neither, true, Other, Detail, "Mean batch size: distinct commands committed divided by the log entries that hold them. For a protocol with an execution latency, it is the mean number of commands in a decided proposal, so that skipped slots do not count."),
 		define("allocs/commit", Count, Lower, false, Allocations, ResourceUse, "Heap objects allocated by the whole process per distinct command committed."),
 		define("instructions/commit", Count, Lower, false, Cost, ResourceUse, "CPU instructions executed by the whole process in a short simulation, per distinct command committed. consbench gate --against counts them if valgrind is installed."),

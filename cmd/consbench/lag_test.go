@@ -17,7 +17,7 @@ func TestReportsOfLag(t *testing.T) {
 	}{
 		"healthy": {"--rate 500/s -d 1s", nil, []string{"AT RISK", "LAG", "current"}},
 		"slow link": {slowFollower + "-d 20s", []string{
-			`^Replica n3 keeps falling behind: its lag grows by 5\d\dms per second, and was 10\.\ds at the end; it is limited by its link`,
+			`^Replica n3 keeps falling behind: its lag grows by 5\d\dms per second, and was 10\.\ds at the end; it is limited by the link to it`,
 			`AT RISK 18\.\ds`, `LAG OVER TIME`, `slow >=+ risk !+`,
 		}, nil},
 		"quorum needs the slow link": {slowFollower + "-d 30s --fault 'crash node 2 at 10s'", []string{
@@ -49,6 +49,14 @@ func TestReportsOfLag(t *testing.T) {
 		"burst": {"--leader 1 --size 1KiB --rate-file 'every 3s: 500 2000 500' --fault 'slow 1MB/s node 1 -> node 3 at 0s'",
 			[]string{`^Throughput .* Replica n3 fell up to 3\.\d+s behind, and was 3\.\d+s behind at the end`}, []string{"keeps"}},
 		"long outage": {"--rate 500/s --election-timeout 2s-3s -d 6s --fault 'crash leader at 1s for 4s'", nil, []string{"behind"}},
+		"removal of the current follower": {"--leader 1 --rate 2k/s -d 15s --fault 'slow 300kB/s node 1 -> node 3 at 1s; remove node 2 at 4s'",
+			[]string{`because commits waited for n3 to catch up`}, nil},
+		"full link beside a slow one": {"--leader 1 --bandwidth 20Mbit/s --clients 256 -d 3s --fault 'slow 300kB/s node 1 -> node 3 at 0s'",
+			[]string{`BOTTLENECK the leader's link \((9\d|100)% busy`}, nil},
+		"reads at the slow follower": {"--topology 'a b 10ms; a c 40ms; b c 40ms' --rate 2k/s --read-ratio 50% --read-mode follower " +
+			"-d 8s --fault 'slow 150kB/s node 1 -> node 3 at 1s'", []string{`BOTTLENECK n3's link`}, []string{"unknown"}},
+		"slow disk": {"--leader 1 --rate 500/s -d 2s --fault 'disk slow 100ms node 3 at 1s'",
+			[]string{`kept responding after the fault \(.*\), but had no current replica to spare for 1\.00s`}, nil},
 		"table": {"--rate 500/s -d 1s --verbose", []string{`LAG max end not current n1 \S+ \S+ 0 n2 \S+ \S+ 0 n3`}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {

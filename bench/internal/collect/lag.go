@@ -181,6 +181,15 @@ func (d *diagnosis) limitOfReplica(node smr.NodeID) *result.Bottleneck {
 	return &result.Bottleneck{Resource: found.Resource, Node: uint32(node), Saturated: true, Busy: found.Busy}
 }
 
+// limitOfFollowerReads returns what limits a replica that keeps falling behind, if reads wait for it. Otherwise it returns nil.
+func (d *diagnosis) limitOfFollowerReads() *result.Bottleneck {
+	behind := d.run.Lag.FallingBehind()
+	if d.Config.ReadMode != smr.ReadFollower || !d.overloaded || len(behind) == 0 {
+		return nil
+	}
+	return behind[0].Growth.Limit
+}
+
 // slowestConnection is like [diagnosis.tcp], but also considers the links that the quorum did not need.
 func (d *diagnosis) slowestConnection() result.Bottleneck {
 	if d.run.TCP == nil {

@@ -168,6 +168,9 @@ func (d *diagnosis) decide() result.Bottleneck {
 	if b := result.Together(d.nearlyExhausted(busiest)); b != nil {
 		return *b
 	}
+	if b := d.limitOfFollowerReads(); b != nil {
+		return *b
+	}
 	clientsFull := d.outstanding >= exhausted*float64(d.Config.Clients*d.Config.Inflight)
 	switch {
 	case openLoop && !d.overloaded && !clientsFull: // The period ended while many commands were on their way.

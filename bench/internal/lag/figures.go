@@ -106,7 +106,7 @@ func (a *Analysis) replica(node int, step smr.Time) (r result.ReplicaLag, wasMem
 		if !s.member {
 			continue
 		}
-		wasMember, r.Learner = true, !s.voter
+		wasMember, r.Learner = true, s.learner
 		if !own.current {
 			r.NotCurrent += int64(a.end(k) - a.start(k))
 		}

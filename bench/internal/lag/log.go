@@ -22,11 +22,12 @@ type status struct {
 	applied  uint64
 	installs uint64
 
-	member, voter bool
-	up            bool
-	live          bool // it is running and not paused
-	lostLog       bool
-	leads         bool
+	member, learner bool
+	voter           bool // in a joint membership, only the new voters count, because the old ones were able to commit it
+	up              bool
+	live            bool // it is running and not paused
+	lostLog         bool
+	leads           bool
 }
 
 // Log holds samples of the progress of all replicas. Its times are relative to the start of the measured period.
@@ -65,7 +66,7 @@ func (l *Log) Add(now, origin smr.Time, replicas []cluster.ReplicaStatus) {
 		r := &replicas[i]
 		l.statuses = append(l.statuses, status{
 			at: cmp.Or(r.Reported, origin+now) - origin, applied: r.View.Applied, installs: r.View.Installs,
-			member: members.Contains(r.ID), voter: members.Votes(r.ID),
+			member: members.Contains(r.ID), voter: members.Voters.Has(i), learner: members.Learners.Has(i),
 			up: r.Up, live: r.Live, lostLog: r.NonVoter, leads: r.ID == leader,
 		})
 	}

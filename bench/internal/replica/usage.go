@@ -59,6 +59,7 @@ type usage struct {
 	spoke [256]bool
 
 	links                   []linkUsage // by position in Core.Peers
+	linksAt                 smr.Time    // when they were last sampled
 	answering               []smr.Time  // scratch; the busy times of the links to the voters that are not silent
 	cpu, sending, receiving smr.Time
 	tcp                     tcpUsage
@@ -67,6 +68,7 @@ type usage struct {
 // linkUsage describes the link to one peer.
 type linkUsage struct {
 	transmitting uint64
+	queued       smr.Time // the part of that time that no sample has counted yet
 	heardAt      smr.Time // the last sample before which the peer had sent something
 }
 
@@ -123,6 +125,10 @@ func (h *Host) sampleLinks() (busiest, ofQuorum smr.Time) {
 			link.heardAt, u.spoke[id] = h.now, false
 		}
 		busiest = max(busiest, busy)
+		// A frame counts when it is queued. A slow link would then seem idle in most samples, and so be taken for a fast one.
+		link.queued += busy
+		busy = min(link.queued, h.now-u.linksAt)
+		link.queued -= busy
 		if g.Core.Reconfigures && !g.admin.members.Votes(id) {
 			continue
 		}
@@ -132,6 +138,7 @@ func (h *Host) sampleLinks() (busiest, ofQuorum smr.Time) {
 			u.answering = append(u.answering, busy)
 		}
 	}
+	u.linksAt = h.now
 	_, quorum := g.Core.QuorumSizes(voters)
 	if quorum < 1 || len(u.answering) < quorum { // A large frame on a slow link also keeps a peer silent.
 		return busiest, busiestToVoter

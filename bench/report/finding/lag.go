@@ -102,7 +102,7 @@ var resourcesOfReplica = map[result.Resource]string{
 	result.ResourceCPU:              "its CPU",
 	result.ResourceInterface:        "its network interface",
 	result.ResourceDisk:             "its disk",
-	result.ResourceLink:             "its link",
+	result.ResourceLink:             "the link to it",
 	result.ResourceTCPCongestion:    "TCP's congestion control",
 	result.ResourceTCPSendBuffer:    "TCP's send buffer",
 	result.ResourceTCPReceiveWindow: "TCP's receive window",

@@ -42,6 +42,14 @@ func atRisk(r *result.Run) doc.Facts {
 	return doc.Labeled("At risk", text+"replicas")
 }
 
+// butAtRisk returns a clause for a cluster that kept responding, or "" if it was never at risk.
+func butAtRisk(r *result.Run) string {
+	if r.Lag == nil || r.Lag.AtRisk == 0 {
+		return ""
+	}
+	return ", but had no current replica to spare for " + doc.Duration(float64(r.Lag.AtRisk))
+}
+
 // recoveryEvents names the causes of recoveries.
 var recoveryEvents = map[result.RecoveryCause]string{
 	result.AfterRestart: "its restart", result.AfterHealing: "the healing", result.AfterJoining: "it joined",

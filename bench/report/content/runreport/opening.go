@@ -126,9 +126,9 @@ func figuresOfRun(named namedRun) string {
 		outages = outagesOfKinds(r)
 	case named.has(result.FindingDegraded): // The opening has already said what the faults did.
 	case n == 1:
-		outages = "The cluster kept responding after the fault (" + finding.FaultAt(lists.Find(r.Faults, wasApplied)) + ")."
+		outages = "The cluster kept responding after the fault (" + finding.FaultAt(lists.Find(r.Faults, wasApplied)) + ")" + butAtRisk(r) + "."
 	case n > 1:
-		outages = fmt.Sprintf("The cluster kept responding after each of the %d faults.", n)
+		outages = fmt.Sprintf("The cluster kept responding after each of the %d faults%s.", n, butAtRisk(r))
 	}
 	throughput := cmp.Or(peakSentence([]namedRun{named}), "Throughput was "+rate(r, r.Throughput)+" commands per second.")
 	return wording.Sentences(throughput, latencies, outages)
