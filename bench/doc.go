@@ -30,6 +30,7 @@
 //
 //	capability           the table of what each backend and protocol supports
 //	internal/agenda      the queue and the timers of an event loop with many groups
+//	internal/strictyaml  YAML decoding that reports every mistake with its position
 //	internal/command     the encoding of client commands and responses
 //
 //	raft                 the Raft core
