@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"net/netip"
+	"sync"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -20,10 +21,14 @@ type Callers struct {
 	failed      func(error)
 	diverted    []int // the ports whose direct connections pass through a packet device
 
+	admitsOwn atomic.Bool
+	listeners sync.Map // from an advertised address to its node
+
 	admitted, unidentified atomic.Uint64
 
 	queriesWork      atomic.Bool // querySocket has succeeded, so a failure means that the socket is closed
 	ofNodes, ofTrees sharedScan[map[inode]smr.NodeID]
+	ofOwn            sharedScan[[]inode]
 	table            sharedScan[map[ports]inode]
 }
 
@@ -35,6 +40,15 @@ func NewCallers(nodes int, linksDiffer bool, failed func(error)) *Callers {
 
 // SetProcess records the process ID of a node, which is 0 while the node is down.
 func (c *Callers) SetProcess(id smr.NodeID, pid int) { c.pids[id-1].Store(int64(pid)) }
+
+// AdmitOwn lets this process, and those of its children that are not nodes, bypass the links. Each of their connections
+// counts as one of the called node to itself.
+func (c *Callers) AdmitOwn() { c.admitsOwn.Store(true) }
+
+// addListener records an advertised address. number is its index in [Options.Listen].
+func (c *Callers) addListener(number int, address string) {
+	c.listeners.Store(address, ownerOf(number, len(c.pids)))
+}
 
 // Identify implements [Options.Caller]. An unknown caller could cross a partition, so it is admitted
 // only if all links are alike.

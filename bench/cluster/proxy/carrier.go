@@ -13,6 +13,7 @@ import (
 // or a [Packets].
 type Carrier interface {
 	Advertised(smr.NodeID) string
+	AdvertisedFor(int) string
 	SetLink(from, to smr.NodeID, l netsim.Link)
 	Crashed(smr.NodeID)
 	Stats() netsim.Stats
@@ -24,17 +25,21 @@ type Carrier interface {
 	Report(o *cluster.Outcome)
 }
 
-// NewCarrier starts the carrier of a run whose nodes will listen on the given addresses. link is as in [Options].
+// NewCarrier starts the carrier of a run whose nodes will listen on the given addresses. listen and link are as in
+// [Options].
 func NewCarrier(run *cluster.Options, listen []string, link netsim.Link, callers *Callers, failed func(error)) (Carrier, error) {
 	if run.Packets != "" {
 		return newPackets(run, listen, link, callers)
 	}
 	p, err := New(Options{
-		Listen: listen, Seed: run.Replica.Core.Seed, Link: link, ConnectTimeout: ConnectTimeout,
+		Nodes: len(callers.pids), Listen: listen, Seed: run.Replica.Core.Seed, Link: link, ConnectTimeout: ConnectTimeout,
 		Caller: callers.Identify, Failed: failed,
 	})
 	if err != nil {
 		return nil, err
+	}
+	for i := range listen {
+		callers.addListener(i, p.AdvertisedFor(i))
 	}
 	return p, nil
 }
@@ -53,17 +58,18 @@ type Packets struct {
 
 func newPackets(run *cluster.Options, listen []string, link netsim.Link, callers *Callers) (Carrier, error) {
 	device, err := packets.New(packets.Options{
-		Nodes: len(listen), Congestion: run.Packets, Seed: run.Replica.Core.Seed, Link: link,
+		Nodes: len(callers.pids), Congestion: run.Packets, Seed: run.Replica.Core.Seed, Link: link,
 		Caller: callers.identify, Measured: run.Measured,
 	})
 	if err != nil {
 		return nil, err
 	}
 	for i, address := range listen {
-		if err := device.Divert(smr.NodeID(i+1), address); err != nil {
+		if err := device.Divert(ownerOf(i, len(callers.pids)), address); err != nil {
 			device.Close()
 			return nil, err
 		}
+		callers.addListener(i, address)
 		port := netip.MustParseAddrPort(address).Port() // Divert has parsed it.
 		callers.diverted = append(callers.diverted, int(port))
 	}
@@ -72,6 +78,9 @@ func newPackets(run *cluster.Options, listen []string, link netsim.Link, callers
 
 // Advertised returns the address on which a node listens.
 func (p Packets) Advertised(id smr.NodeID) string { return p.listen[id-1] }
+
+// AdvertisedFor returns the address with a number, unchanged.
+func (p Packets) AdvertisedFor(i int) string { return p.listen[i] }
 
 // Crashed does nothing, because the kernel itself resets the connections to a node that is down.
 func (Packets) Crashed(smr.NodeID) {}

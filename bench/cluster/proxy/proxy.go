@@ -1,6 +1,6 @@
 // Package proxy carries the TCP connections between nodes over the links of package netsim.
 //
-// Each node has one advertised address, on which the proxy listens. For every connection to it, the proxy
+// Each node has advertised addresses, on which the proxy listens. For every connection to one, the proxy
 // finds out which node is calling, connects to the address on which the node itself listens, and relays
 // the bytes of each direction over the link of that direction. It never drops, repeats or reorders
 // bytes, so it ignores those properties of a link.
@@ -26,7 +26,8 @@ const ConnectTimeout = 5 * time.Second
 
 // Options configure a proxy.
 type Options struct {
-	Listen []string // the address on which node i+1 listens
+	Nodes  int
+	Listen []string // the addresses on which the nodes listen; number i belongs to node i%Nodes+1
 	Seed   uint64
 	Link   netsim.Link // the initial link of each pair of nodes, and that of unknown callers
 
@@ -55,10 +56,10 @@ type Proxy struct {
 
 type ends struct{ from, to smr.NodeID }
 
-// New listens on a loopback address for each node.
+// New listens on a loopback address for each address of a node.
 func New(o Options) (*Proxy, error) {
 	ctx, cancel := context.WithCancel(context.Background())
-	nodes := smr.NodeID(len(o.Listen))
+	nodes := smr.NodeID(o.Nodes)
 	p := &Proxy{opts: o, clock: park.NewClock(), crashed: make([]atomic.Bool, nodes), links: map[ends]*link{}, cancel: cancel}
 	for from := smr.None; from <= nodes; from++ {
 		for to := smr.None; to <= nodes; to++ {
@@ -68,20 +69,26 @@ func New(o Options) (*Proxy, error) {
 			}
 		}
 	}
-	for i := range nodes {
+	for i := range o.Listen {
 		listener, err := tcp.Listen(tcp.Loopback())
 		if err != nil {
 			p.Close()
 			return nil, err
 		}
 		p.listeners = append(p.listeners, listener)
-		p.running.Go(func() { p.accept(ctx, listener, i+1) })
+		p.running.Go(func() { p.accept(ctx, listener, i) })
 	}
 	return p, nil
 }
 
-// Advertised returns the address that the other nodes dial to reach a node.
-func (p *Proxy) Advertised(id smr.NodeID) string { return p.listeners[id-1].Addr().String() }
+// Advertised returns the address that the other nodes dial to reach the first address of a node.
+func (p *Proxy) Advertised(id smr.NodeID) string { return p.AdvertisedFor(int(id - 1)) }
+
+// AdvertisedFor returns the address that the other nodes dial to reach Options.Listen[i].
+func (p *Proxy) AdvertisedFor(i int) string { return p.listeners[i].Addr().String() }
+
+// ownerOf returns the node that listens on address number i.
+func ownerOf(i, nodes int) smr.NodeID { return smr.NodeID(i%nodes + 1) }
 
 // SetLink changes a directed link, also for the connections that are open.
 func (p *Proxy) SetLink(from, to smr.NodeID, l netsim.Link) { p.links[ends{from, to}].set(l) }
@@ -109,8 +116,9 @@ func (p *Proxy) Close() {
 	p.running.Wait()
 }
 
-// accept serves the advertised address of a node.
-func (p *Proxy) accept(ctx context.Context, listener net.Listener, to smr.NodeID) {
+// accept serves the advertised address with a number.
+func (p *Proxy) accept(ctx context.Context, listener net.Listener, number int) {
+	to := ownerOf(number, p.opts.Nodes)
 	for {
 		caller, err := listener.Accept()
 		if errors.Is(err, net.ErrClosed) {
@@ -120,12 +128,12 @@ func (p *Proxy) accept(ctx context.Context, listener net.Listener, to smr.NodeID
 			p.opts.Failed(fmt.Errorf("the proxy cannot accept a connection to %v: %w", to, err))
 			return
 		}
-		p.running.Go(func() { p.serve(ctx, caller.(*net.TCPConn), to) })
+		p.running.Go(func() { p.serve(ctx, caller.(*net.TCPConn), to, p.opts.Listen[number]) })
 	}
 }
 
 // serve carries one connection until it ends.
-func (p *Proxy) serve(ctx context.Context, caller *net.TCPConn, to smr.NodeID) {
+func (p *Proxy) serve(ctx context.Context, caller *net.TCPConn, to smr.NodeID, address string) {
 	defer reset(caller)
 	accepted := time.Now()
 	from, admit := p.opts.Caller(caller)
@@ -138,7 +146,7 @@ func (p *Proxy) serve(ctx context.Context, caller *net.TCPConn, to smr.NodeID) {
 	if !handshake(connecting, accepted, forward, back) {
 		return
 	}
-	callee, err := p.dial(connecting, to)
+	callee, err := p.dial(connecting, to, address)
 	if err != nil {
 		return
 	}
@@ -161,10 +169,10 @@ func handshake(ctx context.Context, began time.Time, forward, back *link) bool {
 // redialInterval is the time between attempts to reach a node that is starting.
 const redialInterval = 2 * time.Millisecond
 
-// dial connects to the address on which a node listens.
-func (p *Proxy) dial(ctx context.Context, id smr.NodeID) (*net.TCPConn, error) {
+// dial connects to an address on which a node listens.
+func (p *Proxy) dial(ctx context.Context, id smr.NodeID, address string) (*net.TCPConn, error) {
 	for {
-		conn, err := tcp.Dialer(0).DialContext(ctx, "tcp", p.opts.Listen[id-1])
+		conn, err := tcp.Dialer(0).DialContext(ctx, "tcp", address)
 		if err == nil {
 			return conn.(*net.TCPConn), nil
 		}

@@ -36,6 +36,7 @@ func start(t testing.TB, connectTimeout time.Duration) fixture {
 	f.check(err)
 	t.Cleanup(func() { f.listener.Close() })
 	f.Proxy, err = New(Options{
+		Nodes:  2,
 		Listen: []string{"", f.listener.Addr().String()}, ConnectTimeout: connectTimeout,
 		Caller: func(net.Conn) (smr.NodeID, bool) { return 1, true }, Failed: func(err error) { t.Error(err) },
 	})

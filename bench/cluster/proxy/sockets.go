@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"net/netip"
+	"os"
 	"slices"
 	"sync/atomic"
 
@@ -45,7 +46,28 @@ func (c *Callers) caller(from, to netip.AddrPort) smr.NodeID {
 	if id, ok := c.ofNodes.get(func() map[inode]smr.NodeID { return c.pids.owners(false) })[socket]; ok {
 		return id
 	}
-	return c.ofTrees.get(func() map[inode]smr.NodeID { return c.pids.owners(true) })[socket]
+	if id, ok := c.ofTrees.get(func() map[inode]smr.NodeID { return c.pids.owners(true) })[socket]; ok {
+		return id
+	}
+	if called, ok := c.listeners.Load(to.String()); ok && c.admitsOwn.Load() && slices.Contains(c.ofOwn.get(c.ownSockets), socket) {
+		return called.(smr.NodeID)
+	}
+	return smr.None
+}
+
+// ownSockets returns the sockets of this process, and of its children that are not nodes.
+func (c *Callers) ownSockets() []inode {
+	sockets := socketsOf(os.Getpid(), false)
+	for _, pid := range children() {
+		isNode := false
+		for i := range c.pids {
+			isNode = isNode || c.pids[i].Load() == int64(pid)
+		}
+		if !isNode {
+			sockets = append(sockets, socketsOf(pid, true)...)
+		}
+	}
+	return sockets
 }
 
 // searchSocket returns the socket that has the given ports, or "".

@@ -115,3 +115,5 @@ func socketsOf(leader int, tree bool) (sockets []inode) {
 	}
 	return sockets
 }
+
+func children() []int { return child.Children(os.Getpid()) }

@@ -15,3 +15,5 @@ func querySocket(_, _ netip.AddrPort) (inode, bool) { return "", false }
 func tcpSockets() iter.Seq2[inode, ports] { return func(func(inode, ports) bool) {} }
 
 func socketsOf(int, bool) []inode { return nil }
+
+func children() []int { return nil }
