@@ -3,6 +3,7 @@ package child
 import (
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // wordPart matches a character or a quotation within a word of a shell command, or the operator in 2>&1.
@@ -30,3 +31,6 @@ func ShellScript(command string) (script, program string) {
 	}
 	return command[:start] + "exec " + command[start:], program
 }
+
+// Quote quotes a word for any POSIX shell.
+func Quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }

@@ -1,0 +1,194 @@
+package described
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os/exec"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gomodule/redigo/redis"
+
+	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// The protocols of requests, as keys of the file.
+const byHTTP, byRedis, byCommand = "http", "redis", "command"
+
+// request is a request of a description, for one node.
+type request struct {
+	origin   string // its place in the file
+	protocol string
+	words    []template           // the path and the body, the arguments for Redis, or the shell command
+	finds    map[string]selectors // by their keys in the file
+	base64   bool                 // the value that it reads is encoded
+
+	pool   *pool       // nil for a command
+	method string      // only for HTTP
+	header http.Header // only for HTTP
+	dir    string      // only for a command
+}
+
+// errNotSent is wrapped by the error of a request that cannot have reached the server.
+var errNotSent = errors.New("cannot connect")
+
+// send sends a request once, and waits for its reply.
+func (r *request) send(ctx context.Context, o Operands) (*reply, error) {
+	if r.protocol == byCommand {
+		return r.run(ctx)
+	}
+	conn, err := r.pool.get(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errNotSent, err)
+	}
+	answer, reusable, err := conn.exchange(ctx, r, o)
+	if reusable {
+		r.pool.put(conn)
+	} else {
+		conn.Close()
+	}
+	return answer, err
+}
+
+// describe returns what the request sends, for an error message.
+func (r *request) describe(o Operands) string {
+	text := strings.Join(lists.Map(r.words, func(t template) string { return t.fill(o) }), " ")
+	if r.protocol == byHTTP {
+		return r.method + " http://" + r.pool.address + text
+	}
+	return text
+}
+
+// run runs a command. Its reply is its output.
+func (r *request) run(ctx context.Context) (*reply, error) {
+	var stdout, stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", r.words[0].tail)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = r.dir, &stdout, &stderr
+	cmd.Cancel = func() error { return child.KillGroup(cmd.Process) }
+	cmd.WaitDelay = time.Second // A child may keep the output open.
+	exited, err := child.Start(cmd)
+	if err != nil {
+		return nil, err
+	}
+	<-exited
+	failed := !cmd.ProcessState.Success()
+	if failed {
+		stdout.Write(stderr.Bytes())
+	}
+	return &reply{failed: failed, body: bytes.TrimSpace(stdout.Bytes())}, ctx.Err()
+}
+
+// A connection carries one request at a time. The pools of the client libraries are not used, because they repeat
+// requests, and a repeated write can look like a violation of linearizability.
+type connection interface {
+	exchange(context.Context, *request, Operands) (r *reply, reusable bool, err error)
+	Err() error
+	Close() error
+}
+
+// pool keeps the idle connections to one port. It is safe for concurrent use.
+type pool struct {
+	protocol, address string
+
+	mu   sync.Mutex
+	idle []connection
+}
+
+// transport opens HTTP connections. Unlike the default one, it ignores the proxies in the environment.
+var transport = &http.Transport{DisableCompression: true}
+
+// get returns the connection that was used last, or a new one.
+func (p *pool) get(ctx context.Context) (connection, error) {
+	for conn := p.take(); conn != nil; conn = p.take() {
+		if conn.Err() == nil {
+			return conn, nil
+		}
+		conn.Close()
+	}
+	if p.protocol == byRedis {
+		conn, err := redis.DialContext(ctx, "tcp", p.address)
+		return redisConnection{conn}, err
+	}
+	conn, err := transport.NewClientConn(ctx, "http", p.address)
+	return httpConnection{conn}, err
+}
+
+// take removes an idle connection, or returns nil.
+func (p *pool) take() (conn connection) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if last := len(p.idle) - 1; last >= 0 {
+		conn, p.idle = p.idle[last], p.idle[:last]
+	}
+	return conn
+}
+
+func (p *pool) put(conn connection) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.idle = append(p.idle, conn)
+}
+
+// maxReply is the number of bytes that are read of an HTTP reply. It has room for several of the largest values.
+const maxReply = 16 << 20
+
+// httpConnection follows no redirects, so that requests go only to the ports that consbench has assigned.
+type httpConnection struct{ *http.ClientConn }
+
+func (c httpConnection) exchange(ctx context.Context, r *request, o Operands) (*reply, bool, error) {
+	url := "http://" + r.pool.address + r.words[0].fill(o)
+	sent, err := http.NewRequestWithContext(ctx, r.method, url, strings.NewReader(r.words[1].fill(o)))
+	if err != nil {
+		return nil, true, err
+	}
+	sent.Header = r.header
+	received, err := c.RoundTrip(sent)
+	if err != nil {
+		return nil, false, err
+	}
+	defer received.Body.Close()
+	body, err := io.ReadAll(http.MaxBytesReader(nil, received.Body, maxReply))
+	if err != nil {
+		return nil, false, err
+	}
+	status := received.StatusCode
+	answer := &reply{status: status, failed: status/100 != 2, empty: status == http.StatusNotFound, body: bytes.TrimSpace(body)}
+	return answer, !received.Close, nil
+}
+
+type redisConnection struct{ redis.Conn }
+
+func (c redisConnection) exchange(ctx context.Context, r *request, o Operands) (*reply, bool, error) {
+	arguments := lists.Map(r.words[1:], func(t template) any { return t.fill(o) })
+	value, err := redis.DoContext(c.Conn, ctx, r.words[0].fill(o), arguments...)
+	if refusal, ok := errors.AsType[redis.Error](err); ok {
+		return &reply{failed: true, body: []byte(refusal)}, true, nil
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	return &reply{empty: value == nil, body: bytes.TrimSpace(appendLines(nil, value))}, true, nil
+}
+
+// appendLines appends a Redis reply as text, with one line for each item of an array.
+func appendLines(text []byte, value any) []byte {
+	switch value := value.(type) {
+	case nil:
+	case []byte:
+		text = append(text, value...)
+	case []any:
+		for _, item := range value {
+			text = appendLines(text, item)
+		}
+		return text
+	default:
+		text = fmt.Append(text, value)
+	}
+	return append(text, '\n')
+}

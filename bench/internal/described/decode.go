@@ -1,0 +1,349 @@
+package described
+
+import (
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/consbench/consbench/bench/internal/strictyaml"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/suggest"
+)
+
+var format = strictyaml.Format{
+	Noun: "description", FirstKey: "start: my-server --listen {client}", Pair: "http: GET /{key}", Hint: suggest.Hint,
+}
+
+// The keys of the file. examples/servers/server.schema.json has them too.
+var (
+	topKeys = []string{
+		"ports", "peer-ports", "lists", "files", "start", "join", "restart",
+		"setup", "joined", "status", "write", "read", "cas", "refused",
+	}
+	listKeys    = []string{"each", "of", "separator"}
+	requestKeys = []string{"http", "body", "headers", "redis", "port", "ok"}
+
+	// furtherKeys has the keys that a request may have in addition, by its section.
+	furtherKeys = map[string][]string{
+		"setup":  {"command"},
+		"joined": {"command", "voters"},
+		"status": {"command", "leads", "leader", "id", "term", "applied"},
+		"write":  {},
+		"read":   {"value", "decode", "absent"},
+		"cas":    {"mismatch", "absent"},
+	}
+)
+
+// The ports that every node has.
+const clientPort, peerPort = "client", "peer"
+
+// decoder reads a description for one node of a cluster.
+type decoder struct {
+	*strictyaml.Decoder
+	Description
+	layout *Layout
+	server Server
+
+	lists    map[string]list
+	reported map[string]bool // see [decoder.misplaced]
+}
+
+func newDecoder(path string, text []byte, l *Layout, id smr.NodeID) *decoder {
+	return &decoder{
+		Decoder:     strictyaml.NewDecoder(path, text, format),
+		Description: Description{Path: path, Ports: []string{clientPort}, PeerPorts: []string{peerPort}, text: text},
+		layout:      l,
+		server:      Server{ID: id, Files: map[string]string{}, pools: map[string]*pool{}},
+		lists:       map[string]list{},
+		reported:    map[string]bool{},
+	}
+}
+
+// fields returns the values of a mapping by their keys.
+func (d *decoder) fields(n *yaml.Node, path string, names []string) map[string]*yaml.Node {
+	values := map[string]*yaml.Node{}
+	d.Fields(n, path, names, func(key string, value *yaml.Node, _ string) { values[key] = value })
+	return values
+}
+
+// items calls read for a single value, or for each item of a list. n is nil if the key is missing.
+func (d *decoder) items(n *yaml.Node, path string, read func(n *yaml.Node, path string)) {
+	switch {
+	case n == nil:
+	case n.Kind != yaml.SequenceNode:
+		read(n, path)
+	case len(n.Content) == 0:
+		d.At(n, path, "the list is empty")
+	default:
+		d.Each(n, path, read)
+	}
+}
+
+// scalar returns the text of a single value, which is "" after an error or if n is nil.
+func (d *decoder) scalar(n *yaml.Node, path string) string {
+	if n == nil || !d.Plain(n, yaml.ScalarNode, path, "; put a value that begins with { or [ in quotes") {
+		return ""
+	}
+	if n.ShortTag() == "!!null" || n.Value == "" {
+		d.At(n, path, "has no value")
+		return ""
+	}
+	return n.Value
+}
+
+// fixed returns a single value that has no operands, with its placeholders replaced.
+func (d *decoder) fixed(n *yaml.Node, path string, escape escape) string {
+	return d.expand(n, path, d.scalar(n, path), escape, nil).tail
+}
+
+// decode reads the file. It takes the keys that define placeholders first.
+func (d *decoder) decode() {
+	root := d.Document()
+	if root == nil {
+		return
+	}
+	top := d.fields(root, "", topKeys)
+	for _, key := range []string{"start", "write", "read"} {
+		if top[key] == nil && root.Kind == yaml.MappingNode {
+			d.At(root, "", "the key %s is missing; see docs/describing.md", key)
+		}
+	}
+	d.items(top["ports"], "ports", func(n *yaml.Node, path string) { d.addPort(&d.Ports, n, path) })
+	d.items(top["peer-ports"], "peer-ports", func(n *yaml.Node, path string) { d.addPort(&d.PeerPorts, n, path) })
+	if n := top["lists"]; n != nil {
+		d.Fields(n, "lists", nil, d.addList)
+	}
+	if n := top["files"]; n != nil {
+		d.Fields(n, "files", nil, d.addFile)
+	}
+	d.decodeCommands(top)
+	d.decodeRequests(top)
+}
+
+var validName = regexp.MustCompile(`^[a-z]\w*$`)
+
+// isFree reports whether a new port or list can have a name. Otherwise it records an error.
+func (d *decoder) isFree(name string, n *yaml.Node, path string) bool {
+	_, isTaken := d.placeholders(d.layout, 1)[name]
+	switch {
+	case !validName.MatchString(name):
+		d.At(n, path, "%q is not a name such as admin or raft_2", strictyaml.Clip(name))
+	case isTaken || name == "first" || slices.Contains(operandNames, name):
+		d.At(n, path, "{%s} already has a meaning; choose another name", name)
+	default:
+		return true
+	}
+	return false
+}
+
+// maxPorts limits the ports of each kind, because all clusters on a machine share one range.
+const maxPorts = 8
+
+func (d *decoder) addPort(ports *[]string, n *yaml.Node, path string) {
+	name := d.scalar(n, path)
+	switch {
+	case len(*ports) == maxPorts:
+		d.At(n, path, "a node can have at most %d such ports", maxPorts)
+	case name != "" && d.isFree(name, n, path):
+		*ports = append(*ports, name)
+	}
+}
+
+func (d *decoder) addList(name string, n *yaml.Node, path string) {
+	l := list{each: n, path: path, separator: ","}
+	if n.Kind == yaml.MappingNode {
+		keys := d.fields(n, path, listKeys)
+		l.each, l.path = keys["each"], path+".each"
+		if keys["separator"] != nil {
+			l.separator = d.scalar(keys["separator"], path+".separator")
+		}
+		l.others = d.choice(keys["of"], path+".of", "all", "others") == "others"
+	}
+	if l.each == nil {
+		d.At(n, path, "the key each is missing; put a text that begins with { in quotes")
+	} else if d.scalar(l.each, l.path) != "" && d.isFree(name, n, path) {
+		d.lists[name] = l
+	}
+}
+
+// choice returns a value that must be one of the given words, or "" if n is nil.
+func (d *decoder) choice(n *yaml.Node, path string, words ...string) string {
+	word := d.scalar(n, path)
+	if word != "" && !slices.Contains(words, word) {
+		d.At(n, path, "%q is not one of %s", strictyaml.Clip(word), strings.Join(words, ", "))
+	}
+	return word
+}
+
+func (d *decoder) addFile(name string, n *yaml.Node, path string) {
+	if !filepath.IsLocal(name) || name != filepath.Base(name) || name == "." {
+		d.At(n, path, "the file is written to {dir}, so give only a name, such as server.conf")
+	}
+	d.server.Files[name] = d.fixed(n, path, verbatim)
+}
+
+// decodeCommands chooses the commands of the node.
+func (d *decoder) decodeCommands(top map[string]*yaml.Node) {
+	commands := func(key string) (all []string) {
+		d.items(top[key], key, func(n *yaml.Node, path string) {
+			all = append(all, strings.TrimSpace(d.fixed(n, path, inShell)))
+		})
+		return all
+	}
+	s := &d.server
+	s.Start, s.Restart = commands("start"), commands("restart")
+	join := commands("join")
+	d.JoinsInTurn = join != nil
+	if join != nil && s.ID > 1 {
+		s.Start = join
+	}
+	if s.Restart == nil {
+		s.Restart = s.Start
+	}
+}
+
+func (d *decoder) decodeRequests(top map[string]*yaml.Node) {
+	several := func(section string) (all []*request) {
+		d.items(top[section], section, func(n *yaml.Node, path string) {
+			all = append(all, d.request(n, section, path, nil))
+		})
+		return all
+	}
+	one := func(section string, operands int) *request {
+		if top[section] == nil {
+			return nil
+		}
+		return d.request(top[section], section, section, operandNames[:operands])
+	}
+	s := &d.server
+	s.setup, s.joined, s.status = several("setup"), several("joined"), several("status")
+	s.read, s.write, s.cas = one("read", 1), one("write", 2), one("cas", 3)
+	s.refused = d.selectors(top["refused"], "refused")
+	d.HasCAS, d.ChecksMembers = s.cas != nil, s.joined != nil
+	for _, r := range s.status {
+		d.FindsLeader = d.FindsLeader || r.finds["leads"] != nil || r.finds["leader"] != nil
+		d.FindsApplied = d.FindsApplied || r.finds["applied"] != nil
+		d.PollsCommand = d.PollsCommand || r.protocol == byCommand
+	}
+}
+
+// request reads a request, which must use all the given operands.
+func (d *decoder) request(n *yaml.Node, section, path string, operands []string) *request {
+	names := slices.Concat(requestKeys, furtherKeys[section])
+	keys := d.fields(n, path, names)
+	r := &request{origin: fmt.Sprintf("%s:%d:%d: %s", d.Path, n.Line, n.Column, path), finds: map[string]selectors{}}
+	protocols := lists.Filter([]string{byHTTP, byRedis, byCommand}, func(p string) bool { return slices.Contains(names, p) })
+	given := lists.Filter(protocols, func(p string) bool { return keys[p] != nil })
+	if len(given) != 1 {
+		if n.Kind == yaml.MappingNode {
+			d.At(n, path, "needs exactly one of the keys %s", strings.Join(protocols, ", "))
+		}
+		return r
+	}
+	r.protocol = given[0]
+	d.decodeMessage(r, keys, path, operands)
+	for i, name := range operands {
+		uses := func(t template) bool {
+			return slices.ContainsFunc(t.parts, func(p part) bool { return p.operand == i })
+		}
+		if !slices.ContainsFunc(r.words, uses) {
+			d.At(n, path, "the request does not contain {%s}", name)
+		}
+	}
+	for _, key := range append([]string{"ok"}, furtherKeys[section]...) {
+		if key != byCommand && key != "decode" {
+			r.finds[key] = d.selectors(keys[key], path+"."+key)
+		}
+	}
+	r.base64 = d.choice(keys["decode"], path+".decode", "base64") != ""
+	if (keys["leader"] == nil) != (keys["id"] == nil) {
+		d.At(n, path, "leader and id need each other, because a node leads if the two are equal; or use leads")
+	}
+	if section == "cas" && keys["mismatch"] == nil {
+		d.At(n, path, "the key mismatch is missing; it recognizes the reply if the key has another value")
+	}
+	return r
+}
+
+var (
+	requestLine = regexp.MustCompile(`^([A-Z]+) +(/\S*)$`)
+	headerName  = regexp.MustCompile(`^[\w-]+$`)
+)
+
+// decodeMessage reads what a request sends, and where.
+func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, section string, operands []string) {
+	n, path := keys[r.protocol], section+"."+r.protocol
+	add := func(n *yaml.Node, path, text string, escape escape) {
+		r.words = append(r.words, d.expand(n, path, text, escape, operands))
+	}
+	for _, key := range []string{"body", "headers", "port"} {
+		applies := r.protocol == byHTTP || r.protocol == byRedis && key == "port"
+		if keys[key] != nil && !applies {
+			d.At(keys[key], section+"."+key, "cannot be combined with %s", r.protocol)
+		}
+	}
+	switch {
+	case r.protocol == byCommand:
+		add(n, path, d.scalar(n, path), inShell)
+		r.dir = d.Dir()
+		return
+	case r.protocol == byRedis && n.Kind == yaml.SequenceNode:
+		d.items(n, path, func(n *yaml.Node, path string) { add(n, path, d.scalar(n, path), verbatim) })
+	case r.protocol == byRedis:
+		for word := range strings.FieldsSeq(d.scalar(n, path)) {
+			add(n, path, word, verbatim)
+		}
+		if r.words == nil || strings.ContainsAny(n.Value, `"'`) {
+			d.At(n, path, "expected words without quotes; for an argument with spaces, use a list of arguments")
+		}
+	default:
+		line := requestLine.FindStringSubmatch(d.scalar(n, path))
+		if line == nil {
+			d.At(n, path, "expected a method and a path, such as GET /kv/{key}; consbench chooses the host and the port")
+			line = []string{"", "", n.Value}
+		}
+		r.method, r.header = line[1], d.header(keys["headers"], section+".headers")
+		add(n, path, line[2], inURL)
+		add(keys["body"], section+".body", d.scalar(keys["body"], section+".body"), verbatim)
+	}
+	port := d.choice(keys["port"], section+".port", slices.Concat(d.Ports, d.PeerPorts)...)
+	if port == "" {
+		port = clientPort
+	}
+	r.pool = d.server.poolFor(r.protocol, d.layout.Listen(d.server.ID, port))
+}
+
+func (d *decoder) header(n *yaml.Node, path string) http.Header {
+	header := http.Header{}
+	if n == nil {
+		return header
+	}
+	d.Fields(n, path, nil, func(name string, value *yaml.Node, path string) {
+		if !headerName.MatchString(name) {
+			d.At(value, path, "is not the name of a header")
+		}
+		header.Set(name, d.fixed(value, path, verbatim))
+	})
+	return header
+}
+
+func (d *decoder) selectors(n *yaml.Node, path string) (all selectors) {
+	d.items(n, path, func(n *yaml.Node, path string) {
+		escape := inPattern
+		if strings.HasPrefix(n.Value, "$") {
+			escape = verbatim
+		}
+		s, err := parseSelector(d.fixed(n, path, escape))
+		if err != nil {
+			d.At(n, path, "%v", err)
+		}
+		all = append(all, s)
+	})
+	return all
+}

@@ -1,0 +1,123 @@
+// Package described reads the YAML files that describe servers (--server), and sends the requests that they define.
+// docs/describing.md defines the format. Package program runs the processes, the clients and the checks.
+//
+//	description.go  the file as a whole, and the addresses and placeholders of a cluster
+//	decode.go       the keys of the file
+//	template.go     placeholders, and their escaping
+//	selector.go     finding something in a reply
+//	connections.go  sending a request over HTTP, over the Redis protocol or as a command
+//	server.go       what the replies of a server mean
+//	trial.go        waiting for the cluster, and trying each request before the load
+package described
+
+import (
+	"fmt"
+	"maps"
+	"net"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/strictyaml"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/textfile"
+)
+
+// Description is a valid file that describes a server.
+type Description struct {
+	Path string
+
+	// Each node has these ports. The other nodes connect to PeerPorts.
+	Ports, PeerPorts []string
+
+	Advertises    bool // the nodes can be reached at other addresses than those on which they listen
+	UsesTimers    bool // it passes on the election timeout of the run
+	FindsLeader   bool
+	FindsApplied  bool
+	ChecksMembers bool // it has requests that show whether a node has joined
+	PollsCommand  bool // the status needs a command, which costs far more than a request
+	HasCAS        bool
+	JoinsInTurn   bool // a node may start only when the previous one listens
+
+	text []byte
+}
+
+// Load reads a description. Its error joins one [strictyaml.Error] per mistake.
+func Load(path string) (*Description, error) {
+	text, err := textfile.Read(path, strictyaml.MaxSize, "a description of a server")
+	if err != nil {
+		return nil, err
+	}
+	return parse(path, text)
+}
+
+// parse validates a description by decoding it for a cluster that does not exist.
+func parse(path string, text []byte) (*Description, error) {
+	const anyAddress = "127.0.0.1:1"
+	sample := &Layout{Dirs: []string{"1", "2", "3"}}
+	sample.Listen = func(smr.NodeID, string) string { return anyAddress }
+	sample.Advertised = sample.Listen
+	d := newDecoder(path, text, sample, 1)
+	d.decode()
+	if err := d.Err(); err != nil {
+		return nil, err
+	}
+	return &d.Description, nil
+}
+
+// Dir returns the directory in which the commands of the description run.
+func (d *Description) Dir() string { return filepath.Dir(d.Path) }
+
+// Layout is what consbench has chosen for one cluster.
+type Layout struct {
+	Dirs []string // the data directory of node i+1
+
+	// Listen returns the address of a named port, and Advertised the one that other nodes dial for a peer port.
+	Listen, Advertised func(id smr.NodeID, port string) string
+
+	ElectionMin, ElectionMax, Heartbeat time.Duration
+}
+
+// Server returns the commands and the requests of one node.
+func (d *Description) Server(l *Layout, id smr.NodeID) (*Server, error) {
+	decoder := newDecoder(d.Path, d.text, l, id)
+	decoder.decode()
+	return &decoder.server, decoder.Err()
+}
+
+// placeholders returns the values of the placeholders that are fixed for a node.
+func (d *Description) placeholders(l *Layout, id smr.NodeID) map[string]string {
+	nodes := len(l.Dirs)
+	values := map[string]string{}
+	for name, value := range map[string]any{
+		"host": "127.0.0.1", "nodes": nodes, "majority": nodes/2 + 1, "followers": nodes - 1,
+		"election_ms": l.ElectionMin.Milliseconds(), "election_max_ms": l.ElectionMax.Milliseconds(),
+		"heartbeat_ms": l.Heartbeat.Milliseconds(),
+	} {
+		values[name] = fmt.Sprint(value)
+	}
+	for name, value := range d.ownPlaceholders(l, 1) {
+		values["first."+name] = value
+	}
+	maps.Copy(values, d.ownPlaceholders(l, id))
+	return values
+}
+
+// ownPlaceholders returns the placeholders that differ between the nodes.
+func (d *Description) ownPlaceholders(l *Layout, id smr.NodeID) map[string]string {
+	values := map[string]string{"name": id.String(), "id": fmt.Sprint(uint64(id)), "dir": l.Dirs[id-1]}
+	addAddress := func(name, address string) {
+		values[name] = address
+		_, values[name+".port"], _ = net.SplitHostPort(address) // consbench has chosen it.
+	}
+	for _, port := range slices.Concat(d.Ports, d.PeerPorts) {
+		addAddress(port, l.Listen(id, port))
+	}
+	for _, port := range d.PeerPorts {
+		addAddress(port+advertised, l.Advertised(id, port))
+	}
+	return values
+}
+
+// advertised follows the name of a peer port in the placeholders for the address that other nodes dial.
+const advertised = ".advertised"

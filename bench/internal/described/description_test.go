@@ -1,0 +1,196 @@
+package described
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/strictyaml"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/child"
+)
+
+const examplesDir = "../../../examples/servers"
+
+// minimal is the shortest valid description. Its requests begin on the lines 2 and 3.
+const minimal = `start: s
+write: {http: "PUT /{key}", body: "{value}"}
+read: {http: "GET /{key}"}
+`
+
+// testLayout gives port P of node N the address 127.0.0.1:L0N, where L is the length of P. The proxy's is 9L0N.
+func testLayout(dir string) *Layout {
+	return &Layout{
+		Dirs:        []string{"/1", dir, "/3"},
+		Listen:      func(id smr.NodeID, port string) string { return fmt.Sprintf("127.0.0.1:%d0%d", len(port), uint64(id)) },
+		Advertised:  func(id smr.NodeID, port string) string { return fmt.Sprintf("127.0.0.1:9%d0%d", len(port), uint64(id)) },
+		ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 100 * time.Millisecond,
+	}
+}
+
+func mustServer(t *testing.T, text string, l *Layout, id smr.NodeID) (*Description, *Server) {
+	t.Helper()
+	d, err := parse("s.yaml", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := d.Server(l, id)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(s.Disconnect)
+	return d, s
+}
+
+func TestMistakes(t *testing.T) {
+	replace := func(old, with string) string { return strings.Replace(minimal, old, with, 1) }
+	for _, c := range []struct{ text, want string }{
+		{"", "s.yaml:1:1: the description is empty"},
+		{"start: s\nread: {http: 'GET /{key}'}", "s.yaml:1:1: the key write is missing"},
+		{minimal + "stauts: {}", `s.yaml:4:1: stauts: unknown key; did you mean "status"?`},
+		{minimal + "start: t", "s.yaml:4:1: start: duplicate key"},
+		{minimal + "join: s --to {frist.peer}", `s.yaml:4:14: join: {frist.peer}: unknown placeholder; did you mean "first.peer"?`},
+		{minimal + "join: awk '{print}'", "for the text itself, write {{print}}"},
+		{minimal + "join: s {client.advertised}", "unknown placeholder"},
+		{minimal + "join: s {key}", "s.yaml:4:9: join: {key}: it has no value here"},
+		{minimal + "join: []", "the list is empty"},
+		{minimal + "join:", "join: has no value"},
+		{minimal + "ports: [peer]", "{peer} already has a meaning"},
+		{minimal + "ports: [Admin]", "is not a name such as"},
+		{minimal + "ports: [a, b, c, d, e, f, g, h]", "at most 8"},
+		{minimal + "files: {../x: y}", "give only a name"},
+		{minimal + "lists: {all: {of: all}}", "the key each is missing"},
+		{minimal + "lists: {all: {each: x, of: some}}", `"some" is not one of all, others`},
+		{minimal + "lists: {all: '{all}'}\njoin: s {all}", "s.yaml:4:15: lists.all: {all}: unknown placeholder"},
+		{minimal + "lists: {all: x}\njoin: s {all:json}", "a list has no encoding"},
+		{minimal + "refused: '('", "s.yaml:4:10: refused: error parsing regexp"},
+		{minimal + "status: {http: GET /, leader: $.a}", "leader and id need each other"},
+		{minimal + "status: {command: x, port: peer}", "status.port: cannot be combined with command"},
+		{minimal + "cas: {redis: 'CAS {key} {expected} {value}'}", "the key mismatch is missing"},
+		{replace(`"{value}"`, "{value}"), "put a value that begins with { or [ in quotes"},
+		{replace("{value}", "x"), "s.yaml:2:8: write: the request does not contain {value}"},
+		{replace("{value}", "{value} {value:hex}"), "the encodings are base64 and json"},
+		{replace("GET /", "GET http://127.0.0.1:80/"), "consbench chooses the host and the port"},
+		{replace(`http: "GET /{key}"`, `command: "get {key}"`), "needs exactly one of the keys http, redis"},
+		{replace(`http: "GET /{key}"`, `redis: "GET '{key}'"`), "use a list of arguments"},
+		{replace(`"GET /{key}"`, `"GET /{key}", port: admin`), `"admin" is not one of client, peer`},
+		{replace(`"GET /{key}"`, `"GET /{key}", headers: {"a b": c}`), "is not the name of a header"},
+	} {
+		if _, err := parse("s.yaml", []byte(c.text)); err == nil || strings.Count(err.Error(), c.want) != 1 {
+			t.Errorf("%s\ngot the error %v, want %q once", c.text, err, c.want)
+		}
+	}
+}
+
+func TestPlaceholders(t *testing.T) {
+	const head = `
+peer-ports: [gossip]
+ports: [admin]
+lists:
+  all: "{name}={peer.advertised}"
+  seeds: {each: "--seed {gossip.port}", of: others, separator: " "}
+files: {a.conf: "{dir:json} {name:base64} {host} {nodes} {majority} {followers}"}
+restart: [a, b]
+join: s {id} {client} {admin.port} {first.peer} {all} {seeds} {election_ms}-{election_max_ms}/{heartbeat_ms} ${x} {{id}} {"a":{id}}
+`
+	d, s := mustServer(t, head+minimal, testLayout(`/a"b`), 2)
+	const want = "s 2 127.0.0.1:602 502 127.0.0.1:401 n1=127.0.0.1:9401,n2=127.0.0.1:9402,n3=127.0.0.1:9403 " +
+		`--seed 601 --seed 603 1000-2000/100 ${x} {id} {"a":2}`
+	if !slices.Equal(s.Start, []string{want}) || !slices.Equal(s.Restart, []string{"a", "b"}) {
+		t.Errorf("n2 starts with %q and restarts with %q, want %q", s.Start, s.Restart, want)
+	}
+	if got := s.Files["a.conf"]; got != `"/a\"b" bjI= 127.0.0.1 3 2 2` {
+		t.Errorf("the file has %s", got)
+	}
+	if !d.Advertises || !d.UsesTimers || !d.JoinsInTurn {
+		t.Errorf("the description has the properties %+v", d)
+	}
+	d, s = mustServer(t, minimal, testLayout("/2"), 2)
+	if d.Advertises || d.UsesTimers || d.JoinsInTurn || d.FindsLeader || d.HasCAS || s.Restart[0] != "s" {
+		t.Errorf("the minimal description has the properties %+v", d)
+	}
+}
+
+func TestValuesStayText(t *testing.T) {
+	if !child.HasJobControl {
+		t.Skip("it needs a Unix shell")
+	}
+	const dir = "/a b'c\"$(d)`e`\\;*"
+	const text = `join: |
+  printf '%s\n' {dir}/x 'a {dir} b' "a \" {dir} b" \'{dir}
+status: {http: "GET /{dir}?{name:base64}", leads: "^{dir}$"}
+`
+	_, s := mustServer(t, minimal+text, testLayout(dir), 2)
+	out, err := exec.Command("/bin/sh", "-c", s.Start[0]).Output()
+	if want := fmt.Sprintf("%s/x\na %[1]s b\na \" %[1]s b\n'%[1]s\n", dir); string(out) != want {
+		t.Errorf("the shell printed %q (%v), want %q", out, err, want)
+	}
+	status := s.status[0]
+	if got := status.words[0].tail; got != "/%2Fa%20b%27c%22%24%28d%29%60e%60%5C%3B%2A?bjI%3D" {
+		t.Errorf("the path is %s", got)
+	}
+	if leads := status.finds["leads"]; !leads.match(&reply{body: []byte(dir)}) {
+		t.Errorf("%v does not match the directory", leads[0].pattern)
+	}
+}
+
+// TestSchema compares the keys that editors offer with those that the decoder accepts.
+func TestSchema(t *testing.T) {
+	type object struct {
+		Properties map[string]any
+		Defs       map[string]object `json:"$defs"`
+	}
+	var schema object
+	text, err := os.ReadFile(filepath.Join(examplesDir, "server.schema.json"))
+	if err = errors.Join(err, json.Unmarshal(text, &schema)); err != nil {
+		t.Fatal(err)
+	}
+	compare := func(name string, o object, keys []string) {
+		if got, want := slices.Sorted(maps.Keys(o.Properties)), slices.Sorted(slices.Values(keys)); !slices.Equal(got, want) {
+			t.Errorf("%s has the keys %q in the schema, want %q", name, got, want)
+		}
+	}
+	compare("the file", schema, topKeys)
+	compare("a list", schema.Defs["list"], listKeys)
+	for section, keys := range furtherKeys {
+		compare(section, schema.Defs[section], slices.Concat(requestKeys, keys))
+	}
+}
+
+// FuzzParse requires that a file is either valid for every node, or has errors with positions.
+func FuzzParse(f *testing.F) {
+	paths, _ := filepath.Glob(filepath.Join(examplesDir, "*.yaml"))
+	if len(paths) == 0 {
+		f.Fatal("there are no examples")
+	}
+	for _, path := range paths {
+		d, err := Load(path)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(d.text)
+	}
+	f.Add([]byte(minimal + "lists: {a: {each: '{dir}', of: others}}\nsetup: [{command: 'x \"{a}'}, {redis: [a, 1]}]"))
+	f.Add([]byte("- start\n- &a [*a]"))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		d, err := parse("s.yaml", text)
+		if err != nil {
+			if _, ok := errors.AsType[*strictyaml.Error](err); !ok {
+				t.Fatalf("the error has no position: %v", err)
+			}
+			return
+		}
+		s, err := d.Server(testLayout("/a b"), 2)
+		if err == nil && (len(s.Start) == 0 || s.write.describe(Operands{Key: "1", Value: "2"}) == "") {
+			t.Fatalf("a valid description has the commands %q", s.Start)
+		}
+	})
+}

@@ -1,0 +1,83 @@
+package described
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/buger/jsonparser"
+)
+
+// reply is what a server has answered.
+type reply struct {
+	status int    // of HTTP; 0 for the other protocols
+	failed bool   // it has an HTTP status other than 2xx, is a Redis error, or is the output of a failed command
+	empty  bool   // it has the HTTP status 404, or is Redis's nil
+	body   []byte // without the white space around it
+}
+
+// A selector finds something in a reply. Exactly one of its fields is set.
+type selector struct {
+	status  int
+	path    []string // to a field of JSON, in the syntax of package jsonparser
+	pattern *regexp.Regexp
+}
+
+// selectors are alternatives. They are nil if the description does not have their key.
+type selectors []selector
+
+// httpStatus matches the selectors that are not patterns although they could be.
+var httpStatus = regexp.MustCompile(`^[1-5]\d\d$`)
+
+func parseSelector(text string) (s selector, err error) {
+	switch {
+	case httpStatus.MatchString(text):
+		s.status, err = strconv.Atoi(text)
+	case strings.HasPrefix(text, "$.") || strings.HasPrefix(text, "$["): // No useful pattern begins like this.
+		steps := strings.ReplaceAll(text[1:], "[", ".[")
+		s.path = strings.FieldsFunc(steps, func(r rune) bool { return r == '.' })
+	default:
+		s.pattern, err = regexp.Compile(text)
+	}
+	return s, err
+}
+
+// find returns what the first selector that matches has selected: a field that is neither null nor false, the first
+// group of a pattern or else its whole match, or the body of a reply with the right status.
+func (all selectors) find(r *reply) (found []byte, ok bool) {
+	for _, s := range all {
+		switch {
+		case s.pattern != nil:
+			if match := s.pattern.FindSubmatch(r.body); match != nil {
+				return match[min(1, len(match)-1)], true
+			}
+		case s.status == 0:
+			value, kind, _, err := jsonparser.Get(r.body, s.path...)
+			isFalse := kind == jsonparser.Boolean && string(value) == "false"
+			if err == nil && kind != jsonparser.Null && !isFalse {
+				return value, true
+			}
+		case s.status == r.status:
+			return r.body, true
+		}
+	}
+	return nil, false
+}
+
+// match reports whether any selector finds something.
+func (all selectors) match(r *reply) bool {
+	_, ok := all.find(r)
+	return ok
+}
+
+// count returns the number of matches of the patterns, and of items in the arrays that the paths select.
+func (all selectors) count(r *reply) (n int) {
+	for _, s := range all {
+		if s.pattern != nil {
+			n += len(s.pattern.FindAllIndex(r.body, -1))
+		} else if s.status == 0 { // Anything but an array has no items.
+			_, _ = jsonparser.ArrayEach(r.body, func([]byte, jsonparser.ValueType, int, error) { n++ }, s.path...)
+		}
+	}
+	return n
+}

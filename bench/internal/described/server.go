@@ -1,0 +1,171 @@
+package described
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"strconv"
+
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Server is one node of a described cluster. Its methods are safe for concurrent use.
+type Server struct {
+	ID             smr.NodeID
+	Start, Restart []string          // a shell command for each of its processes
+	Files          map[string]string // by their names in its data directory
+
+	setup, joined, status []*request
+	write, read, cas      *request // cas may be nil
+	refused               selectors
+	pools                 map[string]*pool // by protocol and address
+}
+
+// poolFor returns the pool that all requests to a port share.
+func (s *Server) poolFor(protocol, address string) *pool {
+	if s.pools[protocol+address] == nil {
+		s.pools[protocol+address] = &pool{protocol: protocol, address: address}
+	}
+	return s.pools[protocol+address]
+}
+
+// Disconnect closes the idle connections.
+func (s *Server) Disconnect() {
+	for _, p := range s.pools {
+		for conn := p.take(); conn != nil; conn = p.take() {
+			conn.Close()
+		}
+	}
+}
+
+// Outcome says what a request has done.
+type Outcome uint8
+
+// The outcomes. Whatever the description does not recognize is Unknown.
+const (
+	Unknown  Outcome = iota // it may have taken effect, or may still do so
+	Done                    // it succeeded
+	Absent                  // the key has no value
+	Mismatch                // a compare-and-set found another value
+	Refused                 // it had no effect
+)
+
+// Answer is the result of a request.
+type Answer struct {
+	Outcome Outcome
+	Value   []byte // that a read has returned
+
+	request  *request
+	operands Operands
+	reply    *reply // nil if err is set
+	err      error
+}
+
+// Text returns the reply, or the reason why there is none.
+func (a *Answer) Text() string {
+	switch r := a.reply; {
+	case a.err != nil:
+		return "no reply: " + a.err.Error()
+	case r.status != 0:
+		return fmt.Sprintf("HTTP %d %s", r.status, r.body)
+	case r.empty:
+		return "(nil)"
+	default:
+		return string(r.body)
+	}
+}
+
+// Do sends a write, a read or a compare-and-set once.
+func (s *Server) Do(ctx context.Context, op command.Op, o Operands) Answer {
+	switch op {
+	case command.Write:
+		return s.ask(ctx, s.write, o)
+	case command.Read:
+		return s.ask(ctx, s.read, o)
+	default:
+		return s.ask(ctx, s.cas, o)
+	}
+}
+
+// ask sends a request and classifies its reply.
+func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
+	a := Answer{request: r, operands: o}
+	a.reply, a.err = r.send(ctx, o)
+	if errors.Is(a.err, errNotSent) {
+		a.Outcome = Refused
+	}
+	if a.err != nil {
+		return a
+	}
+	value, succeeded := r.success(a.reply)
+	// Without a selector for success, any reply may look like one, so the other selectors come first.
+	isCertain := succeeded && !a.reply.empty && (r.finds["ok"] != nil || r.finds["value"] != nil)
+	absentByDefault := r == s.read && r.finds["absent"] == nil && a.reply.empty
+	switch {
+	case isCertain:
+		a.Outcome, a.Value = Done, value
+	case s.refused.match(a.reply):
+		a.Outcome = Refused
+	case absentByDefault || r.finds["absent"].match(a.reply):
+		a.Outcome = Absent
+	case r.finds["mismatch"].match(a.reply):
+		a.Outcome = Mismatch
+	case succeeded:
+		a.Outcome, a.Value = Done, value
+	}
+	return a
+}
+
+// success reports whether a reply can be a success, and returns the value in it.
+func (r *request) success(answer *reply) (value []byte, ok bool) {
+	if ok := r.finds["ok"]; answer.failed || ok != nil && !ok.match(answer) {
+		return nil, false
+	}
+	value, ok = answer.body, true
+	if find := r.finds["value"]; find != nil {
+		value, ok = find.find(answer)
+	}
+	if r.base64 { // A value that cannot be decoded stays as it is, and then counts as damaged.
+		if decoded, err := base64.StdEncoding.AppendDecode(nil, value); err == nil {
+			value = decoded
+		}
+	}
+	return value, ok
+}
+
+// Status is what a server says about itself. A field is zero if the description does not find it.
+type Status struct {
+	Leads         bool
+	Term, Applied uint64
+}
+
+// Status sends the requests of the section status. An error is a [*Failure].
+func (s *Server) Status(ctx context.Context) (status Status, _ error) {
+	for _, r := range s.status {
+		a := s.ask(ctx, r, Operands{})
+		if a.Outcome != Done {
+			return status, s.failure(&a, "did not tell its status")
+		}
+		id, hasID := r.finds["id"].find(a.reply)
+		if r.finds["id"] != nil && !hasID {
+			return status, s.failure(&a, "gave a reply in which id finds nothing")
+		}
+		leader, _ := r.finds["leader"].find(a.reply)
+		isNamed := len(id) > 0 && bytes.Equal(id, leader)
+		status.Leads = status.Leads || isNamed || r.finds["leads"].match(a.reply)
+		for key, number := range map[string]*uint64{"term": &status.Term, "applied": &status.Applied} {
+			if r.finds[key] == nil {
+				continue
+			}
+			digits, _ := r.finds[key].find(a.reply)
+			var err error
+			if *number, err = strconv.ParseUint(string(digits), 10, 64); err != nil {
+				return status, s.failure(&a, "gave a reply in which "+key+" finds no number")
+			}
+		}
+	}
+	return status, nil
+}

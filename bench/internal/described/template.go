@@ -1,0 +1,175 @@
+package described
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/json"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/suggest"
+)
+
+// Operands are the values of the placeholders that change with each request. They have only letters and digits.
+type Operands struct{ Key, Value, Expected string }
+
+// The names of the operands. A read has the first of them, a write two, and a compare-and-set all.
+var operandNames = []string{"key", "value", "expected"}
+
+// A template is a text in which only the operands are still open.
+type template struct {
+	parts []part
+	tail  string
+}
+
+// part is a fixed text and the operand that follows it.
+type part struct {
+	before  string
+	operand int // an index of operandNames
+	encode  func(string) string
+}
+
+// fill returns the text for one request.
+func (t *template) fill(o Operands) string {
+	if len(t.parts) == 0 {
+		return t.tail
+	}
+	operands := [...]string{o.Key, o.Value, o.Expected}
+	var text strings.Builder
+	for _, p := range t.parts {
+		text.WriteString(p.before)
+		text.WriteString(p.encode(operands[p.operand]))
+	}
+	text.WriteString(t.tail)
+	return text.String()
+}
+
+// An escape makes a value stand for itself in one kind of text. before is the text that precedes it.
+type escape func(before, value string) string
+
+func verbatim(_, value string) string  { return value }
+func inPattern(_, value string) string { return regexp.QuoteMeta(value) }
+func inURL(_, value string) string     { return strings.ReplaceAll(url.QueryEscape(value), "+", "%20") }
+
+var (
+	plainWord = regexp.MustCompile(`^[\w./:-]+$`)
+	// closedQuotes matches the start of a shell command up to a quotation that is still open.
+	closedQuotes = regexp.MustCompile(`(?s)^(?:[^'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*`)
+)
+
+// inShell quotes a value. Within the user's own quotes, it closes them first and opens them again.
+func inShell(before, value string) string {
+	if plainWord.MatchString(value) {
+		return value
+	}
+	open := before[len(closedQuotes.FindString(before)):]
+	quote := open[:min(len(open), 1)]
+	return quote + child.Quote(value) + quote
+}
+
+// encodings holds what may follow the colon in a placeholder.
+var encodings = map[string]func(string) string{
+	"":       func(value string) string { return value },
+	"base64": func(value string) string { return base64.StdEncoding.EncodeToString([]byte(value)) },
+	"json": func(value string) string {
+		quoted, _ := json.Marshal(value) // A string can always be encoded.
+		return string(quoted)
+	},
+}
+
+// placeholder matches {name} and {name:encoding}. It also matches the texts that only look like them: a variable of
+// the shell, and a name in double braces, which stands for one in single braces.
+var placeholder = regexp.MustCompile(`\$\{\w+\}|\{(\{[a-z][\w.:]*\})\}|\{([a-z][\w.]*)(?::([a-z]\w*))?\}`)
+
+// list is a template that is repeated for several nodes.
+type list struct {
+	each      *yaml.Node
+	path      string
+	others    bool // it leaves out the node for which it is expanded
+	separator string
+}
+
+// expansion is a template under construction.
+type expansion struct {
+	template
+	escape   escape
+	operands []string // those that may occur
+}
+
+// expand returns the template for text, which is the value of n or a part of it.
+func (d *decoder) expand(n *yaml.Node, path, text string, escape escape, operands []string) template {
+	e := expansion{escape: escape, operands: operands}
+	d.appendText(&e, n, path, text, d.server.ID, d.lists)
+	return e.template
+}
+
+// appendText adds a text to e, with the placeholders of one node.
+func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id smr.NodeID, lists map[string]list) {
+	values := d.placeholders(d.layout, id)
+	for {
+		at := placeholder.FindStringIndex(text)
+		if at == nil {
+			e.tail += text
+			return
+		}
+		match := placeholder.FindStringSubmatch(text)
+		whole, literal, name, encode := match[0], match[1], match[2], encodings[match[3]]
+		e.tail += text[:at[0]]
+		text = text[at[1]:]
+		value, isFixed := values[name]
+		l, isList := lists[name]
+		switch operand := slices.Index(e.operands, name); {
+		case name == "":
+			e.tail += cmp.Or(literal, whole)
+		case encode == nil:
+			d.misplaced(n, path, whole, "the encodings are base64 and json")
+		case isFixed:
+			e.tail += e.escape(e.tail, encode(value))
+			d.Advertises = d.Advertises || strings.Contains(name, advertised)
+			d.UsesTimers = d.UsesTimers || strings.HasPrefix(name, "election_")
+		case operand >= 0:
+			escape := e.escape
+			e.parts = append(e.parts, part{e.tail, operand, func(value string) string { return escape("", encode(value)) }})
+			e.tail = ""
+		case isList && match[3] != "":
+			d.misplaced(n, path, whole, "a list has no encoding; put that on the placeholders in the list")
+		case isList:
+			d.appendList(e, l)
+		case slices.Contains(operandNames, name):
+			d.misplaced(n, path, whole, "it has no value here; read has {key}, write also {value}, and cas also {expected}")
+		default:
+			known := slices.Concat(slices.Sorted(maps.Keys(values)), slices.Sorted(maps.Keys(lists)), e.operands)
+			hint := cmp.Or(suggest.Hint(name, known), "; for the text itself, write {"+whole+"}")
+			d.misplaced(n, path, whole, "unknown placeholder"+hint)
+		}
+	}
+}
+
+// appendList adds the items of a list to e. They cannot contain further lists.
+func (d *decoder) appendList(e *expansion, l list) {
+	separator := ""
+	for i := range d.layout.Dirs {
+		if id := smr.NodeID(i + 1); !l.others || id != d.server.ID {
+			e.tail += separator
+			d.appendText(e, l.each, l.path, l.each.Value, id, nil)
+			separator = l.separator
+		}
+	}
+}
+
+// misplaced records an error about a placeholder in n. It reports each only once, although a list is expanded often.
+func (d *decoder) misplaced(n *yaml.Node, path, placeholder, why string) {
+	if d.reported[path+placeholder] {
+		return
+	}
+	d.reported[path+placeholder] = true
+	line, column := d.Within(n, strings.Index(n.Value, placeholder))
+	d.AtPosition(line, column, path, "%s: %s", placeholder, why)
+}

@@ -1,0 +1,38 @@
+# yaml-language-server: $schema=server.schema.json
+# etcd 3.5 or later, through its HTTP gateway, which encodes keys and values in base64.
+lists:
+  cluster: "{name}=http://{peer.advertised}"
+start: >
+  etcd --name {name} --data-dir {dir} --initial-cluster {cluster}
+  --listen-client-urls http://{client} --advertise-client-urls http://{client}
+  --listen-peer-urls http://{peer} --initial-advertise-peer-urls http://{peer.advertised}
+  --election-timeout {election_ms} --heartbeat-interval {heartbeat_ms}
+write:
+  http: POST /v3/kv/put
+  body: '{"key": "{key:base64}", "value": "{value:base64}"}'
+  ok: $.header
+read:
+  http: POST /v3/kv/range
+  body: '{"key": "{key:base64}"}'
+  value: $.kvs[0].value
+  decode: base64
+  absent: $.header # It counts only if value finds nothing.
+cas:
+  http: POST /v3/kv/txn
+  body: >
+    {"compare": [{"key": "{key:base64}", "target": "VALUE", "value": "{expected:base64}"}],
+    "success": [{"request_put": {"key": "{key:base64}", "value": "{value:base64}"}}]}
+  ok: $.succeeded
+  mismatch: $.header
+refused: [too many requests, raft proposal dropped]
+status:
+  http: POST /v3/maintenance/status
+  body: "{}"
+  leader: $.leader
+  id: $.header.member_id
+  term: $.raftTerm
+  applied: $.raftAppliedIndex
+joined:
+  http: POST /v3/cluster/member/list
+  body: "{}"
+  voters: '"clientURLs"' # A member has them once it has started.
