@@ -57,6 +57,9 @@ func (r *runner) repeatFailovers(ctx context.Context, p *period) (err error) {
 	return err
 }
 
+// rejoiner is a system whose replicas can be live for some time before they take part again.
+type rejoiner interface{ Rejoining() bool }
+
 // awaitRest waits until all replicas have been live under one leader for the given time. If the run has a first
 // leader, it moves the leadership back there. It returns false if the system cannot do that.
 func (r *runner) awaitRest(ctx context.Context, rest smr.Time) (rested bool, err error) {
@@ -67,6 +70,9 @@ func (r *runner) awaitRest(ctx context.Context, rest smr.Time) (rested bool, err
 	leader, since := smr.None, began
 	for now := began; now-began < limit; now = r.clients.Now() {
 		complete := !slices.ContainsFunc(r.system.Replicas(), func(s cluster.ReplicaStatus) bool { return !s.Live })
+		if s, ok := r.system.(rejoiner); ok && s.Rejoining() {
+			complete = false
+		}
 		current := r.reportedLeader()
 		misplaced := wanted != smr.None && current != wanted
 		switch {

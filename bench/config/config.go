@@ -171,7 +171,7 @@ type Config struct {
 	Faults []string `json:"faults"` // canonical form
 
 	// Exec is the shell command that starts one node of the protocol "exec"; see [Config.Protocol].
-	// It is not part of the fingerprint.
+	// It may also be a value of [Described]. It is not part of the fingerprint.
 	Exec string `json:"exec,omitempty"`
 	// Maelstrom gives those nodes exactly the names, the envelopes and the init of Maelstrom.
 	Maelstrom bool `json:"maelstrom,omitempty"`

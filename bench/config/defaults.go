@@ -69,6 +69,7 @@ func defaultNodes(c *Config, _ IsSet) {
 // could be led from different regions, and their latencies would not be comparable.
 func defaultLeader(c *Config, _ IsSet) {
 	movable := c.Start == "" || c.System == "etcd" // The other systems refuse --leader.
+	movable = movable && !c.IsDescribed()
 	if c.Regions() > 0 && !c.Processes && c.Groups <= 1 && movable {
 		c.Leader = "1"
 	}
@@ -177,7 +178,7 @@ func defaultKeys(c *Config, _ IsSet) {
 func defaultElectionTimeout(c *Config, _ IsSet) {
 	if c.Like == LikeEtcd {
 		c.ElectionMin, c.ElectionMax = serviceElectionMin, 2*serviceElectionMin
-	} else if c.Elsewhere() {
+	} else if c.Elsewhere() || c.IsDescribed() {
 		c.ElectionMin = max(serviceElectionMin, serviceHeartbeats*serverHeartbeat(c))
 		c.ElectionMax = 2 * c.ElectionMin
 	} else if c.Regions() > 0 {
@@ -188,7 +189,7 @@ func defaultElectionTimeout(c *Config, _ IsSet) {
 func defaultHeartbeat(c *Config, _ IsSet) {
 	if c.Like == LikeEtcd {
 		c.Heartbeat = serviceHeartbeat
-	} else if c.Elsewhere() {
+	} else if c.Elsewhere() || c.IsDescribed() {
 		c.Heartbeat = serverHeartbeat(c)
 	} else if c.Regions() > 0 {
 		c.Heartbeat = regionalHeartbeat(c)

@@ -30,7 +30,7 @@ var maelstromSetting = Setting{
 }
 
 // ErrNoProgram reports that the protocol "exec" was requested without a command to start.
-var ErrNoProgram = errors.New("exec needs --exec COMMAND on the command line; consbench never starts a program that only a file names")
+var ErrNoProgram = errors.New("exec needs --exec COMMAND on the command line, or --server FILE; consbench never starts a program that only a file names")
 
 // execSize is the size in bytes of a value in the node protocol, which is an integer.
 const execSize = 8
@@ -73,6 +73,10 @@ func shareExecDefaults(variants []*Input, stored *Config) {
 	}
 	for i, in := range variants {
 		in.share("network", network)
+		if program.IsDescribed() { // Servers have other default timers.
+			in.share("election-timeout", workload.FormatRange(program.ElectionMin, program.ElectionMax))
+			in.share("heartbeat", workload.FormatDuration(program.Heartbeat))
+		}
 		in.share("size", workload.Size(execSize).String())
 		if configs[i].Keys == 0 {
 			in.share("keys", strconv.Itoa(checkedKeys))
@@ -87,9 +91,15 @@ func (c *Config) validateExec(v *validation) {
 	if !c.RunsProgram() {
 		return
 	}
-	v.refuse(c.Elsewhere(), "system", "with --exec, an external cluster needs another network; run the two separately")
+	flag := "--exec"
+	if c.IsDescribed() {
+		flag = "--server"
+		v.refuse(c.Network == NetworkSim, "network", "the servers of --server run only in real time; use inproc")
+		v.refuse(c.Maelstrom, "maelstrom", "applies only to the nodes of --exec; remove it")
+	}
+	v.refuse(c.Elsewhere(), "system", "with %s, an external cluster needs another network; run the two separately", flag)
 	v.refuse(c.SmallestSize() < execSize || c.Size > maxExecSize, "size",
-		"%s is out of range for --exec: use %v to %v", c.SizeText(), workload.Size(execSize), workload.Size(maxExecSize))
+		"%s is out of range for %s: use %v to %v", c.SizeText(), flag, workload.Size(execSize), workload.Size(maxExecSize))
 	v.refuse(c.Maelstrom && c.NeedsSizedValues(), "size",
 		"needs an extension that Maelstrom's init does not offer; use --size 8B or remove --maelstrom")
 	v.refuse(c.Maelstrom && c.Network == NetworkSim, "maelstrom",

@@ -106,6 +106,8 @@ func (in *Input) Assign(a Assignment) {
 
 // AssignFlag adds the value of a flag. Repeating a list flag extends the list.
 func (in *Input) AssignFlag(name, value string) {
+	origin := Origin{Source: FromFlag, Text: "--" + name}
+	name, value = storedAs(name, value)
 	s := in.Settings.Find(name)
 	for i := range in.assigned {
 		a := &in.assigned[i]
@@ -118,7 +120,7 @@ func (in *Input) AssignFlag(name, value string) {
 		}
 		return
 	}
-	in.Assign(Assignment{Name: name, Value: value, Origin: Origin{Source: FromFlag, Text: "--" + name}})
+	in.Assign(Assignment{Name: name, Value: value, Origin: origin})
 }
 
 // AssignVariables adds the settings found in environ, whose entries have the form NAME=VALUE. It
@@ -174,7 +176,8 @@ func (in *Input) With(flags ...string) *Input {
 	var names []string
 	for i := 0; i < len(flags); i += 2 {
 		out.AssignFlag(flags[i], flags[i+1])
-		names = append(names, flags[i])
+		name, _ := storedAs(flags[i], "")
+		names = append(names, name)
 	}
 	for _, a := range in.assigned {
 		switch s := in.Settings.Find(a.Name); {

@@ -166,6 +166,9 @@ func (in *Input) hasParts(f *FieldError) bool {
 // locate prefixes f with the origin of its value if that is a file or an environment variable.
 func (in *Input) locate(f *FieldError) error {
 	from := in.Origin(f.Flag)
+	if f.Flag == execSetting.Name && from.Text == "--"+describedSetting.Name {
+		return &FieldError{Flag: describedSetting.Name, Msg: f.Msg, After: f.After}
+	}
 	if from.Source == FromDefault || from.Source == FromFlag {
 		return f
 	}

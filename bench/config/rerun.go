@@ -18,6 +18,8 @@ type Flag struct {
 // String returns the flag and its value, quoted for a shell and without secrets.
 func (f Flag) String() string {
 	switch {
+	case f.Setting.Name == execSetting.Name:
+		return RedactPart(ExecFlag(f.Value))
 	case !f.Setting.IsSwitch():
 		return RedactPart("--" + f.Setting.Name + " " + Quote(f.Value))
 	case f.Value == "true":

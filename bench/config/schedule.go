@@ -79,7 +79,7 @@ func (c *Config) missingFor(verb fault.Verb) string {
 		return "logs in memory have no checksums to detect corruption; add --storage disk"
 	case interceptsSyncs && runtime.GOOS != "linux":
 		return "only Linux lets consbench intercept the syncs of a program; use a crash or a pause instead"
-	case interceptsSyncs && c.Exec != "" && c.Storage != StorageDisk:
+	case interceptsSyncs && c.Exec != "" && !c.IsDescribed() && c.Storage != StorageDisk:
 		return "the nodes of --exec are told to sync only with --storage disk; add that flag"
 	}
 	return ""

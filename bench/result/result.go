@@ -248,6 +248,9 @@ type Commands struct {
 	Late         uint64 `json:"late"`       // acknowledged after the deadline; excluded from goodput
 	Retried      uint64 `json:"retried"`    // submissions after the first one of each command
 	Duplicates   uint64 `json:"duplicates"` // appeared in the log again but were not applied again
+
+	// Errors counts the commands that a program or a described server answered with an error, and never acknowledged.
+	Errors uint64 `json:"errors,omitempty"`
 }
 
 // Latencies holds the latency distributions of a run.

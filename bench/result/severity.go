@@ -48,6 +48,8 @@ var severities = map[WarningCode]Severity{
 	WarnEnvironment:     SeverityQualifies,
 	WarnProbeLoad:       SeverityQualifies,
 	WarnNodeErrors:      SeverityQualifies,
+	WarnUnreplicated:    SeverityQualifies,
+	WarnGuessedLeader:   SeverityQualifies,
 	WarnTermFell:        SeverityQualifies,
 	WarnReadsRefused:    SeverityQualifies,
 	WarnPacing:          SeverityQualifies,

@@ -50,6 +50,8 @@ const (
 	WarnProbeLoad       WarningCode = "probe_load"       // the probes added more than 5% to the load of an external cluster
 	WarnRouter          WarningCode = "router"           // routing the messages of --exec, or the packet device, limited the run
 	WarnNodeErrors      WarningCode = "node_errors"      // the nodes of --exec answered requests with errors
+	WarnUnreplicated    WarningCode = "unreplicated"     // the nodes acknowledged writes without waiting for each other
+	WarnGuessedLeader   WarningCode = "guessed_leader"   // a fault chose its target by a leader that was only guessed
 	WarnTermFell        WarningCode = "term_fell"        // a node of --exec reported a lower term than before
 	WarnReadsRefused    WarningCode = "reads_refused"    // a follower that used to serve reads refused the final ones
 	WarnGroupLoad       WarningCode = "group_load"       // some groups got less load than the settings suggest

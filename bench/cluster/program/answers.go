@@ -15,6 +15,7 @@ const (
 	codeUnsupported = 10
 	codeUnavailable = 11
 	codeMalformed   = 12
+	codeIndefinite  = 13 // Any code without a meaning has this one.
 	codeAbsent      = 20
 	codeMismatch    = 22
 )
@@ -59,12 +60,12 @@ func (n *node) answered(now smr.Time, m *message) error {
 		return nil
 	case r.Op == command.Read || slices.Contains(definite, code):
 		r.to.audited(&r, false)
-		c.failed.add(&r, m)
+		c.countError(&r, m)
 		n.keepRejected(now, r)
 		n.reject(now, &r)
 		return nil
 	default:
-		c.failed.add(&r, m)
+		c.countError(&r, m)
 		n.giveUp(&r)
 		return nil
 	}
@@ -121,6 +122,9 @@ func (n *node) acknowledge(r *request) {
 	if c.opts.Written != nil && value == r.ID {
 		c.opts.Written(n.id, r.term < c.term)
 	}
+	if value == r.ID {
+		c.timeWrite(r)
+	}
 	n.endSearch(r)
 	if r.Key == 0 {
 		if r.Op == command.Write {
@@ -175,6 +179,7 @@ func (n *node) finish(r *request, status command.Status) {
 		return
 	}
 	delete(c.sent, r.ticket)
+	c.failed.finished(r.ticket, status == command.Done)
 	n.respond(r, status)
 }
 

@@ -125,7 +125,9 @@ func (n *node) audited(r *request, served bool) {
 		return
 	}
 	n.reads.answered = true
-	if served && n.reads.servedIn == 0 {
+	// A poll can be late, so a server that served a read may have been the leader.
+	mustHaveLed := n.server != nil && n.cluster.servers.onlyLeaderReads
+	if served && !mustHaveLed && n.reads.servedIn == 0 {
 		n.reads.servedIn = r.life
 	}
 }

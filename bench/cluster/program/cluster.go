@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/internal/usage"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
@@ -28,7 +29,7 @@ import (
 	"github.com/consbench/consbench/netsim/park"
 )
 
-// Options configure a cluster. Replica.Protocol.Command starts a node.
+// Options configure a cluster. Replica.Protocol.Command starts a node, unless there is a Description.
 type Options struct {
 	cluster.Options
 	cluster.Hardware
@@ -36,6 +37,9 @@ type Options struct {
 	Distance cluster.Distance                      // nil means none
 
 	Disks cluster.DiskControl // only in real time
+
+	// Description is nil unless the nodes are described servers. They need real time and sized values.
+	Description *described.Description
 
 	Simulated bool
 	Maelstrom bool       // the names, the envelopes and init are exactly those of Maelstrom
@@ -58,6 +62,7 @@ type Options struct {
 	NeedsCallers  bool   // its links differ, or each has its own bandwidth
 	NeedsMessages string // the flag that loses, duplicates or reorders messages; empty if there is none
 	NeedsRestarts bool
+	NeedsLeader   bool // a fault chooses its target by the role
 	NeedsStatus   bool
 	NeedsTimers   bool
 
@@ -90,15 +95,19 @@ type Cluster struct {
 	partial    []Extension // those that only some have declared
 	declaredBy smr.NodeID  // the first node that answered init, or None
 	removeDirs func() error
+	servers    *servers // nil unless there is a description
 
 	gateway
 	leadership
 	transport
+	replication
 	totals    cluster.Totals // without the counters of open ports
 	crashed   usage.Meter    // the usage of the incarnations that have crashed
 	envelopes uint64         // the number of messages that have been given an id
 	finishing bool           // Freeze has been called
 	impaired  int            // the number of active link faults
+
+	hadFault atomic.Bool
 
 	// The load of the router in the measured period.
 	reading, writing, blocked waits
@@ -142,14 +151,8 @@ func New(o Options) (*Cluster, error) {
 	c.do(func() {
 		for i, n := range c.nodes {
 			n.clients = answers[i]
-			n.open()
 		}
-		for _, n := range c.nodes {
-			n.held = o.First != smr.None && n.id != o.First
-			if !n.held {
-				n.start()
-			}
-		}
+		c.startNodes()
 		for i, w := range workers {
 			d.Set(o.Nodes+i, w)
 		}
@@ -157,11 +160,31 @@ func New(o Options) (*Cluster, error) {
 	return c, nil
 }
 
+// startNodes starts the first incarnations.
+func (c *Cluster) startNodes() {
+	if c.servers != nil {
+		for i, n := range c.nodes {
+			c.driver.Set(i, n)
+		}
+		c.servers.starting.Go(c.formCluster)
+		return
+	}
+	for _, n := range c.nodes {
+		n.open()
+	}
+	for _, n := range c.nodes {
+		n.held = c.opts.First != smr.None && n.id != c.opts.First
+		if !n.held {
+			n.start()
+		}
+	}
+}
+
 // NewManual returns a cluster without clients whose nodes are all down, for a caller that decides when
 // each one starts ([Cluster.OpenReplica], [Cluster.StartReplica]) and gets requests ([Cluster.Probe]).
 func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, err error) {
 	if !child.HasJobControl {
-		return nil, errors.New("--exec needs a Unix system; on Windows, use WSL")
+		return nil, errors.New("--exec and --server need a Unix system; on Windows, use WSL")
 	}
 	c := &Cluster{
 		Clients: cluster.NewClients(&o.Options, d, o.Nodes),
@@ -194,6 +217,14 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 	}
 	c.openTransport()
 	c.Links = cluster.NewLinks(o.Nodes, o.Link, o.Links, c)
+	c.shortestTrip = shortestTrip(&o)
+	if o.Description == nil {
+		return c, nil
+	}
+	if err := c.describeNodes(); err != nil {
+		c.closeTransport()
+		return nil, errors.Join(err, remove())
+	}
 	return c, nil
 }
 

@@ -1,5 +1,6 @@
 // Package program is the backend for nodes in any language (--exec). Each replica is a process that
-// speaks the protocol of docs/node-protocol.md on its standard input and output.
+// speaks the protocol of docs/node-protocol.md on its standard input and output. The processes can also be
+// servers that a file describes (--server), which get the same requests through package described.
 //
 // One event loop routes all messages through a network of package netsim. In real time, two goroutines
 // per process move its lines, so that no node can block the loop. In simulation, the loop passes one step
@@ -29,5 +30,8 @@
 //	pipes.go     moving lines to and from a process
 //	transport.go nodes that open their own connections, directly or through package proxy
 //	sockets.go   finding the node that owns a connection
+//	servers.go   starting described servers
+//	session.go   the requests to a described server, and polling its status
+//	replication.go noticing writes that were not replicated
 //	journal.go   the check for determinism
 package program

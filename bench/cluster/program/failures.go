@@ -24,6 +24,27 @@ type errorAnswers struct {
 	others     uint64       // the errors whose codes did not fit into codes
 	unusual    bool         // some code was not codeUnavailable, which every follower may use
 	persisting bool         // a command or a probe has failed since the last one succeeded
+
+	// The commands of the measured period that got an error: those that are still open, and the number of those that
+	// were given up.
+	open    map[ticket]bool
+	givenUp uint64
+}
+
+// mark records that the command of r has got an error.
+func (e *errorAnswers) mark(r *request) {
+	if e.open == nil {
+		e.open = map[ticket]bool{}
+	}
+	e.open[r.ticket] = true
+}
+
+// finished is called when a command has its final response.
+func (e *errorAnswers) finished(t ticket, succeeded bool) {
+	if e.open[t] && !succeeded {
+		e.givenUp++
+	}
+	delete(e.open, t)
 }
 
 // errorCount is the number of errors with one code.
@@ -35,6 +56,14 @@ type errorCount struct {
 
 // maxCodes is the number of codes that are counted separately.
 const maxCodes = 8
+
+// countError counts the error m in answer to r, and the command of r.
+func (c *Cluster) countError(r *request, m *message) {
+	c.failed.add(r, m)
+	if _, clientWaits := c.sent[r.ticket]; clientWaits && c.opts.Measured.Has(r.Call) {
+		c.failed.mark(r)
+	}
+}
 
 // add counts the error m in answer to r.
 func (e *errorAnswers) add(r *request, m *message) {
@@ -50,9 +79,7 @@ func (e *errorAnswers) add(r *request, m *message) {
 		e.others++
 	default:
 		first := fmt.Sprintf("a %v of key %d at %v", r.Op, r.Key, r.to.id)
-		if text := m.field("text"); len(text) > 0 {
-			first += `: "` + excerpt(text) + `"`
-		}
+		first += m.quotedText()
 		e.codes = append(e.codes, errorCount{code: string(code), count: 1, first: first})
 	}
 }
@@ -66,8 +93,13 @@ func (c *Cluster) ErrorAnswers() string {
 	}
 	var parts []string
 	for _, k := range e.codes {
-		code := cmp.Or(excerpt([]byte(k.code)), "null")
-		parts = append(parts, fmt.Sprintf("%s with code %s (the first for %s)", workload.Count(k.count), code, k.first))
+		kind := "with code " + cmp.Or(excerpt([]byte(k.code)), "null")
+		if c.servers != nil && k.code == fmt.Sprint(codeUnavailable) { // A server has no codes of its own.
+			kind = "that had no effect"
+		} else if c.servers != nil {
+			kind = "with an unknown outcome"
+		}
+		parts = append(parts, fmt.Sprintf("%s %s (the first for %s)", workload.Count(k.count), kind, k.first))
 	}
 	if e.others > 0 {
 		parts = append(parts, workload.Count(e.others)+" with other codes")
@@ -123,8 +155,12 @@ func (n *node) fail(err error) {
 	if c.opts.Maelstrom {
 		text = fmt.Sprintf("(node_id %s) %s", n.name, text)
 	}
-	text += n.process.stderr.String()
-	if advice := n.advice(err); advice != "" {
+	stream, advice := "stderr", n.advice(err)
+	if n.server != nil {
+		stream, advice = "output", n.serverAdvice()
+	}
+	text += n.process.stderr.describe(stream)
+	if advice != "" {
 		text += "\n" + advice
 	}
 	var failure error = &NodeError{Node: n.id, Text: text, ExitStatus: n.process.cmd.ProcessState.ExitCode(), Starved: starved}

@@ -174,24 +174,36 @@ func (n *node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 		r.Session = command.Named(t.id).Session + 2 // c1 is the gateway itself.
 		c.clientsWrote = c.clientsWrote || op != command.Read
 	}
-	b := append(append(c.body[:0], `{"type":"`...), op.String()...)
-	b = appendNumber(appendNumber(b, `","msg_id":`, r.ID), `,"key":`, uint64(key))
 	var seenSize int
 	r.size, seenSize = c.valueSizes(&r)
-	switch op {
+	if op == command.CompareAndSwap {
+		r.Expect = c.values[key]
+	}
+	if n.server != nil {
+		n.call(&r, seenSize)
+	} else {
+		n.writeRequest(now, &r, seenSize)
+	}
+	c.pending[r.ID], n.asked = r, true
+	c.forget(len(c.sent) + maxAbandoned)
+	return r.ID
+}
+
+// writeRequest queues r as a line. seenSize is the size of the value that a compare-and-set expects.
+func (n *node) writeRequest(now smr.Time, r *request, seenSize int) {
+	c := n.cluster
+	b := append(append(c.body[:0], `{"type":"`...), r.Op.String()...)
+	b = appendNumber(appendNumber(b, `","msg_id":`, r.ID), `,"key":`, uint64(r.Key))
+	switch r.Op {
 	case command.Write:
 		b = c.sized.appendValue(b, `,"value":`, r.ID, r.size)
 	case command.CompareAndSwap:
-		r.Expect = c.values[key]
 		b = c.sized.appendValue(b, `,"from":`, r.Expect, seenSize)
 		b = c.sized.appendValue(b, `,"to":`, r.ID, r.size)
 	}
 	c.body, c.name = append(b, '}'), appendNumber(c.name[:0], "c", uint64(r.Session))
 	n.note("is asked ", c.body)
 	n.write(now, c.name, c.body)
-	c.pending[r.ID], n.asked = r, true
-	c.forget(len(c.sent) + maxAbandoned)
-	return r.ID
 }
 
 // Violated reports whether the history so far is known not to be linearizable. It looks again only when

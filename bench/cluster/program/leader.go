@@ -21,6 +21,9 @@ type leadership struct {
 	rivalry string            // describes the first term with two leaders
 	rivalAt [2]smr.Time       // when each of them was elected
 
+	termless bool // a status had no term, so the cluster numbers the leaders itself
+	guessed  bool // a fault has chosen its target while nothing showed who led
+
 	// Without status messages: the node that made the last rounds, and how many it made in a row.
 	talker   *node
 	rounds   int
@@ -31,14 +34,21 @@ type leadership struct {
 func (n *node) setStatus(now smr.Time, m *message) error {
 	c, was := n.cluster, n.status
 	term, ok := m.integer("term")
+	hasTerm := m.field("term") != nil
 	leader := c.nodeNumber(m.field("leader"))
 	is := smr.Status{Role: named(m.field("role"), smr.Leader+1), Term: term, Leader: smr.NodeID(leader)}
 	switch {
-	case !ok || is.Role > smr.Leader || leader > int64(len(c.nodes)):
+	case hasTerm && !ok || is.Role > smr.Leader || leader > int64(len(c.nodes)):
 		return errors.New("a status without a valid role, term and leader")
 	case n.initialized && !n.reportsStatus:
 		return fmt.Errorf("a status, but its init_ok did not list the extension %q", Status)
 	case slices.Contains(c.partial, Status):
+		return nil
+	case !hasTerm && c.opts.NeedsStatus:
+		return errors.New("a status without a term, which simulated elections need; use --network inproc")
+	case !hasTerm || c.termless:
+		c.termless = true
+		n.setRole(is.Role, is.Leader)
 		return nil
 	}
 	n.checkTerm(now, term)
@@ -64,6 +74,28 @@ func (n *node) setStatus(now smr.Time, m *message) error {
 		c.elected(now, n)
 	}
 	return nil
+}
+
+// setRole processes a status that has no term. The latest claim to lead counts, because a deposed leader may not know
+// about its successor. If that claim ends, an earlier one that still stands counts again.
+func (n *node) setRole(role smr.Role, leader smr.NodeID) {
+	c := n.cluster
+	changed := role != n.status.Role
+	if changed {
+		c.record("%v is a %v", n.id, role)
+	}
+	n.status.Role, n.status.Leader = role, leader
+	leads := func(other *node) bool { return other != nil && other.status.Role == smr.Leader }
+	successor := n
+	if isNewClaim := changed && leads(n); !isNewClaim {
+		i := slices.IndexFunc(c.nodes, leads)
+		if leads(c.leader) || i < 0 {
+			return
+		}
+		successor = c.nodes[i]
+	}
+	successor.status.Term = c.term + 1
+	c.announce(successor, c.term+1)
 }
 
 // winner is the leader of a term, and when it last reported its election.
@@ -133,6 +165,15 @@ func (n *node) sentTo(peer smr.NodeID) {
 func (c *Cluster) presume(n *node) {
 	if !c.Uses(Status) && (c.leader != n || n.status.Role != smr.Leader) {
 		c.appoint(n)
+	}
+}
+
+// replaceCrashed moves the clients from a described server that has crashed, if no status will. A real client would
+// find its port closed, and would not wait for a timeout.
+func (c *Cluster) replaceCrashed(n *node) {
+	i := slices.IndexFunc(c.nodes, func(other *node) bool { return other.initialized && !other.paused })
+	if n.server != nil && n == c.leader && i >= 0 {
+		c.presume(c.nodes[i])
 	}
 }
 

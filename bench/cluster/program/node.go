@@ -11,6 +11,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
+	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -26,7 +27,8 @@ import (
 type node struct {
 	cluster  *Cluster
 	id       smr.NodeID
-	name     []byte // in messages
+	name     []byte            // in messages
+	server   *described.Server // nil unless the cluster has a description
 	stderr   *nodelog.Log
 	stepAt   atomic.Int64 // in simulation: the time of its latest step
 	dir      string
@@ -51,6 +53,7 @@ type node struct {
 type incarnation struct {
 	process *process // nil while the node is down
 	pipes   *pipes   // nil in simulation
+	session *session // nil unless it is a described server, which uses only the output of its pipes
 	port    netsim.Port
 
 	held        bool // it gets no init until [Cluster.release]
@@ -67,6 +70,8 @@ type incarnation struct {
 	readsUntil  smr.Time // until then, it is taken to serve stale reads
 	rejected    bool     // it has rejected a request, and the clients do not know yet
 	applied     uint64   // the count in its last progress message
+	reportedAt  smr.Time // when a described server was asked for that count
+	polledTerm  uint64   // that a described server has last reported
 
 	reportsStatus   bool // it has declared [Status]
 	reportsProgress bool // it has declared [Progress]
@@ -85,23 +90,42 @@ func (n *node) open() {
 	err = cmp.Or(err, os.MkdirAll(n.dir, 0o700))
 	if err == nil {
 		start := func(cmd *exec.Cmd) (<-chan struct{}, error) { return c.disks.Start(n.id, cmd) }
-		n.process, err = c.opts.Pool.get(c.opts.Replica.Protocol.Command, n.stderr, start)
+		n.process, err = c.opts.Pool.get(n.command(), n.stderr, start)
 	}
 	n.port = port
 	if err != nil {
 		c.refuse("cannot start %v: %w", n.id, err)
-	} else if !c.opts.Simulated {
-		c.callers.SetProcess(n.id, n.process.cmd.Process.Pid)
+	}
+	if err != nil || c.opts.Simulated {
+		return
+	}
+	c.callers.SetProcess(n.id, n.process.cmd.Process.Pid)
+	if n.server != nil {
+		n.openSession()
+	} else {
 		n.pipes = newPipes(n.process, c, n.waker)
 	}
 }
 
 // start sends init to an open node, and starts its iterations.
 func (n *node) start() {
-	if c := n.cluster; n.process != nil {
+	c := n.cluster
+	if n.process == nil {
+		return
+	}
+	if n.server == nil {
 		n.asked = true
 		n.write(c.Now(), []byte("c1"), n.initBody())
-		c.driver.Set(int(n.id-1), n)
+	}
+	c.driver.Set(int(n.id-1), n)
+}
+
+// begin is called when the node can take requests.
+func (n *node) begin(now smr.Time) {
+	n.initialized = true
+	n.aim.left = max(n.aim.left, 1) // This read shows whether it serves reads as a follower.
+	if n.life > 1 {
+		n.returned(now)
 	}
 }
 
@@ -120,6 +144,9 @@ func (n *node) crash() {
 	c.disks.Killed(n.id) // Only a simulation keeps processes in a pool, and it has no disks.
 	if n.pipes != nil {
 		n.pipes.running.Wait()
+	}
+	if n.server != nil {
+		n.server.Disconnect()
 	}
 	c.disconnect(n.id)
 	n.addStats(&c.totals)
@@ -145,6 +172,8 @@ func (n *node) Turn(now smr.Time) (wake smr.Time) {
 	turn := n.liveTurn
 	if c.opts.Simulated {
 		turn = n.simulatedTurn
+	} else if n.server != nil {
+		turn = n.serverTurn
 	}
 	wake, err := turn(now)
 	if err != nil {
@@ -330,12 +359,8 @@ func (n *node) handle(now smr.Time, line []byte) error {
 	case peer > 0 && peer <= int64(len(c.nodes)):
 		n.forward(smr.NodeID(peer), &m)
 	case number('c', m.dest) > 0 && !n.initialized && m.is("init_ok"):
-		n.initialized = true
 		c.record("%v has answered init", n.id)
-		n.aim.left = max(n.aim.left, 1) // This read shows whether it serves reads as a follower.
-		if n.life > 1 {
-			n.returned(now)
-		}
+		n.begin(now)
 		return c.declare(n.id, m.body)
 	case number('c', m.dest) > 0 && !n.initialized && m.is("error"):
 		return errors.New("an error in answer to init, which needs init_ok")

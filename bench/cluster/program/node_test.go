@@ -33,6 +33,8 @@ func TestMain(m *testing.M) {
 		serveStore(os.Args[2:])
 	case len(os.Args) > 1 && os.Args[1] == "tcp":
 		serveTCP(os.Args[2], os.Args[3], os.Args[4])
+	case len(os.Args) > 1 && os.Args[1] == "http":
+		serveHTTP(os.Args[2], os.Args[3], os.Args[4], os.Args[5:])
 	case len(os.Args) > 1 && os.Args[1] == "run":
 		_, err := run(os.Args[2], "duration=1h")
 		fmt.Println(err)

@@ -21,6 +21,9 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Extensions = append(o.Extensions, string(e))
 	}
 	sound := result.Check{Name: "nodes sound", OK: true, Detail: "no node exited, hung or printed an invalid message"}
+	if c.servers != nil {
+		sound.Detail = "no server exited"
+	}
 	if err := c.Err(); err != nil {
 		sound.OK, sound.Undecided, sound.Detail = false, true, err.Error()
 	}
@@ -29,6 +32,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	if j := c.opts.Journal; j != nil && sound.OK {
 		o.Checks = append(o.Checks, result.Check{Name: "deterministic", OK: true, Detail: "two runs printed the same " + workload.Count(uint64(j.lines)) + " messages"})
 	}
+	c.reportServers(o)
 	c.reportLeaders(o)
 	c.reportErrors(o)
 	c.reportSwaps(o)
@@ -47,7 +51,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	c.reportTransport(o)
 	if c.opts.SyncLatency > 0 && c.totals.Fsyncs == 0 && c.disks.Syncs() == 0 {
 		text := "--sync-latency had no effect, because the nodes reported no sync"
-		if c.disks != nil && !c.opts.Storage.Disk {
+		if c.disks != nil && !c.opts.Storage.Disk && c.servers == nil {
 			text += " and called none; --storage disk tells them to sync"
 		}
 		o.Warn(result.WarnNotDurable, text)
@@ -69,11 +73,12 @@ func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	if !c.Uses(Status) {
 		o.Skip(name, "the nodes do not report their status")
 		o.Hidden = append(o.Hidden, result.AspectElections)
-		if c.inferred {
-			o.Setup = append(o.Setup, "the leader was inferred from the traffic")
-		} else if len(c.nodes) > 1 {
-			o.Warn(result.WarnOther, "the traffic showed no leader, so clients and faults took the first node that answered for it; use the extension status to name the leader")
-		}
+		c.reportPresumedLeader(o)
+		return
+	}
+	if c.termless {
+		o.Skip(name, "the nodes do not report each of their terms")
+		o.Hidden = append(o.Hidden, result.AspectElections)
 		return
 	}
 	detail := cmp.Or(c.rivalry, "terms with a leader in the status messages: "+workload.Count(uint64(len(c.winners))))
@@ -90,6 +95,23 @@ func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	}
 }
 
+// reportPresumedLeader says how the leader of nodes without a status was chosen.
+func (c *Cluster) reportPresumedLeader(o *cluster.Outcome) {
+	const advice = "use the extension status to name the leader"
+	switch {
+	case c.guessed:
+		o.Warn(result.WarnGuessedLeader, "the faults may have hit the wrong nodes, because the leader was only a guess; "+advice)
+	case c.inferred:
+		o.Setup = append(o.Setup, "the leader was inferred from the traffic")
+	case len(c.nodes) == 1:
+	case c.servers != nil:
+		o.Warn(result.WarnOther, "the clients used the first server that answered, which may forward their requests; "+
+			"add status to "+c.servers.Path+" to find the leader")
+	default:
+		o.Warn(result.WarnOther, "the traffic showed no leader, so clients and faults took the first node that answered for it; "+advice)
+	}
+}
+
 // The router is taken for the limit of a run if it is busy for this share of the time, or causes this share
 // of the mean response time.
 const maxBusy, maxDelayShare = 0.7, 0.2
@@ -101,7 +123,9 @@ const hops = 3
 // addFacts adds the retries and the load of the router to the result, and its warning to o.
 func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
 	c.disks.Report(o, run)
+	c.reportReplication(o, run)
 	run.Commands.Retried = c.retries // The clients also count the copies that no node got.
+	run.Commands.Errors = min(c.failed.givenUp+uint64(len(c.failed.open)), run.Commands.Offered-run.Commands.Acknowledged)
 	if c.proof != nil {
 		run.Totals.Events = c.proof.events
 	} else if c.opts.Simulated {
@@ -116,8 +140,12 @@ func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
 		Proxied: c.proxied(),
 	}
 	load := fmt.Sprintf("%.0f%% busy, and delayed a message by %.3gms on average", 100*r.Busy, r.Delay/1e6)
-	run.Router, run.Setup = r, append(run.Setup, fmt.Sprintf("the router carried %s messages/s, was %s", workload.Count(uint64(r.Messages)), load))
-	if mean := run.Latency.Service.Mean; r.Busy > maxBusy || mean != nil && hops*r.Delay > maxDelayShare**mean {
-		o.Warn(result.WarnRouter, "the router of consbench limits this run: it was "+load+"; lower the load, or add --delay or --topology")
+	part, passes := "router", float64(hops)
+	if c.servers != nil { // The messages between servers do not pass the event loop.
+		part, passes = "client", 1
+	}
+	run.Router, run.Setup = r, append(run.Setup, fmt.Sprintf("the %s carried %s messages/s, was %s", part, workload.Count(uint64(r.Messages)), load))
+	if mean := run.Latency.Service.Mean; r.Busy > maxBusy || mean != nil && passes*r.Delay > maxDelayShare**mean {
+		o.Warn(result.WarnRouter, "the "+part+" of consbench limits this run: it was "+load+"; lower the load, or add --delay or --topology")
 	}
 }

@@ -168,10 +168,7 @@ func (c *Cluster) finalSucceeded(r *request) {
 
 // finalFailed handles the error m in answer to a request of the proof.
 func (c *Cluster) finalFailed(r *request, m *message, code uint64) {
-	c.proof.LastError = fmt.Sprintf("code %d at %v", code, r.to.id)
-	if text := m.field("text"); len(text) > 0 {
-		c.proof.LastError += `: "` + excerpt(text) + `"`
-	}
+	c.proof.LastError = fmt.Sprintf("code %d at %v", code, r.to.id) + m.quotedText()
 	if f := r.to.final; f != nil && r.Op == command.Read {
 		f.last = replyFailed
 		if slices.Contains(definite, code) {

@@ -14,6 +14,9 @@ import (
 // its standard input on to a child.
 func RunningNodes() (nodes [][]Running) {
 	for _, leader := range child.Children(os.Getpid()) {
+		if inputOf(leader) == os.DevNull { // It asks a server for its status.
+			continue
+		}
 		pids, _ := child.Tree(leader)
 		var node []Running
 		for _, pid := range slices.DeleteFunc(pids, isWrapper) {
@@ -29,14 +32,16 @@ func RunningNodes() (nodes [][]Running) {
 	return nodes
 }
 
+// inputOf returns the name of the standard input of a process.
+func inputOf(pid int) string {
+	name, _ := os.Readlink(fmt.Sprintf("/proc/%d/fd/0", pid))
+	return name
+}
+
 // isWrapper reports whether a process shares its standard input with a child.
 func isWrapper(pid int) bool {
-	input := func(pid int) string {
-		name, _ := os.Readlink(fmt.Sprintf("/proc/%d/fd/0", pid))
-		return name
-	}
-	own := input(pid)
-	sharesInput := func(other int) bool { return input(other) == own }
+	own := inputOf(pid)
+	sharesInput := func(other int) bool { return inputOf(other) == own }
 	return strings.HasPrefix(own, "pipe:") && slices.ContainsFunc(child.Children(pid), sharesInput)
 }
 

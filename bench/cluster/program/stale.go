@@ -26,6 +26,7 @@ func (n *node) servedStaleGet(r *request) {
 	r.to.readsUntil = r.Return + c.opts.Clients.RetryAfter
 	if c.finished[cmd.Session][r.ticket.get].Add(cmd.Seq) {
 		delete(c.sent, r.ticket)
+		c.failed.finished(r.ticket, true)
 		c.staleGets--
 	}
 	n.respond(r, command.Done)

@@ -97,13 +97,13 @@ func (t *tail) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// String returns the end of an error message. The process must have exited.
-func (t *tail) String() string {
+// describe returns the end of an error message. stream names what was kept. The process must have exited.
+func (t *tail) describe(stream string) string {
 	lines := slices.Collect(bytes.Lines(t.text))
 	if len(lines) == 0 {
-		return "\nIts stderr was empty."
+		return "\nIts " + stream + " was empty."
 	}
-	text := "\nIts stderr ends with:"
+	text := "\nIts " + stream + " ends with:"
 	for _, line := range lines[max(0, len(lines)-tailLines):] {
 		text += "\n| " + excerpt(line)
 	}

@@ -148,7 +148,10 @@ func (s *store) start(m storeMessage) {
 			s.log, _ = os.Create(path) // The test fails without the file.
 		}
 	}
-	if s.has("+status") && s.id == "n1" {
+	if s.has("termless") && s.id != "n2" { // With hands-over, n1 never learns of its successor.
+		elected := map[string]time.Duration{"n3": 301 * time.Millisecond}[s.id]
+		s.send(elected, "consbench", storeBody{Type: "status", Role: "leader"})
+	} else if s.has("+status") && s.id == "n1" {
 		s.send(0, "consbench", storeBody{Type: "status", Role: "leader", Term: 1})
 	}
 	s.send(0, m.Src, answer)
@@ -175,6 +178,8 @@ func (s *store) request(src string, b storeBody) {
 		s.send(0, s.leader(), b)
 	case !serves, isRead && refusesRead, unlucky && s.has("refuses-"+b.Type):
 		reply(0, storeBody{Type: "error", Code: 11})
+	case ofClient && s.has("fails") && s.counts[b.Type]%2 == 0:
+		reply(0, storeBody{Type: "error", Code: 13})
 	case unlucky && s.has("drops-"+b.Type):
 	case unlucky && isRead && s.has("invents"):
 		reply(0, storeBody{Type: "read_ok", Value: json.RawMessage("999999")})
@@ -222,7 +227,7 @@ func (s *store) execute(b storeBody) storeBody {
 		lag = 2 * time.Second
 	}
 	for _, peer := range s.nodes {
-		if peer != s.id {
+		if peer != s.id && (!s.has("forsaken") || b.Key == 0) {
 			s.send(lag, peer, storeBody{Type: "copy", Key: b.Key, Value: b.Value})
 		}
 	}

@@ -38,7 +38,9 @@ func (n *node) replaceSwap(now smr.Time, r *request) error {
 
 // reportSwaps adds to o that the nodes lack compare-and-set, if they do.
 func (c *Cluster) reportSwaps(o *cluster.Outcome) {
-	if c.swaps.unsupported {
+	if c.swaps.unsupported && c.servers != nil {
+		o.Skip(result.CheckCompareAndSet, "the description has no cas, so the clients sent writes instead")
+	} else if c.swaps.unsupported {
 		o.Skip(result.CheckCompareAndSet, "the nodes answer cas with error 10, so the clients sent writes instead")
 	}
 }

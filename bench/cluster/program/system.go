@@ -19,7 +19,10 @@ func (c *Cluster) Replicas() (all []cluster.ReplicaStatus) {
 		for _, n := range c.nodes {
 			up := n.process != nil
 			view := replica.View{Status: n.status, Applied: n.reportedApplied()}
-			all = append(all, cluster.ReplicaStatus{ID: n.id, Up: up, Live: up && !n.paused, Opaque: true, View: view})
+			all = append(all, cluster.ReplicaStatus{
+				ID: n.id, Up: up, Live: up && !n.paused, Opaque: true, View: view,
+				Reported: n.reportedAt,
+			})
 		}
 	})
 	return all
@@ -45,7 +48,7 @@ func (c *Cluster) Settled() (settled bool) {
 func (c *Cluster) Freeze() bool {
 	c.do(func() {
 		for _, n := range c.nodes {
-			if !c.finishing && n.pipes != nil && n.status.Role != smr.Leader {
+			if !c.finishing && n.pipes != nil && n.server == nil && n.status.Role != smr.Leader {
 				n.audit, n.asked = 1, true
 				n.waker.Wake()
 			}
@@ -104,6 +107,10 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 	if !c.Supports(f.Kind) {
 		return cluster.ErrUnsupported
 	}
+	c.hadFault.Store(true)
+	c.do(func() {
+		c.guessed = c.guessed || c.opts.NeedsLeader && !c.Uses(Status) && !c.inferred && len(c.nodes) > 1
+	})
 	if f.Kind == cluster.DiskFailure {
 		return c.injectDisk(f)
 	}
@@ -117,6 +124,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			n.recordUsage()
 			c.disks.Crashing(f, c.Now())
 			n.crash()
+			c.replaceCrashed(n)
 		case cluster.ReplicaPause:
 			n.confirmTerm(c.Now())
 			n.suspect()
@@ -213,6 +221,10 @@ func (c *Cluster) Close() error {
 
 // end ends all processes and actors.
 func (c *Cluster) end() {
+	if c.servers != nil {
+		c.servers.stop()
+		c.servers.starting.Wait()
+	}
 	c.do(func() {
 		c.closeTransport()
 		for _, n := range c.nodes {

@@ -14,7 +14,7 @@ import (
 
 // transport is the state for nodes that open their own connections, with the extension [Transport] or [Proxy].
 type transport struct {
-	ports   cluster.Reservation // on which the nodes listen
+	ports   cluster.Reservation // on which the nodes listen: one of each node, then the next of each node, and so on
 	proxy   proxy.Carrier       // nil in simulation, or if noPorts is set
 	noPorts error               // why there are no addresses; nodes that use only stdin and stdout can still run
 	callers *proxy.Callers
@@ -23,8 +23,13 @@ type transport struct {
 	searching sync.Mutex             // held during a search for such a connection
 }
 
-// dialAdvertised is the advice for nodes that bypass the proxy.
-const dialAdvertised = `a node must dial and announce only the addresses in "advertised" (see docs/node-protocol.md)`
+// dialAdvertised returns the advice for nodes that bypass the proxy.
+func (c *Cluster) dialAdvertised() string {
+	if c.servers != nil {
+		return "a server must dial and announce only advertised addresses, such as {peer.advertised} (see docs/describing.md)"
+	}
+	return `a node must dial and announce only the addresses in "advertised" (see docs/node-protocol.md)`
+}
 
 // keepOpen is the advice for connections whose caller is unknown.
 const keepOpen = "the node's process or one of its children must open each connection, and keep it open until it is answered"
@@ -37,12 +42,12 @@ func (c *Cluster) openTransport() {
 	if o.Simulated {
 		return
 	}
-	c.ports, c.noPorts = cluster.ReserveAddresses(o.Nodes)
+	c.ports, c.noPorts = cluster.ReserveAddresses(o.Nodes * (o.peerPorts() + o.ownPorts()))
 	if c.noPorts != nil {
 		return
 	}
 	failed := func(err error) { c.refuse("%w", err) }
-	c.proxy, c.noPorts = proxy.NewCarrier(&o.Options, c.ports.Addresses, o.Link, c.callers, failed)
+	c.proxy, c.noPorts = proxy.NewCarrier(&o.Options, c.ports.Addresses[:o.Nodes*o.peerPorts()], o.Link, c.callers, failed)
 }
 
 // usesCarrier reports whether the nodes' own connections should pass through the proxy or the packet device. The
@@ -126,8 +131,8 @@ func (c *Cluster) checkRoute(by smr.NodeID) {
 	case !c.opts.NeedsNetwork || !c.bypassed():
 		c.watchForBypass()
 	case c.usesCarrier():
-		c.refuse("the nodes bypass the %s: %v acknowledged a write before any byte had passed through it; "+dialAdvertised,
-			c.proxy.Name(), by)
+		c.refuse("the nodes bypass the %s: %v acknowledged a write before any byte had passed through it; %s",
+			c.proxy.Name(), by, c.dialAdvertised())
 	default:
 		c.refuse("%v acknowledged a write before any node had sent a message through consbench; if the nodes use their own transport, "+ownNetwork, by)
 	}
@@ -150,7 +155,7 @@ func (c *Cluster) findBypass() {
 		return
 	}
 	text := fmt.Sprintf("the nodes bypass the %s: %v and %v have a direct connection, which consbench cannot delay, cut or count; %s",
-		c.proxy.Name(), a, b, dialAdvertised)
+		c.proxy.Name(), a, b, c.dialAdvertised())
 	c.bypass.Store(&text)
 	if c.opts.NeedsNetwork {
 		c.refuse("%s", text)
@@ -190,7 +195,7 @@ func (c *Cluster) reportTransport(o *cluster.Outcome) {
 	case bypass != nil:
 		o.Warn(result.WarnOther, *bypass)
 	case c.usesCarrier():
-		o.Warn(result.WarnOther, "the nodes bypass the "+c.proxy.Name()+": no byte passed through it; "+dialAdvertised)
+		o.Warn(result.WarnOther, "the nodes bypass the "+c.proxy.Name()+": no byte passed through it; "+c.dialAdvertised())
 	case o.Opaque:
 		o.Setup = append(o.Setup, "no messages between nodes were counted, because they do not pass through consbench")
 	}

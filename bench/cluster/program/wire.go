@@ -131,6 +131,18 @@ func (m *message) integer(name string) (uint64, bool) {
 	return uint64(x), err == nil && x >= 0 && x < 1<<53 && x == math.Trunc(x)
 }
 
+// quotedText returns the text of an error after a colon, or "" if it has none.
+func (m *message) quotedText() string {
+	text, err := jsonparser.Unescape(m.field("text"), nil)
+	if err != nil {
+		text = m.field("text")
+	}
+	if len(text) == 0 {
+		return ""
+	}
+	return `: "` + excerpt(text) + `"`
+}
+
 // is reports whether the body has the given type.
 func (m *message) is(kind string) bool { return string(m.field("type")) == kind }
 

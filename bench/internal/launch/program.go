@@ -10,9 +10,10 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/internal/described"
 )
 
-// Program starts the nodes of --exec. A simulation first runs once without a result, and the system
+// Program starts the nodes of --exec or --server. A simulation first runs once without a result, and the system
 // that is returned fails as soon as it differs from that run.
 func Program(run *Setup) (cluster.System, error) {
 	if run.Plan.Network != config.NetworkSim {
@@ -44,7 +45,14 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		Maelstrom: c.Maelstrom, Disks: run.diskControl(), WantsProgress: true,
 	}
 	o.Record = run.Evidence.Record
-	if c.NeedsSizedValues() {
+	path, isDescribed := config.DescriptionOf(run.Protocol.Command)
+	if isDescribed {
+		var err error
+		if o.Description, err = described.Load(path); err != nil {
+			return nil, err
+		}
+	}
+	if c.NeedsSizedValues() || isDescribed {
 		o.SmallestValue = c.SmallestSize()
 	}
 	o.NeedsCallers = run.linksDiffer()
@@ -56,9 +64,17 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 			o.NeedsMessages = "--fault"
 		}
 		o.NeedsRestarts = o.NeedsRestarts || f.Verb.Subject() == fault.OnProcess && (f.For > 0 || f.UntilHealed)
+		o.NeedsLeader = o.NeedsLeader || targetsRole(f) && !run.Explore // Any target will do in a search for bugs.
 	}
 	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect() || c.RealPackets()
 	return system(program.New(o))
+}
+
+// targetsRole reports whether the nodes that a fault hits depend on who leads.
+func targetsRole(f fault.Fault) bool {
+	return slices.ContainsFunc(append([]fault.Target{f.Target, f.To}, f.Groups...), func(t fault.Target) bool {
+		return t.Role == fault.Leader || t.Role == fault.Follower || t.Side != fault.Either
+	})
 }
 
 // linksDiffer reports whether a proxy must keep the links between different nodes apart.

@@ -1,0 +1,235 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/child"
+)
+
+// servers is the state of a cluster of described servers (--server). They do not speak the node protocol, so the
+// description takes the place of init, and a [session] that of the pipes.
+type servers struct {
+	*described.Description
+
+	starting  sync.WaitGroup
+	lifetime  context.Context // ends with the cluster
+	stop      context.CancelFunc
+	startable atomic.Int32 // the nodes up to this ID may start
+	tried     atomic.Bool  // they have formed a cluster, and each request has worked
+
+	onlyLeaderReads bool // the followers refused the reads of the trial; valid once tried is set
+
+	queued atomic.Uint64 // the requests of the measured period that had to wait for a connection
+}
+
+// startPatience bounds each step of the start. Its limit for mistakes exceeds a usual election, during which a
+// server may give errors that its description does not list.
+var startPatience = described.Patience{Start: 30 * time.Second, Mistake: 5 * time.Second}
+
+// CheckDescription returns the mistakes in a file for --server.
+func CheckDescription(path string) error {
+	_, err := described.Load(path)
+	return err
+}
+
+// peerPorts returns the number of addresses per node that the other nodes dial.
+func (o *Options) peerPorts() int {
+	if o.Description == nil {
+		return 1
+	}
+	return len(o.Description.PeerPorts)
+}
+
+// ownPorts returns the number of addresses per node in addition to [Options.peerPorts].
+func (o *Options) ownPorts() int {
+	if o.Description == nil {
+		return 0
+	}
+	return len(o.Description.Ports)
+}
+
+// describeNodes gives each node its commands, its requests and its files.
+func (c *Cluster) describeNodes() error {
+	d, core := c.opts.Description, &c.opts.Replica.Core
+	if c.noPorts != nil {
+		return fmt.Errorf("cannot open loopback ports for the servers: %w", c.noPorts)
+	}
+	c.servers = &servers{Description: d}
+	c.servers.lifetime, c.servers.stop = context.WithCancel(context.Background())
+	c.declareDescribed()
+	if err := c.Err(); err != nil {
+		return err
+	}
+	ports := slices.Concat(d.PeerPorts, d.Ports)
+	index := func(id smr.NodeID, port string) int { return slices.Index(ports, port)*len(c.nodes) + int(id-1) }
+	layout := &described.Layout{
+		ElectionMin: time.Duration(core.ElectionMin), ElectionMax: time.Duration(core.ElectionMax),
+		Heartbeat: time.Duration(core.Heartbeat),
+	}
+	layout.Listen = func(id smr.NodeID, port string) string { return c.ports.Addresses[index(id, port)] }
+	layout.Advertised = layout.Listen
+	if c.usesCarrier() {
+		layout.Advertised = func(id smr.NodeID, port string) string { return c.proxy.AdvertisedFor(index(id, port)) }
+		c.callers.AdmitOwn()
+	}
+	for _, n := range c.nodes {
+		layout.Dirs = append(layout.Dirs, n.dir)
+	}
+	for _, n := range c.nodes {
+		var err error
+		if n.server, err = d.Server(layout, n.id); err != nil {
+			return err
+		}
+		if err := os.Mkdir(n.dir, 0o700); err != nil {
+			return err
+		}
+		for name, text := range n.server.Files {
+			if err := os.WriteFile(filepath.Join(n.dir, name), []byte(text), 0o600); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// declareDescribed takes the extensions from the description, and checks them against the run.
+func (c *Cluster) declareDescribed() {
+	d, o := c.servers, &c.opts
+	proxied := d.Advertises && o.NeedsNetwork // Otherwise the proxy would only add to the latency.
+	c.extensions = []Extension{DataDir, SizedValues}
+	for e, has := range map[Extension]bool{
+		Status: d.FindsLeader, Progress: d.FindsApplied, Timers: d.UsesTimers, Proxy: proxied, Transport: !proxied,
+	} {
+		if has {
+			c.extensions = append(c.extensions, e)
+		}
+	}
+	slices.Sort(c.extensions)
+	c.swaps.unsupported, c.termless = !d.HasCAS, true
+	switch {
+	case o.NeedsLeader && !d.FindsLeader && o.Nodes > 1:
+		c.refuse("%s does not say how to find the leader, so no fault can choose a leader or a follower; "+
+			"add status with the key leads (see docs/describing.md), or use run with a fault such as 'crash node 1 at 2s'", d.Path)
+	case o.NeedsNetwork && !c.usesCarrier():
+		c.refuse("%s does not use {peer.advertised}, so the proxy cannot delay or cut the connections of the servers; "+
+			"use it (see docs/describing.md), or add --packets cubic, or remove --topology, --delay, --bandwidth and the link faults", d.Path)
+	default:
+		c.checkTransport()
+	}
+}
+
+// formCluster starts the servers and tries their requests. It runs outside the event loop.
+func (c *Cluster) formCluster() {
+	s := c.servers
+	var all []*described.Server
+	var err error
+	for _, n := range c.nodes {
+		all = append(all, n.server)
+	}
+	for i := 0; i < len(all) && err == nil; i++ {
+		s.startable.Store(int32(len(all)))
+		if s.JoinsInTurn { // Many servers allow only one change of their membership at a time.
+			s.startable.Store(int32(i + 1))
+		}
+		c.wakeNodes()
+		err = all[i].AwaitListening(s.lifetime, startPatience)
+	}
+	if err == nil {
+		s.onlyLeaderReads, err = s.Try(s.lifetime, all, startPatience)
+	}
+	if f, ok := errors.AsType[*described.Failure](err); ok && s.lifetime.Err() == nil {
+		c.refuse("%w\nRequest: %s\nReply:   %s%s", f, excerpt([]byte(f.Request)), excerpt([]byte(f.Reply)), c.lastOutput(f))
+	}
+	s.tried.Store(err == nil)
+	c.wakeNodes()
+}
+
+func (c *Cluster) wakeNodes() {
+	for _, n := range c.nodes {
+		n.waker.Wake()
+	}
+}
+
+// lastOutput returns the end of an error message if the server itself may explain a failure, and otherwise "".
+func (c *Cluster) lastOutput(f *described.Failure) string {
+	if !f.Passing {
+		return ""
+	}
+	return (&tail{text: []byte(c.nodes[f.Node-1].stderr.LastLines(tailLines))}).describe("output")
+}
+
+// command returns the shell command that starts the next incarnation of the node.
+func (n *node) command() string {
+	if n.server == nil {
+		return n.cluster.opts.Replica.Protocol.Command
+	}
+	processes := n.server.Start
+	if n.life > 1 {
+		processes = n.server.Restart
+	}
+	script := "exec >&2; cd " + child.Quote(n.cluster.servers.Dir()) + " || exit\n"
+	if len(processes) == 1 {
+		only, _ := child.ShellScript(processes[0])
+		return script + only
+	}
+	// The shell leads the process group, and exits as soon as any of the processes does.
+	script += "trap 'exit 1' USR1\n"
+	for i, process := range processes {
+		script += fmt.Sprintf("{ (%s\n); echo \"[consbench: process %d exited with status $?]\"; kill -s USR1 $$; } &\n", process, i+1)
+	}
+	return script + "wait"
+}
+
+// serverAdvice returns the likely fix for a server that has exited, or "".
+func (n *node) serverAdvice() string {
+	switch n.process.cmd.ProcessState.ExitCode() {
+	case 0:
+		return "A server must stay in the foreground."
+	case statusNotFound, statusNotExecutable:
+		return "Install the program, or give its path relative to " + n.cluster.servers.Path + "."
+	}
+	return ""
+}
+
+// Rejoining reports whether a described server has restarted and not yet joined the cluster again.
+func (c *Cluster) Rejoining() (rejoining bool) {
+	c.do(func() {
+		rejoining = slices.ContainsFunc(c.nodes, func(n *node) bool { return n.session != nil && !n.session.joined.Load() })
+	})
+	return rejoining
+}
+
+// reportServers adds to o what is particular to described servers.
+func (c *Cluster) reportServers(o *cluster.Outcome) {
+	s := c.servers
+	if s == nil {
+		return
+	}
+	setup := []string{"the servers of " + s.Path + ", which decide themselves when they sync"}
+	if s.FindsLeader || s.FindsApplied {
+		usual, urgent := s.pollIntervals()
+		setup = append(setup, fmt.Sprintf("their status was polled every %v, and every %v while clients waited for a leader",
+			time.Duration(usual), time.Duration(urgent)))
+	}
+	o.Setup = append(o.Setup, strings.Join(setup, "; "))
+	if s.Advertises && !c.Uses(Proxy) { // A search learns from this that its cases can have link faults.
+		o.Extensions = append(o.Extensions, string(Proxy))
+	}
+	if queued := s.queued.Load(); queued > 0 {
+		o.Warn(result.WarnLoadGenerator, fmt.Sprintf("the client of consbench limits this run: %d requests waited for one of "+
+			"its %d connections to a server; lower the load", queued, maxConnections))
+	}
+}

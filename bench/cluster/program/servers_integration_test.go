@@ -1,0 +1,90 @@
+//go:build long && unix
+
+package program_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/consbench/consbench/bench/result"
+)
+
+func runServers(t *testing.T, exec, verdict string, settings ...string) *result.Run {
+	t.Helper()
+	r, err := run(exec, append([]string{"rate=100/s", "arrival=constant", "keys=3"}, settings...)...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := r.Verdict.Word(); got != verdict {
+		t.Fatalf("the verdict is %s, want %s: %+v", got, verdict, r.Verdict.Checks)
+	}
+	return r
+}
+
+// The term is constant, which would be a violation if it came from a program.
+func TestIntegrationDescribedServers(t *testing.T) {
+	r := runServers(t, describe(t, ""), "CORRECT", "delay=5ms", "size=2KiB",
+		"fault=crash node 3 at 0s for 50ms", "fault=pause leader at 200ms for 10ms")
+	if got := r.Faults[1].Nodes; !slices.Equal(got, []uint32{2}) {
+		t.Errorf("the fault hit %v, want the leader n2", got)
+	}
+	if r.Warned(result.WarnUnreplicated) || r.Totals.FrameBytes["replication"] == 0 || r.Covers(result.AspectElections) {
+		t.Errorf("the nodes sent %v bytes and hide %v, with the warnings %q", r.Totals.FrameBytes, r.Hidden, r.Warnings)
+	}
+	if r.Lag == nil {
+		t.Error("the lag is unknown, although the servers say what they have applied")
+	}
+	wantText(t, r.Verdict.Omissions, "the description has no cas", "do not report each of their terms")
+}
+
+func TestIntegrationServersThatDoNotReplicate(t *testing.T) {
+	r := runServers(t, describe(t, "async"), "CORRECT", "delay=400ms", "warmup=0s")
+	wantText(t, r.CodedWarnings(), "unreplicated")
+}
+
+func TestIntegrationServerWithDamagedValues(t *testing.T) {
+	wantText(t, runServers(t, describe(t, "garbles"), "INCORRECT").Verdict.Checks, "values intact false")
+}
+
+func TestIntegrationServerErrorsAreCounted(t *testing.T) {
+	r := runServers(t, describe(t, "locks"), "CORRECT", "read-ratio=0%")
+	if c := r.Commands; c.Errors == 0 || c.Errors != c.Offered-c.Acknowledged {
+		t.Errorf("%+v, want an error for each command that was not acknowledged", c)
+	}
+	wantText(t, r.Warnings, `with an unknown outcome (the first for a write`, `"HTTP 200 Error: locked"`)
+	r = runServers(t, describe(t, "locks", "start:", "refused: locked\nstart:"), "CORRECT",
+		"read-ratio=0%", "election-timeout=100ms-200ms", "heartbeat=20ms")
+	if c := r.Commands; c.Errors != 0 || c.Acknowledged != c.Offered || c.Retried == 0 {
+		t.Errorf("%+v, want retries and no loss", c)
+	}
+}
+
+func TestIntegrationServersWithoutStatus(t *testing.T) {
+	r := runServers(t, describe(t, "", "status:", "#"), "CORRECT", "fault=crash node 3 at 0s for 50ms")
+	wantText(t, r.Warnings, "the clients used the first server that answered")
+	if r.Lag != nil {
+		t.Error("the run has a lag, although the servers do not say what they have applied")
+	}
+}
+
+func TestIntegrationBadServers(t *testing.T) {
+	const second = "start:\n- SERVER\n- if [ {id} = 3 ]; then exit 7; else sleep 600; fi"
+	for _, c := range []struct{ old, with, setting, want string }{
+		{"start: SERVER", "start: SERVER\njoin: echo cannot join; exit 3", "delay=25ms",
+			"n2 ended by itself (exit status 3)\nIts output ends with:\n| cannot join"},
+		{"start: SERVER", second, "nodes=3", "| [consbench: process 2 exited with status 7]"},
+		{"SERVER", "'true'", "nodes=1", "must stay in the foreground"},
+		{"SERVER", "./missing", "nodes=1", "Install the program"},
+		{"status:", "#", "fault=crash leader at 0s", "does not say how to find the leader"},
+		{"status:", "#", "fault=partition majority without leader at 0s", "does not say how to find the leader"},
+		{".advertised", "", "delay=1ms", "does not use {peer.advertised}"},
+		{"#", "#", "loss=1%", "add --packets cubic"},
+		{"#", "#", "network=sim", "run only in real time"},
+	} {
+		_, err := run(describe(t, "", c.old, c.with), "rate=100/s", c.setting)
+		if err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("with %q and %s: got the error %v, want %q", c.with, c.setting, err, c.want)
+		}
+	}
+}
