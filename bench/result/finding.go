@@ -13,6 +13,7 @@ const (
 	FindingLivelock          WarningCode = "livelock"           // see [Livelock]
 	FindingShortTimeout      WarningCode = "short_timeout"      // a fault's delay was too long for the election timeout
 	FindingOverloaded        WarningCode = "overloaded"         // the cluster fell behind its load
+	FindingErrors            WarningCode = "errors"             // the nodes answered many commands with errors
 	FindingFellBehind        WarningCode = "fell_behind"        // the cluster fell behind a part of a varying load
 	FindingLaggingReplica    WarningCode = "lagging_replica"    // a voter keeps falling behind the others
 	FindingSlowRecovery      WarningCode = "slow_recovery"      // responses were still slow at the end
@@ -31,6 +32,7 @@ var findingSeverities = map[WarningCode]Severity{
 	FindingLivelock:          SeverityQualifies,
 	FindingShortTimeout:      SeverityQualifies,
 	FindingOverloaded:        SeverityQualifies,
+	FindingErrors:            SeverityQualifies,
 	FindingFellBehind:        SeverityQualifies,
 	FindingLaggingReplica:    SeverityQualifies,
 	FindingSlowRecovery:      SeverityQualifies,

@@ -123,6 +123,7 @@ func runSeries(ctx context.Context, c Config, p smr.Protocol, progress func(done
 var seriesWarnings = []result.WarningCode{
 	result.WarnSuspended, result.WarnDisturbed, result.WarnSaturated, result.WarnThrottled,
 	result.WarnExternalCluster, result.WarnEnvironment, result.WarnTermFell, result.WarnOther,
+	result.WarnGuessedLeader, result.WarnUnreplicated,
 }
 
 // add adds the first failovers of a run. It returns an error instead if the run violated a correctness check.
@@ -147,6 +148,11 @@ func (s *series) add(run *result.Run, count int, giveUp time.Duration) error {
 	}
 	failovers := run.Failovers()
 	for _, f := range failovers[:min(count, len(failovers))] {
+		if inTime(f.FirstCommit) == smr.Never && run.Warned(result.WarnGuessedLeader) {
+			return fmt.Errorf("%s: nothing was measured: no write succeeded within %s of a crash, and the crashed node was only "+
+				"guessed to be the leader; use the extension status to name it (see docs/node-protocol.md)",
+				run.Protocol, workload.FormatDuration(giveUp))
+		}
 		missedPhase := f.FirstCommit != nil && (f.Detected == nil || f.Elected == nil || f.Announced == nil)
 		s.OnlyFirstCommit = s.OnlyFirstCommit || missedPhase || !run.Covers(result.AspectElections)
 		s.samples = append(s.samples, Sample{

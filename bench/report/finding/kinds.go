@@ -27,6 +27,9 @@ const (
 
 // kinds lists the findings in the order of their harm to users. A cause follows its effect.
 var kinds = []kind{
+	{result.WarnUnreplicated, promoted(result.WarnUnreplicated), detail},
+	{result.WarnGuessedLeader, promoted(result.WarnGuessedLeader), detail},
+	{result.FindingErrors, errorAnswers, detail},
 	{result.FindingUnrecovered, unrecovered, func(f Finding) string { return notRecovered + f.Detail }},
 	{result.FindingLivelock, livelock, func(f Finding) string {
 		return "the elections were in a livelock for " + timeText(f.Value)

@@ -81,7 +81,7 @@ func overloaded(c *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	state, evidence := overload.Judge(r, c)
-	if state != overload.Overloaded {
+	if state != overload.Overloaded || overload.ManyErrors(r) {
 		return nil
 	}
 	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: evidence}}}

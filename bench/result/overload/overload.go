@@ -91,10 +91,24 @@ func Judge(run *result.Run, cfg *config.Config) (state State, evidence string) {
 	switch stalled := stall(run, cfg); {
 	case mayHaveStalled && stalled != "":
 		return Stalled, stalled
+	case evidence != "" && ManyErrors(run): // It did not sustain its load, although it may have had the capacity.
+		return Overloaded, Errors(run)
 	case evidence != "":
 		return Overloaded, evidence
 	}
 	return Steady, ""
+}
+
+// ManyErrors reports whether more than a few commands of a run were never acknowledged, and most of those got errors.
+func ManyErrors(run *result.Run) bool {
+	c := &run.Commands
+	return float64(c.Errors) > unanswered*float64(c.Offered) && 2*c.Errors >= c.Offered-c.Acknowledged
+}
+
+// Errors says how many commands of a run got errors.
+func Errors(run *result.Run) string {
+	c := &run.Commands
+	return fmt.Sprintf("the nodes answered %s of %s commands with errors", workload.Count(c.Errors), workload.Count(c.Offered))
 }
 
 // Evidence returns only the evidence of [Judge].

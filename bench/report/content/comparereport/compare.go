@@ -230,7 +230,13 @@ func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Fac
 	named := slices.DeleteFunc(slices.Clone(f.Named), func(d result.Difference) bool {
 		return slices.ContainsFunc(f.Sides, func(s finding.Side) bool { return strings.Contains(s.Name, d.Option+"=") })
 	})
-	describe := func(d result.Difference) string { return "--" + d.Option + " " + strings.Join(d.Values, " vs ") }
+	describe := func(d result.Difference) string {
+		values := strings.Join(d.Values, " vs ")
+		if _, hasFlag := config.DescriptionOf(values); hasFlag && d.Option == "exec" {
+			return values
+		}
+		return "--" + d.Option + " " + values
+	}
 	out.Add("Different", lists.Map(named, describe)...)
 	out = append(out, wording.DerivedSettings(lists.Map(f.Derived, describe))...)
 	if reached := upperBoundShares(c, f); len(reached) > 0 {

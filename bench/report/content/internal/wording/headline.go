@@ -3,6 +3,7 @@ package wording
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,6 +49,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 		network += " with " + doc.PlusMinus(int64(c.Delay), int64(c.Jitter)) + " delay"
 	} else if r.Network == config.NetworkSim {
 		network += " without delay"
+	}
+	if path, ok := config.DescriptionOf(c.Exec); ok && r.Protocol == smr.ExecName { // They connect over TCP in any case.
+		network = "servers of " + filepath.Base(path) + strings.TrimPrefix(network, r.Network)
 	}
 	add(AboutNetwork, network)
 	if r.Network == config.NetworkSim {
