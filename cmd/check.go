@@ -116,6 +116,7 @@ func (k *checking) settings() config.Settings {
 			Kind: "names", Example: "raft,multipaxos", DefaultHelp: "all",
 			Var: &k.names,
 		},
+		describedSetting(""),
 		execSetting(&k.exec, ""),
 		staleSetting(""),
 		{

@@ -69,7 +69,7 @@ func execFlag(p smr.Protocol) string {
 	if p.Command == "" {
 		return ""
 	}
-	flags := " --exec " + config.Quote(p.Command)
+	flags := " " + config.ExecFlag(p.Command)
 	if p.ServesReads(smr.ReadStale) {
 		flags += " --read-mode stale"
 	}

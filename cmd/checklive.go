@@ -56,13 +56,14 @@ func (k *checking) liveSettings() config.Settings {
 
 // wantsRealTime reports whether a flag selects real time.
 func (k *checking) wantsRealTime() bool {
-	return k.network == config.NetworkInproc || slices.ContainsFunc(liveFlags().Names(), k.IsSet)
+	return k.network == config.NetworkInproc || isDescribed(k.exec) || slices.ContainsFunc(liveFlags().Names(), k.IsSet)
 }
 
 // liveErrors returns the errors in the flags for real time.
 func (k *checking) liveErrors() (errs flagErrors) {
 	const needsExec = "needs --exec, because other protocols are checked only in simulation"
 	errs.addIf(k.network == config.NetworkInproc && k.exec == "", "network", needsExec)
+	errs.addIf(k.network == config.NetworkSim && isDescribed(k.exec), "network", "the servers of --server run only in real time; remove this flag")
 	errs.addIf(k.IsSet("network") && k.IsSet("replay"), "network", "cannot be combined with --replay, because the file defines the case")
 	errs.addIf(k.IsSet("pre-vote") && k.start == "", "pre-vote", "needs --start, because other searches choose it for each case")
 	errs.addIf(k.IsSet("pre-vote") && k.IsSet("replay"), "pre-vote", "cannot be combined with --replay, because the file defines the case")
@@ -85,9 +86,11 @@ func (k *checking) liveConfig() (config.Config, error) {
 	heartbeat := liveHeartbeat
 	if k.start != "" {
 		in.AssignFlag("start", k.start)
-		heartbeat = serverHeartbeat
 	} else {
 		in.AssignFlag("exec", k.exec)
+	}
+	if k.checksServers() {
+		heartbeat = serverHeartbeat
 	}
 	if k.HasFlag("read-mode") {
 		in.AssignFlag("read-mode", string(smr.ReadStale))
@@ -124,7 +127,7 @@ func (k *checking) replayLive(ctx context.Context, progress *progress) error {
 		return failed(fmt.Errorf("--replay: %s is a case of real servers; add --start %s:%s", k.replay, config.SystemName(p), c.Settings["nodes"]))
 	}
 	if !ofServers && (p == nil || p.Command == "") {
-		return failed(fmt.Errorf("--replay: %s is a case of your own node; add --exec COMMAND", k.replay))
+		return failed(fmt.Errorf("--replay: %s is a case of your own node; add --exec COMMAND or --server FILE", k.replay))
 	}
 	return k.runLive(ctx, &live.Search{Protocol: *p, Replay: c, Path: k.replay}, progress)
 }
@@ -132,7 +135,7 @@ func (k *checking) replayLive(ctx context.Context, progress *progress) error {
 // searchLive runs the seeds of p in real time.
 func (k *checking) searchLive(ctx context.Context, p smr.Protocol, progress *progress) error {
 	s := &live.Search{
-		Protocol: p, VaryNodes: !k.IsSet("nodes") && k.start == "",
+		Protocol: p, VaryNodes: !k.IsSet("nodes") && !k.checksServers(),
 		First: k.first, Seeds: uint64(k.seeds), Time: k.timeShare(), Path: k.save,
 	}
 	if k.IsSet("seed") {
@@ -150,7 +153,7 @@ func (k *checking) runLive(ctx context.Context, s *live.Search, progress *progre
 		return &failure{exitUsage, err}
 	}
 	s.Jobs = live.DefaultJobs()
-	if k.start != "" {
+	if k.checksServers() {
 		s.Jobs = min(s.Jobs, runtime.GOMAXPROCS(0))
 	}
 	if k.IsSet("jobs") {

@@ -10,8 +10,11 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// serverHeartbeat replaces liveHeartbeat for the servers of --start, which sync to a real disk and restart slowly.
+// serverHeartbeat replaces liveHeartbeat for the servers of --start and --server, which sync to a real disk and restart slowly.
 const serverHeartbeat = 50 * time.Millisecond
+
+// checksServers reports whether the nodes are real servers, which need more time and CPUs than most programs.
+func (k *checking) checksServers() bool { return k.start != "" || isDescribed(k.exec) }
 
 // startSetting returns the flag --start of check.
 func (k *checking) startSetting() config.Setting {

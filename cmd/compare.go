@@ -185,6 +185,7 @@ Sides:
   raft:replica-regions=a,b,c   a setting may be a list
   'raft:fault=crash any at 1s' a side's own faults replace those of --fault
   exec=./my-node               your own implementation (see --exec)
+  server=my-server.yaml        a server that a file describes (see --server)
   leader-crash, mine.yaml      a built-in scenario or a scenario file
   mine.yaml:raft,batch=1       a scenario with another protocol or settings
   mine.yaml+leader-crash       a built-in scenario on the cluster of a file

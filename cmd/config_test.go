@@ -175,7 +175,7 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 		"fault": {"crash leader at 0s for 1s", "partition {1,2} | {3} at 0s", "crash leader at 0s; pause follower at 0s for 1ms", "replace leader at 0s"}, "seed": {"0", "42", "18446744073709551615"},
 	}
 	for _, o := range config.RunSettings {
-		if values[o.Name] == nil && o.Name != "endpoints" {
+		if values[o.Name] == nil && o.Name != "endpoints" && o.Name != "server" {
 			t.Fatalf("no values for --%s", o.Name)
 		}
 	}

@@ -41,7 +41,7 @@ type electing struct {
 	timeouts rangesValue
 	limits   limitsValue
 	servers  *smr.Protocol // those of --start; may be nil
-	liveExec bool          // the nodes of --exec have turned out to lack simulated time
+	liveExec bool          // the nodes of --exec have turned out to lack simulated time, or are described servers
 	figure16 bool
 	raw      bool
 }
@@ -64,6 +64,7 @@ func (p program) electionsCommand() command {
 				elects := func(p smr.Protocol) bool { return p.Routing() == smr.ToLeader }
 				k.names = config.ProtocolNames(lists.Filter(c.ownProtocols(false), elects))
 			}
+			k.liveExec = isDescribed(k.exec)
 			staleErr := c.allowStaleReads()
 			limitErr := errors.Join(append(unmatched(c.scenario, c.protocols), checkTrialLimits(k.limits.thresholdsValue))...)
 			settings, published, err := k.expand(c)
@@ -131,6 +132,7 @@ func (k *electing) ownSettings() config.Settings {
 			Example: "raft,multipaxos", DefaultHelp: e.Protocol,
 			Var: &k.names,
 		},
+		describedSetting("Cluster"),
 		execSetting(&k.exec, "Cluster"),
 		staleSetting("Cluster"),
 		{

@@ -54,6 +54,13 @@ func (k *electing) chooseServers(c *invocation) error {
 	return errors.Join(errs...)
 }
 
+// checkDescribed refuses to simulate the servers of --server.
+func (k *electing) checkDescribed(c *invocation) (errs flagErrors) {
+	errs.addIf(isDescribed(k.exec) && c.IsSet("network") && !slices.Equal(k.networks, []string{bench.NetworkInproc}),
+		"network", "the servers of --server run only in real time; remove this flag")
+	return errs
+}
+
 // onServers returns the setting for the servers of --start, which have their own network and election options.
 // Unlike the simulated protocols, servers that have pre-vote use it by default, as they do in production.
 func (k *electing) onServers(c *invocation, one elections.Config) elections.Config {

@@ -45,7 +45,7 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 		settings, published, err = k.figureSettings(c)
 	} else if err = k.chooseServers(c); err == nil {
 		settings = k.combinations(c)
-		errs = append(errs, k.checkRate(c, settings)...)
+		errs = slices.Concat(errs, k.checkRate(c, settings), k.checkDescribed(c))
 	}
 	if err != nil {
 		return nil, nil, err
@@ -118,6 +118,8 @@ func (k *electing) clusters(c *invocation) []elections.Config {
 	common := c.Under(table)
 	if k.servers != nil {
 		common.AssignFlag("start", k.config.Start)
+	} else if isDescribed(k.exec) { // It gets the cluster that run would measure.
+		common = c.Under(config.RunSettings).With("exec", k.exec)
 	} else if hasRunDefaults(c) && len(k.networks) > 0 && !slices.Contains(k.networks, bench.NetworkSim) {
 		common.AssignFlag("network", k.networks[0]) // Beside a simulation, live trials get its default delay.
 	}
@@ -163,7 +165,7 @@ func (k *electing) trialsOf(c *invocation, in *config.Input) elections.Config {
 	timersFromTopology := run.Topology != "" && !c.IsSet("election-timeout")
 	switch {
 	case c.IsSet("heartbeat") || timersFromTopology || hasRunDefaults(c):
-	case k.servers != nil:
+	case k.servers != nil || isDescribed(k.exec):
 		run.Heartbeat = run.ElectionMin / serverHeartbeats
 	default:
 		run.Heartbeat = run.ElectionMin / 2
@@ -212,6 +214,9 @@ func (k *electing) onNetwork(c *invocation, one elections.Config, network string
 			one.Trials = liveTrials
 		}
 		return one
+	}
+	if isDescribed(k.exec) { // A description cannot pass these on.
+		one.PreVote, one.CheckQuorum = false, false
 	}
 	if !c.IsSet("delay") && len(k.networks) == 1 && !c.IsSet("protocol") {
 		one.DelayMin, one.DelayMax = 0, 0 // Nodes with their own transport could not have the default delay.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	nodes "github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -26,10 +27,38 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 	if strings.TrimSpace(command) == "" { // an unset variable in a script must not select a built-in protocol
 		return &config.FieldError{Flag: "exec", Msg: "needs the command that starts one node, such as ./my-node"}
 	}
+	if settings.NamesTwoPrograms() {
+		return &config.FieldError{Flag: "server", Msg: "cannot be combined with --exec; to compare the two, use compare server=FILE exec=COMMAND"}
+	}
 	if !slices.ContainsFunc(in.protocols, func(p smr.Protocol) bool { return p.Command == command }) {
 		in.protocols = append(slices.Clip(in.protocols), smr.Exec(command))
 	}
-	return nil
+	return checkDescription(command)
+}
+
+// checkDescription returns the mistakes in the file of --server, if that flag has given the command.
+func checkDescription(command string) error {
+	path, ok := config.DescriptionOf(command)
+	if !ok {
+		return nil
+	}
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // Each run reads it, so a pipe would not do.
+		return &config.FieldError{Flag: "server", Msg: fmt.Sprintf("%q is not a file; give a description such as examples/servers/etcd.yaml", path)}
+	}
+	return nodes.CheckDescription(path)
+}
+
+// isDescribed reports whether a value of the setting exec comes from --server.
+func isDescribed(command string) bool {
+	_, ok := config.DescriptionOf(command)
+	return ok
+}
+
+// describedSetting returns the setting --server for a command with [execSetting].
+func describedSetting(group string) config.Setting {
+	s := *config.RunSettings.Find("server")
+	s.Group, s.Help = group, "YAML file that describes a server (see docs/guides/server.md). It runs like a program of --exec, in real time"
+	return s
 }
 
 // execCommand returns the value of --exec.
@@ -40,7 +69,9 @@ func execCommand(settings *config.Input) string {
 
 // withoutExec returns the settings of run for a command that cannot start programs.
 func withoutExec() config.Settings {
-	return slices.DeleteFunc(slices.Clone(config.RunSettings), func(s config.Setting) bool { return s.Name == "exec" || s.Name == "maelstrom" })
+	return slices.DeleteFunc(slices.Clone(config.RunSettings), func(s config.Setting) bool {
+		return s.Name == "exec" || s.Name == "server" || s.Name == "maelstrom"
+	})
 }
 
 // execSetting returns the setting --exec for a command that does not take the settings of run.
@@ -112,6 +143,9 @@ func (in *invocation) withExecAdvice(args []string, err error) error {
 		if command, executable := asCommand(args[0]); executable && mayBeProgram(args[0]) {
 			return fmt.Errorf("unexpected argument %q: did you mean --exec %s?", args[0], config.Quote(command))
 		}
+		return err
+	}
+	if isDescribed(execCommand(in.Input)) {
 		return err
 	}
 	whole := config.Quote(execCommand(in.Input) + " " + strings.Join(lists.Map(args, config.Quote), " "))

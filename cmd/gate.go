@@ -298,7 +298,7 @@ func (k *gating) baselineCommand(paths ...string) []string {
 		command = append(command, "--build "+config.Quote(k.options.Build))
 	}
 	if k.options.Exec != "" {
-		command = append(command, "--exec "+config.Quote(k.options.Exec))
+		command = append(command, config.ExecFlag(k.options.Exec))
 	}
 	return command
 }

@@ -17,7 +17,7 @@ var programDefaults = [][2]string{{"rate", "200/s"}, {"delay", "25ms"}, {"pairs"
 func (k *gating) assignProgramDefaults() {
 	for _, d := range programDefaults {
 		if k.IsSet("exec") && k.options.Against != "" && k.scenario == nil {
-			k.Assign(config.Assignment{Name: d[0], Value: d[1], Origin: config.Origin{Source: config.FromFile, Text: "the default --" + d[0] + " with --exec"}})
+			k.Assign(config.Assignment{Name: d[0], Value: d[1], Origin: config.Origin{Source: config.FromFile, Text: "the default --" + d[0] + " with " + k.Origin("exec").Text}})
 		}
 	}
 }
@@ -26,9 +26,11 @@ func (k *gating) assignProgramDefaults() {
 // from cfg.
 func (k *gating) checkProgram(cfg *bench.Config) (errs flagErrors) {
 	if cfg.Exec == "" {
-		errs.addIf(k.IsSet("build"), "build", "needs --exec to name the program that it builds")
+		errs.addIf(k.IsSet("build"), "build", "needs --exec or --server to name the program that it builds")
 		return errs
 	}
+	errs.addIf(cfg.IsDescribed() && (k.options.Against == "" || len(k.baselines) > 0), "server",
+		"a real server cannot be simulated, so it has no baselines; use only --against, as in --against main")
 	errs.addIf(k.options.SelfTest, "self-test", "cannot inject regressions into a program; remove --exec")
 	errs.addIf(k.HasFlag("protocol") && len(cfg.Protocols) > 1, "protocol", "with --exec, the gate checks only the program; remove this flag")
 	for _, t := range k.options.Thresholds {

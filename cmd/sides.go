@@ -35,7 +35,7 @@ type sideArg struct {
 // is loaded as a scenario.
 func parseSide(arg string, protocols []smr.Protocol, runAgain bool) (sideArg, error) {
 	isProtocol := func(name string) bool { return name == smr.ExecName || config.Find(protocols, name) != nil }
-	if strings.HasPrefix(arg, "exec=") { // short for exec:exec=
+	if setsProgram(arg) { // short for exec:exec= or exec:server=
 		return sideArg{arg: arg, protocol: smr.ExecName, settings: config.SplitSettings(arg)}, nil
 	}
 	if name, settings := separate(arg); isProtocol(name) {
@@ -57,7 +57,7 @@ func parseSide(arg string, protocols []smr.Protocol, runAgain bool) (sideArg, er
 			n.settings = config.SplitSettings(arg[i+1:])
 			if first := n.settings[0]; isProtocol(first) {
 				n.protocol, n.settings = first, n.settings[1:]
-			} else if strings.HasPrefix(first, "exec=") {
+			} else if setsProgram(first) {
 				n.protocol = smr.ExecName
 			} else if at := slices.IndexFunc(n.settings, setsProtocol); at >= 0 {
 				_, n.protocol, _ = config.CutSetting(n.settings[at])
@@ -68,6 +68,11 @@ func parseSide(arg string, protocols []smr.Protocol, runAgain bool) (sideArg, er
 	}
 	side, err := readSide(arg, protocols)
 	return sideArg{arg: arg, recorded: &side}, err
+}
+
+// setsProgram reports whether a setting of a side names a program or a description of a server.
+func setsProgram(setting string) bool {
+	return strings.HasPrefix(setting, "exec=") || strings.HasPrefix(setting, "server=")
 }
 
 // setsProtocol reports whether a setting of a side names one protocol, as protocol=raft does.
@@ -123,7 +128,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	}
 	errs = config.Flatten(c.unreadFlags()) // report these even if every side overrides them
 	if c.HasFlag("exec") && !slices.ContainsFunc(all, func(n sideArg) bool { return n.protocol == smr.ExecName }) {
-		errs = append(errs, errors.New("--exec: no side runs the program; add the side exec"))
+		errs = append(errs, fmt.Errorf("%s: no side runs the program; add the side exec", c.Origin("exec").Text))
 	}
 	seed := seedOf(c, all)
 	sides := make([]compare.Side, len(all))
@@ -308,6 +313,8 @@ func (c *invocation) sideInput(n sideArg, seed uint64) (_ *config.Input, errs []
 			errs = append(errs, fmt.Errorf("%s is given twice", name))
 		case name == "exec" && n.protocol != smr.ExecName:
 			errs = append(errs, errors.New("a program is a side of its own, such as exec=./my-node"))
+		case name == "server" && n.protocol != smr.ExecName:
+			errs = append(errs, errors.New("a described server is a side of its own, such as server=my-server.yaml"))
 		case !valued && !s.IsSwitch():
 			errs = append(errs, fmt.Errorf("%s needs a value, such as %s=%s", name, name, s.Example))
 		case !valued:

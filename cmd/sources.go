@@ -27,7 +27,8 @@ func (in *invocation) refuseFlags(k *command) error {
 	for _, s := range lists.Pointers(in.Settings) {
 		if in.HasFlag(s.Name) && !s.Accepts(k.settingsUse, in.Text(s.Name)) {
 			reason := s.ExcludedFrom(k.settingsUse).Reason
-			errs.addIf(true, s.Name, "is not supported by %s, because %s", k.name(), reason)
+			msg := fmt.Sprintf("is not supported by %s, because %s", k.name(), reason)
+			errs = append(errs, in.Locate(&config.FieldError{Flag: s.Name, Msg: msg}))
 			in.Unset(s.Name)
 		}
 	}

@@ -30,7 +30,7 @@ var measuringCommands = []struct {
 	{"run cluster.yaml", 0, ""},
 	{"compare cluster.yaml cluster.yaml --pairs 1", config.InCompare, ""},
 	{"sweep cluster.yaml --over gogc=100", config.InSweep, ""},
-	{"gate --save baselines cluster.yaml", config.InGate, "network processes keep maelstrom"},
+	{"gate --save baselines cluster.yaml", config.InGate, "network processes keep maelstrom server"},
 	{"advise cluster.yaml", config.InAdvise, ""},
 	{"elections cluster.yaml", config.InElections, "rate"},
 }
@@ -115,6 +115,8 @@ func hasArrived(s *config.Setting, value string, use config.Use, configs []confi
 		case s.Name == "replica-regions" && use == config.InAdvise: // It chooses among them.
 			isOther := func(region string) bool { return !strings.Contains(value, region) }
 			return c.ReplicaRegions != nil && !slices.ContainsFunc(c.ReplicaRegions, isOther)
+		case s.Name == "server":
+			return c.Exec == config.Described(value)
 		case s.Name == "repeat" && c.Repeat <= 1: // The command runs one seed at a time.
 			return c.Seed > config.Defaults().Seed
 		}
@@ -126,6 +128,10 @@ func hasArrived(s *config.Setting, value string, use config.Use, configs []confi
 // arrive in the configuration that runs. Otherwise the flag must be refused, and the variable or the key listed.
 func TestEverySettingReachesEveryCommand(t *testing.T) {
 	t.Chdir(t.TempDir())
+	const description = `{start: s, write: {redis: "SET {key} {value}"}, read: {redis: "GET {key}"}}`
+	if err := os.WriteFile(config.RunSettings.Find("server").Example, []byte(description), 0o666); err != nil {
+		t.Fatal(err)
+	}
 	sources := map[string]config.Source{"flag": config.FromFlag, "variable": config.FromEnvironment, "key": config.FromFile}
 	usual := config.Defaults().Completed()
 	for _, s := range config.RunSettings {

@@ -29,7 +29,9 @@ var (
 func TestIntegrationGuides(t *testing.T) {
 	installAsUser(t)
 	for _, path := range repotest.FindPages(t, "docs/guides/*.md") {
-		t.Run(filepath.Base(path), func(t *testing.T) { followGuide(t, path) })
+		if filepath.Base(path) != "server.md" { // It needs dqlite, so the tests of the examples follow it.
+			t.Run(filepath.Base(path), func(t *testing.T) { followGuide(t, path) })
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"context"
+	"slices"
 	"strconv"
 
 	"github.com/consbench/consbench/bench"
@@ -59,6 +60,9 @@ func (r *revisionGate) checkDistinct(
 	if old.code == nil || now.code == nil {
 		g.Warnings = append(g.Warnings, "The gate could not see which files the nodes ran. "+
 			"Make sure that --exec starts the program of each checkout, and not an installed copy.")
+	}
+	if old.code != nil && slices.Equal(slices.Sorted(slices.Values(old.code)), slices.Sorted(slices.Values(now.code))) {
+		g.Warnings = append(g.Warnings, "Both sides ran the same program, so the gate compared only their descriptions.")
 	}
 	return measurable{
 		opaque:   old.opaque || now.opaque,

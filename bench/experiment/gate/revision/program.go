@@ -1,13 +1,16 @@
 package revision
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/support/child"
 )
 
@@ -33,6 +36,8 @@ type Prepared struct {
 	// namesOwnFile is set if a word of the command is a relative path in the checkout, and none is an
 	// absolute path in the working tree.
 	namesOwnFile bool
+	// describedAnew is set if the revision has another description of a server than the working tree.
+	describedAnew bool
 }
 
 // PrepareProgram builds the program of a revision from [CheckOut]. The result runs command in the directory
@@ -47,6 +52,9 @@ func (b *Binary) PrepareProgram(ctx context.Context, build, command string) (*Pr
 	if err := BuildProgram(ctx, b.name, dir, build); err != nil {
 		return nil, err
 	}
+	if path, ok := config.DescriptionOf(command); ok {
+		return b.prepareDescription(top, prefix, path)
+	}
 	inCheckout := slices.ContainsFunc(words(command), func(word string) bool {
 		return !filepath.IsAbs(word) && filepath.IsLocal(filepath.Join(prefix, word)) && resolve(dir, word) != ""
 	})
@@ -55,9 +63,27 @@ func (b *Binary) PrepareProgram(ctx context.Context, build, command string) (*Pr
 	})
 	script, _ := child.ShellScript(command)
 	return &Prepared{
-		Command:  "/bin/sh -c " + quote("cd "+quote(dir)+" || exit; "+script),
+		Command:  "/bin/sh -c " + child.Quote("cd "+child.Quote(dir)+" || exit; "+script),
 		original: command, revision: b.name, namesOwnFile: inCheckout && !inWorkingTree,
 	}, nil
+}
+
+// prepareDescription returns the revision's version of a description. Its commands then run in the checkout. top is the
+// root of the working tree, and prefix the path from there to the current directory.
+func (b *Binary) prepareDescription(top, prefix, path string) (*Prepared, error) {
+	relative := filepath.Join(prefix, path)
+	if filepath.IsAbs(path) {
+		relative, _ = filepath.Rel(top, resolve(top, path)) // After an error, it is not local.
+	}
+	own := filepath.Join(b.tree, relative)
+	old, err := os.ReadFile(own)
+	if err != nil || !filepath.IsLocal(relative) {
+		return nil, &bench.FieldError{Flag: "server", Msg: fmt.Sprintf("%s is not in %s; commit the description there first", path, b.name)}
+	}
+	now, err := os.ReadFile(path)
+	return &Prepared{
+		Command: config.Described(own), original: path, revision: b.name, namesOwnFile: true, describedAnew: !bytes.Equal(old, now),
+	}, err
 }
 
 // CheckDistinct returns a [bench.FieldError] unless each side ran code that the other did not run, because a
@@ -67,10 +93,17 @@ func (p *Prepared) CheckDistinct(old, now Code) error {
 	const advice = "use a relative path, such as ./my-node, to a file that is committed or that --build creates"
 	known := len(old) > 0 && len(now) > 0
 	var msg string
+	isSame := known && (old.without(now) == nil || now.without(old) == nil)
+	_, isDescribed := config.DescriptionOf(p.Command)
 	switch {
+	case isDescribed && isSame && !p.describedAnew:
+		return &bench.FieldError{Flag: "server", Msg: fmt.Sprintf("%s is unchanged, and starts the same program for %s and for the "+
+			"working tree: %s; in the description, %s", p.original, p.revision, strings.Join(old.without(old.without(now)), ", "), advice)}
+	case isDescribed:
+		return nil
 	case !known && !p.namesOwnFile:
 		msg = fmt.Sprintf("%q does not name a program in the checkout of %s; %s", p.original, p.revision, advice)
-	case known && (old.without(now) == nil || now.without(old) == nil):
+	case isSame:
 		shared := old.without(old.without(now))
 		msg = fmt.Sprintf("%q runs the same program for %s and for the working tree: %s; %s, and start a script "+
 			"for an uncommon interpreter with a #! line", p.original, p.revision, strings.Join(shared, ", "), advice)
@@ -84,6 +117,3 @@ func (p *Prepared) CheckDistinct(old, now Code) error {
 func words(command string) []string {
 	return strings.FieldsFunc(command, func(r rune) bool { return strings.ContainsRune(" \t\n'\"=:;&", r) })
 }
-
-// quote quotes a word for any POSIX shell.
-func quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }

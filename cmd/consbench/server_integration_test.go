@@ -1,0 +1,79 @@
+//go:build long && unix
+
+package main
+
+import (
+	"os"
+	"testing"
+)
+
+// enterServerDirectory changes to a new directory with the descriptions a.yaml and b.yaml. Their server creates a file
+// with the suffix .started, and exits.
+func enterServerDirectory(t *testing.T) {
+	t.Helper()
+	t.Setenv("COLUMNS", "200")
+	t.Chdir(t.TempDir())
+	runShell(t, `for name in a b; do cat >$name.yaml <<END
+start: touch $name.started; echo the disk is missing; exit 4
+write: {redis: "SET {key} {value}"}
+read: {redis: "GET {key}"}
+END
+done`)
+}
+
+func TestIntegrationOnlyTheCommandLineNamesDescriptions(t *testing.T) {
+	enterServerDirectory(t)
+	runShell(t, `echo 'server: a.yaml' >key.yaml; sed s/read:/raed:/ a.yaml >typo.yaml`)
+	expect := func(status int, started bool, command string, want ...string) {
+		t.Helper()
+		expectOutput(t, status, words(command), want...)
+		if ran := os.Remove("a.started") == nil; ran != started {
+			t.Errorf("consbench %s: the server was started: %v", command, ran)
+		}
+	}
+	for _, command := range []string{
+		"run", "check", "sweep --over rate=10/s,20/s --repeat 1", "compare exec raft --pairs 1 -d 100ms --warmup 0s",
+	} {
+		expect(1, true, command+" --server a.yaml", "ended by itself (exit status 4)", "the disk is missing")
+		expect(2, false, command+" --server typo.yaml", `typo.yaml:3:1: raed: unknown key; did you mean "read"?`)
+	}
+	expect(1, true, "compare server=a.yaml server=b.yaml --rate 10/s", "the disk is missing")
+	expect(1, false, "elections --server a.yaml", "a.yaml does not say how to find the leader")
+	expect(1, false, "run --server a.yaml --fault 'crash leader at 1s'", "a.yaml does not say how to find the leader")
+
+	expect(2, false, "run --server c.yaml", `--server: "c.yaml" is not a file`)
+	expect(2, false, "run --server a.yaml --exec ./node", "--server: cannot be combined with --exec")
+	expect(2, false, "run --server a.yaml --network sim", "run only in real time")
+	expect(2, false, "check --server a.yaml --network sim", "run only in real time")
+	expect(2, false, "elections --server a.yaml --network sim", "run only in real time")
+	expect(2, false, "gate --server a.yaml --save baselines", "--server: a real server cannot be simulated")
+	expect(2, false, "compare raft raft:server=a.yaml", "a described server is a side of its own")
+	expect(2, false, "run key.yaml", "server: unknown key")
+	expect(2, false, "run a.yaml", "--server")
+	t.Setenv("CONSBENCH_SERVER", "a.yaml")
+	expect(2, false, "run", "CONSBENCH_SERVER has no effect")
+}
+
+// No node of this program answers after a crash, and neither a status nor its traffic shows a leader.
+func TestIntegrationElectionsWithAGuessedLeader(t *testing.T) {
+	t.Setenv("COLUMNS", "200")
+	t.Chdir(t.TempDir())
+	runShell(t, `cat >node.py <<END
+import json, sys
+values = {}
+for line in sys.stdin:
+    m = json.loads(line)
+    body = m["body"]
+    answer = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+    if body["type"] != "init" and m["dest"] != "n1":
+        answer.update(type="error", code=11)
+    elif body["type"] == "write":
+        values[body["key"]] = body["value"]
+    elif body["type"] == "cas":
+        answer.update(type="error", code=10)
+    elif body["type"] == "read":
+        answer["value"] = values.get(body["key"])
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": answer}), flush=True)
+END`)
+	expectOutput(t, 1, words("elections --exec 'python3 node.py' --network inproc --nodes 3 --give-up 1s"), "nothing was measured")
+}
