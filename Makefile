@@ -76,6 +76,9 @@ examples: ## test the example nodes (examples/README.md lists the packages)
 	$(GO) test -vet=off -tags long -count=1 -parallel 3 -timeout 20m $(call skip) ./examples
 	$(GO) test -C examples/raftlab -vet=off ./node
 
+bin/etcd: tools/servers/go.mod
+	cd tools/servers && $(GO) build -o ../../$@ go.etcd.io/etcd/server/v3
+
 bin/libraft-node: $(wildcard examples/libraft/*.[ch])
 	@mkdir -p bin
 	$(CC) -O2 -Wall -o $@ $(filter %.c,$^) -lraft -ljansson

@@ -1,7 +1,7 @@
 //go:build long && unix
 
 // Package examples tests the example nodes through the command line. Run the tests with make examples.
-// They fail if Python 3, a C compiler, libraft, Jansson or PySyncObj is missing.
+// They fail if Python 3, a C compiler, libraft, Jansson, PySyncObj, dqlite-demo or redis-server is missing.
 package examples
 
 import (
