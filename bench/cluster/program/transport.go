@@ -26,7 +26,12 @@ type transport struct {
 // dialAdvertised returns the advice for nodes that bypass the proxy.
 func (c *Cluster) dialAdvertised() string {
 	if c.servers != nil {
-		return "a server must dial and announce only advertised addresses, such as {peer.advertised} (see docs/describing.md)"
+		const others = "close any connection to another node's client port, such as one for joining, before the load"
+		if !c.servers.Advertises {
+			return "a server must reach the others at their peer ports, and " + others + " (see docs/describing.md)"
+		}
+		return "a server must dial and announce only advertised addresses, such as {peer.advertised}, and " + others +
+			" (see docs/describing.md)"
 	}
 	return `a node must dial and announce only the addresses in "advertised" (see docs/node-protocol.md)`
 }

@@ -143,7 +143,8 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 		case isList:
 			d.appendList(e, l)
 		case slices.Contains(operandNames, name):
-			d.misplaced(n, path, whole, "it has no value here; read has {key}, write also {value}, and cas also {expected}")
+			d.misplaced(n, path, whole, "it has no value here; the message that read sends has {key}, that of write also {value}, "+
+				"and that of cas also {expected}")
 		default:
 			known := slices.Concat(slices.Sorted(maps.Keys(values)), slices.Sorted(maps.Keys(lists)), e.operands)
 			hint := cmp.Or(suggest.Hint(name, known), "; for the text itself, write {"+whole+"}")
