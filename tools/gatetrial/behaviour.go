@@ -102,10 +102,10 @@ var behaviourChanges = []change{
 			replace("raft/replicate.go", "run, next := c.log.w.Run(", "if lo <= p.backlog { limit = min(limit, 4096) }; run, next := c.log.w.Run("),
 	},
 	{
-		name: "spare-follower-late", area: raftArea, kind: roundTrip, harm: `replication lag|time at risk`,
-		what: "in a cluster of five, the last follower learns of each commit 300 entries late",
-		pairs: replace("raft/replicate.go", "m.again = kind == smr.CatchUp",
-			"m.again = kind == smr.CatchUp; if p.id == 5 && kind == smr.Replication { m.commit -= min(m.commit, 300) }"),
+		name: "spare-follower-late", area: raftArea, kind: roundTrip, harm: `replication lag|time at risk|catch.up`,
+		what: "in a cluster of five, the last follower takes only every hundredth commit index from appends with entries",
+		pairs: replace("raft/follower.go", "c.commitTo(now, min(m.commit, a.matched))",
+			"if c.cfg.ID != 5 || a.matched == m.prevIndex || m.commit%100 == 0 { c.commitTo(now, min(m.commit, a.matched)) }"),
 	},
 	{
 		name: "small-window", area: raftArea, kind: roundTrip, harm: slowerAnswers + "|did not (complete|finish)",
