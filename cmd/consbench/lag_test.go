@@ -24,6 +24,9 @@ func TestReportsOfLag(t *testing.T) {
 			`for 10\.\ds, because commits waited for n3 to catch up`, `BOTTLENECK the leader's link`,
 			`n3 fell up to 1\d\.\ds behind`,
 		}, []string{"livelock", "--window"}},
+		"that wait with reads": {slowFollower + "-d 8s --read-ratio 20% --fault 'crash node 2 at 3s'", []string{
+			`for writes, because commits waited for n3 to catch up`,
+		}, nil},
 		"run ends in that wait": {slowFollower + "-d 12s --fault 'crash node 2 at 8s'", []string{
 			`an outage had not ended, because commits waited for n3 to catch up`,
 		}, []string{"livelock"}},

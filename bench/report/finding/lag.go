@@ -117,9 +117,9 @@ func LimitOfReplica(b *result.Bottleneck) string {
 	return fmt.Sprintf("%s (%.0f%% busy)", name, 100*b.Busy)
 }
 
-// waitedForCatchUp returns a clause if the longest gap that overlaps a time lasted because the quorum needed a replica
+// WaitedForCatchUp returns a clause if the longest gap that overlaps a time lasted because the quorum needed a replica
 // that was behind. Otherwise it returns "".
-func waitedForCatchUp(r *result.Run, from, until int64) string {
+func WaitedForCatchUp(r *result.Run, from, until int64) string {
 	var longest result.Gap
 	for _, g := range r.Gaps {
 		if g.From < until && from < g.Until && g.Length() > longest.Length() {

@@ -70,7 +70,7 @@ func worstOutage(c *config.Config, r *result.Run) []Finding {
 	if r.Groups != nil {
 		f.Detail = " in the worst group"
 	}
-	f.Detail += waitedForCatchUp(r, f.From, r.Measured)
+	f.Detail += WaitedForCatchUp(r, f.From, r.Measured)
 	return []Finding{f}
 }
 

@@ -29,7 +29,7 @@ func unrecovered(c *config.Config, r *result.Run) []Finding {
 	case r.Interrupted:
 		return nil
 	case endsInOutage(c, r):
-		f.Detail = "an outage had not ended" + waitedForCatchUp(r, r.Measured-1, r.Measured)
+		f.Detail = "an outage had not ended" + WaitedForCatchUp(r, r.Measured-1, r.Measured)
 	case endsInPartialOutage(c, r):
 		f.Detail = "some clients were still not being served"
 	case endsInFailover(r):

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 )
@@ -61,7 +62,7 @@ func outagesOfKinds(r *result.Run) string {
 	if parts == nil {
 		return ""
 	}
-	text := "The longest outage" + inOneGroup(r) + " was " + doc.And(parts) + "."
+	text := "The longest outage" + inOneGroup(r) + " was " + doc.And(parts) + finding.WaitedForCatchUp(r, 0, r.Measured) + "."
 	for _, k := range kindsOfRun(r) {
 		if k.UnavailableAtLeast && k.Unavailable < r.Unavailable {
 			text = wording.Sentences(text, "All clients were blocked during the outage and sent no more "+k.name+"s; use --rate to keep sending.")
