@@ -39,6 +39,9 @@ type servers struct {
 // server may give errors that its description does not list.
 var startPatience = described.Patience{Start: 30 * time.Second, Mistake: 5 * time.Second}
 
+// defaultElectionMin is the lower end of the default --election-timeout of described servers.
+const defaultElectionMin = smr.Time(time.Second)
+
 // CheckDescription returns the mistakes in a file for --server.
 func CheckDescription(path string) error {
 	_, err := described.Load(path)
@@ -225,6 +228,9 @@ func (c *Cluster) reportServers(o *cluster.Outcome) {
 			time.Duration(usual), time.Duration(urgent)))
 	}
 	o.Setup = append(o.Setup, strings.Join(setup, "; "))
+	if choseTimers := c.opts.Replica.Core.ElectionMin != defaultElectionMin; choseTimers && !s.UsesTimers && !c.opts.Explore {
+		o.Warn(result.WarnTimers, "--election-timeout did not reach the servers, because "+s.Path+" does not use {election_ms}")
+	}
 	if s.Advertises && !c.Uses(Proxy) { // A search learns from this that its cases can have link faults.
 		o.Extensions = append(o.Extensions, string(Proxy))
 	}

@@ -58,6 +58,7 @@ func TestIntegrationServerErrorsAreCounted(t *testing.T) {
 	if c := r.Commands; c.Errors != 0 || c.Acknowledged != c.Offered || c.Retried == 0 {
 		t.Errorf("%+v, want retries and no loss", c)
 	}
+	wantText(t, r.Warnings, "--election-timeout did not reach the servers")
 }
 
 func TestIntegrationServersWithoutStatus(t *testing.T) {

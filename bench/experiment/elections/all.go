@@ -83,7 +83,10 @@ func (o *Options) warningsOf(s *result.ElectionSetting, p *smr.Protocol) (warnin
 	c := &s.Config
 	switch fixed := result.FixedTimeoutWarning(p, c.ElectionMin, c.ElectionMax); {
 	case s.OwnTimers() && o.ChosenTimers:
-		const text = "the nodes do not declare the extension timers, so they may have ignored --election-timeout and --heartbeat"
+		text := "the nodes do not declare the extension timers, so they may have ignored --election-timeout and --heartbeat"
+		if path, isDescribed := config.DescriptionOf(p.Command); isDescribed {
+			text = "--election-timeout and --heartbeat did not reach the servers, because " + path + " does not use {election_ms}"
+		}
 		warnings = append(warnings, result.Warning{Code: result.WarnTimers, Text: text})
 	case fixed != "" && p.Service == nil && !s.OwnTimers():
 		warnings = append(warnings, result.Warning{Code: result.WarnTimers, Text: fixed})

@@ -107,7 +107,7 @@ func joinedWithoutState(r *result.Run) string {
 // timeToRecover formats the length of a recovery, which is known only to within one sample.
 func timeToRecover(r *result.Run, recovery result.LagRecovery) string {
 	if !recovery.AtLeast && recovery.Took <= r.Lag.Resolution {
-		return "at most " + doc.Short(r.Lag.Resolution)
+		return "at most " + doc.Short(round2(r.Lag.Resolution))
 	}
 	return doc.Duration(float64(recovery.Took))
 }
