@@ -210,7 +210,9 @@ func TestMarks(t *testing.T) {
 					const box = path.getBBox(), band = path.classList.contains("band");
 					let want = band ? /crash .*, 2.00s to 3.00s/ : /elected at 2/;
 					if (path.classList.contains("outage")) want = /outage of \d+ms, from 2/;
-					if (band) bands++; else events++;
+					if (path.classList.contains("flag")) want = /risk .*, 2.00s to 3/;
+					else if (band) bands++;
+					else events++;
 					if (!want.test(at(box.x + box.width / 2, box.y + box.height / 2))) out.push(path.dataset.e + ": not said: " + tip.textContent);
 					if (want.test(at(box.x - 40, box.y + box.height / 2))) out.push(path.dataset.e + ": said beside it");
 				}

@@ -23,7 +23,7 @@
   // Bands and events: from where to where, and what they say.
   const events = (svg) => {
     svg.events ||= [...svg.querySelectorAll("[data-e]")].flatMap((path) => {
-      const words = path.dataset.e.split("|"), band = path.classList.contains("band");
+      const words = path.dataset.e.split("|"), band = path.matches(".band, .flag"); // Both are rectangles.
       return path.getAttribute("d").split("M").slice(1).map((d, i) => {
         const n = numbers(d), [left, top, right, bottom] = band ? n : [n[0] - 3, n[1], n[0] + 3, n[2]];
         return { left, right, top, bottom, words: words[i] };

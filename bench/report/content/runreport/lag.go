@@ -16,8 +16,10 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// mostCurves is the number of replicas that a chart of lag can tell apart.
-const mostCurves = 7
+const (
+	mostCurves = 7 // the replicas that a chart of lag can tell apart
+	mostPanels = 3 // the runs in that chart; each has a curve per replica, so more would make a page heavy
+)
 
 // lagIsNotable reports whether a run was at risk for a reason that its reader should know.
 func lagIsNotable(r *result.Run) bool {
@@ -224,7 +226,16 @@ func lagOfRuns(runs []namedRun) []doc.Block {
 	if len(runs) == 1 {
 		return []doc.Block{atRisk(runs[0].Run), lagChart(runs...)}
 	}
-	return []doc.Block{lagChart(runs...)}
+	runs = lists.Filter(runs, func(r namedRun) bool { return r.Lag != nil && r.Lag.Max != nil })
+	if len(runs) <= mostPanels {
+		return []doc.Block{lagChart(runs...)}
+	}
+	slices.SortStableFunc(runs, func(a, b namedRun) int { return cmp.Compare(*b.Lag.Max, *a.Lag.Max) })
+	f := lagChart(runs[:mostPanels]...)
+	if f != nil {
+		f.Caption += fmt.Sprintf(" These are the %d runs with the highest lag.", mostPanels)
+	}
+	return []doc.Block{f}
 }
 
 // briefLagChart is like [lagChart], but a terminal draws it unasked only if a replica keeps falling behind.
