@@ -498,7 +498,7 @@ func usualLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 	// These hold for all sides alike, so that no side lacks a row.
 	faults := slices.ContainsFunc(c.Sides, hadFaults)
 	nearest := anyNearest(c)
-	lagging := lagMatters(c)
+	lagging := slices.ContainsFunc(c.Sides, hasLaggingReplica)
 	clustered := slices.ContainsFunc(lists.Pointers(c.Sides), (*result.Side).Clustered)
 	lacksOutages := slices.ContainsFunc(c.Against, func(a result.Against) bool { return len(a.Lines) > 0 && !hasOutages(a) })
 	for i := range a.Lines {
@@ -512,8 +512,10 @@ func usualLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 			isKey = slices.Contains(keyTrialMetrics, l.Metric)
 		case l.Metric == "response.max": // the clients of one replica can wait although the cluster is available
 			isKey = faults && nearest
-		case l.Metric == "lag.max", l.Metric == "at_risk":
+		case l.Metric == "lag.max":
 			isKey = lagging
+		case l.Metric == "at_risk": // Without faults, it would only repeat the failures that the sides tolerate.
+			isKey = lagging || faults && slices.ContainsFunc(c.Against, differsInRisk)
 		case l.Metric == "election.unavailable":
 			isKey = hasOutages(*a)
 		case l.Metric == "unavailable":

@@ -54,17 +54,16 @@ func overGroups(r *result.Run) string {
 	return " (on average over its groups, so some may be much further behind)"
 }
 
-// lagMatters reports whether a replica kept falling behind in some run of a comparison, or whether its sides differ
-// notably in their time at risk.
-func lagMatters(c *result.Comparison) bool {
-	keptFalling := func(side result.Side) bool {
-		return slices.ContainsFunc(side.Samples, func(s result.Sample) bool { return s.Found(result.FindingLaggingReplica) })
-	}
-	differs := func(l result.Line) bool {
+// hasLaggingReplica reports whether a replica kept falling behind in some run of a side.
+func hasLaggingReplica(side result.Side) bool {
+	return slices.ContainsFunc(side.Samples, func(s result.Sample) bool { return s.Found(result.FindingLaggingReplica) })
+}
+
+// differsInRisk reports whether two sides differ notably in their time at risk.
+func differsInRisk(a result.Against) bool {
+	return slices.ContainsFunc(a.Lines, func(l result.Line) bool {
 		return l.Metric == "at_risk" && l.Ranked() && math.Abs(l.A.Median-l.B.Median) >= float64(NotableLag)
-	}
-	return slices.ContainsFunc(c.Sides, keptFalling) ||
-		slices.ContainsFunc(c.Against, func(a result.Against) bool { return slices.ContainsFunc(a.Lines, differs) })
+	})
 }
 
 // NotableLag is the lag from which a report mentions it. A busy machine or a lost packet causes shorter ones.
