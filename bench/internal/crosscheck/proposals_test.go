@@ -12,6 +12,7 @@ import (
 // proposal is what happened to one entry on the replica that proposed it.
 type proposal struct {
 	commands                   int
+	gets                       int
 	proposed, decided, applied int64
 	fast, slow                 bool
 }
@@ -24,7 +25,13 @@ type proposalLog struct {
 	// stalled is set if a core ever had no room for a proposal. A replica then holds commands that it has
 	// already taken from its queue, and no event shows when it took them.
 	stalled bool
+	// gets counts the Gets that were proposed and not yet applied, and mostGets is its highest value.
+	gets, mostGets int
 }
+
+// valuesInFlight is the number of bytes of values that a replica's open Gets may return. At that limit, it holds
+// commands as it does for a core without room.
+const valuesInFlight = 64 << 20
 
 // payload describes a command as a core received it.
 type payload struct {
@@ -52,9 +59,13 @@ func (l *proposalLog) observe(e *watch.Event) {
 			}
 			if c.Op != wire.Get {
 				l.payloads[c.ID()] = payload{len(wire.Payload(data)), c.Op == wire.Read}
+			} else {
+				p.gets++
 			}
 			data = data[size:]
 		}
+		l.gets += p.gets
+		l.mostGets = max(l.mostGets, l.gets)
 		l.proposals, l.open[proposalID{e.Node, e.Life, e.Tag}] = append(l.proposals, p), p
 	case watch.Output:
 		for _, d := range e.Ready.Decided {
@@ -63,7 +74,9 @@ func (l *proposalLog) observe(e *watch.Event) {
 		}
 		for _, entry := range e.Ready.Committed {
 			if entry.Tag != 0 {
-				l.open[proposalID{e.Node, e.Life, entry.Tag}].applied = int64(e.At)
+				p := l.open[proposalID{e.Node, e.Life, entry.Tag}]
+				p.applied = int64(e.At)
+				l.gets -= p.gets
 			}
 		}
 	default:
@@ -113,7 +126,10 @@ func proposalFigures(proposals []*proposal) (all figures, commits, executions in
 
 // knowsCommitStarts reports whether commands left the queue when they were proposed. With a cost model, a
 // replica's time runs ahead of its core's.
-func (c *checker) knowsCommitStarts() bool { return !c.log.stalled && c.cfg.Cost == "" }
+func (c *checker) knowsCommitStarts() bool {
+	waitedForGets := c.log.mostGets*c.cfg.Size >= valuesInFlight
+	return !c.log.stalled && !waitedForGets && c.cfg.Cost == ""
+}
 
 // checkProposals checks the figures that replicas measure. If the time at which commands left the queue is
 // unknown, it checks only that the number of samples lies between the possible extremes.
