@@ -2,7 +2,7 @@
 // every built-in protocol and for many groups, in process and over TCP.
 //
 //	make speed                                   # against the release that the budget refers to
-//	make speed AGAINST=main SPEED='-budget 20m'
+//	make speed AGAINST=main SPEED='-only raft/tcp -budget 5m'
 //
 // It uses the builds, the interleaved pairs and the statistics of consbench gate. Unlike the gate, it ignores changes
 // in simulated figures, and measures every protocol even after one has failed.
@@ -18,6 +18,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"syscall"
 	"time"
 
@@ -43,13 +44,19 @@ var networks = []string{bench.NetworkInproc, bench.NetworkTCP}
 func main() {
 	against := flag.String("against", "", "the git `revision` to compare with")
 	budget := flag.Duration("budget", 20*time.Minute, "time limit for all live runs")
+	only := flag.String("only", "", "measure only the workloads whose `name` contains this text, such as raft/tcp")
 	flag.Parse()
 	if *against == "" || *budget <= 0 || flag.NArg() > 0 {
-		fmt.Fprintln(os.Stderr, "Usage: speed -against REVISION [-budget 20m]")
+		fmt.Fprintln(os.Stderr, "Usage: speed -against REVISION [-budget 20m] [-only raft/tcp]")
+		os.Exit(2)
+	}
+	selected, err := selectWorkloads(*only)
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "speed:", err)
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, *against, *budget)
+	err = run(ctx, *against, selected, *budget)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "speed:", err)
@@ -58,7 +65,7 @@ func main() {
 }
 
 // run builds the revision and the working tree, and compares them.
-func run(ctx context.Context, against string, budget time.Duration) (err error) {
+func run(ctx context.Context, against string, selected []bench.Config, budget time.Duration) (err error) {
 	old, err := revision.CheckOut(ctx, against)
 	if err != nil {
 		return err
@@ -78,7 +85,7 @@ func run(ctx context.Context, against string, budget time.Duration) (err error) 
 	}
 	named := []string{"protocol", "network", "duration", "warmup"}
 	trial := gate.Trial{Source: against, Old: old.Program(named...), New: now.Program(named...), Now: time.Now}
-	return measure(ctx, os.Stdout, trial, budget)
+	return measure(ctx, os.Stdout, trial, selected, budget)
 }
 
 // workloads returns the load of the gate's live runs for each network and protocol, and then many groups of Raft
@@ -107,6 +114,26 @@ func workloads() []bench.Config {
 	return all
 }
 
+// selectWorkloads returns the workloads whose name, such as raft/tcp or groups/inproc, contains the text.
+func selectWorkloads(text string) ([]bench.Config, error) {
+	var selected []bench.Config
+	var names []string
+	for _, cfg := range workloads() {
+		name := cfg.Protocols[0] + "/" + cfg.Network
+		if cfg.Groups > 1 {
+			name = "groups/" + cfg.Network
+		}
+		names = append(names, name)
+		if strings.Contains(name, text) {
+			selected = append(selected, cfg)
+		}
+	}
+	if len(selected) == 0 {
+		return nil, fmt.Errorf("-only %s selects no workload; use a part of one of %s", text, strings.Join(names, ", "))
+	}
+	return selected, nil
+}
+
 const (
 	rowFormat = "%-20s %10s %10s %6s %13s %6s  %s\n"
 	legend    = `
@@ -117,7 +144,7 @@ confidence of at least 95%. The limit is a ratio of 0.95.
 )
 
 // measure runs trial on each workload, and prints a row for each. A workload leaves its unused time to the later ones.
-func measure(ctx context.Context, out io.Writer, trial gate.Trial, budget time.Duration) error {
+func measure(ctx context.Context, out io.Writer, trial gate.Trial, all []bench.Config, budget time.Duration) error {
 	limit, err := stat.ParseThreshold(speedBudget)
 	if err != nil {
 		return err
@@ -126,7 +153,6 @@ func measure(ctx context.Context, out io.Writer, trial gate.Trial, budget time.D
 	trial.Pairs = firstPairs
 	end := trial.Now().Add(budget)
 	outcomes := map[string]int{}
-	all := workloads()
 	fmt.Fprintf(out, rowFormat, "RUN", "OLD", "NEW", "RATIO", "INTERVAL", "PAIRS", "RESULT")
 	for i, cfg := range all {
 		start := trial.Now()

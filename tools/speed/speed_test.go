@@ -39,13 +39,22 @@ func TestMeasure(t *testing.T) {
 		}
 		trial := gate.Trial{Old: program(1), New: program(c.factor), Now: func() time.Time { return now }}
 		var out strings.Builder
-		err := measure(t.Context(), &out, trial, 20*time.Minute)
+		err := measure(t.Context(), &out, trial, workloads(), 20*time.Minute)
 		if (err == nil) != (c.problem == "") || err != nil && !strings.Contains(err.Error(), c.problem) {
 			t.Errorf("factor %v: got the error %v, want %q", c.factor, err, c.problem)
 		}
 		want := regexp.MustCompile(`\npaxos/3/tcp .*` + c.row + `\n(?s:.*)epaxos/3/tcp .* pass\n4096 groups/inproc .* pass`)
 		if !want.MatchString(out.String()) {
 			t.Errorf("factor %v: the output does not match %s:\n%s", c.factor, want, &out)
+		}
+	}
+}
+
+func TestSelectWorkloads(t *testing.T) {
+	for text, want := range map[string]int{"": 12, "raft/tcp": 1, "groups": 2, "inproc": 6, "zab": 0} {
+		selected, err := selectWorkloads(text)
+		if len(selected) != want || (err != nil) != (want == 0) {
+			t.Errorf("%q selects %d workloads with the error %v, want %d", text, len(selected), err, want)
 		}
 	}
 }
