@@ -69,6 +69,18 @@ func TestLongLateElectionOverTCP(t *testing.T) {
 	}
 }
 
+// TestLongGroupsResumeAfterDelayOverTCP pins a run in which a delay makes a shared link seem to carry only 4 kB/s. The
+// pause that tells a queue from a slower route must end when the link is empty, and not when that estimate predicts.
+func TestLongGroupsResumeAfterDelayOverTCP(t *testing.T) {
+	const settings = "nodes 5 groups 4 retain 4MiB delay 5ms loss 2% rate 100/s size 4KiB duration 14s warmup 0s " +
+		"check linearizable election-timeout 500ms-1s seed 49520100161"
+	r := runOverTCP(t, "multipaxos", settings,
+		"pause node 3 at 1.016s for 4.101s", "loss 20% node 5 at 2.469s for 3.108s", "delay 100ms node 2 at 2.972s for 4.883s")
+	if lag := time.Duration(*r.Lag.End); lag > time.Second {
+		t.Errorf("a replica lags by %v, six seconds after the last fault", lag)
+	}
+}
+
 // TestLongFaultsOverTCP draws loss, faults and a log that is short enough for snapshots. Every run must be
 // linearizable, and must answer all commands once the faults have ended.
 func TestLongFaultsOverTCP(t *testing.T) {
@@ -76,7 +88,7 @@ func TestLongFaultsOverTCP(t *testing.T) {
 		c.Rand = rand.New(rand.NewPCG(seed, 0))
 		flags := []string{
 			"packets", "cubic", "protocol", c.protocol.Name, "seed", fmt.Sprint(seed), "check", "linearizable",
-			"warmup", "0s", "duration", "14s", "rate", "100/s", "clients", "16",
+			"warmup", "0s", "duration", "14s", "rate", "100/s",
 			"nodes", oneOf(c, "3", "3", "5"), "size", oneOf(c, "256B", "1KiB", "4KiB"),
 			"delay", oneOf(c, "1ms", "5ms", "20ms"), "loss", oneOf(c, "0%", "0.5%", "2%"),
 			"retain", oneOf(c, "64KiB", "4MiB"), "window", oneOf(c, "256KiB", "8MiB"),

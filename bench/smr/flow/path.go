@@ -45,7 +45,8 @@ type Path struct {
 	previous int64    // the delivery rate of the interval before; 0 if there was none
 	long     longQueue
 
-	pausedUntil smr.Time // the end of the last pause; see verify
+	pausedAt    smr.Time // the start of the last pause; see verify
+	pausedUntil smr.Time // its end
 	verifying   bool     // no frame from after that pause has been echoed
 }
 
@@ -244,7 +245,7 @@ func (p *Path) adjust(now, queued smr.Time, burst int) {
 }
 
 // verify distinguishes a queue from a route that has become slower. If the delay stays long, it pauses
-// the senders until a queue would have drained. What then remains of the delay belongs to the route.
+// the senders until the queue has drained. What then remains of the delay belongs to the route.
 func (p *Path) verify(now smr.Time, m *mark, queued smr.Time) {
 	target := p.Target()
 	if p.verifying && m.sentAt >= p.pausedUntil {
@@ -257,9 +258,15 @@ func (p *Path) verify(now smr.Time, m *mark, queued smr.Time) {
 		}
 		return
 	}
+	// The length of a pause rests on the estimate of the capacity, which a slower route makes far too low.
+	drained := m.sentAt > p.pausedAt || p.marks.Len() == 0
+	if p.verifying && drained {
+		p.pausedUntil = min(p.pausedUntil, now+target/2)
+	}
 	lasting := p.long.delay != 0 && m.sentAt > p.long.since+p.long.delay+4*target
 	if lasting && p.limited && now > p.pausedUntil+targetsBetweenPauses*target {
 		p.verifying = true
+		p.pausedAt = now
 		p.pausedUntil = max(p.idleAt, now+min(queued, p.timeout)) + target/2
 	}
 }
