@@ -13,4 +13,9 @@ func TestConformance(t *testing.T) {
 	smrtest.Run(t, Protocol, smrtest.Describe(Protocol.Describe))
 }
 
+// TestViewsSettle pins a schedule in which replicas that need a snapshot defer to each other in turn.
+func TestViewsSettle(t *testing.T) {
+	smrtest.NonVoters(t, Protocol, 49520100737, 1)
+}
+
 func FuzzStep(f *testing.F) { smrtest.FuzzStep(f, Protocol) }

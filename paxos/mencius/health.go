@@ -24,9 +24,10 @@ type health struct {
 	joined            bool    // a majority has been heard since the start
 	designatedRevoker int     // the first active replica, which revokes the slots of all suspects; or nobody
 
-	slowest  smr.Time // the longest round trip to a prompt peer
-	activeAt smr.Time // when active last became true
-	reviewAt smr.Time // when review must run next; only review changes the fields above
+	slowest     smr.Time // the longest round trip to a prompt peer
+	activeAt    smr.Time // when active last became true
+	defersUntil smr.Time // it is not active before this time; see defersToPeers
+	reviewAt    smr.Time // when review must run next; only review changes the fields above
 }
 
 // startHealth assumes that all replicas work, so that a new cluster can serve clients at once.
@@ -64,8 +65,7 @@ func (c *replica) review() {
 	supporters := c.reviewPeers()
 
 	able := supporters >= c.quorum && !c.cfg.NonVoter && !c.behind
-	// A replica that needs a snapshot is better than none, so it defers only to an active peer.
-	defers := c.needsSnapshot && c.vouched != smr.Set{}
+	defers := c.defersToPeers()
 	if able && !defers {
 		if !c.active {
 			c.activeAt = c.now
@@ -88,6 +88,19 @@ func (c *replica) review() {
 		}
 	}
 	c.adoptRumor()
+}
+
+// defersToPeers reports whether this replica leaves the clients to its peers because it needs a snapshot. Such a
+// replica is better than none, so it defers only to an active peer.
+//
+// Both conditions depend on which replicas are active, so deferring can remove its own reason. Every change is sent to
+// all peers, which review their views at once. Without a minimum time, those messages would multiply without end.
+func (c *replica) defersToPeers() bool {
+	hasReason := c.needsSnapshot && c.vouched != smr.Set{}
+	if hasReason && c.active {
+		c.defersUntil = c.now + c.cfg.Heartbeat
+	}
+	return hasReason || c.now < c.defersUntil
 }
 
 // reviewPeers is the part of review that reads the states and the headers of the peers. It returns how
