@@ -175,7 +175,7 @@ func (c *replica) sendSuggestions(rd *smr.Ready, i int) {
 			return
 		}
 		kind, role := smr.Replication, numbered
-		if sp.lo <= p.backlog {
+		if c.hasValue(sp.lo, min(sp.hi, p.backlog)) { // Old skips may precede a new value.
 			kind = smr.CatchUp
 		}
 		if !p.asked { // Otherwise a reply must list wants, for which there may be no room.
@@ -183,6 +183,16 @@ func (c *replica) sendSuggestions(rd *smr.Ready, i int) {
 		}
 		p.link.Send(c.now, c.build(rd, i, kind, role, sp))
 	}
+}
+
+// hasValue reports whether the lane of slot lo has a value in a slot from lo to hi.
+func (c *replica) hasValue(lo, hi uint64) bool {
+	for s := lo; s <= hi; s += c.n {
+		if c.slots.peek(s).size > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // sendReport sends peer i the accepted proposals of lane q that its prepare has asked for.

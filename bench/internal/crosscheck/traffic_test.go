@@ -248,3 +248,13 @@ func TestCatchUpTraffic(t *testing.T) {
 		}
 	}
 }
+
+// TestNewValueBehindOldSkips pins a run in which an idle owner of Mencius sends a new value with skips that are committed.
+func TestNewValueBehindOldSkips(t *testing.T) {
+	flags := strings.Fields("seed 49520101844 protocol mencius batch 8 retain 1MiB topology wan5 size 256B inflight 1")
+	flags = append(flags, "rate-file", "every 3.85225s: 38.2 76.3 7.63 0 0", "duration", "15.409s", "warmup", "2.111s",
+		"fault", "crash leader at 2.152s for 1.421s")
+	if c := check(t, flags, false); len(c.problems) > 0 {
+		t.Errorf("%s\nThe run:\n  consbench run %s", strings.Join(c.problems, "\n"), commandLine(flags))
+	}
+}
