@@ -109,7 +109,8 @@ type GateScenario struct {
 	Removed  []string      `json:"removed_expectations,omitempty"`
 }
 
-// GateReproduction is one seed of the simplest workload that shows the greatest harm.
+// GateReproduction is one seed of the simplest workload that shows the greatest harm: the same metric, with a change of
+// about the same size.
 type GateReproduction struct {
 	Command []string `json:"command"` // split like [Gate.Rerun]
 	Seed    uint64   `json:"seed"`
@@ -119,7 +120,7 @@ type GateReproduction struct {
 // GateConditions says what the workloads with a confirmed regression of one protocol have in common.
 type GateConditions struct {
 	Protocol  string   `json:"protocol"`
-	Shared    []string `json:"shared,omitempty"` // such as "--loss 2%"; without what all workloads have
+	Shared    []string `json:"shared,omitempty"` // such as "--loss 2%"; without what most workloads have
 	Failing   int      `json:"failing"`
 	Matching  int      `json:"matching"`  // the workloads that have all of Shared, including the failing ones
 	Workloads int      `json:"workloads"` // all that the protocol ran

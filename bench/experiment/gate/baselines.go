@@ -223,6 +223,9 @@ func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline
 			g.Skipped = append(g.Skipped, b.skipped...)
 		}
 		if b.simulated == 0 {
+			if x.Update {
+				g.Unchanged = append(g.Unchanged, b.name)
+			}
 			continue
 		}
 		if b.source != nil {

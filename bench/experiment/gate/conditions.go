@@ -70,10 +70,13 @@ func (x *exactLayer) sharedConditions(harms []*check, protocol string) *result.G
 	if len(failing) < 2 {
 		return nil
 	}
-	shared := lists.Filter(sharedSettings(failing), func(d string) bool { return !allHave(all, d) })
+	matching := func(descriptions ...string) int {
+		return lists.Count(all, func(r *comparedRun) bool { return r.has(descriptions...) })
+	}
+	// Any few workloads may share by chance what most of them have.
+	shared := lists.Filter(sharedSettings(failing), func(d string) bool { return 2*matching(d) <= len(all) })
 	return &result.GateConditions{
-		Protocol: protocol, Shared: shared, Failing: len(failing), Workloads: len(all),
-		Matching: lists.Count(all, func(r *comparedRun) bool { return r.has(shared...) }),
+		Protocol: protocol, Shared: shared, Failing: len(failing), Matching: matching(shared...), Workloads: len(all),
 	}
 }
 

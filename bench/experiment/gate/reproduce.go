@@ -56,21 +56,22 @@ func (x *exactLayer) runsOf(checks []*check) []*comparedRun {
 }
 
 // greatestHarm returns the failed checks that show, in any workload, the harm with which a report of checks would start.
-// Those of its own metric come first.
+// The first is the one that the report describes.
 func greatestHarm(checks []*check) []*check {
-	harm := finding.ExplainGate(&result.Gate{Rows: rowsOf(checks)}).Harm
+	rows := rowsOf(checks)
+	harm := finding.ExplainGate(&result.Gate{Rows: rows}).Harm
 	if harm == nil {
 		return nil
 	}
 	metric := measure.Lookup(harm.Row.Metric)
-	isOwn := func(c *check) bool { return c.metric.Name == harm.Row.Metric }
 	harms := lists.Filter(checks, func(c *check) bool {
 		isAlike := c.meaning == result.JudgedWorse && harmAlike(c.metric, metric)
-		sameSubject := (isOwn(c) || isAlike) && c.run.protocol == harm.Row.Protocol
+		sameSubject := (c.metric.Name == harm.Row.Metric || isAlike) && c.run.protocol == harm.Row.Protocol
 		sameFinding := c.limit.kind == harm.Row.LimitKind && string(c.meaning) == harm.Row.Judgement
 		return c.failed() && sameSubject && sameFinding
 	})
-	return lists.Unique(append(lists.Filter(harms, isOwn), harms...))
+	headline := checks[slices.Index(lists.Pointers(rows), harm.Row)]
+	return lists.Unique(append([]*check{headline}, harms...))
 }
 
 // harmAlike reports whether two metrics show the same harm. A simple workload may have response.p50 but no write.p50.
@@ -86,15 +87,34 @@ func harmAlike(a, b measure.Metric) bool {
 // explain adds to g how to reproduce its greatest harm, and what the failing workloads share.
 func (x *exactLayer) explain(ctx context.Context, g *ledger) error {
 	harms := greatestHarm(lists.Filter(g.checks, (*check).failed))
-	runs := x.runsOf(harms)
+	examples := lists.Filter(harms, func(c *check) bool { return c.illustrates(harms[0]) })
+	runs := x.runsOf(examples)
 	if len(runs) == 0 {
 		return nil
 	}
 	simplest := slices.MinFunc(runs, simplerFirst)
 	g.Conditions = x.sharedConditions(lists.Filter(harms, (*check).isRegression), simplest.fresh.Protocol)
 	var err error
-	g.Reproduction, err = simplest.reproduce(ctx, harms[slices.IndexFunc(harms, simplest.owns)])
+	g.Reproduction, err = simplest.reproduce(ctx, examples[slices.IndexFunc(examples, simplest.owns)])
 	return err
+}
+
+// illustrates reports whether a user who has read about the harm of headline would recognize it in c. A related metric
+// would not do, because the run of c may lack the metric of headline, or have its old value.
+func (c *check) illustrates(headline *check) bool {
+	switch {
+	case c == headline:
+		return true
+	case c.metric != headline.metric || c.change == nil || headline.change == nil:
+		return false
+	}
+	return isTypical(*c.change, *headline.change)
+}
+
+// isTypical reports whether a change has the direction of a reported one, and is within a factor of two of it.
+func isTypical(change, reported float64) bool {
+	ratio := change / reported
+	return ratio >= 0.5 && ratio <= 2
 }
 
 // reproduce returns a single run that shows the failure of a check of r.
@@ -173,8 +193,7 @@ func (c *changedRun) typicalSeed(m measure.Metric) int {
 	}
 	mean := stat.Mean(harms)
 	enough := lists.Filter(harms, func(harm float64) bool { return harm >= mean && harm > 0 })
-	firstIsTypical := harms[0] >= mean/2 && harms[0] <= 2*mean
-	if firstIsTypical || len(enough) == 0 {
+	if isTypical(harms[0], mean) || len(enough) == 0 {
 		return 0
 	}
 	return slices.Index(harms, slices.Min(enough))

@@ -7,30 +7,29 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/report/content/gatereport"
-	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 )
 
 // The regression needs only loss. A delay makes it larger, so the four most harmed workloads also share that.
 func TestFailureNamesItsConditionAndSimplestWorkload(t *testing.T) {
 	const both = "--loss 2% --delay 20ms "
-	dir := saveWorkloads(t, new(fakeBuild),
-		both+"--nodes 5", both+"--nodes 7", both+"--batch 1", both+"--size 1KiB", "--loss 1% --nodes 5", "--loss 1%", "--delay 20ms")
+	lossy := []string{
+		both + "--nodes 5", both + "--nodes 7", both + "--batch 1", both + "--size 1KiB", "--loss 1% --nodes 5", "--loss 1%",
+	}
+	dir := saveWorkloads(t, new(fakeBuild), slices.Concat(lossy, slices.Repeat([]string{"--delay 20ms"}, len(lossy)))...)
 	slower := &fakeBuild{alter: func(c *bench.Config, r *result.Run) {
 		if c.Loss > 0 {
-			r.Unavailable *= 2 + c.Delay.Milliseconds()
+			r.Unavailable *= 30 + c.Delay.Milliseconds()
 			r.PerCommit.Allocs = 1e6
 		}
 	}}
 	g := checkFile(t, slower.options(), dir)
-	if c := g.Conditions; c == nil || !slices.Equal(c.Shared, []string{"--loss"}) || c.Matching != 6 || c.Workloads != 7 {
+	if c := g.Conditions; c == nil || !slices.Equal(c.Shared, []string{"--loss"}) || c.Matching != 6 || c.Workloads != 12 {
 		t.Errorf("the conditions are %+v", c)
 	}
 	if r := g.Reproduction; r == nil || !strings.HasSuffix(r.Row.Source, "f.json") || !slices.Contains(r.Command, "--loss 0.01") {
 		t.Errorf("the reproduction is %+v", r)
-	}
-	if cause := finding.ExplainGate(g).Cause; cause != nil {
-		t.Errorf("%s is offered as the cause of a simulated outage", cause.Row.Metric)
 	}
 }
 
@@ -51,4 +50,71 @@ func TestRareHarmIsAShareOfSeeds(t *testing.T) {
 	if r := g.Reproduction; r == nil || !slices.Contains(r.Command, "--seed 3") || *r.Row.New != 1 {
 		t.Errorf("the reproduction is %+v", r)
 	}
+}
+
+func TestAConditionOfMostWorkloadsIsNoLead(t *testing.T) {
+	const usual = "--sync-latency 1ms "
+	dir := saveWorkloads(t, new(fakeBuild), usual+"--nodes 5", usual+"--nodes 5 --batch 1", usual+"--nodes 7", "--nodes 7")
+	slower := &fakeBuild{alter: func(c *bench.Config, r *result.Run) {
+		if c.Nodes == 5 {
+			r.Unavailable *= 2
+		}
+	}}
+	if c := checkFile(t, slower.options(), dir).Conditions; c == nil || !slices.Equal(c.Shared, []string{"--nodes 5"}) {
+		t.Errorf("the conditions are %+v", c)
+	}
+}
+
+// The simplest workload fails too, but a user would not recognize the harm of the first sentence in it.
+func TestReproductionShowsTheHarmOfTheHeadline(t *testing.T) {
+	build := func(median, throughput func(*bench.Config) float64) *fakeBuild {
+		return &fakeBuild{alter: func(c *bench.Config, r *result.Run) {
+			r.Latency.Response.P50 = new(int64(2e6 * median(c)))
+			r.Throughput = 1000 * throughput(c)
+		}}
+	}
+	factors := func(simplest, other float64) func(*bench.Config) float64 {
+		return func(c *bench.Config) float64 {
+			if c.Nodes == 5 {
+				return other
+			}
+			return simplest
+		}
+	}
+	same := factors(1, 1)
+	for name, c := range map[string]struct {
+		now  *fakeBuild
+		want string
+	}{
+		"another metric":     {build(factors(1, 3), factors(0.8, 1)), "b.json"},
+		"a far smaller harm": {build(factors(1.1, 3), same), "b.json"},
+		"a similar harm":     {build(factors(2.5, 3), same), "a.json"},
+	} {
+		g := checkFile(t, c.now.options(), saveWorkloads(t, build(same, same), "--nodes 3", "--nodes 5 --batch 1"))
+		if headline := gatereport.Harm(g); !strings.Contains(headline, "200% more time to respond (median)") {
+			t.Fatalf("%s: the report starts with %q", name, headline)
+		}
+		if r := g.Reproduction; r == nil || r.Row.Metric != "response.p50" || !strings.HasSuffix(r.Row.Source, c.want) {
+			t.Errorf("%s: the reproduction is %+v, want one of %s", name, r, c.want)
+		}
+		if !strings.Contains(plainReport(t, g), "REPRODUCE") {
+			t.Errorf("%s: the report has no command", name)
+		}
+		g.Rows = append(g.Rows, result.GateRow{
+			Layer: result.LayerMeasured, Source: "main", Run: "raft/3/inproc", Protocol: "raft", Metric: "throughput",
+			Old: new(1000.0), New: new(10.0), Change: new(-0.99), Outcome: "fail",
+		})
+		if text := plainReport(t, g); strings.Contains(text, "REPRODUCE") {
+			t.Errorf("%s: a simulation is offered for the harm of a live run: %s", name, text)
+		}
+	}
+}
+
+// plainReport returns the report of a gate in one line.
+func plainReport(t *testing.T, g *result.Gate) string {
+	var text strings.Builder
+	if err := term.Write(&text, gatereport.Gate(g, false), term.Options{Width: 200}); err != nil {
+		t.Fatal(err)
+	}
+	return strings.Join(strings.Fields(text.String()), " ")
 }

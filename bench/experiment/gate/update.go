@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
@@ -42,7 +43,13 @@ type seedPlan struct {
 	protocol string
 	valid    []sample
 	reason   string        // why these may not be enough, for the user
-	estimate time.Duration // of the time that the others take
+	likely   int           // the number of seeds that the file will probably have
+	perSeed  time.Duration // the time that the first seed took
+}
+
+// timeFor estimates how long it takes until there are n seeds.
+func (p seedPlan) timeFor(n int) time.Duration {
+	return p.perSeed * time.Duration(max(0, n-len(p.valid)))
 }
 
 // plan begins the renewal of s with next, which has the first seed. A protocol whose figures have not changed keeps
@@ -56,7 +63,7 @@ func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renew
 	for _, protocol := range s.Config.Protocols {
 		changes := lists.Filter(all, func(c *check) bool { return c.outcome == outcomeChanged && c.run.protocol == protocol })
 		stored := s.samples(protocol)
-		p := seedPlan{protocol: protocol, valid: samplesOf(next, protocol)}
+		p := seedPlan{protocol: protocol, valid: samplesOf(next, protocol), likely: w.likelySeeds(stored)}
 		switch {
 		case len(stored) == 0:
 			p.reason = "without a baseline"
@@ -70,7 +77,7 @@ func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renew
 			p.valid, p.reason = stored, "with too few seeds"
 		}
 		if first := firstRun(next, protocol); first != nil {
-			p.estimate = time.Duration(first.Wall) * time.Duration(max(0, w.likelySeeds(stored)-len(p.valid)))
+			p.perSeed = time.Duration(first.Wall)
 		}
 		if current && len(changes) == 0 {
 			keepRuns(s, next, protocol)
@@ -132,11 +139,11 @@ func sameOrigin(a, b *result.File) bool {
 // longRenewal is the estimated time from which the user is told what a renewal is about to do.
 const longRenewal = 15 * time.Second
 
-// announce says why a long renewal is needed and how long it takes.
+// announce says how long a long renewal takes, why it is needed, and how to shorten it.
 func (w recorder) announce(all []*renewal) {
 	plans := lists.FlatMap(all, func(r *renewal) []seedPlan { return r.seeds })
-	plans = lists.Filter(plans, func(p seedPlan) bool { return p.estimate > 0 })
-	total := lists.SumOf(plans, func(p seedPlan) time.Duration { return p.estimate })
+	plans = lists.Filter(plans, func(p seedPlan) bool { return p.timeFor(p.likely) > 0 })
+	total := lists.SumOf(plans, func(p seedPlan) time.Duration { return p.timeFor(p.likely) })
 	if total < longRenewal {
 		return
 	}
@@ -144,8 +151,22 @@ func (w recorder) announce(all []*renewal) {
 	for _, group := range lists.GroupBy(plans, func(p seedPlan) string { return p.reason }) {
 		runs = append(runs, doc.Plural(len(group.Values), "run")+" "+group.Key)
 	}
-	w.Progress.Warn(fmt.Sprintf("recording further seeds of %s. This may take %s. Ctrl-C keeps the finished files.",
-		doc.And(runs), workload.FormatDuration(total.Round(10*time.Second))))
+	text := fmt.Sprintf("saving may take %s, to record more seeds of %s.", formatEstimate(total), doc.And(runs))
+	shortest := lists.SumOf(plans, func(p seedPlan) time.Duration { return p.timeFor(stat.MinPairs) })
+	if shortest <= total/2 {
+		text += fmt.Sprintf(" --seeds %d shortens that to %s, but leaves more changes undecided.",
+			stat.MinPairs, formatEstimate(shortest))
+	}
+	if len(all) > 1 {
+		text += " Ctrl-C keeps the finished files."
+	}
+	w.Progress.Warn(text)
+}
+
+// formatEstimate rounds a duration, so that it does not look exact.
+func formatEstimate(d time.Duration) string {
+	const step = 10 * time.Second
+	return workload.FormatDuration(max(d.Round(step), step))
 }
 
 var errNotReplaced = errors.New("no baseline was replaced")

@@ -19,7 +19,6 @@ type Gate struct {
 	Leading  int // the number of decisive rows in front of those that repeat a concern of their run
 
 	Harm     *GateChange // the greatest harm; nil if Redrawn or NotWorse is set, or if no row failed or changed
-	Cause    *GateChange // the cost per commit that may explain Harm, or nil
 	Gain     *GateChange // the greatest gain that several seeds confirmed and that is no side effect of a harm, or nil
 	NotWorse bool        // simulated runs changed, and several seeds showed that none is worse
 	Redrawn  bool        // metrics changed, but all stayed within the variation between seeds
@@ -83,10 +82,6 @@ func ExplainGate(g *result.Gate) *Gate {
 		f.Harm = similarRows(rootCause(costs), rows)
 	default:
 		f.Harm = similarRows(rows[0], rows)
-		costs := lists.Filter(rows, func(r *result.GateRow) bool { return mayCause(r, f.Harm.Row) })
-		if len(costs) > 0 {
-			f.Cause = similarRows(rootCause(costs), costs)
-		}
 	}
 	return f
 }
@@ -108,14 +103,6 @@ func mayFollow(gain, harm *result.GateRow) bool {
 
 func mayBeWorse(r *result.GateRow) bool {
 	return !isBetter(r) && r.Judgement != result.JudgedEqual && r.Judgement != result.JudgedDetail
-}
-
-// mayCause reports whether r is a higher cost that may explain the row harm. A simulated run is explained
-// only by the costs of its own workload that the seed determines. Allocations, memory and instructions take no
-// simulated time.
-func mayCause(r, harm *result.GateRow) bool {
-	related := harm.Layer == result.LayerMeasured || sameWorkload(r, harm) && measure.Lookup(r.Metric).Exact
-	return related && r.Protocol == harm.Protocol && rowHarm(r).severity == costlier
 }
 
 // weight ranks how much a row that did not pass contributes to the verdict.

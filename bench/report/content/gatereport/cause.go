@@ -16,13 +16,17 @@ func (g *report) reproduction() []doc.Section {
 	if r == nil || len(r.Command) < 2 || r.Command[1] != "run" {
 		return nil
 	}
+	// Later checks, such as live runs, may have found a greater harm, which the command would not show.
+	if harm := g.found.Harm; harm == nil || harm.Row.Metric != r.Row.Metric || harm.Row.Layer != r.Row.Layer {
+		return nil
+	}
 	s := doc.Section{Name: "Reproduction"}
 	if g.Conditions != nil {
 		s.Add(doc.Text(sharedConditions(g.Conditions)))
 	}
 	text := "This command repeats one of the seeds" + g.place(&r.Row) + "."
 	if g.Conditions != nil {
-		text = "This command repeats one seed of the simplest failing workload" + g.place(&r.Row) + "."
+		text = "This command repeats one seed of the simplest workload with about as much harm" + g.place(&r.Row) + "."
 	}
 	before, now := Values(&r.Row)
 	if r.Row.New != nil {

@@ -144,6 +144,9 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
 	top := wording.Opening(g.withCPUTime(g.opening()), "")
+	if paths := written(g.Gate); paths != nil {
+		top.Add(doc.Text(commitAdvice(paths)))
+	}
 	for _, text := range changedScenarios(g.Gate) {
 		top.Add(doc.Text(text))
 	}
@@ -155,9 +158,6 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 		}
 	} else if canRenew && !g.missesOnlyLimits() {
 		remarks = append(remarks, g.renewal())
-	}
-	if cause := g.found.Cause; cause != nil && cause.Row.Judgement != result.JudgedInconclusive && g.Verdict != result.GateInconclusive {
-		top.Add(doc.Finding("Possible cause: " + describeChange(cause) + "."))
 	}
 	if text := Outdated(g.Gate); text != "" {
 		top.Add(doc.Text(text))
@@ -195,6 +195,9 @@ func (g *report) renewal() doc.Fact {
 
 // opening returns the first paragraph of the report of a gate.
 func (g *report) opening() string {
+	if written(g.Gate) != nil {
+		return strings.TrimSpace(acceptance(g.Gate) + " " + g.harm())
+	}
 	// A harmless change does not explain why a gate has no verdict.
 	unexplained := g.found.NotWorse && !slices.Contains(
 		[]string{result.GatePass, result.GateFail, result.GateUpdated, result.GateInconclusive}, g.Verdict)

@@ -102,9 +102,6 @@ func (g *report) runCounts() doc.Facts {
 	facts := g.overview(exact[0])[:1]
 	if len(exact) > 1 {
 		facts = doc.Labeled("Exact", doc.Plural(len(runs), "simulated run")+" of "+doc.Plural(len(exact), "workload"))
-		if g.Verdict == result.GateUpdated {
-			facts[0].Items[0] += "; the gate updated " + doc.Plural(len(g.Baselines)-len(g.Unchanged), "file")
-		}
 	}
 	slices.SortStableFunc(runs, func(a, b run) int {
 		return slices.Index(outcomes, worstOutcome(a)) - slices.Index(outcomes, worstOutcome(b))
