@@ -23,6 +23,7 @@ const (
 	Nanoseconds = "ns"
 	Bytes       = "B"
 	Count       = "1"
+	Fraction    = "fraction" // from 0 to 1, and shown as a percentage; older metrics of this kind have Count
 )
 
 // Concern is what a loss in a metric means to the users of a cluster. The most serious comes first.
@@ -112,7 +113,13 @@ func (m Metric) IsExtreme() bool { return m.Statistic == Minimum || m.Statistic 
 // DependsOnDuration reports whether m is a total or an extreme over the measured period.
 func (m Metric) DependsOnDuration() bool {
 	return m.Kind == CommandCount || m.Kind == FailureCount || m.Kind == LongestGap || m.IsExtreme() ||
-		m.Name == "at_risk"
+		m.Name == "at_risk" || m.Name == "downtime"
+}
+
+// IsShare reports whether m is a part of a whole, so that its limit can be written as a percentage.
+func (m Metric) IsShare() bool {
+	olderShares := []string{"stale_reads", "fast_path", "election.split_votes", "tcp.retransmitted", "tcp.limited"}
+	return m.Unit == Fraction || slices.Contains(olderShares, m.Name)
 }
 
 // Definitions is the version of the metric definitions, and is stored in results. In a result with
@@ -126,7 +133,8 @@ func (m Metric) DependsOnDuration() bool {
 //	5  ends a group's gap with an acknowledgement to any load generator of the process; this affects
 //	   only some runs, so package values decides it and not [Corrected]
 //	6  counts a command that a fault interrupts in the period of that fault; package values decides this too
-const Definitions = 6
+//	7  gives faults that begin together the same unavailability; package values decides this too
+const Definitions = 7
 
 // Corrected reports whether the definition of a metric has changed since the given version of
 // [Definitions].

@@ -82,9 +82,9 @@ var equivalents = map[string]string{
 	"latency":           "a statistic of the response time, such as p50 or p99",
 	"http_req_duration": "a statistic of the response time, such as p50 or p99",
 	"errors":            "late, refused, timed_out or unknown",
-	"downtime":          "unavailable",
+	"uptime":            "availability or downtime",
 	"lag":               "lag.max or lag.end",
-	"outage":            "unavailable",
+	"outage":            "unavailable or downtime",
 }
 
 // finalStatistic matches the statistic at the end of a name.

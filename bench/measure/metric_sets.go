@@ -14,6 +14,7 @@ var introduced = [...][]string{
 	1: {"restart.catch_up", "write.unavailable"},
 	2: {"tcp.*"},
 	3: {"lag.*", "at_risk"},
+	4: {"downtime", "availability"},
 }
 
 // MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set

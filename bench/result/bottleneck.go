@@ -71,6 +71,9 @@ type Bottleneck struct {
 	Busiest Resource `json:"busiest,omitempty"`  // if the limit is the load or unknown, the resource with the highest utilization
 	FreeCPU bool     `json:"free_cpu,omitempty"` // the run was simulated, and work took no time
 
+	// OfGroup is set if the resource is the state machine of the busiest of several groups.
+	OfGroup bool `json:"of_group,omitempty"`
+
 	// BusyAtMost is set if this summarizes runs that the load limited, of which some were clearly less busy.
 	BusyAtMost bool `json:"busy_at_most,omitempty"`
 
@@ -159,6 +162,9 @@ func (b *Bottleneck) Name() string {
 	case ResourceOutage:
 		return "an outage"
 	case ResourceApply:
+		if b.OfGroup {
+			return "the busiest group's state machine"
+		}
 		return "the state machine"
 	case ResourceDevice:
 		return "the packet device of consbench"

@@ -127,6 +127,15 @@ func (s *Side) Overloaded() int {
 	return lists.Count(s.Samples, func(s Sample) bool { return s.Status == Good && s.Overload != "" })
 }
 
+// SkippedFaults returns how many of the faults that were scheduled for the good runs of s were not injected.
+func (s *Side) SkippedFaults() (skipped, scheduled int) {
+	for i := range s.Samples {
+		skipped += s.Samples[i].SkippedFaults
+		scheduled += s.Samples[i].SkippedFaults + s.Samples[i].Faults
+	}
+	return skipped, scheduled
+}
+
 // StallEvidence starts the [Sample.Overload] of a run that ended in a long outage. Such a run is not in a steady
 // state, but nothing shows that its load was the cause.
 const StallEvidence = "no response in the last "
@@ -140,6 +149,9 @@ func IsStall(evidence string) bool { return strings.HasPrefix(evidence, StallEvi
 
 // HasStalled reports whether the run of s ended in a long outage.
 func (s *Sample) HasStalled() bool { return s.Stalled || IsStall(s.Overload) }
+
+// IsOverloaded reports whether the run of s had [StateOverloaded].
+func (s *Sample) IsOverloaded() bool { return s.Overload != "" && !s.HasStalled() }
 
 // MostlyStalled reports whether most of the runs that [Side.Overloaded] counts ended in a long outage.
 func (s *Side) MostlyStalled() bool {
@@ -234,6 +246,8 @@ type Sample struct {
 	Waited    map[string][]int64 `json:"waited,omitempty"`    // by metric, a lower bound for each election without a value, if one is known
 	Faults    int                `json:"faults"`              // faults injected
 	Caused    int                `json:"elections_caused"`    // elections caused by faults
+
+	SkippedFaults int `json:"skipped_faults,omitempty"` // scheduled faults that were not injected; older files lack it
 
 	Overload string `json:"overload,omitempty"` // the evidence that the run was overloaded or never recovered from a fault
 	Stalled  bool   `json:"stalled,omitempty"`  // Overload describes the long outage in which the run ended

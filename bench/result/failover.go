@@ -105,6 +105,8 @@ type Gap struct {
 	Until   int64  `json:"until_ns"`
 	Of      string `json:"of,omitempty"`       // "reads" or "writes" if it considers only those
 	AtLeast bool   `json:"at_least,omitempty"` // it had not ended
+
+	Kind GapKind `json:"kind,omitempty"` // absent in older files
 }
 
 // Length returns the length of the gap in nanoseconds.

@@ -25,6 +25,8 @@ type Period struct {
 	// Overload is set if the cluster was behind a recorded load.
 	Overload bool `json:"overload,omitempty"`
 
+	State State `json:"state,omitempty"` // absent in [Run.CombinedPeriods] and in older files
+
 	Offered      uint64   `json:"offered"`          // the commands that belong to it
 	Acknowledged uint64   `json:"acknowledged"`     // the part of Offered that was ever acknowledged
 	Completed    uint64   `json:"completed"`        // the acknowledgements that count towards its throughput
@@ -52,6 +54,9 @@ type Overload struct {
 	From  int64 `json:"from_ns"`
 	Until int64 `json:"until_ns"`
 }
+
+// InOutage reports whether p has [StateOutage]. An older file marks only the periods that an outage ended.
+func (p *Period) InOutage() bool { return p.Outage || p.State == StateOutage }
 
 // PartlyLimited reports whether the limit of p held for clearly less than its length. A backlog takes some time to
 // form, so four fifths count as all.

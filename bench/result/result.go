@@ -203,6 +203,12 @@ type Run struct {
 	// UnavailableAtLeast marks Unavailable as a lower bound, because an outage had not ended.
 	UnavailableAtLeast bool `json:"unavailable_at_least,omitempty"`
 
+	// Older files lack these fields. Downtime is also nil if no command was offered, and Availability in a closed loop.
+	State         State     `json:"state,omitempty"`
+	StateEvidence string    `json:"state_evidence,omitempty"` // why State is not StateSteady
+	Downtime      *Downtime `json:"downtime,omitempty"`
+	Availability  *float64  `json:"availability,omitempty"` // the share of the offered commands that were answered in time
+
 	PerCommit    PerCommit     `json:"per_commit"`
 	PerOperation *PerOperation `json:"per_operation,omitempty"` // only if the workload has reads and something was acknowledged
 	Heap         *Heap         `json:"heap,omitempty"`          // retained memory; nil if it was not measured

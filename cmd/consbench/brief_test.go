@@ -50,8 +50,8 @@ func TestVerboseRunReport(t *testing.T) {
 				t.Errorf("%s must print %s with --verbose, and only then", args[0], label)
 			}
 		}
-		if strings.Contains(brief, "See the warning") || !strings.Contains(brief, "percentiles that need more samples") {
-			t.Errorf("%s must warn about too few samples only at the end:\n%s", args[0], brief)
+		if strings.Contains(brief, "See the warning") || strings.Contains(full, "percentiles that need more samples") {
+			t.Errorf("%s must not warn about percentiles that nobody asked for:\n%s", args[0], brief)
 		}
 	}
 }

@@ -12,7 +12,7 @@ func TestOneLoadHasOneFinding(t *testing.T) {
 	}{
 		{
 			[]string{"--rate 2k/s -d 2s", "--phase 'steady 2k/s for 2s'", "--rate-file 'every 1s: 2000 2000'"},
-			`"overloaded"`, `"overload":`,
+			`"code": "overloaded"`, `"overload":`,
 		},
 		{
 			[]string{"--phase 'steady 2k/s for 1s; steady 100/s for 2s'", "--rate-file 'every 1s: 2000 100 100'"},

@@ -118,7 +118,8 @@ func TestStoredScenario(t *testing.T) {
 	}
 	now := exported(t, path)
 	for _, line := range exported(t, was[0]) {
-		mayDiffer := []string{",allocs/", ",cpu/", ",heap.", ",heartbeats/", ",restart.catch_up,", ",lag.", ",at_risk,"} // The file lacks the last three.
+		mayDiffer := []string{",allocs/", ",cpu/", ",heap.", ",heartbeats/"}
+		mayDiffer = append(mayDiffer, ",restart.catch_up,", ",lag.", ",at_risk,", ",downtime,", ",availability,") // The file lacks these.
 		other := slices.ContainsFunc(mayDiffer, func(metric string) bool { return strings.Contains(line, metric) })
 		if !other && !slices.Contains(now, line) {
 			t.Errorf("%s has %s, but the new run does not", was[0], line)

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"math"
 	"slices"
 
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -26,4 +27,16 @@ func (b *both) allowForInvalidRuns(d *draft) {
 		dropRatio(&d.Line)
 		d.Verdict = result.Invalid
 	}
+}
+
+// skippedUnequally reports whether one side skipped a larger share of its scheduled faults than the other, by more than
+// the tolerance. It then had less to survive. Leaving out those pairs would not help, because a crash of the leader is
+// skipped exactly when an election is slow.
+func (b *both) skippedUnequally() bool {
+	var shares [2]float64
+	for i, side := range b.sides {
+		skipped, scheduled := side.SkippedFaults()
+		shares[i] = float64(skipped) / float64(max(scheduled, 1))
+	}
+	return math.Abs(shares[0]-shares[1]) > b.c.Tolerance
 }

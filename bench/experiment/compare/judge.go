@@ -69,7 +69,8 @@ func against(c *result.Comparison, base, side int) result.Against {
 		return a
 	}
 	a.Workload = config.WorkloadDifferences(&b.configs[0], &b.configs[1])
-	if c.Sides[a.Base].DropsFaults() != c.Sides[a.Side].DropsFaults() {
+	dropsUnequally := c.Sides[a.Base].DropsFaults() != c.Sides[a.Side].DropsFaults()
+	if (dropsUnequally || b.skippedUnequally()) && !slices.Contains(a.Workload, "fault") {
 		a.Workload = append(a.Workload, "fault")
 	}
 	reads := b.offers(0, "read") && b.offers(1, "read")
@@ -389,7 +390,7 @@ func (b *both) limited(side int) bool {
 			shares = append(shares, p[side].Values["throughput"]*cfg.Duration.Seconds()/offered)
 		}
 	}
-	return cfg.Rate > 0 && stat.Summarize(shares).Median >= overload.KeepsUp
+	return cfg.Rate > 0 && overload.KeptUp(stat.Summarize(shares).Median, 1)
 }
 
 // missedDeadlines reports whether m is a goodput that late responses keep below the throughput of a side.
@@ -403,7 +404,7 @@ func (b *both) missedDeadlines(side int, m measure.Metric) bool {
 		inTime += p[side].Values[m.Name]
 		all += p[side].Values[kind+"throughput"]
 	}
-	return inTime < overload.KeepsUp*all
+	return !overload.KeptUp(inTime, all)
 }
 
 // measured stores an estimate with a confidence interval in d. [both.decide] sets the verdict

@@ -180,7 +180,7 @@ func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 		return s
 	}
 	state, evidence := overload.Judge(run, cfg)
-	s.Overload, s.Stalled = evidence, state == overload.Stalled
+	s.Overload, s.Stalled = evidence, state == result.StateStalled
 	s.OrdinaryGap = outage.Ordinary(cfg, run)
 	s.Findings = slices.DeleteFunc(finding.Serious(cfg, run), func(f result.Finding) bool {
 		// Verdicts depend on Overload, so reports state these findings from there.
@@ -191,6 +191,7 @@ func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 	s.Bottleneck, s.Limit, s.Hidden = run.Bottleneck(), run.Limit, run.Hidden
 	s.Values, s.Elections, s.Never, s.Waited = map[string]float64{}, map[string][]int64{}, map[string]int{}, map[string][]int64{}
 	s.Faults = lists.Count(run.Faults, func(f result.Fault) bool { return f.Skipped == "" })
+	s.SkippedFaults = len(run.Faults) - s.Faults
 	s.Caused = lists.Count(run.Elections, func(e result.Election) bool { return e.Crash != nil })
 	if s.Faults > 0 {
 		s.HitLeader = hitLeader(run)

@@ -116,9 +116,6 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	elections := r.elections(run, ledger.Terms)
 	responses := r.responses()
 	r.operations(run, responses, outages, ofReads, ofWrites)
-	r.addGaps(run, outages, "")
-	r.addGaps(run, ofReads, "reads")
-	r.addGaps(run, cmp.Or(ofWrites, writeGaps), "writes")
 	periods := r.addPeriods(run, &ledger, responses, stalls)
 	run.Distributions = r.distributions(elections, run)
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) && run.Covers(result.AspectInternals) {
@@ -143,6 +140,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	if r.Outcome.AddFacts != nil {
 		r.Outcome.AddFacts(run)
 	}
+	r.assess(run, outages, ofReads, cmp.Or(ofWrites, writeGaps), periods)
 	run.TCP = r.tcpFigures(run)
 	r.addLimitsOfLag(run)
 	run.Limit = r.withUnscheduledOutages(run, r.limit(run, periods))

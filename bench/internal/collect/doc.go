@@ -47,7 +47,8 @@
 //
 // These rules complete docs/bottlenecks.md:
 //
-//   - An open loop has kept up if it was not overloaded, and acknowledged at least 90% of its arrivals in time.
+//   - An open loop has kept up if it was not overloaded, and acknowledged at least 98% of its arrivals. In a period,
+//     the commands that can still be on their way at its end do not count.
 //   - If the packet device was more than 70% busy, it is named instead of TCP.
 //   - A faster CPU is advised only if commands were already queueing, or if a cost model charged less than a fifth of
 //     its time for work that commands can share.

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // addGroups adds the figures and the warnings of a run with several groups.
@@ -143,4 +144,19 @@ func (r *Run) lackedSessions(w *client.Record) bool {
 	return slices.ContainsFunc(w.Groups, func(g client.GroupRecord) bool {
 		return unexplained(g.Stats.FirstFull) || unexplained(g.Stats.LastFull)
 	})
+}
+
+// shareOfBusiestGroup returns the highest share of the commands that went to one group.
+func (r *Run) shareOfBusiestGroup() float64 {
+	if !r.Groups.Many() {
+		return 1
+	}
+	records := r.Clients.Records()
+	var most, all uint64
+	for number := range r.Groups.Active {
+		commands := lists.SumOf(records, func(w *client.Record) uint64 { return w.Group(number).Stats.Commands })
+		most = max(most, commands)
+		all += commands
+	}
+	return float64(most) / float64(max(all, 1))
 }

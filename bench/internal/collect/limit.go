@@ -8,10 +8,10 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/activity"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -53,8 +53,7 @@ type diagnosis struct {
 // complete.
 func (r *Run) limit(run *result.Run, periods *divider) *result.Bottleneck {
 	d := r.diagnosisOfRun(run)
-	state, _ := overload.Judge(run, r.Config)
-	d.overloaded = state == overload.Overloaded
+	d.overloaded = run.State == result.StateOverloaded
 	if periods != nil && r.Activity != nil {
 		d.diagnosePeriods(periods)
 		load := result.ResourceClients
@@ -62,12 +61,12 @@ func (r *Run) limit(run *result.Run, periods *divider) *result.Bottleneck {
 			load = result.ResourceRate
 		}
 		// A slight overload may show only over several periods.
-		if b := limitOfPeriods(run.Periods, load); b != nil && (state == overload.Steady || !b.Is(load)) {
+		if b := limitOfPeriods(run.Periods, load); b != nil && (run.State == result.StateSteady || !b.Is(load)) {
 			return b
 		}
 	}
 	switch {
-	case state == overload.Stalled:
+	case run.State == result.StateStalled:
 		return d.complete(result.Bottleneck{Resource: result.ResourceOutage})
 	case d.serving <= 0 || run.Throughput == 0:
 		return d.complete(result.Bottleneck{Resource: result.ResourceUnknown})
@@ -84,7 +83,7 @@ func (r *Run) diagnosisOfRun(run *result.Run) *diagnosis {
 		writeTime: meanWriteTime(run.Latency), outstanding: r.inFlight,
 	}
 	d.stretch = float64(run.Measured) / max(d.serving, 1)
-	d.keptUp = run.Throughput*d.stretch >= exhausted*overload.OfferedRate(run)
+	d.keptUp = overload.KeptUp(run.Throughput*d.stretch, overload.OfferedRate(run))
 	writeRate := run.Throughput
 	if run.Reads != nil {
 		writeRate -= run.Reads.Throughput
@@ -125,34 +124,16 @@ func (d *diagnosis) complete(b result.Bottleneck) *result.Bottleneck {
 }
 
 // outageTime returns for how long faults and operations kept the whole cluster from responding.
-func (r *Run) outageTime(run *result.Run) (sum smr.Time) {
+func (r *Run) outageTime(run *result.Run) smr.Time {
 	if len(r.injected())+len(r.Operations) == 0 && !r.Config.Cold {
 		return 0
-	}
-	ordinary := smr.Time(r.Config.Heartbeat) // Responses that come in batches leave gaps of up to a round trip.
-	if fastest := run.Latency.Service.Min; fastest != nil {
-		ordinary = max(ordinary, 3*smr.Time(*fastest), 2*smr.Time(r.Config.Trip()))
 	}
 	length := r.To - r.From
 	seen := r.seenBy(r.Clients.Records(), length)
 	seen.together = true
-	for _, gap := range seen.within(measure.Gap{To: length}).Gaps(ordinary) {
-		if r.mayBeOutage(gap) {
-			sum += gap.Length()
-		}
-	}
-	return sum
-}
-
-// mayBeOutage reports whether a fault, an operation or a cold start can explain a gap.
-func (r *Run) mayBeOutage(gap measure.Gap) bool {
-	byFault := slices.ContainsFunc(r.injected(), func(f *inject.Applied) bool { return r.mayCause(f, gap) })
-	return byFault || len(r.Operations) > 0 || r.Config.Cold && gap.From < smr.Time(r.Config.ElectionMax)
-}
-
-// mayCause reports whether a gap overlaps a fault, or the election that may follow its end.
-func (r *Run) mayCause(f *inject.Applied, gap measure.Gap) bool {
-	return gap.To > smr.Time(f.Record.At) && gap.From-smr.Time(r.Config.ElectionMax)-r.backoffAfter(f) < f.Until
+	gaps := r.classified(run, seen.within(measure.Gap{To: length}), "")
+	scheduled := lists.Filter(gaps, func(g result.Gap) bool { return isOutage(g) && outage.IsScheduled(r.Config, run, g) })
+	return totalLength(timesOf(scheduled))
 }
 
 // decide names the limit. A cluster that keeps up with an open loop is limited by the rate, however busy it is.
@@ -306,10 +287,14 @@ func (d *diagnosis) waiting(reason measure.CounterID) float64 {
 	return d.ofProposer("", reason).Busy
 }
 
-// stateMachine returns the utilization of the state machine under --apply-latency. Each group has its own.
+// stateMachine returns the utilization of the state machine under --apply-latency. Each group has its own, and the
+// busiest one counts.
 func (d *diagnosis) stateMachine() result.Bottleneck {
-	busy := d.writes * float64(d.Config.ApplyLatency) / float64(max(d.Groups.Active, 1))
-	return result.Bottleneck{Resource: result.ResourceApply, Busy: d.share(busy)}
+	if d.Config.ApplyLatency == 0 {
+		return result.Bottleneck{Resource: result.ResourceApply}
+	}
+	busy := d.writes * d.shareOfBusiestGroup() * float64(d.Config.ApplyLatency)
+	return result.Bottleneck{Resource: result.ResourceApply, Busy: d.share(busy), OfGroup: d.Groups.Many()}
 }
 
 // quorumOf returns the highest utilization within the least busy quorum. Replicas that were idle are left out.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -18,6 +19,8 @@ type obstacles struct {
 	down    map[smr.NodeID]bool // crashed, paused, stopped or without a log
 	stalled map[smr.NodeID]bool // its disk completes no write
 	cut     map[fault.Link]bool
+
+	slowed map[smr.NodeID]smr.Time // the longest time that a fault adds to its syncs
 }
 
 // obstaclesAt returns the obstacles at a time since the start of the measured period.
@@ -26,6 +29,7 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 	o := obstacles{
 		voters: lists.Filter(cluster.Members(len(r.Replicas)), voters.Has), quorum: max(voters.Q1, voters.Q2),
 		down: map[smr.NodeID]bool{}, stalled: map[smr.NodeID]bool{}, cut: map[fault.Link]bool{},
+		slowed: map[smr.NodeID]smr.Time{},
 	}
 	for _, s := range r.Faults {
 		if s.Record.Skipped != "" || smr.Time(s.Record.At) > at || s.Until <= at {
@@ -38,6 +42,9 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 				o.down[id] = true
 			case fault.BlocksWrites:
 				o.stalled[id] = true
+			}
+			if slowsDisks(s) {
+				o.slowed[id] = max(o.slowed[id], s.Action.Fault.Amount.Max)
 			}
 		}
 		if s.Action.Fault.Silences() {
@@ -65,6 +72,22 @@ func (o *obstacles) reachesQuorum(id smr.NodeID) bool {
 		return !o.down[other] && !o.cut[fault.Link{From: id, To: other}] && !o.cut[fault.Link{From: other, To: id}]
 	}
 	return !o.down[id] && lists.Count(o.voters, reaches) >= o.quorum
+}
+
+func slowsDisks(f *inject.Applied) bool {
+	verb := f.Action.Fault.Verb
+	return verb.Subject() == fault.OnStorage && verb.AddsLatency()
+}
+
+// quorumSlowed returns the time that faults add to the syncs of the fastest quorum, or 0 if there is no quorum.
+func (o *obstacles) quorumSlowed() smr.Time {
+	serving := lists.Filter(o.voters, func(id smr.NodeID) bool { return o.reachesQuorum(id) && !o.stalled[id] })
+	if o.quorum < 1 || len(serving) < o.quorum {
+		return 0
+	}
+	added := lists.Map(serving, func(id smr.NodeID) smr.Time { return o.slowed[id] })
+	slices.Sort(added)
+	return added[o.quorum-1]
 }
 
 // restarted reports whether a replica that stopped came back before an instant.

@@ -35,9 +35,7 @@ func (r *Run) operations(run *result.Run, responses *measure.Responses, all, rea
 		m.outages = []*measure.Outages{reads, writes, all}
 	}
 	m.handovers = lists.Filter(lists.Pointers(run.Elections), func(e *result.Election) bool { return e.Operation != nil })
-	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
-		m.ordinary = 2 * shortest
-	}
+	m.ordinary = 2 * r.shortestResponse()
 	for i := range run.Operations {
 		if run.Operations[i].At != nil {
 			m.measure(i)

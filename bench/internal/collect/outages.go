@@ -1,7 +1,6 @@
 package collect
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
@@ -9,9 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // observation is what a group of workers saw of the availability of the cluster.
@@ -80,10 +77,17 @@ func (r *Run) outagesIn(seen observation, length smr.Time) *measure.Outages {
 	o := seen.within(observed)
 	end := min(length+shortest, ended)
 	last, open := o.At(length)
-	if open && (last.To > ended || r.endedByHealing(o, last, shortest)) {
+	switch {
+	case open && last.To > ended:
 		o.End(end)
 		o.MarkUnfinished(length)
-	} else {
+	case open && r.endedByHealing(o, last, shortest):
+		// No commands arrive after the period, so the last gap may also have lasted until the slowest one was answered.
+		o.End(end)
+		if underLoad, _ := o.At(length); r.faultSince(underLoad.From) || r.endedByHealing(o, underLoad, shortest) {
+			o.MarkUnfinished(length)
+		}
+	default:
 		o.End(max(end, last.To))
 	}
 	return o
@@ -112,24 +116,35 @@ func (r *Run) endedByHealing(o *measure.Outages, last measure.Gap, shortest smr.
 	return last.Length() > ordinary
 }
 
+// faultSince reports whether a fault began at t or later.
+func (r *Run) faultSince(t smr.Time) bool {
+	return slices.ContainsFunc(r.injected(), func(f *inject.Applied) bool { return smr.Time(f.Record.At) >= t })
+}
+
 // injected returns the faults that were not skipped.
 func (r *Run) injected() []*inject.Applied {
 	return slices.DeleteFunc(slices.Clone(r.Faults), func(f *inject.Applied) bool { return f.Record.Skipped != "" })
 }
 
-// faultRecords returns the faults, each with the longest gap between it and the next injected fault.
+// faultRecords returns the faults, each with the longest gap between it and the next injected fault. Faults that were
+// scheduled for the same time share that gap, because nothing shows which of them caused it.
 func (r *Run) faultRecords(o *measure.Outages) []result.Fault {
 	out := make([]result.Fault, len(r.Faults))
 	next := smr.Never
+	var following *result.Fault
 	for i, s := range slices.Backward(r.Faults) {
-		f := s.Record
-		if at := smr.Time(f.At); f.Skipped == "" {
-			until := max(next, at+1)
-			f.Unavailable, f.UnavailableAtLeast = int64(o.During(at, until)), o.Unfinished(at, until)
-			f.Resumed = r.resumed(s, o, until)
-			next = at
+		f := &out[i]
+		if *f = s.Record; f.Skipped != "" {
+			continue
 		}
-		out[i] = f
+		if following != nil && following.Intended != f.Intended {
+			next = smr.Time(following.At)
+		}
+		at := smr.Time(f.At)
+		until := max(next, at+1)
+		f.Unavailable, f.UnavailableAtLeast = int64(o.During(at, until)), o.Unfinished(at, until)
+		f.Resumed = r.resumed(s, o, until)
+		following = f
 	}
 	return out
 }
@@ -149,40 +164,4 @@ func (r *Run) resumed(f *inject.Applied, o *measure.Outages, next smr.Time) *int
 		return nil
 	}
 	return new(int64(longest.To))
-}
-
-// spareGaps is the number of gaps of one kind that a result can have besides one for each fault and operation.
-const spareGaps = 500
-
-// addGaps adds to run the gaps of o that may be outages: the long ones, and the longest of each fault and operation.
-// o may be nil, and kind is the value of [result.Gap.Of].
-func (r *Run) addGaps(run *result.Run, o *measure.Outages, kind string) {
-	if o == nil {
-		return
-	}
-	reported := map[int64]bool{}
-	for _, f := range run.Faults {
-		reported[f.Unavailable] = true
-	}
-	for _, op := range run.Operations {
-		if op.Pause != nil {
-			reported[*op.Pause] = true
-		}
-	}
-	shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest
-	if shortest == smr.Never {
-		shortest = 0
-	}
-	long := outage.Shortest(r.Config, shortest)
-	gaps := lists.Filter(o.Gaps(2*shortest), func(g measure.Gap) bool {
-		return g.Length() >= long || reported[int64(g.Length())]
-	})
-	gaps = outage.Outermost(gaps)
-	if most := spareGaps + len(run.Faults) + len(run.Operations); len(gaps) > most {
-		slices.SortStableFunc(gaps, func(a, b measure.Gap) int { return cmp.Compare(b.Length(), a.Length()) })
-		gaps = outage.Outermost(gaps[:most]) // in the order of time again
-	}
-	for _, g := range gaps {
-		run.Gaps = append(run.Gaps, result.Gap{From: int64(g.From), Until: int64(g.To), Of: kind, AtLeast: o.IsUnfinished(g)})
-	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
-	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -28,17 +27,13 @@ const (
 // periodDiagnoser diagnoses the periods of a run.
 type periodDiagnoser struct {
 	*divider
-	whole    *diagnosis
-	backlogs []measure.Gap // the times in which such commands of an open loop were waiting
-	repairs  []measure.Gap // the times in which a replica was catching up
+	whole   *diagnosis
+	repairs []measure.Gap // the times in which a replica was catching up
 }
 
 // diagnosePeriods sets the limit of each period of the run.
 func (d *diagnosis) diagnosePeriods(periods *divider) {
 	g := periodDiagnoser{divider: periods, whole: d, repairs: repairs(d.run.Lag)}
-	if d.Config.Rate > 0 {
-		g.backlogs = g.responses.Waits(g.unqueued)
-	}
 	for row, members := range g.pools() {
 		p := &d.run.Periods[row]
 		p.Limit = g.limitOf(p, members)
@@ -47,20 +42,26 @@ func (d *diagnosis) diagnosePeriods(periods *divider) {
 
 // limitOf returns the limit of p, which consists of the spans with the given indexes, or nil if p is too short.
 func (g *periodDiagnoser) limitOf(p *result.Period, members []int) *result.Bottleneck {
-	times := lists.Map(members, func(i int) measure.Gap { return g.spans[i].Gap })
+	times := g.timesOf(members)
 	down := intersection(times, g.outages)
-	hasOutage := p.Outage || totalLength(down) >= outage.Certain
 	mostlyDown := 2*totalLength(down) > totalLength(times) && !g.whole.Groups.Many() // Other groups may have been busy.
 
 	var limit *result.Bottleneck
 	if !mostlyDown && totalLength(times) >= g.resolution {
-		due := lists.SumOf(members, func(i int) uint64 { return g.due[i] })
-		limit = g.whileServing(p, times, float64(due))
+		limit = g.whileServing(p, members)
 	}
-	if hasOutage && (limit == nil || !limit.Saturated) {
+	if g.hasOutage(p, times) && (limit == nil || !limit.Saturated) {
 		return during(g.causeOfGaps(p, down), down)
 	}
 	return limit
+}
+
+// hasOutage reports whether p, which consists of the given times, was in an outage or has most of one. The outage of a
+// fault starts slightly before the fault, which does not count for the previous period.
+func (g *periodDiagnoser) hasOutage(p *result.Period, times []measure.Gap) bool {
+	return p.InOutage() || slices.ContainsFunc(g.outages, func(o measure.Gap) bool {
+		return 2*totalLength(intersection(times, []measure.Gap{o})) > o.Length()
+	})
 }
 
 // causeOfGaps diagnoses the times in p without acknowledgements. They are an outage, unless no fault blocked the cluster
@@ -69,24 +70,25 @@ func (g *periodDiagnoser) limitOf(p *result.Period, members []int) *result.Bottl
 func (g *periodDiagnoser) causeOfGaps(p *result.Period, down []measure.Gap) *result.Bottleneck {
 	d := g.diagnosisOf(p, down)
 	d.overloaded = true
-	overall := measure.Gap{From: down[0].From, To: down[len(down)-1].To}
+	overall := result.Gap{From: int64(down[0].From), Until: int64(down[len(down)-1].To)}
 	blocks := func(f *inject.Applied) bool {
 		impact := f.Action.Fault.Verb.Impact()
-		return impact != fault.Harmless && impact != fault.Impairs && d.mayCause(f, overall)
+		return impact != fault.Harmless && impact != fault.Impairs && outage.MayCause(d.Config, &f.Record, overall)
 	}
 	simulated := d.Config.Network == config.NetworkSim // Real CPUs can be busy with retries during any outage.
 	b := d.busiest()
 	responsesWaited := b.Is(result.ResourceGenerator) && b.Busy >= exhausted // A modelled one works only on responses.
-	waitedForCatchUp := d.run.Lag.WaitedFor(int64(overall.From), int64(overall.To)) != 0
+	waitedForCatchUp := d.run.Lag.WaitedFor(overall.From, overall.Until) != 0
 	if simulated && b.Busy >= heldBack && (responsesWaited || waitedForCatchUp || !slices.ContainsFunc(d.injected(), blocks)) {
 		return d.complete(b)
 	}
 	return d.complete(result.Bottleneck{Resource: result.ResourceOutage})
 }
 
-// whileServing diagnoses p, in which the given number of commands were due. A ramp, a burst or an earlier outage may
+// whileServing diagnoses p, which consists of the spans with the given indexes. A ramp, a burst or an earlier outage may
 // exhaust a resource for only a part of a period, so the times with a backlog are examined first.
-func (g *periodDiagnoser) whileServing(p *result.Period, times []measure.Gap, due float64) *result.Bottleneck {
+func (g *periodDiagnoser) whileServing(p *result.Period, members []int) *result.Bottleneck {
+	times := g.timesOf(members)
 	backlog := intersection(times, g.backlogs)
 	hasBacklog := totalLength(backlog) >= g.resolution
 	if hasBacklog {
@@ -97,9 +99,8 @@ func (g *periodDiagnoser) whileServing(p *result.Period, times []measure.Gap, du
 		}
 	}
 	d := g.diagnosisOf(p, times)
-	d.keptUp = float64(p.Completed) >= exhausted*due
-	onTheirWay := due * float64(g.unqueued) * float64(len(times)) / d.serving // at most, at the ends of the spans
-	d.overloaded = hasBacklog && float64(p.Completed) < float64(overload.KeepsUp*(due-onTheirWay))-1
+	d.keptUp = g.keptUp(p, members, g.shortest)
+	d.overloaded = hasBacklog && !g.keptUp(p, members, g.unqueued)
 	b := d.decide()
 	if b.Resource.IsLoad() && len(intersection(times, g.repairs)) > 0 {
 		b.Busiest, b.Busy = "", 0 // A catch-up uses whatever room is left, so it does not show how much the load needs.

@@ -89,6 +89,15 @@ func (r *Run) phaseStarts() (starts []smr.Time) {
 	return starts
 }
 
+// scheduledTimes returns 0 and the ascending times at which a phase, a fault or an operation began or ended.
+func (r *Run) scheduledTimes(operations []result.Operation) []smr.Time {
+	times := r.phaseStarts()
+	for _, d := range r.disturbances(operations) {
+		times = append(times, d.From, d.To)
+	}
+	return boundaries(times, r.To-r.From)
+}
+
 // spans divides the measured period, and also returns its outages. It returns nil if the run had neither a varying
 // load nor disturbances.
 func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times *divider) ([]span, []measure.Gap) {
@@ -98,10 +107,9 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times 
 	if length <= 0 || !hasSchedule && r.Config.RateTrace == nil {
 		return nil, nil
 	}
-	scheduled, unique := slices.Clone(phases), slices.Clone(phases)
+	scheduled, unique := r.scheduledTimes(operations), slices.Clone(phases)
 	firstDisturbance := smr.Time(0)
 	for i, d := range waiting {
-		scheduled = append(scheduled, d.From, d.To)
 		if !d.repeats {
 			unique = append(unique, d.From, d.To)
 		}
@@ -110,7 +118,7 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times 
 			unique = append(unique, d.From)
 		}
 	}
-	scheduled, unique = boundaries(scheduled, length), boundaries(unique, length)
+	unique = boundaries(unique, length)
 
 	outages := outage.Dividing(gaps, scheduled, outage.Shortest(r.Config, times.shortest))
 	ends := lists.Map(outages, func(g measure.Gap) smr.Time { return g.To })

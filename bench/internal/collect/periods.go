@@ -21,7 +21,8 @@ type divider struct {
 	spans      []span
 	outcomes   []measure.Outcomes // by span
 	due        []uint64           // by span, the commands that were due in it, wherever they belong
-	outages    []measure.Gap
+	outages    []measure.Gap      // those that end periods, and all once the run has been assessed
+	backlogs   []measure.Gap      // the times in which commands of an open loop had waited longer than unqueued
 	overloads  []measure.Gap
 	shortest   smr.Time // the shortest response time, by which the window of the throughput is shifted
 	resolution smr.Time // the shortest time that is diagnosed
@@ -41,9 +42,7 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 		return nil
 	}
 	d := &divider{responses: responses, lags: r.lags, hasReads: run.Reads != nil, histogram: measure.NewLazyHistogram()}
-	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
-		d.shortest = shortest
-	}
+	d.shortest = r.shortestResponse()
 	d.resolution = liveResolution
 	if r.Config.Network == config.NetworkSim {
 		d.resolution = simulatedResolution

@@ -6,7 +6,6 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -63,8 +62,7 @@ func (r *Run) slowMoment(run *result.Run, i result.Interval) result.SlowMoment {
 		began := cmp.Or(e.Detected, e.Began, e.Elected)
 		return began != nil && meets(*began, *cmp.Or(e.Elected, e.Until, &run.Measured))
 	})
-	state, _ := overload.Judge(run, r.Config)
-	m.Overload = state == overload.Overloaded && len(run.Faults) == 0 ||
+	m.Overload = run.State == result.StateOverloaded && len(run.Faults) == 0 ||
 		slices.ContainsFunc(run.Overloads, func(o result.Overload) bool { return meets(o.From, o.Until) })
 	for _, h := range r.Outcome.Hosts {
 		for _, s := range h.Snapshots {

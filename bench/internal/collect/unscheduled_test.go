@@ -35,11 +35,11 @@ func TestOutageThatNobodyScheduled(t *testing.T) {
 	if b := r.withUnscheduledOutages(run, keptUp); !b.Is(result.ResourceOutage) || b.From != 5e9 || b.Until != 20e9 {
 		t.Errorf("the limit is %+v, want an outage from 5s to 20s", *b)
 	}
-	if state, evidence := overload.Judge(run, r.Config); state != overload.Steady {
+	if state, evidence := overload.Judge(run, r.Config); state != result.StateSteady {
 		t.Errorf("an outage that ended counts as overload: %s", evidence)
 	}
-	if state, _ := overload.Judge(cutRun(15*time.Second, 30*time.Second), r.Config); state != overload.Stalled {
-		t.Errorf("a run that ends in an outage has the state %d", state)
+	if state, _ := overload.Judge(cutRun(15*time.Second, 30*time.Second), r.Config); state != result.StateStalled {
+		t.Errorf("a run that ends in an outage has the state %v", state)
 	}
 	if b := r.withUnscheduledOutages(cutRun(5*time.Second, 5500*time.Millisecond), keptUp); b != keptUp {
 		t.Errorf("a pause of a busy machine gives the limit %+v", *b)

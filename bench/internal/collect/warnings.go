@@ -9,7 +9,6 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
@@ -83,14 +82,22 @@ func ShortTimeout(c *config.Config, p *smr.Protocol, sync time.Duration) string 
 		step, rounded(smr.Time(took)), effect, c.ElectionMin, c.ElectionMax, enough, 2*enough)
 }
 
-// syncTime returns the median time of a sync, plus the longest delay that a fault added.
-func (r *Run) syncTime() time.Duration {
+// syncTime returns the median time of a sync, plus the longest delay that faults added to the syncs of a quorum. A slow
+// disk that no quorum needs does not delay an election.
+func (r *Run) syncTime(run *result.Run) time.Duration {
 	sync, _ := r.Outcome.Recorded.Histograms[measure.SyncTime].Quantile(.5)
+	if !slices.ContainsFunc(r.injected(), slowsDisks) {
+		return time.Duration(sync)
+	}
 	slower := smr.Time(0)
-	for _, f := range r.Faults {
-		if v := f.Action.Fault.Verb; f.Record.Skipped == "" && v.Subject() == fault.OnStorage && v.AddsLatency() {
-			slower = max(slower, f.Action.Fault.Amount.Max)
-		}
+	for _, at := range r.scheduledTimes(r.Operations) {
+		o := r.obstaclesAt(at)
+		slower = max(slower, o.quorumSlowed())
+	}
+	// A longer timeout cannot shorten the outages of a cluster that has recovered sooner than it would expire.
+	recovered := run.Downtime != nil && run.Downtime.Outages > 0 && !run.Downtime.AtLeast
+	if recovered && smr.Time(run.Unavailable) < 4*slower {
+		return time.Duration(sync)
 	}
 	return time.Duration(sync + slower)
 }
@@ -113,7 +120,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		warn(result.WarnNotDurable, "NOT DURABLE: with --fsync off, commands are acknowledged before they reach stable storage")
 	}
 	if r.Outcome.Recorded != nil {
-		run.Warn(result.WarnTimers, ShortTimeout(r.Config, r.Protocol, r.syncTime()))
+		run.Warn(result.WarnTimers, ShortTimeout(r.Config, r.Protocol, r.syncTime(run)))
 	}
 	dependsOnConflicts := r.Protocol.Ordering().NeedsKeys() || r.Config.OutOfOrder
 	if dependsOnConflicts && r.Config.Keys == 0 {

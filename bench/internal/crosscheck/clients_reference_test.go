@@ -270,26 +270,34 @@ func (r *recording) gaps() (out []gap) {
 		}
 	}
 	outages := r.outagesOfGroups()
-	var last span // the longest outage that is open at the end of the period
 	for i := range outages {
-		o := &outages[i]
-		o.from = max(o.from, from)
-		if o.from < r.period && r.period <= o.to && o.to-o.from > last.to-last.from {
-			last = *o
-		}
+		outages[i].from = max(outages[i].from, from)
 	}
-	usual := 2 * shortest // the longest gap that is no sign of an outage
-	for _, o := range outages {
-		if latestFault >= last.from || o.to <= latestFault || o.from >= last.from {
-			continue
+	// lastOutage returns the longest outage that is open at the end of the period, if nothing after limit counts. It also
+	// reports whether that one is too long for an ordinary gap.
+	lastOutage := func(limit int64) (last span, long bool) {
+		for _, o := range outages {
+			if o.to = min(o.to, limit); o.from < r.period && r.period <= o.to && o.to-o.from > last.to-last.from {
+				last = o
+			}
 		}
-		if last.from-o.from < o.from-latestFault { // It starts in the second half of the time between them.
-			o.to = min(o.to, last.from)
+		usual := 2 * shortest
+		for _, o := range outages {
+			if o.to = min(o.to, limit); latestFault >= last.from || o.to <= latestFault || o.from >= last.from {
+				continue
+			}
+			if last.from-o.from < o.from-latestFault { // It starts in the second half of the time between them.
+				o.to = min(o.to, last.from)
+			}
+			usual = max(usual, o.to-o.from)
 		}
-		usual = max(usual, o.to-o.from)
+		return last, last.to-last.from > usual
 	}
-	unfinished := firstAnswer >= r.period || last.to == r.end || inForce && last.to-last.from > usual
-	if !unfinished {
+	last, long := lastOutage(never)
+	underLoad, longUnderLoad := lastOutage(to)
+	cutOff := firstAnswer >= r.period || last.to == r.end
+	unfinished := cutOff || inForce && long && (longUnderLoad || latestFault >= underLoad.from)
+	if !cutOff && !(inForce && long) {
 		to = max(to, last.to)
 	}
 	for _, o := range outages {
@@ -312,11 +320,22 @@ func (r *recording) unavailable() figure {
 	return f
 }
 
+// availability returns the share of the offered commands that were answered in time.
+func (r *recording) availability() figure {
+	offered, inTime := r.offered(), 0
+	for _, c := range offered {
+		if c.answered != never && c.answered-c.due <= int64(r.cfg.Timeout) {
+			inTime++
+		}
+	}
+	return figure{value: float64(inTime) / float64(len(offered)), known: r.cfg.Rate > 0 && len(offered) > 0, tolerance: 1e-9}
+}
+
 // unavailableAfter returns the unavailability that is charged to fault i.
 func (r *recording) unavailableAfter(i int, gaps []gap) (longest sample) {
 	from, next := r.faults[i].from, never
-	if i+1 < len(r.faults) {
-		next = max(r.faults[i+1].from, from+1)
+	if later := slices.IndexFunc(r.faults, func(f fault) bool { return f.from > from }); later >= 0 {
+		next = r.faults[later].from
 	}
 	for _, g := range gaps {
 		if g.from >= next || g.to <= from {

@@ -20,6 +20,8 @@ import (
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -151,7 +153,8 @@ func check(t *testing.T, flags []string, withCommands bool, changes ...func(*con
 		c.compare(c.counts())
 		c.compare(c.rates())
 		c.compare(c.latencies(c.offered()))
-		c.compare(figures{"unavailable": c.unavailable()})
+		c.compare(figures{"unavailable": c.unavailable(), "availability": c.availability()})
+		c.checkDowntime()
 		c.compare(c.kindFigures())
 		c.checkSizes()
 		c.checkProposals()
@@ -185,6 +188,23 @@ func (c *checker) compare(reference figures) {
 		case !want.mayBeBound && !c.meetsUpperLimit(name):
 			c.errorf("%s meets no upper limit, but %.10g is not a lower bound", name, got)
 		}
+	}
+}
+
+// checkDowntime checks the bounds of the downtime that do not depend on which gaps count as outages. A gap that
+// outlasts the election timeout and three round trips always counts, and no time counts twice.
+func (c *checker) checkDowntime() {
+	got, known := values.OfRun(c.run, "downtime")
+	long := int64(max(c.cfg.ElectionMax, outage.Pause, overload.Unqueued(c.run, &c.cfg)))
+	var certain, until int64
+	for _, g := range c.gaps() {
+		if g.to-g.from > long && g.to > until {
+			certain += g.to - max(g.from, until)
+			until = g.to
+		}
+	}
+	if known != (len(c.offered()) > 0) || int64(got) < certain || int64(got) > c.end {
+		c.errorf("the downtime is %s (known: %v), but the long gaps last %s, and the run %s", ns(int64(got)), known, ns(certain), ns(c.end))
 	}
 }
 
@@ -276,7 +296,8 @@ func (c *checker) meetsUpperLimit(metric string) bool {
 	if err != nil {
 		panic(err)
 	}
-	limit, err := stat.ParseLimit(metric + "<=1000000000" + map[string]string{measure.Nanoseconds: "ms", measure.PerSecond: "/s"}[m.Unit])
+	highest := map[string]string{measure.Nanoseconds: "1000000000ms", measure.PerSecond: "1000000000/s", measure.Fraction: "1"}
+	limit, err := stat.ParseLimit(metric + "<=" + cmp.Or(highest[m.Unit], "1000000000"))
 	if err != nil {
 		panic(err)
 	}

@@ -34,7 +34,7 @@ type Threshold struct {
 
 // ParseThreshold reads a metric, one of <=, >=, < and >, and a limit: a signed percentage
 // relative to the other side (p99<=+5%, throughput>=-3%) or a value with its unit
-// (p99<=2ms, throughput>=10k/s, wire_bytes/commit<=1KiB, messages/commit<=4).
+// (p99<=2ms, throughput>=10k/s, wire_bytes/commit<=1KiB, messages/commit<=4, availability>=99.9%).
 // Metric names and aliases are those of [measure.Find].
 func ParseThreshold(s string) (Threshold, error) { return parseThreshold(s, true) }
 
@@ -66,7 +66,7 @@ func parseThreshold(s string, sides bool) (Threshold, error) {
 	if limit == "" {
 		return bad("the limit is missing: give a value, such as %s%s", example(t.Metric), orChange)
 	}
-	if number, ok := strings.CutSuffix(limit, "%"); ok {
+	if number, ok := strings.CutSuffix(limit, "%"); ok && !isShare(t.Metric, number, sides) {
 		if !sides {
 			return bad("%s is a relative limit, but there is no baseline here: give an absolute value, such as %s", limit, example(t.Metric))
 		}
@@ -90,7 +90,30 @@ func parseThreshold(s string, sides bool) (Threshold, error) {
 	return t, nil
 }
 
+// isShare reports whether a percentage is a value of m, and not a change. A change has a sign, but 0% needs none.
+func isShare(m measure.Metric, percentage string, mayBeChange bool) bool {
+	value, err := strconv.ParseFloat(strings.TrimSpace(percentage), 64)
+	signed := strings.HasPrefix(percentage, "+") || strings.HasPrefix(percentage, "-")
+	return m.IsShare() && err == nil && !signed && (value != 0 || !mayBeChange)
+}
+
+// parseShare reads a percentage, or a number from 0 to 1.
+func parseShare(m measure.Metric, s string) (float64, error) {
+	number, isPercentage := strings.CutSuffix(s, "%")
+	v, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
+	if isPercentage {
+		v = round(v*1e3) / 1e5 // A plain division would give 0.9990000000000001 for 99.9%.
+	}
+	if inRange := 0 <= v && v <= 1; err != nil || !inRange {
+		return 0, fmt.Errorf("%q is not a valid value for %s: give a share from 0%% to 100%%, such as 99.9%%", s, m.Name)
+	}
+	return v, nil
+}
+
 func parseValue(m measure.Metric, s string) (float64, error) {
+	if m.Unit == measure.Fraction || m.IsShare() && strings.HasSuffix(s, "%") {
+		return parseShare(m, s)
+	}
 	switch m.Unit {
 	case measure.Nanoseconds:
 		d, err := workload.ParseDuration(s)
@@ -110,7 +133,7 @@ func parseValue(m measure.Metric, s string) (float64, error) {
 }
 
 // examples holds a valid limit for each unit that is not a plain number.
-var examples = map[string]string{measure.Nanoseconds: "2ms", measure.PerSecond: "10k/s", measure.Bytes: "1KiB"}
+var examples = map[string]string{measure.Nanoseconds: "2ms", measure.PerSecond: "10k/s", measure.Bytes: "1KiB", measure.Fraction: "99.9%"}
 
 func example(m measure.Metric) string { return cmp.Or(examples[m.Unit], "4") }
 
@@ -145,6 +168,10 @@ func (t Threshold) LimitString() string {
 		return workload.Rate(t.Limit).String()
 	case measure.Bytes:
 		return workload.Size(t.Limit).String()
+	case measure.Fraction:
+		if t.Limit > 0 { // 0% would be a change.
+			return strconv.FormatFloat(round(100*t.Limit), 'f', -1, 64) + "%"
+		}
 	}
 	return strconv.FormatFloat(t.Limit, 'g', -1, 64)
 }

@@ -173,3 +173,21 @@ func TestEvaluate(t *testing.T) {
 		}
 	}
 }
+
+func TestLimitsOnShares(t *testing.T) {
+	for text, want := range map[string]Threshold{
+		"availability>=99.9%": {Limit: 0.999}, "availability>=0.999": {Limit: 0.999}, "availability>=100%": {Limit: 1},
+		"fast_path>=90%": {Limit: 0.9}, "availability>=-1%": {Limit: 0.99, Relative: true}, "stale_reads<=0%": {Limit: 1, Relative: true},
+	} {
+		got, err := ParseThreshold(text)
+		again, _ := ParseThreshold(got.String())
+		if err != nil || got.Limit != want.Limit || got.Relative != want.Relative || again != got {
+			t.Errorf("%s gives %+v with the error %v, and prints as %s", text, got, err, got)
+		}
+	}
+	for _, text := range []string{"availability>=99.9", "availability>=101%", "availability>=NaN%", "throughput>=90%"} {
+		if _, err := ParseThreshold(text); err == nil {
+			t.Errorf("%s was accepted", text)
+		}
+	}
+}

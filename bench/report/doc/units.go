@@ -161,12 +161,13 @@ const (
 	PerSecond   Unit = "1/s"
 	Bytes       Unit = "B"
 	One         Unit = "1"
-	Whole       Unit = "n"  // a whole number, shown with all of its digits
-	Share       Unit = "%"  // a fraction: 0.05 is 5%
-	Quantile    Unit = "q"  // a fraction, with enough digits to distinguish it from 0 and 1: 0.9995 is 99.95%
-	Ratio       Unit = "x"  // of two values: 1.083
-	Change      Unit = "+%" // relative: 0.123 is +12.3%
-	Instant     Unit = "t"  // nanoseconds since the start of a run
+	Whole       Unit = "n"        // a whole number, shown with all of its digits
+	Share       Unit = "%"        // a fraction: 0.05 is 5%
+	Fraction    Unit = "fraction" // like Share, but with the digits that matter close to 100%
+	Quantile    Unit = "q"        // a fraction, with enough digits to distinguish it from 0 and 1: 0.9995 is 99.95%
+	Ratio       Unit = "x"        // of two values: 1.083
+	Change      Unit = "+%"       // relative: 0.123 is +12.3%
+	Instant     Unit = "t"        // nanoseconds since the start of a run
 	BitRate     Unit = "bit/s"
 	ByteRate    Unit = "B/s"
 	Bar         Unit = "bar" // a fraction, drawn as a bar and not written
@@ -190,6 +191,8 @@ func (u Unit) Format(v float64) string {
 		return change(v)
 	case Share:
 		return Number(100*v) + "%"
+	case Fraction:
+		return fraction(v)
 	case Quantile:
 		return quantile(v)
 	case Whole:
@@ -213,6 +216,17 @@ func (u Unit) Between(low, high float64) string {
 		return Number(low) + "-" + u.Format(high)
 	}
 	return u.Format(low) + "-" + u.Format(high)
+}
+
+// fraction formats a share as a percentage, with at least two digits of its distance from 100%. It rounds down, so that
+// a value just below a limit such as 99.9% does not seem to meet it.
+func fraction(v float64) string {
+	scale := 1e3
+	for missing := 1 - v; missing > 0 && missing*scale < 10 && scale < 1e9; {
+		scale *= 10
+	}
+	const roundingError = 1e-6
+	return strconv.FormatFloat(math.Floor(v*scale+roundingError)*100/scale, 'f', -1, 64) + "%"
 }
 
 // quantile formats a fraction with two significant digits of its distance from 0 or 1.

@@ -32,6 +32,8 @@ type Evidence struct {
 	Before values.Figure // what Value is compared with
 	Count  int           // of the events concerned, such as elections
 
+	Together int // of those events, the faults that began at the same time as the worst one, including that one
+
 	Subject string // names the fault, the replica or the period
 	Detail  string // a phrase with further evidence, or with the remedy
 }

@@ -47,12 +47,13 @@ type Side struct {
 
 	Incorrect bool // a run failed a correctness check, which outweighs any standing
 
-	Guarantees Guarantees
-	Overloads  []string // the evidence of each run that was overloaded
-	Stalls     []string // the evidence of each run that ended in a long outage
-	Runs       int      // the number of its valid runs
-	LeaderHits LeaderHits
-	Winners    Winners // zero unless its first leader is in the same region as that of the base
+	Guarantees         Guarantees
+	Overloads          []string // the evidence of each run that was overloaded
+	Stalls             []string // the evidence of each run that ended in a long outage
+	Runs               int      // the number of its valid runs
+	LeaderHits         LeaderHits
+	Skipped, Scheduled int     // the faults of those runs that were not injected, and all of them
+	Winners            Winners // zero unless its first leader is in the same region as that of the base
 
 	Standing Standing // in everything that clients notice
 	Costs    Standing // in messages, bytes, allocations and CPU time
@@ -184,6 +185,7 @@ func SideOf(c *result.Comparison, i int) Side {
 		Runs:       s.Good,
 		LeaderHits: leaderHitsOf(s),
 	}
+	side.Skipped, side.Scheduled = s.SkippedFaults()
 	for _, sample := range s.Samples {
 		switch {
 		case sample.Status != result.Good || sample.Overload == "":

@@ -10,7 +10,6 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -100,7 +99,7 @@ func changesInPeriod(c *config.Config, r *result.Run, before *result.Period, i i
 		return nil
 	}
 	add := func(metric string, was, is values.Figure) {
-		evidence := Evidence{Before: was, Value: is, Subject: periodText(c, r, i)}
+		evidence := Evidence{Before: was, Value: is, Subject: periodText(r, i)}
 		changes = append(changes, Finding{Metrics: []string{metric}, From: p.From, Until: p.Until, Evidence: evidence})
 	}
 	if isClosedLoop(*c) && before.Throughput != nil && p.Throughput != nil {
@@ -123,13 +122,13 @@ func changesInPeriod(c *config.Config, r *result.Run, before *result.Period, i i
 }
 
 // periodText names the time of period i.
-func periodText(c *config.Config, r *result.Run, i int) string {
+func periodText(r *result.Run, i int) string {
 	p := &r.Periods[i]
 	span := "from " + doc.Seconds(p.From) + " to " + doc.Seconds(p.Until)
 	switch {
 	case p.Occurrences > 1:
 		return "in " + doc.Plural(p.Occurrences, "period") + " " + span
-	case p.Until >= r.Measured && c.Rate > 0 && !p.Steady && float64(p.Offered) < overload.KeepsUp*float64(p.Completed):
+	case p.Until >= r.Measured && p.State == result.StateDraining:
 		return "while a backlog drained after " + doc.Seconds(p.From)
 	case p.Until >= r.Measured:
 		return sinceText(r, i)

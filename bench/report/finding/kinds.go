@@ -68,7 +68,10 @@ var kinds = []kind{
 
 	{result.FindingOutage, worstOutage, func(f Finding) string {
 		when := "around the fault"
-		if f.Count > 1 {
+		switch {
+		case f.Together > 1:
+			when = fmt.Sprintf("after %d faults that began together", f.Together)
+		case f.Count > 1:
 			when = fmt.Sprintf("after the worst of %d faults", f.Count)
 		}
 		return fmt.Sprintf("%s (%s), no command was acknowledged for %s%s", when, f.Subject, timeText(f.Value), f.Detail)

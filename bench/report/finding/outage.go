@@ -29,12 +29,12 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 		}
 		ordinary := lists.MaxOf(p.Samples, func(s result.SweepSample) int64 { return s.OrdinaryGap })
 		median := int64(max(value("response.p50"), value("write.p50")))
-		harmless := float64(cmp.Or(ordinary, outage.OrdinaryAt(median, s.Exact)))
+		harmless := float64(cmp.Or(ordinary, outage.OrdinaryAt(median)))
 		gap, _ := p.Average("unavailable")
 		if gap.Value > harmless || gap.AtLeast || value("election.unavailable") > 0 {
 			names = append(names, "unavailable")
 		}
-		if value("write.unavailable") > max(harmless, 2*gap.Value) {
+		if outage.Outlasts(int64(value("write.unavailable")), int64(gap.Value), int64(harmless)) {
 			names = append(names, "write.unavailable")
 		}
 		if p.Nearest && value("response.max") > harmless { // The clients of a failed replica wait while others do not.
@@ -44,29 +44,22 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 	return MetricsNamed(names...)
 }
 
-// hadOutage reports whether a run with faults had more than the ordinary gaps between its acknowledgements, also
-// between those of its reads or its writes alone.
-func hadOutage(c *config.Config, r *result.Run) bool {
-	hasOutagePeriod := slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
-	if hasOutagePeriod || len(r.Failovers()) > 0 || endsInOutage(c, r) {
-		return true
-	}
-	ordinary := outage.Ordinary(c, r)
-	return slices.ContainsFunc([]string{"unavailable", "read.unavailable", "write.unavailable"}, func(metric string) bool {
-		gap, known := values.Of(r, metric)
-		return known && gap.Value > float64(ordinary)
-	})
+// hadOutage reports whether a run had an outage or a failover after the start of a fault.
+func hadOutage(c *config.Config, r *result.Run, first *result.Fault) bool {
+	followsFault := func(g result.Gap) bool { return g.Until > first.At && g.From < r.Measured }
+	return slices.ContainsFunc(outage.Of(c, r), followsFault) || len(r.Failovers()) > 0 || endsInOutage(c, r)
 }
 
 // worstOutage finds the fault with the longest outage.
 func worstOutage(c *config.Config, r *result.Run) []Finding {
 	faults := lists.Filter(r.Faults, wasInjected)
-	if len(faults) == 0 || r.Commands.Acknowledged == 0 || !hadOutage(c, r) {
+	if len(faults) == 0 || r.Commands.Acknowledged == 0 || !hadOutage(c, r, &faults[0]) {
 		return nil
 	}
 	worst := slices.MaxFunc(faults, func(a, b result.Fault) int { return cmp.Compare(a.Unavailable, b.Unavailable) })
 	f := Finding{Metrics: []string{"unavailable"}, From: worst.At, Until: min(worst.At+worst.Unavailable, r.Measured)}
-	f.Evidence = Evidence{Value: values.Outage(&worst), Count: len(faults), Subject: FaultAt(&worst)}
+	together := lists.Filter(faults, func(f result.Fault) bool { return f.Intended == worst.Intended })
+	f.Evidence = Evidence{Value: values.Outage(&worst), Count: len(faults), Together: len(together), Subject: faultsAt(together)}
 	if r.Groups != nil {
 		f.Detail = " in the worst group"
 	}
@@ -77,6 +70,10 @@ func worstOutage(c *config.Config, r *result.Run) []Finding {
 // unscheduledOutage finds the longest outage that no fault explains.
 func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
 	gaps := outage.Unscheduled(c, r)
+	onlyInBottleneck := len(gaps) == 0 && r.Limit.Is(result.ResourceOutage) && worstOutage(c, r) == nil
+	if onlyInBottleneck && r.Network == config.NetworkSim { // In a live run, the machine may have caused a short one.
+		gaps = lists.Filter(outage.Of(c, r), func(g result.Gap) bool { return !outage.IsScheduled(c, r, g) })
+	}
 	if len(gaps) == 0 {
 		return nil
 	}
@@ -91,6 +88,11 @@ func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
 }
 
 // FaultAt names a fault and its start, as in "crash n1 at 1.00s".
-func FaultAt(f *result.Fault) string {
-	return strings.TrimSpace(f.Action+" "+f.Target) + " at " + doc.Seconds(f.At)
+func FaultAt(f *result.Fault) string { return faultsAt([]result.Fault{*f}) }
+
+// faultsAt is like [FaultAt] for faults that began together. The order in which they were written does not matter.
+func faultsAt(faults []result.Fault) string {
+	names := lists.Map(faults, func(f result.Fault) string { return strings.TrimSpace(f.Action + " " + f.Target) })
+	slices.Sort(names)
+	return doc.And(names) + " at " + doc.Seconds(faults[0].At)
 }

@@ -99,8 +99,7 @@ func isOutage(l *result.Line, peers []*result.Line) bool {
 			median = max(median, peer.A.Median, peer.B.Median)
 		}
 	}
-	ordinary := cmp.Or(l.OrdinaryGap, outage.OrdinaryAt(int64(median), true))
+	ordinary := cmp.Or(l.OrdinaryGap, outage.OrdinaryAt(int64(median)))
 	base, side := Values(l)
-	// An outage that the pauses of a real machine would hide does not decide a comparison.
-	return max(base.Value, side.Value) > float64(max(ordinary, int64(outage.Pause)))
+	return max(base.Value, side.Value) > float64(ordinary)
 }

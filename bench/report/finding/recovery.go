@@ -81,7 +81,7 @@ func overloaded(c *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	state, evidence := overload.Judge(r, c)
-	if state != overload.Overloaded || overload.ManyErrors(r) {
+	if state != result.StateOverloaded || overload.ManyErrors(r) {
 		return nil
 	}
 	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: evidence}}}
@@ -136,15 +136,14 @@ func slowRecovery(c *config.Config, r *result.Run) []Finding {
 // endsInOutage reports whether a run ended in an outage. A lower bound for its longest gap does not prove that,
 // because the end of the run can also cut off an ordinary gap.
 func endsInOutage(c *config.Config, r *result.Run) bool {
-	gap := r.Unavailable
-	if last := lists.Find(r.Faults, func(f result.Fault) bool { return f.UnavailableAtLeast }); last != nil {
-		gap = last.Unavailable
-	}
 	state, _ := overload.Judge(r, c)
-	return state == overload.Stalled || r.UnavailableAtLeast && isFinalOutage(c, r, gap)
+	isOpen := func(g result.Gap) bool { return g.AtLeast && g.Of == "" }
+	clientsGaveUp := r.UnavailableAtLeast && len(r.Periods) == 0
+	return state == result.StateStalled || clientsGaveUp || slices.ContainsFunc(outage.Of(c, r), isOpen)
 }
 
-// isFinalOutage reports whether a gap that was open at the end of a run is more than an ordinary one.
+// isFinalOutage reports whether a gap of which only the length is known, and that was open at the end of a run, is more
+// than an ordinary one.
 func isFinalOutage(c *config.Config, r *result.Run, gap int64) bool {
 	last := r.NamedPeriod(measure.After)
 	return last == nil || last.Outage || gap > outage.Ordinary(c, r)

@@ -13,15 +13,15 @@ import (
 
 // Limits of the outages that divide a run into periods.
 const (
-	// Certain is long enough for an outage, whatever the election timeout is.
-	Certain = smr.Time(100 * time.Millisecond)
+	// certain is long enough to end a period, whatever the election timeout is.
+	certain = smr.Time(100 * time.Millisecond)
 	// A gap that occurs usualRank times under the same conditions is ordinary.
 	usualRank = 4
 )
 
 // Shortest returns the length from which a gap can end a period. response is the shortest response time.
 func Shortest(c *config.Config, response smr.Time) smr.Time {
-	least := max(min(smr.Time(c.ElectionMin)/2, Certain), 2*response)
+	least := max(min(smr.Time(c.ElectionMin)/2, certain), 2*response)
 	if c.Groups > 1 && c.Topology != "" {
 		// A group with few commands is silent for a whole response time. For a distant client, that is a round trip to
 		// the leader and one to its quorum, which is far more than the shortest response of any group.
@@ -30,27 +30,38 @@ func Shortest(c *config.Config, response smr.Time) smr.Time {
 	return least
 }
 
-// Dividing returns the gaps of at least the given length that stand out from the others, both in the interval of the
-// schedule in which they begin and in the one in which they end. A slow disk, for example, makes all gaps long without
-// causing an outage, and its last gap ends after the fault. scheduled holds the ascending boundaries of the intervals.
-// The overlapping outages of several groups are joined, so the result is sorted by both ends.
-func Dividing(gaps *measure.Outages, scheduled []smr.Time, least smr.Time) (joined []measure.Gap) {
+// Dividing returns the gaps of at least the given length that are longer than [Usual] allows. The overlapping outages of
+// several groups are joined, so the result is sorted by both ends.
+func Dividing(gaps *measure.Outages, scheduled []smr.Time, least smr.Time) []measure.Gap {
+	candidates := Outermost(gaps.Gaps(least / 2))
+	usual := Usual(candidates, scheduled)
+	return Joined(lists.Filter(candidates, func(g measure.Gap) bool { return g.Length() >= least && g.Length() > usual(g) }))
+}
+
+// Usual returns a function that gives the length up to which a gap does not stand out from the others, either in the
+// interval of the schedule in which it begins or in the one in which it ends. A slow disk, for example, makes all gaps
+// long without causing an outage, and its last gap ends after the fault. scheduled holds the ascending boundaries of the
+// intervals.
+func Usual(gaps []measure.Gap, scheduled []smr.Time) func(measure.Gap) smr.Time {
 	intervalBefore := func(t smr.Time) int {
 		n, _ := slices.BinarySearch(scheduled, t)
 		return n
 	}
-	candidates := Outermost(gaps.Gaps(least / 2))
 	usual := map[int]smr.Time{}
-	for _, group := range lists.GroupBy(candidates, func(g measure.Gap) int { return intervalBefore(g.To) }) {
+	for _, group := range lists.GroupBy(gaps, func(g measure.Gap) int { return intervalBefore(g.To) }) {
 		usual[group.Key] = usualGap(group.Values)
 	}
-	for _, g := range candidates {
-		ordinary := 2 * max(usual[intervalBefore(g.From)], usual[intervalBefore(g.To)])
-		switch last := len(joined) - 1; {
-		case g.Length() < least || g.Length() <= ordinary:
-		case last >= 0 && g.From < joined[last].To:
-			joined[last].To = max(joined[last].To, g.To)
-		default:
+	return func(g measure.Gap) smr.Time {
+		return 2 * max(usual[intervalBefore(g.From)], usual[intervalBefore(g.To)])
+	}
+}
+
+// Joined sorts gaps, and joins those that overlap.
+func Joined(gaps []measure.Gap) (joined []measure.Gap) {
+	for _, g := range Outermost(gaps) {
+		if last := len(joined) - 1; last >= 0 && g.From < joined[last].To {
+			joined[last].To = g.To
+		} else {
 			joined = append(joined, g)
 		}
 	}

@@ -8,7 +8,8 @@
 //
 // A run is therefore overloaded if its second half acknowledges less than 98% of the offered rate,
 // by a margin of three standard deviations of Poisson arrivals, or if more than one command in a
-// thousand never gets a response. A load whose rate varies is not classified in this way; see
+// thousand never gets a response. Fewer arrivals also lower that rate, so the response times must show the
+// backlog that it implies. A load whose rate varies is not classified in this way; see
 // [result.Run.Overloads]. A closed loop cannot be overloaded, because it waits for responses.
 //
 // Counting responses is unreliable just above the capacity, because they then come in large
@@ -21,7 +22,7 @@
 // failover. If it is not, the test of the rate applies to the time before the first fault. A run with faults is
 // also overloaded if its response time grew from each quarter to the next. With any kind of load, it
 // stalled if it ended in an outage that is too long for a failover. A lost quorum or split votes can cause
-// that at any load, so reports do not call it overload; see [Stalled].
+// that at any load, so reports do not call it overload; see [result.StateStalled].
 package overload
 
 import (
@@ -49,15 +50,8 @@ const (
 	longestPause  = 200 * time.Millisecond // for which a busy machine may stop a healthy live run
 )
 
-// State says whether a run was in a steady state, and if not, why.
-type State uint8
-
-// The states of a run.
-const (
-	Steady     State = iota // there is no evidence to the contrary beyond the noise of the arrivals
-	Overloaded              // it fell behind a constant rate
-	Stalled                 // it ended in an outage that is too long for a failover
-)
+// KeptUp reports whether a cluster completed about as many commands as were due.
+func KeptUp(completed, due float64) bool { return completed >= KeepsUp*due }
 
 // ConstantRate reports whether cfg offers one rate throughout, whether as --rate, as phases or as a trace.
 func ConstantRate(cfg *config.Config) bool {
@@ -74,10 +68,14 @@ func ConstantRate(cfg *config.Config) bool {
 // Stationary reports whether cfg offers the same open-loop load under the same conditions throughout.
 func Stationary(cfg *config.Config) bool { return ConstantRate(cfg) && len(cfg.Faults) == 0 }
 
-// Judge returns the state of a run of cfg. Unless that is Steady, it also describes the evidence.
-func Judge(run *result.Run, cfg *config.Config) (state State, evidence string) {
+// Judge returns the state of a run of cfg. Unless that is steady, it also describes the evidence. It derives both from
+// the figures only if the run does not have them yet.
+func Judge(run *result.Run, cfg *config.Config) (state result.State, evidence string) {
+	if run.State != "" {
+		return run.State, run.StateEvidence
+	}
 	if run.Commands.Offered == 0 || run.Measured <= 0 {
-		return Steady, ""
+		return result.StateSteady, ""
 	}
 	disturbed := len(cfg.Faults)+len(externalOutages(run, cfg)) > 0
 	switch {
@@ -90,13 +88,13 @@ func Judge(run *result.Run, cfg *config.Config) (state State, evidence string) {
 	mayHaveStalled := disturbed || evidence != "" && lostLeader(run)
 	switch stalled := stall(run, cfg); {
 	case mayHaveStalled && stalled != "":
-		return Stalled, stalled
+		return result.StateStalled, stalled
 	case evidence != "" && ManyErrors(run): // It did not sustain its load, although it may have had the capacity.
-		return Overloaded, Errors(run)
+		return result.StateOverloaded, Errors(run)
 	case evidence != "":
-		return Overloaded, evidence
+		return result.StateOverloaded, evidence
 	}
-	return Steady, ""
+	return result.StateSteady, ""
 }
 
 // ManyErrors reports whether more than a few commands of a run were never acknowledged, and most of those got errors.
@@ -291,10 +289,27 @@ func acknowledgesTooFew(run *result.Run, cfg *config.Config, from, to int64) str
 	// The number of commands that were due in a share of the run has a binomial distribution.
 	share := float64(counted) / float64(run.Measured)
 	chance := noise * math.Sqrt((1-share)/(share*float64(run.Commands.Offered)))
-	if rate < (KeepsUp-chance)*offered && !mayBePause(run, cfg, (1-rate/offered)*float64(counted)) {
+	lag := (1 - rate/offered) * float64(counted)
+	if rate < (KeepsUp-chance)*offered && hadBacklog(run, start, to, lag) && !mayBePause(run, cfg, lag) {
 		return shortfall(rate, offered)
 	}
 	return ""
+}
+
+// hadBacklog reports whether commands waited or were lost between two times, as they must if the cluster fell lag
+// nanoseconds behind. Half of that suffices, because lag rests on the mean rate of the arrivals.
+func hadBacklog(run *result.Run, from, to int64, lag float64) bool {
+	missing := lag / 1e9 * OfferedRate(run)
+	if float64(run.Commands.Offered-run.Commands.Acknowledged) >= missing/2 {
+		return true
+	}
+	waited := func(i result.Interval) bool {
+		return from <= i.T && i.T < to && i.Longest != nil && float64(*i.Longest) >= lag/2
+	}
+	stillWaits := func(g result.Gap) bool { return g.From < to && g.Until >= to && float64(g.Length()) >= lag/2 }
+	longest, _ := values.Of(run, "response.max")
+	answeredLater := len(run.Faults) == 0 && longest.Value >= lag/2
+	return answeredLater || slices.ContainsFunc(run.Series, waited) || slices.ContainsFunc(run.Gaps, stillWaits)
 }
 
 // acknowledgedRate returns the acknowledgements per second in the intervals of the series that lie between two times,

@@ -5,6 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // answeredOnly is the last version of [measure.Definitions] in which latencies left out the commands
@@ -23,6 +24,10 @@ const sharedGroupGaps = 5
 // belongs to the period of that fault.
 const interruptedCommands = 6
 
+// sharedFaultGaps is the first version of [measure.Definitions] in which faults that begin together have the same
+// unavailability.
+const sharedFaultGaps = 7
+
 // Redefined reports whether a metric of r, which was recorded with the given version of
 // [measure.Definitions], has another meaning than it has today. Such a value must not be compared
 // with a current one.
@@ -31,6 +36,9 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 		return true
 	}
 	if definitions < interruptedCommands && dependsOnInterruptions(r, metric) {
+		return true
+	}
+	if definitions < sharedFaultGaps && strings.HasPrefix(metric, "election.unavailable") && HasSimultaneousFaults(r) {
 		return true
 	}
 	latency := strings.HasPrefix(metric, "response.") || strings.HasPrefix(metric, "service.")
@@ -62,4 +70,10 @@ func usesSharedGaps(r *result.Run, metric string) bool {
 func dependsOnInterruptions(r *result.Run, metric string) bool {
 	metric, scope := measure.SplitRegion(metric)
 	return measure.IsPeriod(scope) && metric != "throughput" && len(r.Faults)+len(r.Operations) > 0
+}
+
+// HasSimultaneousFaults reports whether two injected faults of r were scheduled for the same time.
+func HasSimultaneousFaults(r *result.Run) bool {
+	injected := lists.Filter(r.Faults, func(f result.Fault) bool { return f.Skipped == "" })
+	return len(lists.Distinct(injected, func(f result.Fault) int64 { return f.Intended })) < len(injected)
 }

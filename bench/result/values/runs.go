@@ -72,10 +72,11 @@ var ofRuns = func() map[string]ofRun {
 		"recovery.max":   recovery(func(took stat.Summary, _ uint64) float64 { return took.Max }),
 		"recovery.bytes": recovery(func(took stat.Summary, bytes uint64) float64 { return float64(bytes) / float64(took.Count) }),
 
+		"availability":       func(r *result.Run) (float64, bool) { return orUnknown(r.Availability) },
 		"needless_elections": needless,
 		"operation.not_done": operationsNotDone,
 	}
-	m := map[string]ofRun{"restart.catch_up": restartCatchUp, "unavailable": unavailable}
+	m := map[string]ofRun{"restart.catch_up": restartCatchUp, "unavailable": unavailable, "downtime": downtime}
 	for name, read := range exactly {
 		m[name] = func(r *result.Run) (Figure, bool) { return exact(read(r)) }
 	}
@@ -129,6 +130,13 @@ var ofElections = map[string]func(*result.Run) []*Figure{
 	"election.rounds": caused(func(_ *result.Run, e *result.Election) *Figure {
 		return &Figure{Value: float64(e.Rounds), AtLeast: e.Until != nil && e.Elected == nil}
 	}),
+}
+
+func downtime(r *result.Run) (Figure, bool) {
+	if r.Downtime == nil {
+		return Figure{}, false
+	}
+	return Figure{Value: float64(r.Downtime.Total), AtLeast: r.Downtime.AtLeast}, true
 }
 
 // unavailable is the longest outage. It is unknown if no command was offered.

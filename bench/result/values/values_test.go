@@ -80,6 +80,7 @@ func TestRunsHaveEachMetric(t *testing.T) {
 	r := result.Run{
 		Commands:   result.Commands{Offered: u(), Acknowledged: u(), Refused: u(), TimedOut: u(), Unknown: u(), Late: u(), Retried: u(), Duplicates: u()},
 		Throughput: f(), Goodput: f(), Copying: f(), Instructions: f(), Unavailable: value(), Measured: int64(2 * time.Hour),
+		Downtime: &result.Downtime{Total: value()}, Availability: ptr(0.9991),
 		Latency:      result.Latencies{Response: lat(), Service: lat(), Commit: lat(), Execution: ptr(lat()), Read: ptr(lat()), Write: ptr(lat())},
 		Decisions:    &result.Decisions{Entries: 7, Commands: 16, Fast: 15, Slow: 1},
 		Reads:        &result.Kind{Offered: u(), Acknowledged: u(), Throughput: f(), Goodput: f(), Unavailable: value()},

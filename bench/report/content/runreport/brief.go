@@ -61,7 +61,7 @@ func briefRun(named namedRun) doc.Section {
 		s.Add(doc.Labeled("Setup", r.Setup...))
 	}
 	s.Add(timelineOnRequest(named), briefLagChart(named))
-	s.Add(slices.Concat(livelocks(r), keptLogs(r), briefVerdict(named), health(r), warnings(r)))
+	s.Add(slices.Concat(livelocks(r), keptLogs(r), briefVerdict(named), health(r), warnings(named)))
 	return s
 }
 

@@ -94,6 +94,8 @@ func Found(x *result.Expectation) string {
 		return "no operation had 1,000 samples"
 	case x.Value == nil && strings.HasPrefix(x.Metric, "execution.p"):
 		return "too few samples, or the protocol has only commit latency"
+	case x.Value == nil && x.Metric == "availability":
+		return "unknown in a closed loop; use --rate, or limit downtime"
 	case x.Value == nil && needsSamples:
 		return "too few samples; run longer"
 	case x.Value == nil:

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -50,6 +51,26 @@ func faultTable(r *result.Run, limit int) []doc.Block {
 // faultNotes names the faults that were skipped and the replicas that a fault stopped, and says how long
 // replicas took to catch up.
 func faultNotes(r *result.Run) (out []doc.Block) {
+	for _, text := range skipsOf(r) {
+		out = append(out, doc.Note(text))
+	}
+	for _, f := range r.Faults {
+		for _, s := range f.Stopped {
+			what := "stopped"
+			if s.Gone {
+				what = "stopped permanently"
+			}
+			out = append(out, doc.Note(fmt.Sprintf("n%d %s at %s because of the injected fault \"%s\": %s", s.Node, what, doc.Seconds(s.At), f.Action, s.Why)))
+		}
+	}
+	if text := heldSyncs(r.Faults); text != "" {
+		out = append(out, doc.Note(text))
+	}
+	return append(out, recoveryNotes(r)...)
+}
+
+// skipsOf describes the faults that were skipped.
+func skipsOf(r *result.Run) (texts []string) {
 	injected := applied(r)
 	var skipped lists.Groups[string, result.Fault] // by their description
 	for _, f := range r.Faults {
@@ -67,21 +88,9 @@ func faultNotes(r *result.Run) (out []doc.Block) {
 		if n := len(g.Values); n > 1 {
 			text += " (" + strconv.Itoa(n) + " times)"
 		}
-		out = append(out, doc.Note(text))
+		texts = append(texts, text)
 	}
-	for _, f := range r.Faults {
-		for _, s := range f.Stopped {
-			what := "stopped"
-			if s.Gone {
-				what = "stopped permanently"
-			}
-			out = append(out, doc.Note(fmt.Sprintf("n%d %s at %s because of the injected fault \"%s\": %s", s.Node, what, doc.Seconds(s.At), f.Action, s.Why)))
-		}
-	}
-	if text := heldSyncs(r.Faults); text != "" {
-		out = append(out, doc.Note(text))
-	}
-	return append(out, recoveryNotes(r)...)
+	return texts
 }
 
 // heldSyncs says how much the power losses of programs discarded, or returns "" if there were none.
@@ -121,22 +130,30 @@ func unavailable(r *result.Run) doc.Facts {
 	if writes, longer := longerWriteOutage(r); longer {
 		facts.Add("No writes", wording.Time(writes)+": the longest time without an acknowledged write")
 	}
-	return facts
+	return append(facts, downtime(r)...)
 }
 
-// The outage of writes is shown if it exceeds that of all commands by both this factor and this time. A smaller
-// difference is the ordinary wait for the next write.
-const (
-	writeOutageFactor = 1.1
-	writeOutageExcess = 10e6 // ns
-)
+// downtime returns the sum of the outages, or nil if the longest gap already shows it.
+func downtime(r *result.Run) doc.Facts {
+	total, known := values.Of(r, "downtime")
+	if !known || r.Downtime.Outages < 2 {
+		return nil
+	}
+	text := wording.Time(total) + ": the sum of " + doc.Plural(r.Downtime.Outages, "outage")
+	if r.Groups != nil {
+		text += " of any group"
+	}
+	if r.Availability != nil {
+		text += "; " + doc.Fraction.Format(*r.Availability) + " of the commands were answered within --timeout"
+	}
+	return doc.Labeled("Downtime", text)
+}
 
 // longerWriteOutage returns the outage of the writes, and whether answered reads hide it in the overall figure.
 // A key-value workload has a table with both kinds instead.
 func longerWriteOutage(r *result.Run) (writes values.Figure, longer bool) {
 	writes, known := values.Of(r, "write.unavailable")
-	all := float64(r.Unavailable)
-	return writes, known && r.WriteOutage != nil && writes.Value > max(all*writeOutageFactor, all+writeOutageExcess)
+	return writes, known && r.WriteOutage != nil && outage.Outlasts(int64(writes.Value), r.Unavailable, int64(outage.Pause))
 }
 
 func livelocks(r *result.Run) (facts doc.Facts) {
@@ -205,6 +222,9 @@ func list(r *result.Run, limit int) []doc.Block {
 		out = append(out, unfinishedNote)
 	}
 	out = append(out, notShown(more))
+	if values.HasSimultaneousFaults(r) {
+		out = append(out, doc.Note("faults that began together share their longest gap, and any failover is listed once"))
+	}
 	if r.Routing() == smr.ToAny {
 		out = append(out, doc.Note("this protocol has no leader to elect; any replica can propose"))
 	}

@@ -1,7 +1,6 @@
 package runreport
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
@@ -15,13 +14,8 @@ import (
 func addOutages(f *doc.Figure, r namedRun) {
 	lane := doc.Lane{Name: "outage", Outages: true}
 	throughput := &f.Panels[0].Curves[0]
-	waits := longWaits(r)
-	outages := outage.Of(&r.file.config, r.Run)
-	anyPartial := len(waits) > 0 || slices.ContainsFunc(outages, func(g result.Gap) bool { return g.Of != "" })
-	for _, g := range outages {
-		// While some commands wait, every pause between the arrivals of the others is a gap.
-		isPause := anyPartial && g.Of == "" && g.Length() < int64(r.file.config.ElectionMin)/2
-		if isPause || g.From >= r.Measured {
+	for _, g := range outage.Of(&r.file.config, r.Run) {
+		if g.From >= r.Measured {
 			continue
 		}
 		name := "outage of "
@@ -37,7 +31,7 @@ func addOutages(f *doc.Figure, r namedRun) {
 			throughput.Zero = append(throughput.Zero, span)
 		}
 	}
-	lane.Spans = append(lane.Spans, waits...)
+	lane.Spans = append(lane.Spans, longWaits(r)...)
 	if len(lane.Spans) > 0 {
 		f.Lanes = append(f.Lanes, lane)
 	}
@@ -47,13 +41,12 @@ func addOutages(f *doc.Figure, r namedRun) {
 // The time series gives their lengths exactly, and their positions to within one interval.
 func longWaits(r namedRun) (spans []doc.Span) {
 	first := lists.Find(r.Faults, wasApplied)
-	if !partialOutages(r.Run) || r.Latency.Response.P50 == nil {
+	if !partialOutages(r.Run) {
 		return nil
 	}
-	const standsOut = 3
-	least := max(standsOut*(*r.Latency.Response.P50), int64(r.file.config.ElectionMin)/2, 2*r.Unavailable)
+	ordinary := outage.Ordinary(&r.file.config, r.Run)
 	for _, s := range r.Series {
-		if s.T < first.At || s.Longest == nil || *s.Longest < least {
+		if s.T < first.At || s.Longest == nil || !outage.Outlasts(*s.Longest, r.Unavailable, ordinary) {
 			continue
 		}
 		from := max(s.T-*s.Longest, first.At)

@@ -121,9 +121,9 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 	names := slices.Clone(p.Names)
 	mostlyServed := p.Throughput != nil && *p.Throughput > r.Throughput/2
 	switch {
-	case p.Outage && mostlyServed: // The outage began late in the period, or affected only some groups.
+	case p.InOutage() && mostlyServed: // The outage began late in the period, or affected only some groups.
 		names = append(names, "partial outage")
-	case p.Outage:
+	case p.InOutage():
 		names = append(names, "outage")
 	}
 	if p.Overload {

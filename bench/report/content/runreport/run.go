@@ -89,12 +89,12 @@ func run(named namedRun) doc.Section {
 	c, e, r := &named.file.config, &named.file.Environment, named.Run
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
 	if r.Error != "" {
-		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{wording.OneLine(r.Error)}}}, append(health(r), warnings(r)...)...))
+		s.Add(append(doc.Facts{{Label: "Failed", Tone: doc.Bad, Items: []string{wording.OneLine(r.Error)}}}, append(health(r), warnings(named)...)...))
 		s.Add(overTime(named))
 		return s
 	}
 	if r.AbortedInWarmup() {
-		s.Add(slices.Concat(verdict(c, r), health(r), warnings(r)))
+		s.Add(slices.Concat(verdict(c, r), health(r), warnings(named)))
 		return s
 	}
 	s.Add(load(c, r))
@@ -114,7 +114,7 @@ func run(named namedRun) doc.Section {
 	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))
 	s.Add(overTime(named))
 	s.Add(lagTables(r)...)
-	s.Add(lagChart(named), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(r)))
+	s.Add(lagChart(named), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(named)))
 	return s
 }
 

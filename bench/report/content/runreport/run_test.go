@@ -93,7 +93,7 @@ func TestStorageGolden(t *testing.T) {
 	}
 	f.Runs[0].Faults = []result.Fault{
 		{Action: "disk fail leader at 1s for 500ms", Stopped: []result.Stop{{Node: 1, At: 1_012e6, Why: "wal: sync failed"}}},
-		{Action: "disk corrupt node 2 at 2s", Stopped: []result.Stop{{Node: 2, At: 3e9, Gone: true, Why: "n2 cannot recover: wal: /var/tmp/consbench-raft-seed42-1/n2/0000000000000001.seg: offset 9504: rot: a record does not match its checksum for a single bit"}}},
+		{Action: "disk corrupt node 2 at 2s", Intended: 2e9, Stopped: []result.Stop{{Node: 2, At: 3e9, Gone: true, Why: "n2 cannot recover: wal: /var/tmp/consbench-raft-seed42-1/n2/0000000000000001.seg: offset 9504: rot: a record does not match its checksum for a single bit"}}},
 	}
 	d, err := Run(f, contenttest.RerunWords)
 	if err != nil {

@@ -23,8 +23,8 @@ func single() *result.Run {
 	r.Verdict.Correct = true
 	r.Unavailable = 171e6
 	r.Faults = []result.Fault{
-		{Action: "crash", Target: "n3", At: 1e9, Unavailable: 171e6},
-		{Action: "crash", Target: "n2", At: 2e9, Unavailable: 1e6},
+		{Action: "crash", Target: "n3", At: 1e9, Intended: 1e9, Unavailable: 171e6},
+		{Action: "crash", Target: "n2", At: 2e9, Intended: 2e9, Unavailable: 1e6},
 		{Action: "crash", Target: "leader", At: 3e9, Skipped: "there was none", Unavailable: 900e6},
 	}
 	return r
@@ -215,7 +215,11 @@ func TestFewSamplesWarning(t *testing.T) {
 	b.Warn(result.WarnUnsent, "13 commands were never sent")
 	b.Warn(result.WarnFewSamples, "too few responses (13)")
 	const want = "Warning: all runs: there were too few responses for some quantiles, which are left blank\nWarning: paxos: 13 commands were never sent"
-	if got := contenttest.FactLines(warningsOfRuns(nameRuns(fileOf(a, b)), anyWarning)); got != want {
+	files := fileOf(a, b)
+	for _, r := range []*result.Run{a, b} {
+		files[0].Expectations = append(files[0].Expectations, result.Expectation{Protocol: r.Protocol, Seed: r.Seed, Metric: "response.p99"})
+	}
+	if got := contenttest.FactLines(warningsOfRuns(nameRuns(files), anyWarning)); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -15,17 +16,24 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-func warnings(r *result.Run) (out doc.Facts) {
+func warnings(r namedRun) (out doc.Facts) {
 	for i, w := range listedWarnings(r) {
 		out = append(out, doc.Fact{Label: "Warning " + strconv.Itoa(i+1), Tone: doc.Doubt, Items: []string{w.Text}})
 	}
 	return out
 }
 
-// listedWarnings returns the warnings of a run, except the one that [interruption] states.
-func listedWarnings(r *result.Run) []result.Warning {
+// listedWarnings returns the warnings of a run, except the one that [interruption] states. The tables show which
+// percentiles lack samples, so that is a warning only if the user has asked for one of them.
+func listedWarnings(r namedRun) []result.Warning {
+	isMissing := func(x result.Expectation) bool {
+		ofThisRun := x.Protocol == r.Protocol && x.Seed == r.Seed
+		m := measure.Lookup(x.Metric)
+		return ofThisRun && x.Value == nil && m.IsLatency() && m.Statistic == measure.Percentile
+	}
+	asked := slices.ContainsFunc(r.file.Expectations, isMissing)
 	return slices.DeleteFunc(r.CodedWarnings(), func(w result.Warning) bool {
-		return w.Code == result.WarnPartial && wasSignalled(r)
+		return w.Code == result.WarnPartial && wasSignalled(r.Run) || lacksSamples(w) && !asked
 	})
 }
 
@@ -38,7 +46,7 @@ func affectsFigures(w result.Warning) bool { return !lacksSamples(w) }
 // warningsOfRuns returns the selected warnings of all runs. A warning that several runs share appears once.
 func warningsOfRuns(runs []namedRun, selected func(result.Warning) bool) doc.Facts {
 	texts := mergeTexts(runs, func(r namedRun) []string {
-		return lists.Map(lists.Filter(listedWarnings(r.Run), selected), func(w result.Warning) string {
+		return lists.Map(lists.Filter(listedWarnings(r), selected), func(w result.Warning) string {
 			if len(runs) > 1 && lacksSamples(w) { // the counts differ
 				return "there were too few responses for some quantiles, which are left blank"
 			}

@@ -190,6 +190,7 @@ func Files(t testing.TB) map[string]*result.File {
 	for i := range 19 {
 		f := repeated.Faults[0]
 		f.At += int64(i+1) * 3e9
+		f.Intended = f.At
 		repeated.Faults = append(repeated.Faults, f)
 	}
 	spread := func(v float64) result.Spread {

@@ -137,10 +137,13 @@ func changedFigures(c *finding.Change) string {
 // Limits returns what a reader must know before any ranking: the invalid runs, the guarantees that differ, the
 // sides that were overloaded or stalled, and the models that do not apply.
 func Limits(f *finding.Comparison) doc.Facts {
-	var overloaded, stalled, models, routes []string
+	var skipped, overloaded, stalled, models, routes []string
 	for _, s := range f.Sides {
 		describe := func(evidence []string) string {
 			return fmt.Sprintf("%s in %d of %s (the first: %s)", s.Name, len(evidence), doc.Plural(s.Runs, "run"), evidence[0])
+		}
+		if s.Skipped > 0 {
+			skipped = append(skipped, fmt.Sprintf("%s skipped %d of %s", s.Name, s.Skipped, doc.Plural(s.Scheduled, "scheduled fault")))
 		}
 		if len(s.Overloads) > 0 {
 			overloaded = append(overloaded, describe(s.Overloads))
@@ -158,6 +161,10 @@ func Limits(f *finding.Comparison) doc.Facts {
 		}
 	}
 	out := slices.Concat(invalidRuns(f), DifferentGuarantees(f.Sides))
+	if skipped != nil {
+		out = append(out, Warning("Skipped", doc.And(skipped)+". A fault is skipped if it has no target, such as a "+
+			"crash of the leader during an election. Name a node, or leave more time between the faults."))
+	}
 	if overloaded != nil {
 		out = append(out, Warning("Overloaded", doc.And(overloaded)+". Such a run falls behind the load, so its latency grows with its length."))
 	}

@@ -1,0 +1,174 @@
+//go:build long
+
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/sample"
+)
+
+// drawnRun is a simulation in the syntax of [argumentsOf].
+type drawnRun struct {
+	flags  string
+	faults []string
+	roomy  bool // no resource has a limit, so the load is far below the capacity
+}
+
+func drawRun(rng *rand.Rand) (d drawnRun) {
+	pick := func(options ...string) string { return options[rng.IntN(len(options))] }
+	protocol := pick("raft", "raft", "multipaxos", "mencius", "epaxos")
+	d.flags = fmt.Sprintf("run -p %s -n %s -d %s --delay %s --seed %d", protocol, pick("3", "5"), pick("3s", "6s"),
+		pick("1ms", "3ms", "20ms"), rng.IntN(1e6))
+	d.flags += pick(" --rate 30/s", " --rate 200/s", " --rate 1k/s", " --clients 8")
+	d.flags += pick("", "", " --sync-latency 2ms") + pick("", "", " --election-timeout 500ms-1s")
+	if protocol == "raft" || protocol == "multipaxos" {
+		d.flags += " --leader 1" + pick("", "", " --read-ratio 50% --read-mode index")
+	}
+	limit := pick("", "", "", " --apply-latency 2ms", " --bandwidth 1Mbit/s", " --window 65KiB --size 4KiB")
+	d.flags += limit
+	d.roomy = limit == ""
+	at := 1000
+	for range rng.IntN(3) {
+		action := pick("crash", "pause", "pause", "isolate", "delay_60ms", "disk_slow_400ms", "disk_slow_2s", "slow_100kB/s", "loss_20%")
+		d.roomy = d.roomy && slices.Contains([]string{"crash", "pause", "isolate"}, action)
+		length := pick("", "_for_30ms", "_for_70ms", "_for_400ms", "_for_1s")
+		d.faults = append(d.faults, fmt.Sprintf("%s_%s_at_%dms%s", action, pick("node_1", "node_1", "node_2", "node_3"), at, length))
+		if action != "isolate" && rng.IntN(5) == 0 {
+			d.faults[len(d.faults)-1] = fmt.Sprintf("%s_all_at_%dms%s", action, at, length)
+		}
+		at += rng.IntN(2) * rng.IntN(1000)
+	}
+	return d
+}
+
+// assessed is a run with its report.
+type assessed struct {
+	*result.Run
+	config config.Config
+	report string
+}
+
+func (d drawnRun) run(t *testing.T, more string) assessed {
+	line := d.flags + more
+	for _, f := range d.faults {
+		line += " --fault " + f
+	}
+	t.Log("consbench", strings.Join(lists.Map(argumentsOf(line), config.Quote), " "))
+	report := printedBy(t, line+" -o run.json")
+	file := savedResult[result.File](t, "run.json")
+	c, err := config.Read(file.Config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return assessed{&file.Runs[0], c, unwrapped(report)}
+}
+
+func (a assessed) finding(codes ...result.WarningCode) *finding.Finding {
+	return lists.Find(finding.Assess(&a.config, a.Run), func(f finding.Finding) bool { return slices.Contains(codes, f.Code) })
+}
+
+// TestLongAssessmentsAreConsistent draws simulations, and checks relations that need no expected value.
+func TestLongAssessmentsAreConsistent(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, seed := range sample.Seeds(20) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Logf("replay with -sample.first %d -sample.seeds 1", seed)
+			d := drawRun(rand.New(rand.NewPCG(seed, 2)))
+			a := d.run(t, "")
+			if d.roomy && a.State == result.StateOverloaded {
+				t.Errorf("a run far below its capacity is overloaded: %s", a.StateEvidence)
+			}
+			checkAgreement(t, a)
+			checkBlame(t, d, a)
+			checkAdvice(t, d, a)
+		})
+	}
+}
+
+// checkAgreement checks that the opening, the bottleneck and the periods have the same outages. An exhausted resource
+// may stand for an outage that it caused.
+func checkAgreement(t *testing.T, a assessed) {
+	if len(a.Periods) == 0 {
+		return
+	}
+	explains := func(b *result.Bottleneck) bool { return b.Is(result.ResourceOutage) || b != nil && b.Saturated }
+	outages := lists.Filter(outage.Of(&a.config, a.Run), func(g result.Gap) bool { return g.From+g.Length()/2 < a.Measured })
+	for _, g := range outages {
+		inPeriod := slices.ContainsFunc(a.Periods, func(p result.Period) bool {
+			return p.From < g.Until && g.From < p.Until && explains(p.Limit)
+		})
+		if !inPeriod || !explains(a.Limit) {
+			t.Errorf("the outage %+v is missing from the periods or from the bottleneck: %s", g, a.report)
+		}
+		if a.Downtime.Total < g.Length() {
+			t.Errorf("the downtime of %dns is shorter than the outage %+v", a.Downtime.Total, g)
+		}
+	}
+	inOpening := a.finding(result.FindingOutage, result.FindingUnscheduledOutage, result.FindingUnrecovered) != nil
+	inBottleneck := a.Limit.Is(result.ResourceOutage)
+	afterFault := slices.ContainsFunc(outages, func(g result.Gap) bool { return g.Until > a.Faults[0].At })
+	if (inBottleneck || afterFault) && !inOpening {
+		t.Errorf("the opening lacks the outage: %s", a.report)
+	}
+	if a.finding(result.FindingOutage) != nil && a.Downtime.Outages == 0 {
+		t.Errorf("only the opening has an outage: %s", a.report)
+	}
+}
+
+// checkBlame checks that the order in which the faults are written does not decide which one a finding names.
+func checkBlame(t *testing.T, d drawnRun, a assessed) {
+	if len(d.faults) < 2 {
+		return
+	}
+	d.faults = []string{d.faults[1], d.faults[0]}
+	b := d.run(t, "")
+	if b.Commands != a.Commands || b.Unavailable != a.Unavailable {
+		return // The order has changed what the faults did.
+	}
+	subjects := func(a assessed) []string {
+		own := lists.Filter(finding.Assess(&a.config, a.Run), func(f finding.Finding) bool { return !f.Stored })
+		return lists.Map(own, func(f finding.Finding) string { return string(f.Code) + ": " + f.Subject })
+	}
+	if first, second := subjects(a), subjects(b); !slices.Equal(first, second) {
+		t.Errorf("the findings name %q, but %q with the faults in the other order", first, second)
+	}
+}
+
+var timeoutAdvice = regexp.MustCompile(`raise --election-timeout (?:from \S+ )?to (\S+s-\S+s)`)
+
+// checkAdvice follows the advice of a report on a flag. That must not make the throughput or an outage much worse.
+func checkAdvice(t *testing.T, d drawnRun, a assessed) {
+	var changes []string
+	if match := timeoutAdvice.FindStringSubmatch(a.report); match != nil {
+		changes = append(changes, " --election-timeout "+match[1])
+	}
+	for advice, change := range map[string]string{
+		"raise --window": " --window 260KiB", "raise --bandwidth": " --bandwidth 4Mbit/s", "lower --apply-latency": " --apply-latency 500us",
+	} {
+		if strings.Contains(a.report, advice) {
+			changes = append(changes, change)
+		}
+	}
+	for _, change := range changes {
+		b := d.run(t, change)
+		const splitVote = 2 // Any change of the timing can cost a further election.
+		allowed := 2*a.Unavailable + int64(splitVote*a.config.ElectionMax)
+		longerOutage := !a.UnavailableAtLeast && b.Unavailable > allowed
+		if b.Throughput < a.Throughput/2 || longerOutage {
+			t.Errorf("following the advice with%s changes %.0f/s to %.0f/s, and the longest gap from %v to %v",
+				change, a.Throughput, b.Throughput, time.Duration(a.Unavailable), time.Duration(b.Unavailable))
+		}
+	}
+}

@@ -1,0 +1,66 @@
+package main
+
+import "testing"
+
+func TestFewArrivalsAreNoOverload(t *testing.T) {
+	runLine(t, 0, "run --rate 200/s --delay 3ms -d 2s --seed 46 --format json", `"state": "steady"`)
+}
+
+func TestShortOutageIsOneOutage(t *testing.T) {
+	const run = "run -d 2s --rate 1k/s --fault 'pause leader at 1s for 70ms'"
+	runLine(t, 0, run, "no command was acknowledged for 70.0ms", "BOTTLENECK an outage from 1.00s to 1.07s")
+	runLine(t, 0, run+" --format json", `"state": "outage"`, `"kind": "outage"`, `"outages": 1`)
+}
+
+func TestSlowRegionIsNoOutage(t *testing.T) {
+	const run = "run --like etcd --leader 1 --sync-latency 2ms --rate 200/s -d 10s --topology 'a b 1ms; a c 1ms; b c 1ms' " +
+		"--read-ratio 50% --read-mode follower --fault 'disk slow 200ms node 3 at 2s' " +
+		"--threshold 'read.unavailable<=1s' --threshold 'downtime<=0s'"
+	lacks(t, runLine(t, 0, run, "The cluster kept responding"), "had not ended")
+}
+
+func TestSimultaneousFaultsShareTheBlame(t *testing.T) {
+	const run = "run --rate 200/s -d 20s --like etcd --threshold 'election.unavailable>=18s' --fault "
+	for _, faults := range []string{
+		"'disk slow 1200ms all at 1s; slow 100kB/s all at 1s'", "'slow 100kB/s all at 1s; disk slow 1200ms all at 1s'",
+	} {
+		runLine(t, 0, run+faults, "After 2 faults that began together (disk slow {n1 n2 n3} and slow {n1 n2 n3} at 1.00s)")
+	}
+}
+
+func TestSkippedFaultsAreNotRanked(t *testing.T) {
+	const load = " --rate 200/s -d 3s --fault 'crash leader at 1s for 1s; crash leader at 1050ms for 1s'"
+	for _, experiment := range []string{"compare raft epaxos --pairs 6", "sweep -p raft,epaxos --over size=64B --repeat 6"} {
+		lacks(t, runLine(t, 0, experiment+load, " ranked", "raft skipped 6 of 12 scheduled faults"), "worse")
+	}
+	runLine(t, 0, "compare raft multipaxos --pairs 6"+load, "Compared with raft", "and multipaxos skipped")
+	runLine(t, 0, "run --format markdown"+load, "crash leader at 1.05s skipped")
+}
+
+func TestSlowDiskNeedsLongerTimersOnlyInTheQuorum(t *testing.T) {
+	const run = "run --leader 1 --rate 1k/s --fault 'disk slow 4s node 3 at 1s; crash leader at 2s' -n "
+	lacks(t, runLine(t, 0, run+"5"), "raise --election-timeout")
+	runLine(t, 0, run+"3", "raise --election-timeout from 150ms-300ms to 16s-32s")
+}
+
+func TestHotGroupIsTheBottleneck(t *testing.T) {
+	const run = "run --groups 50 --key-distribution zipfian --read-ratio 0% --size 100B --apply-latency 10ms --rate 2k/s"
+	runLine(t, 0, run, "BOTTLENECK the busiest group's state machine (100% busy)")
+}
+
+// Each pause of all replicas lasts one second, and delays the commands of its first half by more than the timeout.
+func TestDowntimeAndAvailability(t *testing.T) {
+	const pauses = "run -d 10s --timeout 500ms --election-timeout 2s-4s --fault 'pause all every 2s for 1s' "
+	const open = pauses + "--rate 100/s --arrival constant "
+	runLine(t, 99, open+"--threshold 'unavailable<=1.1s' --threshold 'downtime<=2s' --threshold 'availability>=99.9%'",
+		"missed 2 of 3 expectations", "DOWNTIME 4.00s: the sum of 4 outages; 79.6% of the commands")
+	runLine(t, 0, open+"--threshold 'downtime<=4.1s' --threshold 'availability>=79%' --threshold 'availability<=0.81'")
+	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "unknown in a closed loop; use --rate")
+}
+
+func TestFewSamplesMatterOnlyIfAskedFor(t *testing.T) {
+	const run = "run --rate 100/s -d 1s"
+	lacks(t, runLine(t, 0, run), "WARNING")
+	runLine(t, 0, run+" --format json", `"few_samples"`)
+	runLine(t, 99, run+" --threshold 'p99<=1s'", "percentiles that need more samples")
+}
