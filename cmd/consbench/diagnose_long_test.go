@@ -21,3 +21,10 @@ func TestLongCausesAreTested(t *testing.T) {
 
 	checkOutput(t, words("run --diagnose "+largeWrites), `The best change is --disk-bandwidth 12MB/s, which lowers the longest outage`)
 }
+
+func TestLongDiagnosisTriesPairsWhileOverloaded(t *testing.T) {
+	report := runLine(t, 0, "run --size 4KiB --rate 500/s --bandwidth 10Mbit/s --apply-latency 3ms --diagnose",
+		"No single change is enough. The best pair is --bandwidth 40Mbit/s --apply-latency 750us", "That ends the overload",
+		"NO EFFECT 2 of 4 single changes")
+	lacks(t, report, "link bandwidth and window")
+}

@@ -2,7 +2,7 @@
 //
 // Each change is screened with the seed of the run. The most promising ones then run on fresh seeds, and package compare
 // tests their gain. The first seed takes no part in that test, because it has selected them. If no change helps a run
-// that was overloaded or saturated, the likeliest pairs of changes are screened and tested in the same way.
+// that was saturated, or ends its overload, the likeliest pairs of changes are screened and tested in the same way.
 package diagnosis
 
 import (
@@ -90,8 +90,8 @@ func Run(ctx context.Context, cfg config.Config, run *result.Run, o Options) *re
 	o.Planned(len(d.trials), d.estimate(time.Duration(run.Wall)))
 
 	d.screenAndConfirm(ctx)
-	helps := slices.ContainsFunc(d.trials, func(t *trial) bool { return t.Confirmed })
-	if limited := d.Goal == "throughput" || run.Limit.Saturated; limited && !helps && ctx.Err() == nil {
+	suffices := slices.ContainsFunc(d.trials, func(t *trial) bool { return t.Confirmed && !t.Sample.IsOverloaded() })
+	if limited := d.Goal == "throughput" || run.Limit.Saturated; limited && !suffices && ctx.Err() == nil {
 		needsClients := lists.Find(d.trials, func(t *trial) bool { return t.Sample.Limit.Is(result.ResourceClients) })
 		for _, pair := range d.likeliestPairs() {
 			d.add(pair[0].changes[0], pair[1].changes[0])
@@ -137,7 +137,9 @@ func (d *diagnoser) estimate(one time.Duration) time.Duration {
 func (d *diagnoser) screenAndConfirm(ctx context.Context) {
 	d.simulate(ctx, "trying changes", d.trials, 1)
 	d.rank()
-	open := lists.Filter(d.trials, func(t *trial) bool { return len(t.samples) == 1 && d.gain(t) >= d.LeastGain })
+	open := lists.Filter(d.trials, func(t *trial) bool {
+		return len(t.samples) == 1 && d.gain(t) >= d.LeastGain && !d.repeatsItsHalf(t)
+	})
 	open = open[:min(len(open), finalists)]
 	level := (1 - stat.DefaultConfidence) / float64(tests*len(open)) // All tests share one significance level.
 	for look := 1; look <= looks && len(open) > 0; look++ {
@@ -148,6 +150,14 @@ func (d *diagnoser) screenAndConfirm(ctx context.Context) {
 		open = lists.Filter(open, func(t *trial) bool { return !d.decide(t, level) })
 	}
 	d.rank()
+}
+
+// repeatsItsHalf reports whether t is a pair that gains hardly more than one of its changes, which has been confirmed.
+func (d *diagnoser) repeatsItsHalf(t *trial) bool {
+	return !d.endsOverload(t) && slices.ContainsFunc(d.trials, func(half *trial) bool {
+		isHalf := half.Confirmed && len(half.Limits) == 1 && slices.Contains(t.Limits, half.Limits[0])
+		return isHalf && values.Gain(d.Goal, half.Sample.Values[d.Goal], t.Sample.Values[d.Goal]) < d.LeastGain
+	})
 }
 
 // decide compares t with the base on the fresh seeds. It returns false if more seeds may confirm its gain.

@@ -89,7 +89,12 @@ func diagnosisAnswer(d *result.Diagnosis, metrics []string) string {
 		return fmt.Sprintf("No change was shown to improve %s by %.0f%% or more.", goal, 100*d.LeastGain)
 	}
 	start := "The best change is "
-	if len(best.Limits) > 1 {
+	helpsAlone := func(c result.Intervention) bool { return c.Confirmed && len(c.Limits) == 1 }
+	switch {
+	case len(best.Limits) == 1:
+	case slices.ContainsFunc(d.Changes, helpsAlone):
+		start = "No single change is enough. The best pair is "
+	default:
 		start = "No single change helps. The best pair is "
 	}
 	a, b := finding.Values(best.Fresh)
@@ -102,7 +107,7 @@ func diagnosisAnswer(d *result.Diagnosis, metrics []string) string {
 // consequences returns further sentences about the best change, each after a space.
 func consequences(d *result.Diagnosis, best *result.Intervention, metrics []string) (text string) {
 	const tail = "response.p99"
-	if d.Base.Sample.Overload != "" && !d.Base.Sample.Stalled && best.Sample.Overload == "" {
+	if d.Base.Sample.IsOverloaded() && best.Sample.Overload == "" {
 		text += " That ends the overload"
 		if d.Goal != tail && gainIn(d, best, tail) > sideEffect {
 			text += ", and " + movement(tail, figureIn(&d.Base, tail), figureIn(best, tail))
@@ -121,7 +126,7 @@ func consequences(d *result.Diagnosis, best *result.Intervention, metrics []stri
 	if changed, err := config.Read(best.Config); err == nil && changed.ElectionMin < base.ElectionMin {
 		text += " Real machines pause at times, so shorter timers risk needless elections."
 	}
-	if best.Sample.Overload != "" && !best.Sample.Stalled {
+	if best.Sample.IsOverloaded() {
 		text += " The cluster is then still overloaded."
 	}
 	for _, f := range best.Sample.Findings {
@@ -210,6 +215,11 @@ func freshCell(c *result.Intervention) doc.Cell {
 	return doc.Cell{Text: doc.Change.Format(after.Value/before.Value - 1), Tone: doc.Good}
 }
 
+func isPartOfBest(d *result.Diagnosis, limit string) bool {
+	best := d.Best()
+	return best != nil && slices.Contains(best.Limits, limit)
+}
+
 // diagnosisFacts accounts for the changes that have no row, and gives the command of the best one.
 func diagnosisFacts(r namedRun, metrics []string) (facts doc.Facts) {
 	d := r.Diagnosis
@@ -218,7 +228,7 @@ func diagnosisFacts(r namedRun, metrics []string) (facts doc.Facts) {
 		problem := cmp.Or(strings.Join(c.Flags, " "), "no change") + ": " + wording.OneLine(c.Sample.Detail)
 		switch c.Sample.Status {
 		case result.Good:
-			if len(c.Limits) == 1 && !hasEffect(d, &c, metrics) {
+			if len(c.Limits) == 1 && !hasEffect(d, &c, metrics) && !isPartOfBest(d, c.Limits[0]) {
 				idle = append(idle, c.Limits[0])
 			}
 		case result.Incorrect:
