@@ -66,6 +66,9 @@ type Options struct {
 	NeedsStatus   bool
 	NeedsTimers   bool
 
+	// LinkFlags are the settings that cause NeedsNetwork. A refusal names them.
+	LinkFlags []string
+
 	// Record receives the starts, the failures and the changes of status of the nodes. It may be nil.
 	Record func(at smr.Time, format string, args ...any)
 
@@ -264,10 +267,6 @@ func (c *Cluster) refuse(format string, args ...any) {
 // Uses reports whether the nodes have declared an extension.
 func (c *Cluster) Uses(e Extension) bool { return slices.Contains(c.extensions, e) }
 
-// ownNetwork is the advice for nodes whose messages consbench cannot delay or drop.
-const ownNetwork = `use the extension "proxy" (see docs/node-protocol.md) or --packets cubic, ` +
-	`or remove --topology, --delay, --loss, --bandwidth and the link faults`
-
 // declare takes the extensions from the body of an init_ok, and checks them against the other nodes and the run.
 func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 	var answer struct{ Extensions []Extension }
@@ -294,9 +293,17 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 		c.checkTransport()
 	case o.Packets != "" && !o.Simulated:
 		c.refuse("--packets: a node declares neither %q nor %q (see docs/node-protocol.md), so it has no TCP connections "+
-			"of its own; remove the flag, or use --network sim --packets cubic", Transport, Proxy)
+			"of its own; remove the flag%s", Transport, Proxy, c.orSimulate())
 	}
 	return nil
+}
+
+// orSimulate returns the alternative to a live run with --packets, or "" if the nodes cannot be simulated.
+func (c *Cluster) orSimulate() string {
+	if !c.Uses(Simulation) {
+		return ""
+	}
+	return ", or use --network sim --packets cubic"
 }
 
 // OpenReplica starts the process of a node that is down. Messages to it wait until StartReplica.

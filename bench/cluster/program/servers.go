@@ -127,8 +127,8 @@ func (c *Cluster) declareDescribed() {
 		c.refuse("%s does not say how to find the leader, so no fault can choose a leader or a follower; "+
 			"add status with the key leads (see docs/describing.md), or use run with a fault such as 'crash node 1 at 2s'", d.Path)
 	case o.NeedsNetwork && !c.usesCarrier():
-		c.refuse("%s does not use {peer.advertised}, so the proxy cannot delay or cut the connections of the servers; "+
-			"use it (see docs/describing.md), or add --packets cubic, or remove --topology, --delay, --bandwidth and the link faults", d.Path)
+		c.refuseLinks(d.Path+" does not use {peer.advertised}, so the proxy cannot delay or cut the connections of the servers",
+			"add --packets cubic, or use that placeholder (see docs/describing.md)")
 	default:
 		c.checkTransport()
 	}

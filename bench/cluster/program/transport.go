@@ -43,7 +43,7 @@ const keepOpen = "the node's process or one of its children must open each conne
 // because init offers them before the nodes declare their extensions.
 func (c *Cluster) openTransport() {
 	o := &c.opts
-	c.callers = proxy.NewCallers(o.Nodes, o.NeedsCallers, func(err error) { c.refuse("%w; "+keepOpen, err) })
+	c.callers = proxy.NewCallers(o.Nodes, o.NeedsCallers, func(err error) { c.refuseLinks(err.Error(), keepOpen) })
 	if o.Simulated {
 		return
 	}
@@ -120,12 +120,13 @@ func (c *Cluster) checkTransport() {
 	case c.noPorts != nil:
 		c.refuse("cannot open loopback ports for the nodes: %w", c.noPorts)
 	case o.NeedsNetwork && !c.usesCarrier():
-		c.refuse("the nodes use their own transport, which consbench cannot delay or cut; " + ownNetwork)
+		c.refuseLinks("the nodes use their own transport, which consbench cannot delay or cut",
+			`add --packets cubic, or use the extension "proxy" (see docs/node-protocol.md)`)
 	case o.NeedsMessages != "" && o.Packets == "":
 		c.refuse("%s: the nodes use TCP connections, whose bytes cannot be lost, duplicated or reordered; "+
 			"add --packets cubic, or use a fault such as delay, slow, cut or isolate instead", o.NeedsMessages)
 	case o.NeedsCallers && !proxy.SocketsVisible():
-		c.refuse("%w", proxy.ErrSocketsHidden)
+		c.refuseLinks("the proxy can tell which node opened a connection only on Linux", "use Linux")
 	}
 }
 
@@ -136,10 +137,11 @@ func (c *Cluster) checkRoute(by smr.NodeID) {
 	case !c.opts.NeedsNetwork || !c.bypassed():
 		c.watchForBypass()
 	case c.usesCarrier():
-		c.refuse("the nodes bypass the %s: %v acknowledged a write before any byte had passed through it; %s",
-			c.proxy.Name(), by, c.dialAdvertised())
+		const format = "the nodes bypass the %s: %v acknowledged a write before any byte had passed through it"
+		c.refuseLinks(fmt.Sprintf(format, c.proxy.Name(), by), c.dialAdvertised())
 	default:
-		c.refuse("%v acknowledged a write before any node had sent a message through consbench; if the nodes use their own transport, "+ownNetwork, by)
+		c.refuseLinks(fmt.Sprintf("%v acknowledged a write before any node had sent a message through consbench", by),
+			`if the nodes use their own transport, use the extension "proxy" (see docs/node-protocol.md)`)
 	}
 }
 
@@ -159,11 +161,11 @@ func (c *Cluster) findBypass() {
 	if !found {
 		return
 	}
-	text := fmt.Sprintf("the nodes bypass the %s: %v and %v have a direct connection, which consbench cannot delay, cut or count; %s",
-		c.proxy.Name(), a, b, c.dialAdvertised())
-	c.bypass.Store(&text)
+	reason := fmt.Sprintf("the nodes bypass the %s: %v and %v have a direct connection, which consbench cannot delay, cut or count",
+		c.proxy.Name(), a, b)
+	c.bypass.Store(new(reason + "; " + c.dialAdvertised()))
 	if c.opts.NeedsNetwork {
-		c.refuse("%s", text)
+		c.refuseLinks(reason, c.dialAdvertised())
 	}
 }
 

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"net"
 	"net/netip"
+	"os"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -53,7 +55,22 @@ func (c *Callers) addListener(number int, address string) {
 // Identify implements [Options.Caller]. An unknown caller could cross a partition, so it is admitted
 // only if all links are alike.
 func (c *Callers) Identify(conn net.Conn) (id smr.NodeID, admit bool) {
-	return c.identify(endsOf(conn))
+	id = c.caller(endsOf(conn))
+	if id == smr.None && c.linksDiffer && closedUnused(conn) {
+		return id, false
+	}
+	return id, c.admits(id)
+}
+
+// closedUnused reports whether the caller has closed a connection without sending anything, as a health check of a
+// port does. Such a socket has no owner any more, but resetting it loses nothing. The test may consume a byte.
+func closedUnused(conn net.Conn) bool {
+	const patience = 100 * time.Millisecond // The end of the stream has already arrived if the caller is gone.
+	if err := conn.SetReadDeadline(time.Now().Add(patience)); err != nil {
+		return false
+	}
+	n, err := conn.Read(make([]byte, 1))
+	return n == 0 && !errors.Is(err, os.ErrDeadlineExceeded)
 }
 
 // endsOf returns the addresses of the caller and the listener of an accepted connection.
@@ -64,18 +81,23 @@ func endsOf(conn net.Conn) (from, to netip.AddrPort) {
 // identify is like [Callers.Identify] for a connection that need not be established yet.
 func (c *Callers) identify(from, to netip.AddrPort) (id smr.NodeID, admit bool) {
 	id = c.caller(from, to)
+	return id, c.admits(id)
+}
+
+// admits counts a connection of a caller, which is None if it is unknown, and reports whether it may proceed.
+func (c *Callers) admits(id smr.NodeID) bool {
 	if id != smr.None || !c.linksDiffer {
 		c.admitted.Add(1)
-		return id, true
+		return true
 	}
 	const tolerated = 10 // A node may crash or give up just after it has connected.
 	if c.unidentified.Add(1) > tolerated+c.admitted.Load() {
 		c.failed(errors.New("the proxy cannot tell which node opened most of the connections"))
 	}
-	return id, false
+	return false
 }
 
-// Unidentified returns the number of connections that were not admitted.
+// Unidentified returns the number of connections that were not admitted, except those that were closed unused.
 func (c *Callers) Unidentified() uint64 { return c.unidentified.Load() }
 
 // Bypass returns two nodes that have a direct connection, if there are any. The search takes milliseconds.

@@ -52,6 +52,32 @@ func TestUnknownCallerNeedsEqualLinks(t *testing.T) {
 	}
 }
 
+// A health check that only opens a connection has closed it before the proxy can look for its owner.
+func TestHealthChecksAreNotUnknownCallers(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	for message, unidentified := range map[string]uint64{"": 0, "vote": 1} {
+		caller, err := net.Dial("tcp", listener.Addr().String())
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, writeErr := caller.Write([]byte(message))
+		caller.Close()
+		conn, err := listener.Accept()
+		if err != nil || writeErr != nil {
+			t.Fatal(err, writeErr)
+		}
+		c := NewCallers(3, true, nil)
+		if _, admit := c.Identify(conn); admit || c.Unidentified() != unidentified {
+			t.Errorf("after the message %q: admit=%v, and %d callers are unknown", message, admit, c.Unidentified())
+		}
+		conn.Close()
+	}
+}
+
 // BenchmarkCaller measures what the proxy spends on identifying the caller of a new connection.
 func BenchmarkCaller(b *testing.B) {
 	conn, c := connectToSelf(b)

@@ -67,8 +67,29 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		o.NeedsLeader = o.NeedsLeader || targetsRole(f) && !run.Explore // Any target will do in a search for bugs.
 	}
 	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect() || c.RealPackets()
+	o.LinkFlags = run.linkFlags()
 	return system(program.New(o))
 }
+
+// linkFlags names the settings of the run that act on its links.
+func (run *Setup) linkFlags() (flags []string) {
+	c := run.Plan
+	add := func(flag string, isUsed bool) {
+		if isUsed {
+			flags = append(flags, flag)
+		}
+	}
+	add("--topology", c.Topology != "")
+	add("--delay", c.Delay > 0)
+	add("--jitter", c.Jitter > 0)
+	add("--loss", c.Loss > 0)
+	add("--bandwidth", c.Bandwidth > 0)
+	add("--packets", c.RealPackets())
+	add("the link faults", slices.ContainsFunc(run.Schedule, isLinkFault))
+	return flags
+}
+
+func isLinkFault(f fault.Fault) bool { return f.Verb.Subject() == fault.OnLinks }
 
 // targetsRole reports whether the nodes that a fault hits depend on who leads.
 func targetsRole(f fault.Fault) bool {
@@ -79,6 +100,5 @@ func targetsRole(f fault.Fault) bool {
 
 // linksDiffer reports whether a proxy must keep the links between different nodes apart.
 func (run *Setup) linksDiffer() bool {
-	isLinkFault := func(f fault.Fault) bool { return f.Verb.Subject() == fault.OnLinks }
 	return run.Plan.Links() != nil || run.Plan.Bandwidth > 0 || slices.ContainsFunc(run.Schedule, isLinkFault)
 }
