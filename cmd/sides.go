@@ -183,6 +183,9 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 		cfg.Repeat = 0
 		sides[i] = compare.Side{Name: config.RedactSide(n.arg), Config: cfg}
 	}
+	if err := c.checkCommonNetwork(sides); err != nil { // The advice of each side would make the other one fail.
+		return sides, err
+	}
 	for i := range own {
 		for _, err := range own[i] {
 			same := func(e error) bool { return e.Error() == err.Error() }

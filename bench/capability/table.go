@@ -271,7 +271,8 @@ var (
 
 	ClockFaults = define(oneProcess|SimulatedProgram,
 		refused(separate, "cannot inject clock faults").instead(useOneProcess),
-		refused(LiveProgram, "reads the real clock in a live run").instead(useSimulation),
+		refused(LiveProgram, "reads the real clock in a live run").
+			instead("remove it, or use --network sim if the nodes have simulated time"),
 		refused(Library|External, "reads the real clock"))
 
 	Transfers = define(Cores|Library|External,

@@ -72,6 +72,9 @@ func shareExecDefaults(variants []*Input, stored *Config) {
 		network = stored.Network
 	}
 	for i, in := range variants {
+		if configs[i].Packets != "" && network == NetworkInproc && !configs[i].RunsProgram() {
+			in.share("network", NetworkTCP) // Other replicas send packets only over TCP, which a program refuses.
+		}
 		in.share("network", network)
 		if program.IsDescribed() { // Servers have other default timers.
 			in.share("election-timeout", workload.FormatRange(program.ElectionMin, program.ElectionMax))

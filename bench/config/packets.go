@@ -79,8 +79,11 @@ func (c *Config) validatePackets(v *validation, known []smr.Protocol) {
 		"cannot be combined with --packets, whose replicas are in a private network; remove it")
 	for _, system := range c.Systems(known) {
 		if system.Backend == capability.InProcess && c.Network != NetworkTCP {
-			v.refuse(true, "packets", "%s sends no packets with --network %s; use --network tcp",
-				system.Protocol.Name, c.Network)
+			fix := "use --network tcp"
+			if c.RunsProgram() { // It refuses that network.
+				fix = "use consbench compare " + system.Protocol.Name + " exec, which gives each side its own network"
+			}
+			v.refuse(true, "packets", "%s sends no packets with --network %s; %s", system.Protocol.Name, c.Network, fix)
 			return
 		}
 	}

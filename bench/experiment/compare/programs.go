@@ -96,6 +96,10 @@ func PipesWarning(sides []Side, known []smr.Protocol) string {
 	if len(changes) == 0 {
 		return ""
 	}
-	return "response times will not be comparable, because only programs send their messages through pipes as JSON; " +
+	warning := "response times will not be comparable, because only programs send their messages through pipes as JSON; " +
 		"to compare them, " + strings.Join(lists.Unique(changes), " and ")
+	if c := &base.Config; c.Network != config.NetworkSim && c.LongestTrip() == 0 && !c.RealPackets() {
+		warning += "; to delay nodes that use their own transport, also add --packets cubic"
+	}
+	return warning
 }

@@ -81,6 +81,7 @@ func TestPipesWarning(t *testing.T) {
 		sides := []Side{{Config: c.cfg}, {Config: c.cfg}}
 		sides[0].Config.Protocols, sides[1].Config.Protocols = []string{c.base}, []string{"exec"}
 		warning := PipesWarning(sides, builtin.Protocols())
+		warning, _, _ = strings.Cut(warning, "; to delay nodes")
 		if _, remedy, _ := strings.Cut(warning, "to compare them, "); remedy != c.remedy {
 			t.Errorf("%s against a program on %s: the warning is %q, want the remedy %q", c.base, c.cfg.Network, warning, c.remedy)
 		}
