@@ -80,7 +80,7 @@ func (p program) gateCommand() command {
 			if err != nil {
 				return nil, err
 			}
-			k.options.Protocols, k.options.Exec = k.protocols, cfg.Exec
+			k.options.Protocols = k.protocols
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, cfg) }, nil
 		},
 	}
@@ -188,7 +188,7 @@ func (k *gating) settings() config.Settings {
 		{
 			Name:    "budget",
 			Help:    "time limit for the live runs, shared by all protocols; builds, simulated runs and instruction counts do not count against it",
-			Example: "10m", Default: "5m",
+			Example: "10m", Default: "5m", DefaultHelp: "5m, or as much as the nodes of --exec or --server need",
 			Var: &k.options.Budget,
 		},
 		{

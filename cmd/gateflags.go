@@ -37,6 +37,7 @@ func (k *gating) nameSettings() {
 	if k.scenario == nil {
 		k.options.Replacing = k.ownWorkload()
 	}
+	k.options.FitsBudget = k.IsSet("exec") && !k.IsSet("budget")
 	k.assignProgramDefaults()
 	choosesProtocols := k.options.Against != "" || k.save != ""
 	if !choosesProtocols || k.IsSet("protocol") || k.IsSet("exec") {
@@ -109,6 +110,7 @@ func (k *gating) ownConfig() (bench.Config, error) {
 // check validates the flags and returns the configuration for --against and --self-test.
 func (k *gating) check(out *output) (bench.Config, error) {
 	cfg, err := k.ownConfig()
+	k.options.Exec = cfg.Exec
 	if err == nil && (k.options.Against != "" || k.options.SelfTest) {
 		err = bench.CheckMemory(cfg, k.protocols)
 	}
@@ -140,9 +142,11 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	if k.IsSet("protocol") { // otherwise the revision decides how many protocols run
 		least = least * time.Duration(len(cfg.Protocols)+1) / 2 // only one needs a second batch
 	}
-	errs.addIf(k.live() && err == nil && k.options.Budget > 0 && k.options.Budget < least && cfg.Network != bench.NetworkSim, "budget",
-		"%v is too short: two batches of %d pairs, at %v per run including the warm-up, take %v plus startup time",
-		workload.Duration(k.options.Budget), stat.MinPairs, workload.Duration(cfg.Duration+cfg.Warmup), workload.Duration(least))
+	hasLimitedRuns := k.live() && err == nil && cfg.Network != bench.NetworkSim && !k.options.FitsBudget
+	errs.addIf(hasLimitedRuns && k.options.Budget > 0 && k.options.Budget < least, "budget",
+		"%v is too short: two batches of %d pairs, at %v per run including the warm-up, take %v plus startup time; %s",
+		workload.Duration(k.options.Budget), stat.MinPairs, workload.Duration(cfg.Duration+cfg.Warmup), workload.Duration(least),
+		k.options.BudgetAdvice(least))
 	if !k.live() && len(k.baselines) > 0 {
 		errs.addIf(k.options.Update && k.HasFlag("protocol"), "protocol",
 			"cannot be combined with --baseline and --update, which keep the protocols that have not changed anyway")
@@ -260,11 +264,14 @@ the gate checks only these expectations and absolute limits.
 --exec checks your own program, in any language, and needs no Go. With --against,
 the command starts in each checkout, after --build. The runs are live unless you
 add --network sim. By default they have --rate 200/s --delay 25ms --pairs 10, and
-further runs crash or isolate the leader. The live limits cover the response
-time, messages, CPU time, memory and the outage (see docs/exec.md). The gate
-always fails if significantly more commands fail than an outage explains. If
---baseline or --accept names a saved suite, that suite judges the outages, and
-the live faults are skipped. --allow relaxes one live limit.
+further runs crash or isolate the leader. The gate drops the delay if it cannot
+carry the traffic of the nodes, and gives slow nodes longer runs and more time.
+The same applies to --server. The live limits cover the response time, messages,
+CPU time, memory, lag and the outage (see docs/exec.md). A --fault of your own
+replaces the gate's, and --fault none leaves them out. The gate always fails if
+significantly more commands fail than an outage explains. If --baseline or
+--accept names a saved suite, that suite judges the outages, and the live faults
+are skipped. --allow relaxes one live limit.
 
 --budget limits only the live runs. Builds, simulated runs and instruction
 counts may together take 30 minutes, or as long as --budget if that is longer.

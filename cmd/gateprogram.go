@@ -5,6 +5,7 @@ package cmd
 import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -31,12 +32,22 @@ func (k *gating) checkProgram(cfg *bench.Config) (errs flagErrors) {
 	}
 	errs.addIf(cfg.IsDescribed() && (k.options.Against == "" || len(k.baselines) > 0), "server",
 		"a real server cannot be simulated, so it has no baselines; use only --against, as in --against main")
-	errs.addIf(k.options.SelfTest, "self-test", "cannot inject regressions into a program; remove --exec")
-	errs.addIf(k.HasFlag("protocol") && len(cfg.Protocols) > 1, "protocol", "with --exec, the gate checks only the program; remove this flag")
+	flag := k.Origin("exec").Text
+	errs.addIf(k.options.SelfTest, "self-test", "cannot inject regressions into a program; remove %s", flag)
+	errs.addIf(k.HasFlag("protocol") && len(cfg.Protocols) > 1, "protocol", "with %s, the gate checks only the program; remove this flag", flag)
+	fix := "remove it, or add --network sim if the nodes have simulated time"
+	if cfg.IsDescribed() {
+		fix = "remove it"
+	}
 	for _, t := range k.options.Thresholds {
 		errs.addIf(len(k.baselines) == 0 && cfg.Network != bench.NetworkSim && gate.VirtualOnly(t.Metric.Name),
-			"threshold", "live runs cannot reproduce %s; add --network sim", t.Metric.Name)
+			"threshold", "live runs cannot reproduce %s; %s", t.Metric.Name, fix)
 	}
 	cfg.Protocols = []string{smr.ExecName}
+	if k.options.FitsBudget && k.options.Against != "" && !k.IsSet("duration") && !hasSchedule(cfg) {
+		sides := []compare.Side{{Config: *cfg}}
+		suitLinks(sides, !k.IsSet("warmup"))
+		*cfg = sides[0].Config
+	}
 	return errs
 }

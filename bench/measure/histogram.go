@@ -193,12 +193,15 @@ func (h *Histogram) Quantile(q float64) (v smr.Time, enough bool) {
 	return min(max(v, h.min), h.max), Enough(h.count, q)
 }
 
+// TailSamples is the number of samples that must lie above a quantile; see [Enough].
+const TailSamples = 10
+
 // Enough reports whether n samples are enough to estimate the quantile q (0 to 1). At least ten
 // samples must lie above it, because it is otherwise mostly noise. Callers leave the quantile
 // blank if Enough is false.
 func Enough[N int | uint64](n N, q float64) bool {
 	const rounding = 1e-6 // 1-q is not exact: 1000 values are enough for .99
-	return float64(n)*(1-q) >= 10-rounding
+	return float64(n)*(1-q) >= TailSamples-rounding
 }
 
 // ValueAt returns the value of rank ceil(q n) among the n values in h, which must not be empty.

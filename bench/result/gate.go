@@ -79,6 +79,9 @@ type GateFeature struct {
 	Protocols []string `json:"protocols"`
 }
 
+// FeatureFailover is the name of the [GateFeature] that the outage after the loss of a leader covers.
+const FeatureFailover = "failover"
+
 // GateFunction is a function in the working tree.
 type GateFunction struct {
 	File string `json:"file"` // relative to the top of the repository, with forward slashes

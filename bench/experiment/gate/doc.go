@@ -34,6 +34,7 @@
 // that protocol as unmeasured, and the gate cannot pass.
 //
 // For a program of --exec, further live runs crash or isolate the leader, unless a saved suite has those workloads.
+// The links, the limits, the length of the runs and the budget follow from what the first runs show about its nodes.
 //
 // # Defaults and coverage
 //

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure"
@@ -222,7 +221,7 @@ func liveFailures(ctx context.Context, t Trial, test *failureTest) ([]*check, er
 		}
 		return test.outcome()
 	}
-	for outcome() == stat.Inconclusive && time.Now().Before(t.Deadline) {
+	for outcome() == stat.Inconclusive && t.Now().Before(t.Deadline) {
 		if err := t.pair(ctx, test.pairs, firstSeed+uint64(test.pairs), smr.ExecName, batch{}); err != nil {
 			return nil, err
 		}

@@ -112,7 +112,7 @@ func TestRiseInFailedCommands(t *testing.T) {
 			verify((&exactLayer{Options: &o}).simulatedFailures(t.Context(), &Source{File: before, Config: cfg}, fresh))
 
 			var test failureTest
-			trial := Trial{Config: cfg, Deadline: time.Now().Add(time.Hour)}
+			trial := Trial{Config: cfg, Deadline: time.Now().Add(time.Hour), Now: time.Now}
 			trial.Old = test.observe(0, c.old)
 			trial.New = test.observe(1, c.now)
 			for i := range stat.MinPairs {

@@ -59,6 +59,8 @@ type Options struct {
 	SelfTest bool
 	Pairs    int
 	Budget   time.Duration // limits only the live runs; see [PreparationLimit]
+	// FitsBudget lets the live runs of slow nodes exceed Budget, so that they reach a verdict.
+	FitsBudget bool
 
 	// Tree returns the source of the build under test; see [revision.WorkingTree].
 	Tree func(context.Context) (*revision.Binary, error)
@@ -111,7 +113,8 @@ func Check(ctx context.Context, o *Options, baselines []Baseline) (_ *result.Gat
 		saved := sourcesOf(slices.Concat(baselines, o.Accepted))
 		errs = append(errs, (&revisionGate{Options: o, exact: exact, saved: saved}).against(ctx, g)...)
 		g.explainIgnored(o.Accepted)
-		if len(o.Replacing) > 0 {
+		keepsFaults := o.Exec != "" && o.Config.Network != bench.NetworkSim
+		if len(o.Replacing) > 0 && !keepsFaults {
 			g.Warnings = append(g.Warnings, "Because of "+doc.And(o.Replacing)+", one workload replaces the standard suite and its faults.")
 		}
 	}

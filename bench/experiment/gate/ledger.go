@@ -59,6 +59,7 @@ func (g *ledger) conclude(o *Options) *result.Gate {
 		g.Coverage = nil // it checks the gate, not a build
 	} else {
 		g.cover(o)
+		g.noteOmittedFailover(o)
 	}
 	return g.finish()
 }

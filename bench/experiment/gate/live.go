@@ -15,12 +15,24 @@ import (
 // liveLayer compares the two sides in live runs.
 type liveLayer struct{ *Options }
 
-// compareLive compares the two sides in live runs that fit in budget. The thresholds apply unless the user gave
-// any for live runs.
+// compareLive compares the two sides in live runs that fit in budget. The default limits apply unless the user gave
+// thresholds for live runs.
 func (l liveLayer) compareLive(
-	ctx context.Context, g *ledger, old, now Program, thresholds []stat.Threshold, budget time.Duration,
+	ctx context.Context, g *ledger, old, now Program, defaults []stat.Threshold, budget time.Duration,
 ) error {
-	thresholds = l.allowing(g, thresholds)
+	thresholds := l.liveThresholds(g, defaults)
+	if l.Config.Network == bench.NetworkSim || l.skipsLiveRuns(g) {
+		return nil
+	}
+	bench.Floors(l.Config.Dir) // measure the hardware now, so that it does not delay the first pair
+	checks, err := l.measureSteady(ctx, g, l.timed(l.trial(old, now, thresholds), budget))
+	g.add(checks...)
+	return err
+}
+
+// liveThresholds returns the user's thresholds for live runs, or else the default limits.
+func (l liveLayer) liveThresholds(g *ledger, defaults []stat.Threshold) []stat.Threshold {
+	thresholds := l.allowing(g, defaults)
 	if hasLiveThresholds(l.Thresholds) {
 		if l.Config.Network != bench.NetworkSim {
 			g.Warnings = append(g.Warnings, replacedLiveLimits(thresholds))
@@ -34,20 +46,27 @@ func (l liveLayer) compareLive(
 		}
 		thresholds = append(thresholds, t)
 	}
-	if l.Config.Network == bench.NetworkSim || l.skipsLiveRuns(g) {
-		return nil
-	}
-	bench.Floors(l.Config.Dir) // measure the hardware now, so that it does not delay the first pair
-	trial := Trial{
+	return thresholds
+}
+
+// trial returns a trial of the gate's configuration, without a deadline.
+func (l liveLayer) trial(old, now Program, thresholds []stat.Threshold) Trial {
+	return Trial{
 		Source: l.Against, Config: l.Config, Old: old, New: now,
-		Thresholds: thresholds, Pairs: l.Pairs, Deadline: time.Now().Add(budget), Progress: l.Progress.Pair,
+		Thresholds: thresholds, Pairs: l.Pairs, Progress: l.Progress.Pair,
 	}
-	checks, err := l.measure(ctx, g, trial)
-	if !hasLiveThresholds(l.Thresholds) {
+}
+
+// measureSteady measures the runs that the user's flags describe. It lengthens them if that is needed and the user
+// has not chosen their length.
+func (l liveLayer) measureSteady(ctx context.Context, g *ledger, t Trial) ([]*check, error) {
+	t.mayLengthen = !slices.Contains(l.Named, "duration") && !t.Config.LoadVaries() && len(t.Config.Faults) == 0
+	t.hasDefaults = !hasLiveThresholds(l.Thresholds)
+	checks, err := l.measure(ctx, g, t)
+	if t.hasDefaults {
 		checks = skipRedefined(g, checks)
 	}
-	g.add(checks...)
-	return err
+	return checks, err
 }
 
 // allowing returns default limits, with those of --allow in place of the ones for the same metrics.
@@ -70,7 +89,7 @@ func (l liveLayer) allowing(g *ledger, defaults []stat.Threshold) []stat.Thresho
 func LiveMetrics(program bool) []string {
 	limits := Defaults()
 	if program {
-		limits = mustParse(slices.Concat(programLimits, messageLimits, byteLimits, usageLimits, failoverLimits)...)
+		limits = mustParse(slices.Concat(programLimits, []string{outageLimit, writeOutageLimit})...)
 	}
 	return lists.Map(limits, func(t stat.Threshold) string { return t.Metric.Name })
 }

@@ -67,6 +67,18 @@ type Trial struct {
 	Now   func() time.Time // nil means time.Now
 
 	known []smr.Protocol // decides which options each protocol gets
+
+	hasDefaults bool   // Thresholds are not the user's
+	mayLengthen bool   // the duration may grow until the percentiles of Thresholds have enough samples
+	amortizes   bool   // with mayLengthen, the duration also grows if the nodes take long to start and stop
+	responses   uint64 // the fewest that a run of the latest pair had
+
+	expected []result.WarningCode // the warnings that its runs have by design
+
+	// narrow, if it is not nil, chooses among Thresholds, given the values of the first pair.
+	narrow func(pair batch) []stat.Threshold
+	// floors has, for some metrics, the time below which all values count as equal.
+	floors map[string]time.Duration
 }
 
 // batch holds the values of the pairs, by metric.
@@ -105,31 +117,25 @@ func (t Trial) checks(ctx context.Context) ([]*check, error) {
 		t.Now = time.Now
 	}
 	x := session{Trial: &t}
-	start := t.Now()
-	warm := batch{}
-	for _, p := range t.Config.Protocols {
-		if err := t.pair(ctx, 0, 0, p, warm); err != nil {
-			return nil, err
-		}
+	round, err := t.warmUp(ctx)
+	if err != nil {
+		return nil, err
 	}
-	for _, l := range t.Thresholds {
-		_, region := measure.SplitRegion(l.Metric.Name) // as in Matches, every protocol needs a regional value
-		if s := warm[l.Metric.Name]; s == nil || region != "" && len(s.new) < len(t.Config.Protocols) {
-			return nil, fmt.Errorf("threshold %q %w: a live run of %v has no value for %s", l, ErrNothing, t.Config.Duration, l.Metric.Name)
-		}
-	}
-	n, round, left := len(t.Config.Protocols), t.Now().Sub(start), t.Deadline.Sub(t.Now())
+	n, left := len(t.Config.Protocols), t.Deadline.Sub(t.Now())
 	each := round / time.Duration(n)
 	if x.schedule = plan(t.Pairs, cmp.Or(t.Looks, maxLooks), n, round, left); x.looks == 0 {
-		return nil, fmt.Errorf("%w: a pair of runs takes %v, and two batches of at least %d pairs need %v for %s, but only %v remained", ErrBudget,
-			each.Round(time.Millisecond), x.least, (time.Duration(x.least) * (round + each)).Round(time.Second), strings.Join(t.Config.Protocols, ", "), max(left, 0).Round(time.Second))
+		needs := time.Duration(x.least) * (round + each)
+		return nil, shortBudget{needs: needs, error: fmt.Errorf(
+			"%w: a pair of runs takes %v, and two batches of at least %d pairs need %v for %s, but only %v remained", ErrBudget,
+			each.Round(time.Millisecond), x.least, needs.Round(time.Second), strings.Join(t.Config.Protocols, ", "),
+			max(left, 0).Round(time.Second))}
 	}
 	for _, p := range t.Config.Protocols {
 		s := &stream{protocol: p, values: batch{}, next: x.first, looks: x.looks, last: each}
 		s.checks = lists.Map(t.Thresholds, func(l stat.Threshold) *check { return &check{limit: limitOf(l)} })
 		x.streams = append(x.streams, s)
 	}
-	err := x.run(ctx)
+	err = x.run(ctx)
 	stopped := slices.ContainsFunc(x.streams, (*stream).confirmed)
 	for _, s := range x.streams[n:] {
 		for i, h := range s.failed {
@@ -153,6 +159,7 @@ func (t *Trial) pair(ctx context.Context, i int, seed uint64, protocol string, i
 		}
 		files[side] = file
 	}
+	t.responses = min(files[0].Runs[0].Latency.Response.Count, files[1].Runs[0].Latency.Response.Count)
 	for k, l := range t.Thresholds {
 		name := l.Metric.Name
 		old, known := values.Of(&files[0].Runs[0], name)
@@ -160,6 +167,10 @@ func (t *Trial) pair(ctx context.Context, i int, seed uint64, protocol string, i
 		added := slices.ContainsFunc(t.Thresholds[:k], func(o stat.Threshold) bool { return o.Metric == l.Metric })
 		if !known || !both || added {
 			continue
+		}
+		if floor := float64(t.floors[name]); floor > 0 { // Such a bound means that the excess ended with the warm-up.
+			old.AtLeast = old.AtLeast && old.Value > floor
+			now.AtLeast = now.AtLeast && now.Value > floor
 		}
 		if into[name] == nil {
 			into[name] = &series{}
@@ -180,9 +191,17 @@ func redefinedLive(old, now *result.File, metric string) bool {
 	return metric != "throughput" && metric != "goodput" && version != now.Environment.Definitions && values.Redefined(&old.Runs[0], version, metric)
 }
 
+// errOldSide accompanies [ErrBroken] if the run of the old program failed.
+var errOldSide = errors.New("the old side failed")
+
 // one runs one side of a pair. An incorrect run of the old program is reported as [ErrBroken],
 // because it is not the new program's fault but leaves nothing to compare with.
-func (t *Trial) one(ctx context.Context, c bench.Config, side int) (*result.File, error) {
+func (t *Trial) one(ctx context.Context, c bench.Config, side int) (_ *result.File, err error) {
+	defer func() {
+		if side == 0 && errors.Is(err, ErrBroken) {
+			err = classified{err, errOldSide}
+		}
+	}()
 	name, program := t.Source, t.Old
 	if side == 1 {
 		name, program = "this build", t.New
@@ -216,6 +235,24 @@ func (t *Trial) runID(protocol string) runID {
 
 // judge checks one metric of one protocol against a limit at the given confidence level.
 func (t *Trial) judge(protocol string, l stat.Threshold, s series, confidence float64) check {
+	floor := t.floors[l.Metric.Name]
+	if floor == 0 || !l.Relative || slices.Min(slices.Concat(s.old, s.new)) >= float64(floor) {
+		return t.judgeValues(protocol, l, s, confidence)
+	}
+	raise := func(v float64) float64 { return max(v, float64(floor)) }
+	raised := s
+	raised.old, raised.new = lists.Map(s.old, raise), lists.Map(s.new, raise)
+	c := t.judgeValues(protocol, l, raised, confidence)
+
+	// Only the outcome uses the raised values. The reader gets the measured ones.
+	c.old.Value, c.new.Value = stat.Summarize(s.old).Median, stat.Summarize(s.new).Median
+	c.change, c.interval, c.visible = change(c.old.Value, c.new.Value), interval{}, nil
+	c.note = cmp.Or(c.note, fmt.Sprintf("the limit treats figures below %v as %[1]v", floor))
+	return c
+}
+
+// judgeValues is like [Trial.judge], without floors.
+func (t *Trial) judgeValues(protocol string, l stat.Threshold, s series, confidence float64) check {
 	c := check{run: t.runID(protocol), metric: l.Metric, limit: limitOf(l), pairs: len(s.new), batches: 1}
 	c.old = &values.Figure{Value: stat.Summarize(s.old).Median, AtLeast: s.oldAtLeast}
 	c.new = &values.Figure{Value: stat.Summarize(s.new).Median, AtLeast: s.newAtLeast}

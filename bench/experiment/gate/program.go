@@ -10,10 +10,7 @@ import (
 )
 
 // programs are the two sides of a gate for a program.
-type programs struct {
-	old, now   Program
-	measurable // on both sides
-}
+type programs struct{ old, now Program }
 
 // preparePrograms builds the revision's program, and checks that it is not the working tree's. On the simulated
 // network, it also compares the two programs. It calls enter at the start of each stage.
@@ -27,8 +24,7 @@ func (r *revisionGate) preparePrograms(
 	}
 	enter("starting both programs")
 	sides := programs{old: execProgram(r.Options, prepared.Command), now: execProgram(r.Options, r.Exec)}
-	sides.measurable, err = r.checkDistinct(ctx, g, prepared)
-	if err != nil {
+	if err := r.checkDistinct(ctx, g, prepared); err != nil {
 		return programs{}, usageError{err}
 	}
 	if r.Config.Network != bench.NetworkSim {

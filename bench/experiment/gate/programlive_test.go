@@ -28,11 +28,22 @@ func (n fakeNode) run(ctx context.Context, c bench.Config) (*result.File, error)
 	r.Totals.Commits = 1000
 	r.PerCommit.Messages = 4
 	r.NodeUsage = &result.NodeUsage{CPUPerOperation: new(float64(n.cpu)), PeakRSS: n.memory}
+	r.Lag = &result.Lag{LagFigures: result.LagFigures{Max: new(int64(0))}}
 	if len(c.Faults) > 0 {
+		r.Faults = []result.Fault{{Action: "crash", Role: "leader"}}
 		r.Unavailable = int64(min(n.outage, c.Duration))
 		r.UnavailableAtLeast = n.outage > c.Duration
 	}
 	return file, err
+}
+
+// programOptions returns the options of gate --against main --exec ./node --budget 1h.
+func programOptions() Options {
+	o := Options{Against: "main", Exec: "./node", Suite: true, Pairs: 10, Budget: time.Hour}
+	o.Protocols = []smr.Protocol{smr.Exec(o.Exec)}
+	o.Progress.Stage = func(string) {}
+	o.Config = plainRun([]string{smr.ExecName}, "exec", o.Exec, "rate", "200/s", "delay", "25ms", "duration", "500ms")
+	return o
 }
 
 func TestCrashTimeVariesBetweenPairs(t *testing.T) {
@@ -43,8 +54,7 @@ func TestCrashTimeVariesBetweenPairs(t *testing.T) {
 		}
 		return fakeNode{outage: time.Millisecond}.run(ctx, c)
 	}
-	o := Options{Suite: true, Pairs: 10, Budget: time.Hour}
-	o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
+	o := programOptions()
 	err := liveLayer{&o}.compareProgramsLive(t.Context(), newLedger(), programs{old: run, now: run})
 	if err != nil || len(warmups) < 5 {
 		t.Errorf("got the warm-ups %v and the error %v, want five different ones", warmups, err)
@@ -70,10 +80,9 @@ func TestDefaultLiveGateOfProgram(t *testing.T) {
 		{"errors", usual, fakeNode{outage, 1, 1, 50}, []string{result.FailedShare}, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o := Options{Suite: true, Pairs: 10, Budget: time.Hour}
-			o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
+			o := programOptions()
 			g := newLedger()
-			err := liveLayer{&o}.compareProgramsLive(t.Context(), g, programs{old: c.old.run, now: c.now.run, measurable: measurable{hasUsage: true}})
+			err := liveLayer{&o}.compareProgramsLive(t.Context(), g, programs{old: c.old.run, now: c.now.run})
 			open := lists.Filter(g.finish().Rows, func(r result.GateRow) bool { return r.Outcome != stat.Pass.String() })
 			metrics := lists.Map(open, func(r result.GateRow) string { return r.Metric })
 			if err != nil || !slices.Equal(metrics, c.fails) || g.Inconclusive > 0 || len(g.Skipped) != c.skipped {
@@ -97,8 +106,8 @@ func TestFailedCommandsAfterALiveFault(t *testing.T) {
 				return usual.run(ctx, c)
 			}
 			// A threshold for simulated runs must not remove any live run.
-			o := Options{Suite: true, Pairs: 10, Budget: time.Hour, Thresholds: mustParse("response.max<=+5%")}
-			o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
+			o := programOptions()
+			o.Thresholds = mustParse("response.max<=+5%")
 			g := newLedger()
 			err := liveLayer{&o}.compareProgramsLive(t.Context(), g, programs{old: usual.run, now: now})
 			failed := lists.Filter(g.checks, (*check).isRegression)

@@ -108,10 +108,10 @@ func TestWaysToAcceptALongerOutage(t *testing.T) {
 			faults = faults || len(cfg.Faults) > 0
 			return c.now.run(ctx, cfg)
 		}
-		o := Options{Suite: true, Pairs: 10, Budget: time.Hour, Allow: mustParse(c.allow...)}
-		o.Config = bench.Config{Protocols: []string{smr.ExecName}, Network: bench.NetworkInproc}
+		o := programOptions()
+		o.Allow = mustParse(c.allow...)
 		g := newLedger()
-		sides := programs{old: usual.run, now: now, measurable: measurable{hasUsage: true}}
+		sides := programs{old: usual.run, now: now}
 		err := liveLayer{&o}.compareProgramsLive(t.Context(), g, sides, c.saved...)
 		fails := ""
 		for _, k := range g.checks {

@@ -20,6 +20,12 @@ var suiteWarnings = []result.WarningCode{
 // liveSuiteWarnings follow from the default load and duration of live runs.
 var liveSuiteWarnings = []result.WarningCode{result.WarnNoConflicts, result.WarnImprecise}
 
+// failoverWarnings follow from the gate's own live faults, whose runs end soon after the outage. A check of its own
+// judges the commands that fail in them.
+var failoverWarnings = []result.WarningCode{
+	result.WarnUnanswered, result.WarnNodeErrors, result.WarnLittlesLaw, result.FindingSlowRecovery,
+}
+
 // expectedWarnings returns the warnings that a run of s has by design. It returns nil unless s is a standard workload.
 func expectedWarnings(s *Source, run *result.Run) []result.WarningCode {
 	workloads := Suite

@@ -15,12 +15,13 @@
 #   consbench gate --baseline baselines --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --update
 #
 # The "live" job is optional. It runs the target branch and the pull request alternately in real
-# time, and limits the median response time, the messages per commit, the CPU time, the memory and
-# the share of failed commands. A noisy result is only a warning.
+# time, and limits the median response time, the messages per commit, the CPU time, the memory, the
+# lag and the share of failed commands. A noisy result is only a warning.
 #
 # For a node without simulated time, delete the "exact" job, and "--baseline baselines" in the
 # "live" job. That job then also crashes and isolates the leader. To accept a trade-off, add a
-# flag such as --allow 'unavailable<=+150%' for that pull request.
+# flag such as --allow 'unavailable<=+150%' for that pull request. If the nodes are too slow for
+# GATE_BUDGET, delete --budget, and the gate takes the time that they need.
 name: consbench
 
 on:

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -61,18 +62,38 @@ func otherVersions(g *result.Gate) string {
 	return text + ". Renew them on the unchanged code."
 }
 
-// withCPUTime adds to the first sentence of a pass that the gate did not measure CPU time, if that is so. Slower
-// code passes every simulation.
-func (g *report) withCPUTime(opening string) string {
+// withOmissions adds to the first sentence what the gate has left out, although a reader would assume it. A pass says if
+// CPU time was not measured, because slower code passes every simulation. Every verdict says if the failover of a
+// program was not judged.
+func (g *report) withOmissions(opening string) string {
 	c := g.Coverage
-	if g.Verdict != result.GatePass || c == nil || c.CPUTime {
+	hasVerdict := slices.Contains([]string{result.GatePass, result.GateFail, result.GateInconclusive}, g.Verdict)
+	if c == nil || !hasVerdict {
 		return opening
 	}
-	subject := "CPU time"
-	if len(c.CPUTimeProtocols) > 0 {
-		subject = "the CPU time of " + doc.And(untimed(c))
+	var omissions []string
+	if slices.ContainsFunc(c.OmittedFeatures, isFailoverOfProgram) {
+		omissions = append(omissions, "failover was not judged")
 	}
-	return strings.TrimSpace(strings.Replace(opening+" ", ". ", ", but "+subject+" was not measured. ", 1))
+	if g.Verdict == result.GatePass && !c.CPUTime {
+		subject := "CPU time"
+		if len(c.CPUTimeProtocols) > 0 {
+			subject = "the CPU time of " + doc.And(untimed(c))
+		}
+		omissions = append(omissions, subject+" was not measured")
+	}
+	if omissions == nil {
+		return opening
+	}
+	conjunction := ", and "
+	if g.Verdict == result.GatePass {
+		conjunction = ", but "
+	}
+	return strings.TrimSpace(strings.Replace(opening+" ", ". ", conjunction+doc.And(omissions)+". ", 1))
+}
+
+func isFailoverOfProgram(f result.GateFeature) bool {
+	return f.Name == result.FeatureFailover && slices.Contains(f.Protocols, smr.ExecName)
 }
 
 // untimed returns the covered protocols whose CPU time was not judged.

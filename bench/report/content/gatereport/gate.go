@@ -143,7 +143,7 @@ const exactNote = doc.Note("an exact comparison uses simulated runs, which have 
 func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
-	top := wording.Opening(g.withCPUTime(g.opening()), "")
+	top := wording.Opening(g.withOmissions(g.opening()), "")
 	if paths := written(g.Gate); paths != nil {
 		top.Add(doc.Text(commitAdvice(paths)))
 	}
@@ -287,6 +287,9 @@ var gateTitles = map[string]struct {
 func gateTitle(g *result.Gate) (string, doc.Tone) {
 	if g.Verdict == result.GateUpdated && len(g.Unchanged) > 0 && len(g.Unchanged) == len(g.Baselines) {
 		return "Nothing changed, so no baseline was written", doc.Good
+	}
+	if g.Verdict == result.GateBroken && len(g.Rows) > 0 {
+		return "The gate could not finish its comparisons", doc.Bad
 	}
 	if t, known := gateTitles[g.Verdict]; known {
 		return t.title, t.tone

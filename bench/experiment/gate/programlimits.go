@@ -1,0 +1,92 @@
+package gate
+
+import (
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// The default limits for live runs of a program. Its throughput and tail latency have none, because they
+// depend too much on pipes and process scheduling.
+var (
+	// programLimits apply to every run without the gate's own faults. The response time shows added round trips.
+	programLimits = []string{
+		"response.p50<=+20%", "messages/commit<=+20%", "wire_bytes/commit<=+20%",
+		"node_cpu/op<=+40%", "node_peak_rss<=+25%", "lag.max<=+50%",
+	}
+	// outageLimit applies to runs with a fault. The outage is known even if the nodes do not report their elections.
+	// The limit is wide because election timeouts are random.
+	outageLimit = "unavailable<=+50%"
+	// writeOutageLimit takes its place with stale reads, which continue without a leader.
+	writeOutageLimit = "write.unavailable<=+50%"
+)
+
+// whyUnknown says why a program may lack a metric that has a default limit.
+var whyUnknown = map[string]string{
+	"messages/commit":   "messages cannot be counted for nodes that open their own connections",
+	"wire_bytes/commit": "bytes can be counted only if consbench carries the connections",
+	"node_cpu/op":       unreportedUsage,
+	"node_peak_rss":     unreportedUsage,
+	"lag.max":           "the nodes of both sides must report how far they have applied their logs",
+	"unavailable":       "no command was offered",
+	"write.unavailable": "no write was offered",
+}
+
+const unreportedUsage = "the operating system did not report the usage of the nodes"
+
+// lagFloor is the lag below which the default limit ignores changes. Live runs sample the lag every 100ms, so a
+// healthy replica has any lag from 0 to about that, and the ratio of two such figures is noise.
+const lagFloor = 200 * time.Millisecond
+
+// outageLimitOf returns the default limit on the outage of a run.
+func outageLimitOf(c *bench.Config) string {
+	if c.ReadMode == smr.ReadStale {
+		return writeOutageLimit
+	}
+	return outageLimit
+}
+
+// steadyLimits returns the default limits on the runs that the user's flags describe.
+func steadyLimits(c *bench.Config) []stat.Threshold {
+	limits := mustParse(programLimits...)
+	if len(c.Faults) > 0 {
+		limits = append(limits, mustParse(outageLimitOf(c))...)
+	}
+	return limits
+}
+
+// knownLimits returns the default limits whose metric both sides had in a pair of runs, and lists the others in g as
+// skipped. Bytes are limited only in place of messages.
+func (l liveLayer) knownLimits(g *ledger, limits []stat.Threshold, pair batch) []stat.Threshold {
+	countsMessages := pair["messages/commit"] != nil
+	var known []stat.Threshold
+	for _, limit := range limits {
+		name := limit.Metric.Name
+		why, isOptional := whyUnknown[name]
+		switch {
+		case name == "wire_bytes/commit" && countsMessages:
+		case isOptional && pair[name] == nil:
+			g.Skipped = append(g.Skipped, result.GateSkip{Source: l.Against, Run: "steady load", Metric: name, Why: why})
+		default:
+			known = append(known, limit)
+		}
+	}
+	return known
+}
+
+// skipUnbounded removes the checks of default limits that the revision makes undecidable, and lists them in g as
+// skipped. More pairs would not help, because its outage or its lag outlasts a run.
+func skipUnbounded(g *ledger, checks []*check) []*check {
+	return slices.DeleteFunc(checks, func(c *check) bool {
+		_, isOptional := whyUnknown[c.metric.Name]
+		skipped := isOptional && c.outcome == outcomeInconclusive && c.oldIsBound()
+		if skipped {
+			g.Skipped = append(g.Skipped, c.skip("", "the revision's figure is only a lower bound; try a longer --duration"))
+		}
+		return skipped
+	})
+}
