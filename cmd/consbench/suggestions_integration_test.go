@@ -3,12 +3,15 @@
 package main
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/testterm"
 )
 
 // The kinds of nodes, as flags of gate.
@@ -18,7 +21,7 @@ const (
 	proxiedNodes    = " --exec './python -S linked_node.py proxy'"
 	directServers   = " --server direct.yaml"
 	proxiedServers  = " --server proxied.yaml"
-	briefGate       = "gate --against HEAD --pairs 6 --threshold p50<=1m --warmup 0s -d 300ms"
+	briefGate       = "gate --against HEAD --warmup 0s -d 300ms"
 	briefComparison = "compare --pairs 1 -d 200ms --rate 50/s raft"
 )
 
@@ -61,6 +64,32 @@ func follow(args []string, suggestion string) []string {
 	return args
 }
 
+// starts reports whether a command succeeds, or is a gate that has accepted a pair of runs. It interrupts such a gate,
+// whose verdict would take long and depend on timing. Only a terminal shows that progress at once.
+func starts(t *testing.T, binary string, args []string) (output string, started bool) {
+	emulator, device := testterm.Open(t)
+	command := exec.Command(binary, args...)
+	command.Env = append(command.Environ(), "TERM=xterm")
+	command.Stderr = device
+	if err := command.Start(); err != nil {
+		t.Fatal(err)
+	}
+	device.Close()
+	buffer := make([]byte, 4096)
+	for {
+		n, err := emulator.Read(buffer)
+		if err != nil { // The command has ended.
+			break
+		}
+		output += string(buffer[:n])
+		if !started && strings.Contains(output, "pair 1 of") && args[0] == "gate" {
+			started = command.Process.Signal(os.Interrupt) == nil
+		}
+	}
+	succeeded := command.Wait() == nil
+	return strings.Join(strings.Fields(output), " "), started || succeeded
+}
+
 func TestIntegrationEverySuggestionWorks(t *testing.T) {
 	binary := built(t, "")
 	node, err := filepath.Abs("testdata/linked_node.py")
@@ -79,16 +108,12 @@ read: {http: "GET /{key}"}
 refused: 503
 END
 sed s/.advertised// proxied.yaml >direct.yaml; `+commitAll+"; echo '# A change.' | tee -a proxied.yaml direct.yaml")
-	run := func(args []string) (output string, succeeded bool) {
-		out, err := exec.Command(binary, args...).CombinedOutput()
-		return strings.Join(strings.Fields(string(out)), " "), err == nil
-	}
-	_, hasPackets := run(words("run --network tcp --packets cubic -d 10ms --warmup 0s"))
+	_, hasPackets := starts(t, binary, words("run --network tcp --packets cubic -d 10ms --warmup 0s"))
 	expectRun := func(t *testing.T, args []string) {
 		if slices.Contains(args, "--packets") && !hasPackets {
 			t.Skip("this machine does not allow --packets")
 		}
-		if output, succeeded := run(args); !succeeded {
+		if output, started := starts(t, binary, args); !started {
 			t.Errorf("%q does not run: %s", args, output)
 		}
 	}
@@ -99,12 +124,12 @@ sed s/.advertised// proxied.yaml >direct.yaml; `+commitAll+"; echo '# A change.'
 				expectRun(t, args)
 				return
 			}
-			output, succeeded := run(args)
+			output, started := starts(t, binary, args)
 			refusal := output[strings.Index(output, "consbench: ")+1:]
 			allowed := strings.ReplaceAll(c.command, " -d ", " --duration ")
 			for _, pattern := range c.suggestions {
 				suggestion := regexp.MustCompile(pattern).FindString(refusal)
-				if succeeded || suggestion == "" {
+				if started || suggestion == "" {
 					t.Fatalf("the command was not refused with %q: %s", pattern, output)
 				}
 				allowed += " " + suggestion

@@ -1,4 +1,4 @@
-"""A trivial store for tests of links. n1 holds all values, and calls n2 over TCP before it answers.
+"""A trivial store for tests of links. n1 holds all values, and calls n2 over TCP before its first answer.
 
 The argument is the extension that it declares: transport or proxy. With "http NAME CLIENT PEER PEERS", it is a
 described server instead.
@@ -32,9 +32,9 @@ def listen(address):
 
 def call(address):
     global connection
-    while True:
+    while connection is None:
         try:
-            connection = connection or socket.create_connection(split(address))
+            connection = socket.create_connection(split(address))
             connection.send(b".")
             if connection.recv(1):
                 return

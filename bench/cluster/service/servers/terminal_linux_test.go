@@ -3,36 +3,13 @@
 package servers
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"syscall"
 	"testing"
 
-	"golang.org/x/sys/unix"
+	"github.com/consbench/consbench/bench/support/testterm"
 )
-
-// openTerminal returns both ends of a new pseudoterminal.
-func openTerminal(t *testing.T) (emulator, device *os.File) {
-	t.Helper()
-	emulator, err := os.OpenFile("/dev/ptmx", os.O_RDWR|syscall.O_NOCTTY, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { emulator.Close() })
-	n, err := unix.IoctlGetInt(int(emulator.Fd()), unix.TIOCGPTN)
-	if err == nil {
-		err = unix.IoctlSetPointerInt(int(emulator.Fd()), unix.TIOCSPTLCK, 0)
-	}
-	if err == nil {
-		device, err = os.OpenFile(fmt.Sprint("/dev/pts/", n), os.O_RDWR|syscall.O_NOCTTY, 0)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { device.Close() })
-	return emulator, device
-}
 
 // TestIntegrationControllingTerminal checks that a fault command has the terminal of the run, which sudo needs
 // for a cached password, and that the fault is still undone when that terminal ends the run.
@@ -47,7 +24,7 @@ func TestIntegrationControllingTerminal(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
-			emulator, device := openTerminal(t)
+			emulator, device := testterm.Open(t)
 			run := exec.Command(self)
 			run.Stdin, run.SysProcAttr = device, &syscall.SysProcAttr{Setsid: true, Setctty: true}
 			run.Env = append(os.Environ(), victimHook+"=true </dev/tty && touch terminal; touch down\necho a && mv down up")

@@ -1,0 +1,2 @@
+// Package testterm gives tests on Linux a pseudoterminal.
+package testterm
