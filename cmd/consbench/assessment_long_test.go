@@ -12,9 +12,11 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sample"
 )
@@ -104,21 +106,24 @@ func checkAgreement(t *testing.T, a assessed) {
 		return
 	}
 	explains := func(b *result.Bottleneck) bool { return b.Is(result.ResourceOutage) || b != nil && b.Saturated }
-	outages := lists.Filter(outage.Of(&a.config, a.Run), func(g result.Gap) bool { return g.From+g.Length()/2 < a.Measured })
+	outages := outage.Joined(lists.Map(outage.Of(&a.config, a.Run), func(g result.Gap) measure.Gap {
+		return measure.Gap{From: smr.Time(g.From), To: smr.Time(g.Until)} // Those of reads and of writes may overlap.
+	}))
+	outages = lists.Filter(outages, func(g measure.Gap) bool { return int64(g.From+g.Length()/2) < a.Measured })
 	for _, g := range outages {
 		inPeriod := slices.ContainsFunc(a.Periods, func(p result.Period) bool {
-			return p.From < g.Until && g.From < p.Until && explains(p.Limit)
+			return p.From < int64(g.To) && int64(g.From) < p.Until && explains(p.Limit)
 		})
 		if !inPeriod || !explains(a.Limit) {
 			t.Errorf("the outage %+v is missing from the periods or from the bottleneck: %s", g, a.report)
 		}
-		if a.Downtime.Total < g.Length() {
-			t.Errorf("the downtime of %dns is shorter than the outage %+v", a.Downtime.Total, g)
-		}
+	}
+	if total := lists.SumOf(outages, measure.Gap.Length); a.Downtime.Total < int64(total) {
+		t.Errorf("the downtime of %dns is shorter than the outages %+v", a.Downtime.Total, outages)
 	}
 	inOpening := a.finding(result.FindingOutage, result.FindingUnscheduledOutage, result.FindingUnrecovered) != nil
 	inBottleneck := a.Limit.Is(result.ResourceOutage)
-	afterFault := slices.ContainsFunc(outages, func(g result.Gap) bool { return g.Until > a.Faults[0].At })
+	afterFault := slices.ContainsFunc(outages, func(g measure.Gap) bool { return int64(g.To) > a.Faults[0].At })
 	if (inBottleneck || afterFault) && !inOpening {
 		t.Errorf("the opening lacks the outage: %s", a.report)
 	}
