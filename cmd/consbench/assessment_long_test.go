@@ -106,7 +106,8 @@ func checkAgreement(t *testing.T, a assessed) {
 		return
 	}
 	explains := func(b *result.Bottleneck) bool { return b.Is(result.ResourceOutage) || b != nil && b.Saturated }
-	outages := outage.Joined(lists.Map(outage.Of(&a.config, a.Run), func(g result.Gap) measure.Gap {
+	gaps := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind != result.GapOrdinary })
+	outages := outage.Joined(lists.Map(gaps, func(g result.Gap) measure.Gap {
 		return measure.Gap{From: smr.Time(g.From), To: smr.Time(g.Until)} // Those of reads and of writes may overlap.
 	}))
 	outages = lists.Filter(outages, func(g measure.Gap) bool { return int64(g.From+g.Length()/2) < a.Measured })

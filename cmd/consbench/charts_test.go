@@ -181,7 +181,7 @@ func TestChartsShowOutages(t *testing.T) {
 				return
 			}
 			mustMatch(t, texts, `n\d \(leader\)`)
-			older := regexp.MustCompile(`"gaps": *\[[^\]]*\],`).ReplaceAll(bytesOf(t, "result.json"), nil)
+			older := regexp.MustCompile(`"gaps": *\[[^\]]*\],|"downtime": *\{[^}]*\},`).ReplaceAll(bytesOf(t, "result.json"), nil)
 			if err := os.WriteFile("older.json", older, 0o600); err != nil || bytes.Contains(older, []byte(`"gaps"`)) {
 				t.Fatalf("cannot write a file without gaps: %v", err)
 			}

@@ -26,7 +26,7 @@ const (
 // Of returns the outages of a run. It leaves out one of the reads or the writes that only repeats one of all commands.
 func Of(c *config.Config, r *result.Run) []result.Gap {
 	gaps := r.Gaps
-	if len(gaps) == 0 || gaps[0].Kind == "" { // The file is older than the kinds of gaps.
+	if r.Downtime == nil { // The file is older than the kinds of gaps.
 		gaps = slices.Clone(gaps)
 		if gaps == nil {
 			gaps = estimatedGaps(r)
