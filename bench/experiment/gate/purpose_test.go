@@ -36,6 +36,10 @@ func losesLog(_ *bench.Config, r *result.Run) bool { return len(r.Totals.NonVote
 
 func hasFault(_ *bench.Config, r *result.Run) bool { return len(r.Faults) > 0 }
 
+func writesSnapshots(_ *bench.Config, r *result.Run) bool {
+	return r.Storage != nil && r.Totals.Snapshots >= 3
+}
+
 func usesCostModel(_ *bench.Config, r *result.Run) bool { return r.Bottleneck() != nil }
 
 func limitedBy(resource result.Resource) purpose {
@@ -96,6 +100,16 @@ var purposes = map[string][]purpose{
 	"restart":          {restarts(3), has("recovery.bytes>=1B")},
 
 	"independent-clients": {has("response.p50>=10ms")},
+	"packet-longer-route": {has("response.p50>=120ms"), answersAll},
+	"group-longer-route":  {has("response.p50>=40ms")},
+	"group-bad-link":      {hasFault, answersAll},
+	"group-long-absence":  {dropsMessages, answersAll},
+	"single-node":         {has("messages/commit<=0")},
+	"draining-queue":      {installsSnapshot, has("operation.not_done<=0")},
+	"lost-probes":         {installsSnapshot, has("operation.not_done<=0")},
+	"full-history":        {dropsMessages, has("acknowledged>=20000")},
+	"snapshot-writes":     {writesSnapshots, has("response.p50>=5ms")},
+	"snapshot-to-disk":    {installsSnapshot, usesDisk, has("response.p50>=5ms")},
 }
 
 func answersAll(_ *bench.Config, r *result.Run) bool { return failuresOf(r).failed == 0 }
@@ -129,6 +143,9 @@ func TestWorkloadsDoWhatTheirNamesSay(t *testing.T) {
 		wanted := slices.Clone(purposes[w.Name])
 		if w.conditions != nil {
 			wanted = append(wanted, answersAll)
+		}
+		if isVerbWorkload(w) {
+			wanted = append(wanted, hasFault, answersAll)
 		}
 		for _, k := range w.conditions {
 			wanted = append(wanted, conditionPurposes[k]...)

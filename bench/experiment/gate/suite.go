@@ -42,10 +42,13 @@ const (
 	mostlyReads = " --mix ycsb-b --size 100B --retain 64KiB"
 	modelled    = " --cost example --batch 1"
 	anyCrash    = smr.Crashes | smr.LeaderCrashes
+
+	largeStateOnDisk = "--storage disk --sync-latency 5ms --read-ratio 10% --size 8KiB --keys 400 --retain 256KiB " +
+		"--window 1MiB --rate 500/s --arrival constant"
 )
 
 // Suite is the standard suite. A protocol runs the workloads whose settings it accepts.
-var Suite = slices.Concat(featureWorkloads, lists.Map(combinations(), combination.workload))
+var Suite = slices.Concat(featureWorkloads, faultWorkloads(), eventWorkloads, lists.Map(combinations(), combination.workload))
 
 // featureWorkloads use each feature, mostly on its own.
 //
@@ -61,10 +64,15 @@ var featureWorkloads = []Workload{
 		flags: "--nodes 5 --clients 8 --batch 1 --loss 1% --sync-latency 500us --retain 64KiB --duration 2s",
 	},
 	{Name: "packet-loss", flags: "--packets cubic --loss 1% --delay 5ms --size 2KiB --duration 5s", faults: smr.Losses},
+	{ // The route lengthens under a connection, so flow control must tell the new delay from a queue.
+		Name:  "packet-longer-route",
+		flags: "--packets cubic --size 2KiB --rate 500/s --arrival constant --duration 3s --fault delay 60ms all at 100ms",
+	},
 	{Name: "no-batching", flags: "--batch 1 --fsync always --clients 16 --duration 1s" + onDisk},
 	{Name: "uneven-syncs", flags: "--sync-latency 100us-5ms --rate 2k/s --duration 1s"},
 	{Name: "like-etcd", flags: "--like etcd --sync-latency 1ms-10ms --client-delay 200us --rate 1k/s --duration 2s"},
 	{Name: "independent-clients", flags: "--like etcd --sync-latency 5ms --clients 16 --think-time 0s-1ms --duration 1s"},
+	{Name: "single-node", flags: "--nodes 1 --clients 8 --duration 200ms" + onDisk},
 	{Name: "values", flags: "--mix ycsb-a --duration 2s"},
 	{Name: "slow-apply", flags: "--mix ycsb-f --conflicts 10% --apply-latency 100us --duration 1s"},
 	{Name: "regions", flags: "--topology wan5 --mix ycsb-d --rate 1k/s --duration 3s"},
@@ -104,6 +112,18 @@ var featureWorkloads = []Workload{
 	{
 		Name:  "group-slow-link",
 		flags: "--groups 24 --size 1KiB --rate 2k/s --duration 2s --fault slow 2Mbit/s node 1 <-> node 2 at 200ms for 1500ms",
+	},
+	{ // The route lengthens while the link is full, so flow control must tell the new delay from a queue.
+		Name:  "group-longer-route",
+		flags: "--groups 8 --size 4KiB --bandwidth 20Mbit/s --clients 128 --duration 3s --fault delay 20ms all at 200ms",
+	},
+	{
+		Name: "group-bad-link", faults: smr.Duplicates | smr.Reorders,
+		flags: "--groups 8 --size 2KiB --rate 1200/s --duration 1s --fault duplicate 10% all at 100ms; reorder 10% all at 100ms",
+	},
+	{ // The others send the node more frames than their flow control keeps track of.
+		Name: "group-long-absence", faults: anyCrash | smr.Cuts,
+		flags: "--groups 8 --leader 1 --rate 10/s --duration 200s --fault isolate node 3 at 100ms",
 	},
 	{Name: "group-regions", flags: "--groups 4 --topology wan5 --rate 1k/s --duration 1s"},
 	{Name: "idle-groups", flags: "--groups 100 --active-groups 2 --rate 200/s --retain 64KiB --duration 10s"},
@@ -146,6 +166,16 @@ var featureWorkloads = []Workload{
 		flags: "--read-ratio 10% --size 2KiB --keys 2000 --retain 256KiB --rate 500/s --duration 1500ms " +
 			"--fault add learner 4 at 100ms; delay 10ms all at 130ms for 500ms",
 	},
+	{ // The delay falls in steps, like a queue that drains while the catch-up pauses.
+		Name: "draining-queue",
+		flags: "--read-ratio 10% --size 2KiB --keys 2000 --retain 256KiB --rate 500/s --duration 1500ms " +
+			"--fault add learner 4 at 100ms; delay 5ms all at 130ms for 300ms; delay 5ms all at 130ms for 60ms",
+	},
+	{ // The catch-up must continue although the voter that answers its probes crashes.
+		Name: "lost-probes", faults: anyCrash,
+		flags: "--leader 1 --read-ratio 10% --size 2KiB --keys 2000 --retain 256KiB --rate 600/s --duration 2500ms " +
+			"--fault delay 1ms node 3 at 50ms; add learner 4 at 100ms; crash node 2 at 110ms",
+	},
 	{
 		Name: "absent-member", faults: smr.Cuts,
 		flags: "--leader 1 --read-mode follower --mix ycsb-a --rate 2k/s --duration 3s " +
@@ -178,6 +208,10 @@ var featureWorkloads = []Workload{
 		Name: "full-window", faults: anyCrash,
 		flags: "--batch 1 --delay 20ms --rate 20k/s --duration 1s --fault crash leader at 300ms for 300ms",
 	},
+	{ // The leader sends more messages to the follower than flow control keeps track of.
+		Name: "full-history", faults: smr.Cuts,
+		flags: "--batch 1 --size 16B --rate 20k/s --arrival constant --duration 1500ms --fault isolate follower at 50ms for 1s",
+	},
 	{ // The logs in memory fill up, and the second stall lasts long enough for the disk to count as hung.
 		Name: "hung-disks", faults: smr.HungLogs,
 		flags: "--window 128KiB --retain 64KiB --size 4KiB --rate 200/s --duration 6s " +
@@ -204,6 +238,13 @@ var featureWorkloads = []Workload{
 		Name: "snapshot", faults: smr.Crashes | smr.Losses,
 		flags: "--read-ratio 10% --size 16KiB --keys 400 --retain 256KiB --rate 500/s --bandwidth 400Mbit/s --loss 1% " +
 			"--window 1MiB --duration 3s --fault crash follower at 500ms for 1500ms",
+	},
+	{ // Every replica writes snapshots of several megabytes, whose syncs compete with those of the log.
+		Name: "snapshot-writes", flags: largeStateOnDisk + " --duration 3s",
+	},
+	{
+		Name: "snapshot-to-disk", faults: smr.Crashes,
+		flags: largeStateOnDisk + " --duration 2s --fault crash follower at 200ms for 600ms",
 	},
 	{
 		Name: "lost-log", faults: smr.LostLogs,

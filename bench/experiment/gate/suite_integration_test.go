@@ -16,9 +16,12 @@ const module = "github.com/consbench/consbench/"
 
 // coveredPackages are the cores and their shared helpers, the replica, the client and the log.
 var coveredPackages = []string{
-	"raft/...", "paxos/...", "bench/smr/arena", "bench/smr/flow", "bench/smr/readindex", "bench/smr/window",
+	"raft/...", "paxos/...", "bench/smr/arena", flowControl, "bench/smr/readindex", "bench/smr/window",
 	"bench/internal/replica", "bench/internal/client", "bench/wal",
 }
+
+// flowControl is the package of which the suite must run every statement. Its rare cases decide the performance.
+const flowControl = "bench/smr/flow"
 
 // exemption is a line of testdata/not-in-suite.txt.
 type exemption struct {
@@ -52,7 +55,8 @@ func matches(pattern, name string) bool {
 }
 
 // TestIntegrationSuiteCoverage saves the suite with an instrumented binary, and checks that it ran every function
-// that testdata/not-in-suite.txt does not list. With -v, it prints the statement coverage.
+// that testdata/not-in-suite.txt does not list, and all statements of those in flow control. With -v, it prints the
+// statement coverage.
 func TestIntegrationSuiteCoverage(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the race detector cannot see into the program that this test builds")
@@ -90,8 +94,12 @@ func TestIntegrationSuiteCoverage(t *testing.T) {
 				exempt = true
 			}
 		}
-		if words[2] == "0.0%" && !exempt {
+		switch share := words[2]; {
+		case exempt:
+		case share == "0.0%":
 			t.Errorf("no workload runs %s %s; extend the suite, or list it in testdata/not-in-suite.txt", file, function)
+		case share != "100.0%" && path.Dir(file) == flowControl:
+			t.Errorf("the suite runs only %s of the statements of %s %s; extend it", share, file, function)
 		}
 	}
 	for _, e := range slices.DeleteFunc(exemptions, func(e *exemption) bool { return e.exists }) {
