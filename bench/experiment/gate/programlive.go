@@ -41,11 +41,12 @@ func (l liveLayer) compareProgramsLive(ctx context.Context, g *ledger, sides pro
 	var lastFault time.Duration // how long the previous fault took
 	for _, f := range faults {
 		elapsed := time.Since(start)
+		likelyEnd := elapsed + lastFault*3/2 // Chance often makes a trial need half as many pairs again.
 		switch {
 		case err != nil:
 		case g.regressed():
 			g.skipAfterRegression(l.Against, "live failovers", f.workload)
-		case l.FitsBudget && g.judgedFailover() && elapsed+lastFault > usualGate:
+		case l.FitsBudget && g.judgedFailover() && likelyEnd > usualGate:
 			why := fmt.Sprintf("%q would take too long with these nodes; to run it, add %s", f.fault, budgetAfter(elapsed))
 			g.skipFailover(f, why)
 		default:
