@@ -146,6 +146,11 @@ func lengthen(c bench.Config, factor int) (bench.Config, error) {
 		return c, err
 	}
 	c.Faults = lists.Map(faults, func(f fault.Fault) string {
+		// Messages queue up for a paused replica. If it never resumed, that queue would look like a leak.
+		pausesForGood := f.Verb.Impact() == fault.Suspends && f.For == 0 && !f.UntilHealed
+		if pausesForGood {
+			f.For = (smr.Time(period) - f.At) / 2
+		}
 		ends := f.UntilHealed || f.Verb.MovesLeader() || f.For > 0 && f.At+f.For+f.Jitter < smr.Time(period)
 		losesLog := f.Verb.Subject() == fault.OnStorage && f.Verb.Impact() == fault.Kills
 		if f.Every == 0 && ends && !losesLog {

@@ -92,6 +92,9 @@ func TestEveryWorkloadCanBeLengthened(t *testing.T) {
 	faults := map[string]string{
 		"partition": "partition leader at 500ms every 2s for 500ms",
 		"lost-log":  "disk lose follower at 500ms for 300ms",
+
+		"follower+crash": "crash follower at 1.2s",
+		"follower+pause": "pause follower at 1.2s every 10s for 4.4s",
 	}
 	factor := slices.Max(leakFactors)
 	for _, run := range (suite{o}).runs() {
