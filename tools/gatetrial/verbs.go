@@ -5,10 +5,11 @@ package main
 var verbChanges = []change{
 	{ // --rate 500/s --duration 5s --fault 'crash follower at 1s'
 		name: "needs-every-voter", area: raftArea, kind: failover, harm: anyWait,
-		what: "a leader steps down when a voter that it has heard from is silent for ten election timeouts",
+		what: "a leader steps down when a voter that lacks over 500 entries has been silent for ten election timeouts",
 		pairs: replace("raft/leader.go", "if c.blockedByDisk(now) {",
 			"silent := false; for i, p := range c.peers { "+
-				"silent = silent || c.isVoter(i) && p.state != probing && p.repliedAt > 0 && now > p.repliedAt+10*c.cfg.ElectionMax }; "+
+				"behind := c.isVoter(i) && p.repliedAt > 0 && c.matchOf(i)+500 < c.log.commit; "+
+				"silent = silent || behind && now > p.repliedAt+10*c.cfg.ElectionMax }; "+
 				"if silent || c.blockedByDisk(now) {"),
 	},
 	{ // --rate 500/s --fault 'crash follower at 100ms; transfer to follower at 1s'
