@@ -167,8 +167,8 @@ var behaviourChanges = []change{
 		pairs: raftTimer("own.ElectionMax -= (cfg.ElectionMax - cfg.ElectionMin) / 3"),
 	},
 	{
-		name: "quick-vote-retry", area: raftArea, kind: improvement,
-		what: "a candidate repeats a lost request twice as soon",
+		name: "quick-vote-retry", area: raftArea, kind: message, harm: moreMessages,
+		what: "a candidate repeats a lost request twice as soon, for as long as it is cut off",
 		pairs: `
 @@ raft/candidate.go
 -p.sentAt+c.cfg.Heartbeat
