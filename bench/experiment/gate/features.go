@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -84,9 +85,11 @@ func catchesUpFromLog(_ *bench.Config, r *result.Run) bool {
 	return returned && r.Totals.Installs == 0
 }
 
-// overloaded reports whether a limited link or processor kept commands waiting beyond their deadline.
+// overloaded reports whether the load, and not a fault, has overloaded the cluster.
 func overloaded(c *bench.Config, r *result.Run) bool {
-	return c.RanksThroughput() && r.Commands.Late > 0 && len(r.Faults) == 0
+	state, _ := overload.Judge(r, c)
+	fellBehind := state == result.StateOverloaded || len(r.Overloads) > 0
+	return fellBehind && len(r.Faults) == 0
 }
 
 // featureUse names a feature of one protocol.
