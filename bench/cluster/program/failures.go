@@ -192,6 +192,8 @@ func (n *node) advice(err error) string {
 	switch status := n.process.cmd.ProcessState.ExitCode(); {
 	case status == statusNotFound && isFile && !strings.Contains(program, "/"):
 		return fmt.Sprintf("The shell does not search the current directory; write ./%s instead of %[1]s.", program)
+	case status == statusNotFound && program == "/bin/sh": // The gate starts a revision's command in a further shell.
+		return "Check the path of the program, and that it has been built. A program in the checkout needs ./ before its name."
 	case status == statusNotFound && isFile:
 		return fmt.Sprintf("%s exists, so check the interpreter in its #! line and the programs that it starts.", program)
 	case status == statusNotExecutable && isFile && info.Mode()&0o111 == 0:

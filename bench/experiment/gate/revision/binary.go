@@ -87,7 +87,8 @@ func findModule(ctx context.Context, tree, module string) (string, error) {
 			return dir, nil
 		}
 	}
-	return "", fmt.Errorf("it does not contain module %s, which this binary was built from", module)
+	return "", fmt.Errorf("it does not contain module %s, which this binary was built from; "+
+		"to check a program of your own, add --exec or --server", module)
 }
 
 // listModules returns the directories of the modules in a git checkout.

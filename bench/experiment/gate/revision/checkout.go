@@ -27,7 +27,8 @@ func CheckOut(ctx context.Context, revision string) (_ *Binary, err error) {
 	}
 	commit, err := commitOf(ctx, revision)
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) { // git failed without a message
-		err = fmt.Errorf("%q is not a revision of this repository; in a shallow clone, run git fetch --unshallow first", revision)
+		err = fmt.Errorf("%q is not a revision of this repository; check its name with git branch --all, "+
+			"or in a shallow clone, run git fetch --unshallow first", revision)
 	}
 	if ctx.Err() != nil {
 		return nil, bench.ErrInterrupted

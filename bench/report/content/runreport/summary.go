@@ -22,7 +22,6 @@ func Summary(file RunFile) (*doc.Document, error) {
 	top.Blocks = slices.DeleteFunc(top.Blocks, func(b doc.Block) bool { return b == doc.Note(setup) })
 	top.Add(sideBySide(runs)) // Too many runs have no key figures.
 	top.Add(omissions(runs))
-	top.Add(wording.LabeledLines("Faults", doc.Doubt, mergeTexts(runs, func(r namedRun) []string { return skipsOf(r.Run) })))
 	top.Add(briefExpectations(f.File)...)
 	if f.config.Network != config.NetworkSim { // The machine does not affect a simulation.
 		top.Add(wording.Machine(&f.Environment))
