@@ -89,7 +89,10 @@ func (g *periodDiagnoser) causeOfGaps(p *result.Period, down []measure.Gap) *res
 // exhaust a resource for only a part of a period, so the times with a backlog are examined first.
 func (g *periodDiagnoser) whileServing(p *result.Period, members []int) *result.Bottleneck {
 	times := g.timesOf(members)
-	backlog := intersection(times, g.backlogs)
+	// The commands that meet the outage of the next period leave a short backlog at the end of this one.
+	backlog := lists.Filter(intersection(times, g.backlogs), func(b measure.Gap) bool {
+		return !slices.ContainsFunc(g.outages, func(o measure.Gap) bool { return o.From <= b.From && b.To < o.To })
+	})
 	hasBacklog := totalLength(backlog) >= g.resolution
 	if hasBacklog {
 		d := g.diagnosisOf(p, backlog)
@@ -255,16 +258,12 @@ func extendSaturation(b *result.Bottleneck, periods []result.Period) {
 	b.Busy, b.Waiting, b.CPU, b.Interface = sum.Busy/total, sum.Waiting/total, sum.CPU/total, sum.Interface/total
 }
 
-// extendOutage extends b over the adjacent periods in which the same outage had begun or continued.
+// extendOutage extends b over all periods that an outage limited, so that the rest of the run has none.
 func extendOutage(b *result.Bottleneck, periods []result.Period) {
+	b.Length = 0
 	for _, p := range periods {
-		if next := p.Limit; next.Is(result.ResourceOutage) && next.From == b.Until {
-			b.Until, b.Length = next.Until, b.Length+next.Length
-		}
-	}
-	for _, p := range slices.Backward(periods) {
-		if previous := p.Limit; previous.Is(result.ResourceOutage) && previous.Until == b.From {
-			b.From, b.Length = previous.From, b.Length+previous.Length
+		if l := p.Limit; l.Is(result.ResourceOutage) {
+			b.From, b.Until, b.Length = min(b.From, l.From), max(b.Until, l.Until), b.Length+l.Length
 		}
 	}
 }
