@@ -21,6 +21,7 @@ const (
 	FindingNeedlessElections WarningCode = "needless_elections" // a healthy leader was replaced
 	FindingUnscheduledOutage WarningCode = "unscheduled_outage" // there was an outage while no fault was in force
 	FindingOutage            WarningCode = "outage"             // a fault caused an outage
+	FindingSkippedFault      WarningCode = "skipped_fault"      // a scheduled fault was not injected
 	FindingSlowTakeover      WarningCode = "slow_takeover"      // a new leader first had to apply its backlog
 	FindingReplicaWasBehind  WarningCode = "replica_was_behind" // a voter fell behind for a while
 	FindingLastingChange     WarningCode = "lasting_change"     // a median improved, or rose moderately, until the end
@@ -41,6 +42,7 @@ var findingSeverities = map[WarningCode]Severity{
 	FindingNeedlessElections: SeverityQualifies,
 
 	FindingOutage:           SeverityMinor,
+	FindingSkippedFault:     SeverityMinor,
 	FindingSlowTakeover:     SeverityMinor,
 	FindingReplicaWasBehind: SeverityMinor,
 	FindingLastingChange:    SeverityMinor,

@@ -34,7 +34,20 @@ func TestSkippedFaultsAreNotRanked(t *testing.T) {
 		lacks(t, runLine(t, 0, experiment+load, " ranked", "raft skipped 6 of 12 scheduled faults"), "worse")
 	}
 	runLine(t, 0, "compare raft multipaxos --pairs 6"+load, "Compared with raft", "and multipaxos skipped")
-	runLine(t, 0, "run --format markdown"+load, "crash leader at 1.05s skipped")
+	const skipped = "The run skipped 1 scheduled fault (crash leader at 1.05s: "
+	runLine(t, 0, "run --format markdown"+load, skipped)
+	runLine(t, 0, "run --threshold 'downtime<=1s'"+load, skipped, "met, but uncertain")
+}
+
+func TestBottleneckCoversEveryOutage(t *testing.T) {
+	const faults = "--fault 'crash node 1 at 1s for 1s; crash node 2 at 4s for 1s'"
+	runLine(t, 0, "run --rate 1k/s -d 6s --groups 10 --seed 1 "+faults, "BOTTLENECK an outage between 1.00s and 4.26s")
+}
+
+func TestLaterOutageDoesNotLengthenAnOverload(t *testing.T) {
+	const phases = "--phase 'steady 200/s for 2s; steady 2k/s for 2s; steady 200/s for 6s'"
+	report := runLine(t, 0, "run --apply-latency 1ms --fault 'crash leader at 9s' "+phases)
+	mustMatch(t, report, `BOTTLENECK the state machine \(100% busy\) from 2.04s to 6.\d+s; also an outage from 9.00s`)
 }
 
 func TestSlowDiskNeedsLongerTimersOnlyInTheQuorum(t *testing.T) {

@@ -106,6 +106,7 @@ func (f Finding) Doubts(m measure.Metric) string {
 	isRate := m.Kind == measure.CommandRate
 	isElapsedTime := m.Unit == measure.Nanoseconds && !m.IsCost()
 	dependsOnDisk := isRate || isElapsedTime || m.Kind == measure.FailureCount
+	dependsOnOutages := m.Kind == measure.LongestGap || m.Name == "downtime" || m.Name == "availability"
 	switch {
 	case f.Code == result.WarnDiskMeasurement && dependsOnDisk:
 		return unreliableDisk
@@ -113,6 +114,8 @@ func (f Finding) Doubts(m measure.Metric) string {
 		return missesStalls
 	case f.Code == result.FindingOverloaded && m.Kind == measure.ClientLatency:
 		return "the latencies grow with the length of the run"
+	case f.Code == result.FindingSkippedFault && dependsOnOutages:
+		return "a scheduled fault was skipped"
 	case f.Code == result.FindingLaggingReplica && strings.HasPrefix(m.Name, "lag."):
 		return "the lag grows with the length of the run"
 	case (f.Code == result.WarnImprecise || f.Code == result.WarnLittlesLaw) && isRate:

@@ -76,6 +76,9 @@ var kinds = []kind{
 		}
 		return fmt.Sprintf("%s (%s), no command was acknowledged for %s%s", when, f.Subject, timeText(f.Value), f.Detail)
 	}},
+	{result.FindingSkippedFault, skippedFaults, func(f Finding) string {
+		return fmt.Sprintf("the run skipped %s (%s)", doc.Plural(f.Count, "scheduled fault"), f.Detail)
+	}},
 	{result.FindingSlowTakeover, slowTakeover, func(f Finding) string {
 		return fmt.Sprintf("the new leader, %s, was elected after %s, but then spent %s applying its backlog (%s)",
 			f.Subject, timeText(f.Before), timeText(f.Value), f.Detail)

@@ -87,6 +87,20 @@ func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
 	return []Finding{f}
 }
 
+// skippedFaults finds the faults that were not injected, and describes the first.
+func skippedFaults(_ *config.Config, r *result.Run) []Finding {
+	skipped := lists.Filter(r.Faults, func(f result.Fault) bool { return !wasInjected(f) })
+	if len(skipped) == 0 || r.Interrupted {
+		return nil
+	}
+	first := &skipped[0]
+	detail := strings.TrimSpace(first.Action+" "+first.Role) + " at " + doc.Seconds(first.Intended) + ": " + first.Skipped
+	if len(skipped) > 1 {
+		detail = "the first was " + detail
+	}
+	return []Finding{{Evidence: Evidence{Count: len(skipped), Detail: detail}}}
+}
+
 // FaultAt names a fault and its start, as in "crash n1 at 1.00s".
 func FaultAt(f *result.Fault) string { return faultsAt([]result.Fault{*f}) }
 

@@ -64,6 +64,7 @@ func TestFinding(t *testing.T) {
 		}, "INCORRECT: raft (logs agree): the results are not valid"},
 	} {
 		r := single()
+		r.Faults = r.Faults[:2] // A skipped fault would add a sentence.
 		c.change(r)
 		runs := nameRuns(fileOf(r))
 		alarms := contenttest.FactLines(invalidRuns(runs)) + contenttest.FactLines(safetyFacts(runs))
