@@ -63,7 +63,7 @@ func runTraced(ctx context.Context, t *testing.T, cfg bench.Config, trace client
 	}
 	r := &file.Runs[0]
 	if !r.Verdict.Correct {
-		t.Errorf("the verdict is %s", r.Verdict.Word())
+		t.Errorf("the verdict is %s: %s", r.Verdict.Word(), r.Reason())
 	}
 	return r
 }
