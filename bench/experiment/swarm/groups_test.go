@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"os"
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -68,4 +69,18 @@ func TestLastGroupIsChecked(t *testing.T) {
 			t.Errorf("got %v, want a violation of %q in group 4", out.Violation, want)
 		}
 	}
+}
+
+// TestFollowerSleepsAgainAfterATimeout replays a case in which a follower wakes while it is cut off, and then gets a
+// heartbeat from its sleeping leader.
+func TestFollowerSleepsAgainAfterATimeout(t *testing.T) {
+	data, err := os.ReadFile("testdata/awake-follower.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := Parse(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	mustPass(t, raft.Protocol, c)
 }

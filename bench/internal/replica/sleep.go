@@ -37,7 +37,7 @@ type activity struct {
 const (
 	sleepOffer  = iota // the leader asks a follower to sleep
 	sleepAccept        // the follower sleeps; the round is that of the offer
-	sleepAlarm         // the sender no longer has a leader
+	sleepAlarm         // the sender has lost its leader
 )
 
 // sleepMessage is a message on channelSleep. It is encoded as one unsigned varint per field.
@@ -137,10 +137,23 @@ func (s *sleep) noteActivity() {
 			s.usedAt = s.host.now
 		}
 	}
-	if busy || current != s.seen {
-		s.seen = current
-		s.wake()
+	if !busy && current == s.seen {
+		return
 	}
+	rejoins := s.returnsToOfferer(current)
+	s.seen = current
+	s.wake()
+	if rejoins {
+		s.send(s.offerer, sleepAlarm, s.round)
+	}
+}
+
+// returnsToOfferer reports whether a follower that had timed out has heard from the leader whose offer it had accepted.
+// A late heartbeat can do that before any alarm has arrived. The leader would then never repeat its offer.
+func (s *sleep) returnsToOfferer(current activity) bool {
+	hasAccepted := s.offerer >= 0 && s.offerer != s.self
+	returns := s.seen.leader == smr.None && current.term == s.seen.term
+	return hasAccepted && returns && current.leader == s.nodes[s.offerer].id
 }
 
 // review follows the core's output in every iteration, and adjusts the group's deadline. ticked says
