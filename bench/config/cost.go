@@ -18,6 +18,23 @@ func (c *Config) Work() *cost.Model {
 	return cost.Builtin(c.Cost)
 }
 
+// LinkCapacity returns the nominal capacity of the link to each peer in bytes per second, or 0 if it is unlimited.
+// A link's share of the modelled interface counts only if sending one window would outlast an election timeout. A
+// faster interface cannot delay heartbeats for that long.
+func (c *Config) LinkCapacity() int64 {
+	model := c.Work()
+	if model == nil || model.Bandwidth == 0 || c.Nodes < 2 {
+		return c.Bandwidth
+	}
+	share := model.Bandwidth / int64(c.Nodes-1)
+	interfaceIsFast := float64(share)*c.ElectionMin.Seconds() >= float64(c.Window)
+	linkIsSlower := 0 < c.Bandwidth && c.Bandwidth < share
+	if interfaceIsFast || linkIsSlower {
+		return c.Bandwidth
+	}
+	return share
+}
+
 // RanksThroughput reports whether the throughput of the run reflects the capacity of the protocol.
 // It does not in a simulation that has neither a cost model nor a bandwidth limit.
 func (c *Config) RanksThroughput() bool {

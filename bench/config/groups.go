@@ -59,7 +59,7 @@ func (c *Config) FirstLeaders() (ids []smr.NodeID) {
 func (c *Config) limitsBandwidth() bool {
 	schedule, _ := c.Schedule() // Validate reports its errors.
 	limits := func(f fault.Fault) bool { return f.Verb.LimitsBandwidth() && f.Amount.Bandwidth > 0 }
-	return c.Bandwidth > 0 || slices.ContainsFunc(schedule, limits)
+	return c.LinkCapacity() > 0 || slices.ContainsFunc(schedule, limits)
 }
 
 // OverTCP reports whether the replicas use TCP across a real or modelled network. No setting then says how much

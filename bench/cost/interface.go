@@ -28,6 +28,9 @@ func (d *direction) transfer(ready int64, bytes int, from, to smr.Time) smr.Time
 	return ns(end)
 }
 
+// queued returns how many bytes remain to be transferred at the given time, in ps.
+func (d *direction) queued(at int64) int64 { return muldiv(max(d.free-at, 0), d.rate, psPerSecond) }
+
 func (d *direction) reset(now smr.Time) {
 	d.counted = max(d.counted, d.free)
 	d.free = min(d.free, int64(now)*psPerNs)
@@ -37,7 +40,7 @@ func (d *direction) reset(now smr.Time) {
 // byte has been sent. If more than queue bytes would be waiting, the message is dropped and ok is false.
 // Here and in the following methods, the interface's busy time is counted within [from, to).
 func (c *CPU) Departs(bytes int, queue int64, from, to smr.Time) (at smr.Time, ok bool) {
-	if wait := c.out.free - c.at; wait > 0 && muldiv(wait, c.out.rate, psPerSecond)+int64(bytes) > queue {
+	if busy := c.out.free > c.at; busy && c.out.queued(c.at)+int64(bytes) > queue {
 		return 0, false
 	}
 	return c.out.transfer(c.at, bytes, from, to), true
@@ -58,6 +61,12 @@ func (c *CPU) ToClient(ready smr.Time, bytes int, from, to smr.Time) smr.Time {
 // FromClient returns when the network interface has received requests that a client starts to send at now.
 func (c *CPU) FromClient(now smr.Time, bytes int, from, to smr.Time) smr.Time {
 	return c.in.transfer(int64(now)*psPerNs, bytes, from, to)
+}
+
+// Queued returns how many bytes the network interface has yet to send and to receive at now.
+func (c *CPU) Queued(now smr.Time) (sending, receiving int) {
+	at := int64(now) * psPerNs
+	return int(c.out.queued(at)), int(c.in.queued(at))
 }
 
 // Receiving returns how long the network interface was receiving during the measured period.

@@ -13,9 +13,9 @@ import (
 	"github.com/consbench/consbench/netsim/mailbox"
 )
 
-// segment is the most bytes of requests or responses that cross a network interface together, unless a
+// maxSegment is the most bytes of requests or responses that cross a network interface together, unless a
 // single one is larger.
-const segment = 64 << 10
+const maxSegment = 64 << 10
 
 // clientPort carries the traffic between a replica and its clients under a cost model. A response
 // leaves when the work before it is done, and both directions share the replica's network interface
@@ -33,8 +33,8 @@ type clientPort struct {
 	blocked  bool         // the replica's mailbox had no room for them
 
 	sending cluster.DelayQueue // responses on the interface
-	backlog cluster.DelayQueue // responses that wait until sending holds less than window
-	window  int                // in bytes
+	backlog cluster.DelayQueue // responses that wait until sending has room
+	window  int                // the bytes that the interface transfers in a millisecond
 	bound   int                // on the bytes of all responses; further ones are dropped and counted
 }
 
@@ -42,7 +42,7 @@ func newClientPort(n *node, o *Options, wake netsim.Waker) *clientPort {
 	p := &clientPort{node: n, period: o.Measured, wake: wake, window: math.MaxInt, bound: cluster.AnswerBound(&o.Clients)}
 	if rate := o.Cost.Bandwidth; rate > 0 {
 		p.requests = mailbox.New(4<<10, cluster.CommandBound)
-		p.window = int(min(rate/1000, math.MaxInt32)) // what the interface sends in a millisecond
+		p.window = int(min(rate/1000, math.MaxInt32))
 	}
 	return p
 }
@@ -58,7 +58,7 @@ func (n *node) target(wake netsim.Waker) client.Target {
 // Turn implements [driver.Actor].
 func (p *clientPort) Turn(now smr.Time) (wake smr.Time) {
 	wake = p.sending.Deliver(now)
-	for p.backlog.Size() > 0 && p.sending.Size() < p.window {
+	for p.backlog.Size() > 0 && p.hasRoom(now) {
 		due, data, to := p.backlog.Pop()
 		wake = min(wake, p.transmit(max(now, due), data, to))
 	}
@@ -67,6 +67,21 @@ func (p *clientPort) Turn(now smr.Time) (wake smr.Time) {
 		wake = min(wake, p.receive(now))
 	}
 	return wake
+}
+
+// share returns how many bytes of clients may be queued in a direction of the interface that holds the given
+// bytes of peers. A fixed amount does not suit a slow interface. At 200 kB/s, maxSegment would delay every vote
+// by more than an election timeout, and the window alone would leave clients almost nothing beside busy peers.
+func (p *clientPort) share(ofPeers int) int { return max(p.window, min(ofPeers, maxSegment)) }
+
+// hasRoom reports whether the interface accepts more responses.
+func (p *clientPort) hasRoom(now smr.Time) bool {
+	responses := p.sending.Size()
+	if responses < p.window {
+		return true
+	}
+	queued, _ := p.node.cpu.Queued(now)
+	return responses < p.share(queued-responses)
 }
 
 // receive passes the requests that have arrived to the replica, and returns when the next ones arrive.
@@ -87,6 +102,8 @@ func (p *clientPort) receive(now smr.Time) smr.Time {
 			return smr.Never
 		}
 	}
+	_, fromPeers := n.cpu.Queued(now)
+	segment := min(p.share(fromPeers), maxSegment)
 	p.arriving = cluster.FirstCommands(p.taken, segment, segment)
 	p.arrival = n.cpu.FromClient(now, p.arriving, p.period.From(), p.period.To())
 	return p.arrival
@@ -118,6 +135,7 @@ func (a portAnswers) Send(data []byte) {
 		a.node.cluster.Overflowed.Add(1)
 		return
 	}
+	segment := min(a.window, maxSegment)
 	for ready := a.node.cpu.Now(); len(data) > 0; {
 		n := len(data)
 		if n > segment {
@@ -125,7 +143,7 @@ func (a portAnswers) Send(data []byte) {
 				n += command.AnswerLen(data[n:])
 			}
 		}
-		if a.backlog.Size() == 0 && a.sending.Size() < a.window {
+		if a.backlog.Size() == 0 && a.hasRoom(ready) {
 			a.transmit(ready, data[:n], a.to)
 		} else {
 			a.backlog.Add(ready, data[:n], a.to)

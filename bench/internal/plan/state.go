@@ -46,10 +46,10 @@ func (c Plan) CatchUpTime(p *smr.Protocol) time.Duration {
 	if state > 0 && c.Sizes != "" {
 		state += replica.FootprintOf(min(c.Keys, 8), c.Size) // A few large values can take a small state far above its mean.
 	}
-	if c.Bandwidth > 0 {
+	if capacity := c.LinkCapacity(); capacity > 0 {
 		const sessionBytes = 600 // at most, for a client's session and the results of its last commands
 		bytes := int64(state) + int64(c.Clients)*sessionBytes
-		return state.LoadTime() + 2*time.Duration(float64(bytes)/float64(c.Bandwidth)*float64(time.Second))
+		return state.LoadTime() + 2*time.Duration(float64(bytes)/float64(capacity)*float64(time.Second))
 	}
 	return state.LoadTime()
 }

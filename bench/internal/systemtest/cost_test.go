@@ -281,3 +281,33 @@ func FuzzCost(f *testing.F) {
 		}
 	})
 }
+
+// TestSlowInterfaceKeepsItsLeader fills each direction of a slow interface with the traffic of clients. Peers share
+// the interface with them, so heartbeats and votes must still arrive in time, and the clients must get their part.
+func TestSlowInterfaceKeepsItsLeader(t *testing.T) {
+	const bandwidth = 200_000
+	for _, c := range []struct {
+		name, flags string
+		size        float64
+		crashes     int
+	}{
+		{"requests", "rate 3200/s size 64B", 64, 1},
+		{"responses", "clients 200 size 1KiB keys 20 read-ratio 99%", 1024, 0},
+	} {
+		for _, protocol := range []string{"raft", "multipaxos"} {
+			flags := strings.Fields(c.flags + " delay 5ms jitter 1ms duration 3s seed 1 protocol " + protocol)
+			if c.crashes > 0 {
+				flags = append(flags, "fault", "crash leader at 600ms")
+			}
+			cfg := configFromFlags(t, flags)
+			cfg.Cost, cfg.CostModel = "test", &cost.Model{Apply: 100, Bandwidth: bandwidth}
+			r := run(t, cfg)
+			if len(r.Elections) != c.crashes {
+				t.Errorf("%s, %s: %d elections after %d crashes", protocol, c.name, len(r.Elections), c.crashes)
+			}
+			if least := bandwidth / c.size / 4; r.Throughput < least {
+				t.Errorf("%s, %s: the throughput is %.0f/s, want at least %.0f/s", protocol, c.name, r.Throughput, least)
+			}
+		}
+	}
+}
