@@ -44,6 +44,7 @@ type burst struct {
 	size     int      // the limit on the bytes of a burst; 0 before the first one
 	sentAt   smr.Time // when the burst was sent
 	probedAt smr.Time // when the burst or the last probe was sent
+	reduced  bool     // size began at peer.retryBurst, and also limits each page
 }
 
 // following is the acceptor's side of phase 2 under one leader. The slots up to base were chosen
@@ -159,6 +160,25 @@ func (m *MultiPaxos) mustReport(pl *promiseReply, s uint64) bool {
 // link allows.
 const firstBurst = 4
 
+// A candidate that gives up its ballot ignores the pages that are still on their way. If the link is much slower than
+// it seems, they delay those of its next ballot until it gives up that one too, and so on forever. The first burst
+// after a failed campaign is therefore smaller by retryDivisor, down to leastBurst bytes.
+const retryDivisor, leastBurst = 4, 2 << 10
+
+// begin prepares b for a burst to p, and returns the limit on the size of a page.
+func (b *burst) begin(now smr.Time, p *peer) (page int) {
+	b.sentAt = now
+	usual := min(firstBurst*p.link.Chunk(), p.link.Window())
+	if b.size == 0 && p.retryBurst != 0 && p.retryBurst < usual {
+		b.size, b.reduced = p.retryBurst, true
+	}
+	if b.reduced {
+		return min(p.link.Chunk(), b.size)
+	}
+	b.size = max(b.size, usual)
+	return p.link.Chunk()
+}
+
 // sendPromise sends one burst of pages, after which the candidate asks for the rest. If a burst is
 // still in flight, it sends only an empty page as a probe. Once the candidate echoes the probe, the
 // burst has either arrived or been lost.
@@ -168,8 +188,8 @@ func (m *MultiPaxos) sendPromise(now smr.Time, rd *smr.Ready) {
 		return
 	}
 	pl.due = false
-	to := m.peers[pl.to].id
-	link := &m.peers[pl.to].link
+	candidate := &m.peers[pl.to]
+	to := candidate.id
 	b := &pl.burst
 	head := message{typ: msgPromise, ballot: pl.ballot, known: m.commit}
 	b.probedAt = now
@@ -192,8 +212,7 @@ func (m *MultiPaxos) sendPromise(now smr.Time, rd *smr.Ready) {
 		return
 	}
 	pl.behind = false
-	b.size = max(b.size, min(firstBurst*link.Chunk(), link.Window()))
-	b.sentAt = now
+	page := b.begin(now, candidate)
 	for sent := 0; ; {
 		b.seq++
 		head.other = b.seq
@@ -212,8 +231,11 @@ func (m *MultiPaxos) sendPromise(now smr.Time, rd *smr.Ready) {
 		for hi < m.win.Last() && m.mustReport(pl, hi+1) {
 			hi++
 		}
-		run, next := m.win.Run(lo, hi, link.Chunk())
+		run, next := m.win.Run(lo, hi, page)
 		sent += len(run)
+		if smaller := b.size / retryDivisor; sent > smaller {
+			candidate.retryBurst = max(smaller, leastBurst)
+		}
 		b.end = b.seq
 		head.last = next - 1
 		pl.next = next
@@ -245,6 +267,7 @@ func (m *MultiPaxos) stepAccept(now smr.Time, p *peer, in *message) error {
 		}
 	}
 	m.follow(now, p.id, in)
+	p.retryBurst = 0 // Its campaign has succeeded.
 	f := &m.following
 	if len(in.entries) == 0 {
 		f.heartbeatDue = true

@@ -53,3 +53,36 @@ func TestRejectionRaisesTheNextBallot(t *testing.T) {
 		t.Errorf("after a rejection that names 9.n3 the next ballot is %v", b)
 	}
 }
+
+// The pages of a promise may be too slow for the candidate's timeout. If each of its ballots got as many, it would
+// never receive those of its current one.
+func TestPromiseShrinksAfterFailedCampaigns(t *testing.T) {
+	w := newGroup(t, smallConfig(3))
+	w.before = func(from int, f *smr.Frame) bool { return f.To != 3 && from != 2 }
+	w.lead(t, 60, 500) // n3 (core 2) receives nothing
+	n2, n3 := w.cores[1], w.cores[2]
+	sent, arrives := 0, false
+	w.before = func(from int, f *smr.Frame) bool {
+		isPromise := from == 1 && f.To == 3
+		if isPromise {
+			sent += len(f.Body)
+		}
+		return from != 0 && f.To != 1 && (arrives || !isPromise)
+	}
+	var bursts []int
+	for range 3 {
+		sent = 0
+		n3.campaign(w.now)
+		w.settle()
+		bursts = append(bursts, sent)
+	}
+	if bursts[1] > bursts[0]/2 || bursts[2] > 2*leastBurst || bursts[2] == 0 {
+		t.Errorf("the promises to three ballots began with %v bytes", bursts)
+	}
+	arrives = true
+	n3.campaign(w.now)
+	w.settle()
+	if n3.role != smr.Leader || n2.peers[2].retryBurst != 0 {
+		t.Errorf("n3 is a %v, and the limit of its next promise is %d", n3.role, n2.peers[2].retryBurst)
+	}
+}

@@ -83,6 +83,7 @@ type peer struct {
 	dismissal    roles.Ballot // the ballot to name in a pending dismissal; 0 if none
 	preVoteAsked roles.Ballot // the ballot of its pending pre-vote request; 0 if none
 	granted      bool         // our answer to that request
+	retryBurst   int          // limits the first burst of our next promise to it, in bytes; 0 if there is no limit
 }
 
 // outputs collects what the next Ready returns.
