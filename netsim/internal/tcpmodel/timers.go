@@ -9,9 +9,20 @@ const (
 	timerSlack = 2 * millisecond       // added to the timers of probes and of reordering (TCP_TIMEOUT_MIN_US)
 )
 
-// afterTicks returns when a kernel timer for the duration d fires. The duration is rounded up to whole ticks,
-// which are counted from the next one.
-func afterTicks(now, d smr.Time) smr.Time { return (now/tick + 1 + (d+tick-1)/tick) * tick }
+// Each level of the kernel's timer wheel holds timers of up to wheelSteps of its resolution, and the next level is
+// wheelFactor times as coarse. The resolution is thus 32 ms from 252 ms on, and 256 ms from about 2 s on.
+const wheelSteps, wheelFactor = 63, 8
+
+// afterTicks returns when a kernel timer for the duration d fires. The duration is rounded up to whole ticks, and
+// the timer fires at the next step of its level of the wheel.
+func afterTicks(now, d smr.Time) smr.Time {
+	d = (d + tick - 1) / tick * tick
+	resolution := tick
+	for d >= wheelSteps*resolution {
+		resolution *= wheelFactor
+	}
+	return ((now+d)/resolution + 1) * resolution
+}
 
 // roundTrip estimates the round-trip time as in RFC 6298.
 type roundTrip struct {

@@ -18,6 +18,11 @@ const (
 	maxCubed = 1_000_000
 	// Until the first loss, Linux adds a segment at least once for this many that are acknowledged.
 	slowestProbing = 20
+	// At or above its target, the window grows by a segment in this many round trips.
+	plateauRounds = 100
+	// Linux keeps its rate of growth for this long while the size stays the same. That rate is usually the slowest,
+	// because the window has just reached its target. At a round trip of 2 ms, growth thus pauses for 15 of them.
+	costLifetime = 1000 * millisecond / 32
 )
 
 // window is the congestion window. Linux counts it in segments, however small they are.
@@ -32,6 +37,10 @@ type window struct {
 	plateauAt  smr.Time // how long after the epoch that is (K)
 	reno       int      // the size that Reno would have reached (W_est)
 	renoCredit int      // like credit, for reno
+
+	// cost is how many acknowledged segments earn one more. It was computed at costAt for the size costOf.
+	cost, costOf int
+	costAt       smr.Time
 
 	// How much of the window the latest round trip has used. Only a window that is needed may grow.
 	filled  bool
@@ -68,31 +77,40 @@ func (w *window) grow(now smr.Time, delivered int, rtt smr.Time) {
 	if delivered == 0 {
 		return
 	}
+	w.renoCredit += delivered
+	if w.size != w.costOf || now-w.costAt > costLifetime {
+		w.updateCost(now, delivered, rtt)
+	}
+	w.credit = min(w.credit, w.cost) + delivered
+	w.size += w.credit / w.cost
+	w.credit %= w.cost
+}
+
+// updateCost sets the rate of growth, so that the window reaches the larger of the cubic function and Reno's size in
+// one round trip.
+func (w *window) updateCost(now smr.Time, delivered int, rtt smr.Time) {
 	if w.epoch == smr.Never {
-		w.beginEpoch(now)
+		w.beginEpoch(now, delivered)
 	}
 	// Reno's average rate needs 3(1-β)/(1+β) more segments in each round trip.
 	renoCost := w.size * (100 + beta) / (3 * (100 - beta))
-	w.renoCredit += delivered
 	w.reno += w.renoCredit / renoCost
 	w.renoCredit %= renoCost
 
 	cubic := w.plateau + cube(now+rtt-w.epoch-w.plateauAt)
-	cost := math.MaxInt32 // the number of acknowledged segments that earn one more
+	cost := plateauRounds * w.size
 	if target := max(cubic, w.reno); target > w.size {
 		cost = max(w.size/(target-w.size), 2) // The window grows by at most half in a round trip.
 	}
 	if w.peak == 0 {
 		cost = min(cost, slowestProbing)
 	}
-	w.credit = min(w.credit, cost) + delivered
-	w.size += w.credit / cost
-	w.credit %= cost
+	w.cost, w.costOf, w.costAt = cost, w.size, now
 }
 
-func (w *window) beginEpoch(now smr.Time) {
+func (w *window) beginEpoch(now smr.Time, delivered int) {
 	w.epoch, w.plateau = now, max(w.peak, w.size)
-	w.reno, w.renoCredit = w.size, 0
+	w.reno, w.renoCredit = w.size, delivered
 	milliseconds := sort.Search(maxCubed, func(t int) bool { return w.size+cube(smr.Time(t)*millisecond) >= w.plateau })
 	w.plateauAt = smr.Time(milliseconds) * millisecond
 }
