@@ -63,7 +63,8 @@ func Restart(stdin io.Reader, stdout, stderr io.Writer) (status int, err error) 
 }
 
 // privilegeAdvice is the remedy if the kernel does not let this process create or configure a namespace.
-const privilegeAdvice = "run as root, or allow unprivileged user namespaces; " +
+const privilegeAdvice = "run as root, or allow unprivileged user namespaces, on Ubuntu 24.04 and GitHub's runners with " +
+	"sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0; " +
 	"a container needs further permissions (see docs/packets.md)"
 
 // namespaceAttributes returns the ways to start a process that may configure its own network, best first. Root avoids
@@ -77,7 +78,17 @@ func namespaceAttributes() []*syscall.SysProcAttr {
 		GidMappings: []syscall.SysProcIDMap{{ContainerID: os.Getegid(), HostID: os.Getegid(), Size: 1}},
 		AmbientCaps: []uintptr{unix.CAP_NET_ADMIN, unix.CAP_NET_RAW},
 	}
+	if !administersNetwork() { // With CAP_SYS_ADMIN alone, it could create a namespace but not configure it.
+		return []*syscall.SysProcAttr{unprivileged}
+	}
 	return []*syscall.SysProcAttr{privileged, unprivileged}
+}
+
+// administersNetwork reports whether this process has CAP_NET_ADMIN; see capget(2).
+func administersNetwork() bool {
+	var sets [2]unix.CapUserData // This version has two words of 32 capabilities.
+	err := unix.Capget(&unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, &sets[0])
+	return err == nil && sets[0].Effective&(1<<unix.CAP_NET_ADMIN) != 0
 }
 
 // wait forwards signals to cmd until it exits, and returns its status as a shell does.
