@@ -78,7 +78,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, maelstro
 	},
 	{
 		Name: "rate-file", Group: "Workload", Key: "workload.rate-file",
-		Help: "open loop: replay a recorded load. The value is a CSV file of times and rates, a reply of Prometheus or " +
+		Help: "open loop: replay a recorded load. The value is a CSV file of rates or of requests, a reply of Prometheus or " +
 			"CloudWatch, or commands per second such as 'every 10s: 100 2500 300'. -d replays only a part",
 		Kind: "file", Example: "every 1s: 100 2500 300", DefaultHelp: "-",
 		Replaces: []string{"clients", "rate", "phase", "duration"},
@@ -88,7 +88,8 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, maelstro
 	},
 	{
 		Name: "rate-column", Group: "Workload", Key: "workload.rate-column",
-		Help: "the series of --rate-file to replay: its name or a unique part of it, or 'sum' to add up all series",
+		Help: "the series of --rate-file to replay: its name or a unique part of it, 'sum' to add up all series, " +
+			"or 'count-rows' if each row is one request",
 		Kind: "name|sum", Example: "sum", DefaultHelp: "-",
 		Field:  func(c *Config) any { return &c.RateColumn },
 		Needs:  needsNothing,

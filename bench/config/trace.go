@@ -155,7 +155,7 @@ func (c *Config) validateTrace() error {
 		return wrong("duration", "%s is longer than the trace of --rate-file, which lasts %s; remove this setting",
 			workload.FormatDuration(c.Duration), workload.FormatDuration(length))
 	case c.Duration > 0 && mean == 0:
-		return wrong("duration", "the first %s of the trace have no commands; use a longer time",
+		return wrong("duration", "the first %s of the trace have no commands; use a longer time, or --rate-from peak",
 			workload.FormatDuration(c.Duration))
 	case math.Abs(c.Rate-mean) > 1e-9*mean:
 		return wrong("rate", "--rate-file already defines the rate; remove one of them")

@@ -2,6 +2,7 @@ package loadtrace
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
@@ -65,7 +66,7 @@ func Select(value string, s Selection) (*Trace, *Reading, error) {
 		}
 	}
 	p := files[value].part(s)
-	if _, hasPosition := p.err.(*sheet.Error); hasPosition {
+	if _, hasPosition := errors.AsType[*sheet.Error](p.err); hasPosition {
 		return nil, nil, fmt.Errorf("%s:%w", value, p.err)
 	} else if p.err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", value, p.err)

@@ -2,10 +2,12 @@ package loadtrace
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -66,6 +68,8 @@ var spellings = map[string]string{
 	"month first":        withTimes("t", "3/4/26 11:59 PM", "3/5/26 12:00 AM", "3/5/26 12:01 AM"),
 	"day first":          withTimes("t", "03/04/2026 23:59", "04/04/2026 00:00", "04/04/2026 00:01"),
 	"Prometheus":         rangeReply(`[1773480600.781,"1500"],[1773480660.781,"0"],[1773480720.781,"2.5"]`),
+	"get-metric-data":    `{"MetricDataResults":[{"Id":"m","Timestamps":[120,60,0],"Values":[150,0,90000]}]}`,
+	"Locust":             "Timestamp,User Count,Requests/s,Total Request Count\n0,1,0,0\n60,1,9,90000\n120,1,9,90000\n180,1,9,90150",
 	"typed":              spelled + "\n",
 }
 
@@ -85,23 +89,22 @@ func TestRefusals(t *testing.T) {
 		"t,r\n0,5\n1,5\n7,5\n8,5":           "4:1: there is a gap of 5s",
 		"t,r\n0,5\n1,\n2,\n3,\n4,\n5,\n6,5": "3:1: there is a gap of 5s",
 		"minute (s),r\n0,5\n1,5":            `1:1: "minute (s)" names several units`,
-		`{"Datapoints":[{"Timestamp":0,"Sum":1},{"Timestamp":60,"Sum":1},
-{"Timestamp":600,"Sum":1},{"Timestamp":3000,"Sum":1}]}`: "2:14: there is a gap of 8m",
-		`{"Datapoints":[{"Average":1}]}`:   "1:1: the data points are neither",
-		"t,r\n0,#DIV/0!\n1,5\n2,5":         `2:3: "#DIV/0!" is not a rate`,
-		"t,r\n0,5\n1,-2":                   "3:1: the rate -2 is negative",
-		"t,r\n0,5\n1,5e9":                  "3:1: the rate 5e+09 is out of range",
-		"t,r\n0,0\n1,0":                    "2:1: all rates are 0",
-		"t,a,b\n0,1,2\n1,1,2":              `1:1: 2 series could be the rates: "a", "b"`,
-		"t,r\n0,5\n1,5\n1,6":               "4:1: the time 1 is not later than 1",
-		"t,r\n0,5\nsoon,5\n2,5":            `3:1: "soon" is not a time`,
-		"t,r\n0,5 MB/s\n1,6 MB/s":          `2:3: "5 MB/s" is not a rate`,
-		"t,r\n0,5 ms\n1,6 ms":              `2:3: "5 ms" is not a rate`,
-		"t;r\n0;1,500\n1;900":              `2:3: "1,500" is ambiguous`,
-		"hour,r\n0,5\n25,5":                "the trace lasts longer than 48h",
-		`{"error":"bad step"}`:             "1:1: the query failed",
-		`{"data":{"resultType":"vector"}}`: "1:1: this JSON is not the reply",
-		"{\n\"data\":]":                    "2:8: the JSON is not valid",
+		"t,a,b,c,d,e,f,g\n0,1,1,1,1,1,1,1\n1,2,2,2,2,2,2,2": `1:1: 7 series could be the rates: "a", "b", "c", "d", "e" and 2 more;`,
+		`{"Datapoints":[{"Average":1}]}`:                    "1:1: the data points are neither",
+		"t,r\n0,#DIV/0!\n1,5\n2,5":                          `2:3: "#DIV/0!" is not a rate`,
+		"t,r\n0,5\n1,-2":                                    "3:1: the rate -2 is negative",
+		"t,r\n0,5\n1,5e9":                                   "3:1: the rate 5e+09 is out of range",
+		"t,r\n0,0\n1,0":                                     "2:1: all rates are 0",
+		"t,a,b\n0,1,2\n1,1,2":                               `1:1: 2 series could be the rates: "a", "b"`,
+		"t,r\n0,5\n1,5\n1,6":                                "4:1: the time 1 is not later than 1",
+		"t,r\n0,5\nsoon,5\n2,5":                             `3:1: "soon" is not a time`,
+		"t,r\n0,5 MB/s\n1,6 MB/s":                           `2:3: "5 MB/s" is not a rate`,
+		"t,r\n0,5 ms\n1,6 ms":                               `2:3: "5 ms" is not a rate`,
+		"t;r\n0;1,500\n1;900":                               `2:3: "1,500" is ambiguous`,
+		"hour,r\n0,5\n25,5":                                 "the trace lasts longer than 48h",
+		`{"error":"bad step"}`:                              "1:1: the query failed",
+		`{"data":{"resultType":"vector"}}`:                  "1:1: this JSON is not the reply",
+		"{\n\"data\":]":                                     "2:8: the JSON is not valid",
 
 		rangeReply(""):                                    "1:1: the reply has no values",
 		rangeReply("[0,\"1\"],\n[15,\"+Inf\"]"):           `2:2: "+Inf" is not a rate`,
@@ -201,9 +204,22 @@ func checkParse(t *testing.T, data []byte) {
 	}
 }
 
+// exampleFiles returns the spellings and files of the formats that have none.
+func exampleFiles(t testing.TB) []string {
+	texts := slices.Sorted(maps.Values(spellings))
+	for _, name := range []string{"jmeter-samples.jtl", "k6-samples.csv", "request-rows.csv", "prometheus-idle-counters.json"} {
+		data, err := os.ReadFile("testdata/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		texts = append(texts, string(data))
+	}
+	return texts
+}
+
 func TestDamagedFiles(t *testing.T) {
 	const alphabet = "0159.,;:-e\"\n []{}#|"
-	for _, text := range spellings {
+	for _, text := range exampleFiles(t) {
 		rng := rand.New(rand.NewPCG(1, uint64(len(text))))
 		for range 100 {
 			data := []byte(text[:len(text)-rng.IntN(len(text)/2)])
@@ -216,7 +232,7 @@ func TestDamagedFiles(t *testing.T) {
 }
 
 func FuzzParseFile(f *testing.F) {
-	for _, text := range spellings {
+	for _, text := range exampleFiles(f) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(checkParse)

@@ -27,7 +27,7 @@ const (
 
 // A Selection says which part of a recorded load to replay. The zero value selects all of its only series.
 type Selection struct {
-	Column string        // the name of a series, a part of that name, or "sum"
+	Column string        // the name of a series, a part of that name, "sum" or "count-rows"
 	From   string        // an offset, a time as the file writes it, or [Peak]
 	Length time.Duration // 0 means to the end
 	Scale  float64       // multiplies the rates; 0 means 1
@@ -50,7 +50,18 @@ type recording struct {
 	parseTime func(string) (time.Time, bool) // reads a time in the manner of the file; nil for a typed trace
 	period    time.Duration                  // by which its values were divided; 0 if the file states none
 	mayCount  bool                           // its values were taken for rates, but look like counts
+	mayBeLog  bool                           // its values were taken for rates, but its rows may be requests
+	gaps      gapMeaning
 }
+
+// gapMeaning says what an interval between samples means if it is longer than the usual one.
+type gapMeaning int
+
+const (
+	gapsAreUnknown gapMeaning = iota // samples are missing
+	gapsAreIdle                      // there were no commands
+	noGaps                           // each sample has the mean rate until the next one
+)
 
 // row is a sample with the time for which it holds. A gap is one row whose sample is missing.
 type row struct {
@@ -97,12 +108,19 @@ func (r *recording) setRows(samples []sample) error {
 	}
 	r.Step = step
 	for i, length := range append(intervals(samples), step) {
-		if regular && length-step > step*3/4 {
+		switch hasGap := regular && length-step > step*3/4; {
+		case !hasGap || r.gaps == noGaps:
+			add(samples[i], length)
+		case r.gaps == gapsAreIdle:
+			add(samples[i], step)
+			add(sample{}, length-step)
+		default:
 			add(samples[i], step)
 			add(sample{missing: true, cell: samples[i+1].cell}, length-step)
-		} else {
-			add(samples[i], length)
 		}
+	}
+	if r.gaps != gapsAreUnknown { // The format leaves no doubt about the meaning of the values and the intervals.
+		return nil
 	}
 	var whole Trace
 	for i, w := range r.rows {
@@ -178,11 +196,17 @@ func (r *recording) part(s Selection) (*Trace, *Reading, error) {
 		}
 	}
 	if _, err := t.finish(); err != nil {
+		if slices.ContainsFunc(r.rows, func(w row) bool { return w.rate > 0 }) {
+			err = fmt.Errorf("%w; --rate-from %s replays the busiest part", err, Peak)
+		}
 		return nil, nil, errorAt(rows[0].cell, err)
 	}
 	reading := r.Reading
 	reading.Length = rest
 	reading.Warnings = slices.Concat(r.Warnings, r.warningsOf(rows, s))
+	if s.From == Peak {
+		reading.Warnings = append(reading.Warnings, r.higherRate(rows, s.Length)...)
+	}
 	if s.From != "" {
 		reading.Start = r.timeAt(from)
 	}
@@ -211,11 +235,28 @@ func (r *recording) warningsOf(rows []row, s Selection) (warnings []string) {
 	if r.period > time.Second && dividesBy(s.Scale, r.period) {
 		warn("the values were already converted to rates per second, and --rate-scale divides them again")
 	}
+	if r.mayBeLog {
+		warn("the values were read as rates, but their times are uneven; %s", countAdvice)
+	}
 	if r.mayCount && !dividesBy(1, r.Step) && !dividesBy(s.Scale, r.Step) {
 		warn("the values were read as rates per second, but each may count the commands of %s; "+
 			"if so, --rate-scale 1/%g gives the recorded load", workload.FormatDuration(r.Step), r.Step.Seconds())
 	}
 	return warnings
+}
+
+// higherRate returns a warning if the file has a higher rate than any of the rows of the busiest stretch. A short spike
+// has fewer commands than a long plateau, but may be the load that a cluster cannot serve.
+func (r *recording) higherRate(rows []row, length time.Duration) []string {
+	byRate := func(a, b row) int { return cmp.Compare(a.rate, b.rate) }
+	replayed, highest := slices.MaxFunc(rows, byRate), slices.MaxFunc(r.rows, byRate)
+	if highest.rate <= replayed.rate {
+		return nil
+	}
+	from := min(max(highest.from-length/2, 0), r.Length-length).Truncate(time.Millisecond)
+	return []string{fmt.Sprintf("the busiest %s reach %.6g/s before any scaling, but the file has %.6g/s at the time %s; "+
+		"--rate-from %s replays that", workload.FormatDuration(length), replayed.rate, highest.rate, r.timeAt(highest.from),
+		workload.FormatDuration(from))}
 }
 
 // start returns the offset at which a selection begins.

@@ -17,7 +17,27 @@ func TestSelections(t *testing.T) {
 		locust = "Timestamp,Type,Name,Requests/s,Failures/s\n0,GET,/a,1,0\n0,,Aggregated,3,0\n1,GET,/a,2,0\n1,,Aggregated,5,0"
 		pods   = `{"warnings":["a store is down"],"data":{"resultType":"matrix","result":[
 			{"metric":{"pod":"a"},"values":[[0,"3"],[1,"2"],[2,"1"]]},{"metric":{"pod":"b"},"values":[[1,"10"],[2,"5"]]}]}}`
+
+		everyThirdSecond = "every 1s: 1; every 2s: 0; every 1s: 1; every 2s: 0; every 1s: 1; every 2s: 0; every 1s: 1; " +
+			"every 2s: 0; every 1s: 1"
+		fiveRequests = "every 1s: 1 0 1; every 3s: 0; every 1s: 1; every 2s: 0; every 1s: 1; every 2s: 0; every 1s: 1"
+		jmeter       = "timeStamp,elapsed,label,responseMessage\n1900000001100,5,a,OK\n" +
+			"1900000001000,9,both,Number of samples in transaction : 1\n1900000000000,5,a,OK\n1900000000900,5,b,OK\n" +
+			"1900000000000,9,both,Number of samples in transaction : 2"
+		k6     = "metric_name,timestamp,metric_value\nvus,1,3\ngrpc_req_duration,1,4\ngrpc_req_duration,2,4\ngrpc_req_duration,2,5"
+		either = "t,x\n0.013,5\n0.271,6\n1.333,7\n3.904,5"
+		spike  = "t,rate\n0,15\n1,15\n2,15\n3,1\n4,1\n5,1\n6,30\n7,1"
 	)
+	locustCounts := func(counts ...int) string {
+		text := "Timestamp,User Count,Requests/s,Total Request Count"
+		for second, count := range counts {
+			text += fmt.Sprintf("\n%d,1,7,%d", second, count)
+		}
+		return text
+	}
+	named := func(name, values string) string {
+		return strings.Replace(rangeReply(values), "{}", `{"__name__":"`+name+`"}`, 1)
+	}
 	for _, c := range []struct {
 		file    string // its name in testdata, or its content
 		s       Selection
@@ -57,6 +77,53 @@ func TestSelections(t *testing.T) {
 		{pods, Selection{Column: "pod=b"}, "every 1s: 10 5", "a store is down"},
 		{pods, Selection{Column: "sum"}, "every 1s: 3 12 6", "count as 0"},
 
+		{"jmeter-samples.jtl", Selection{}, everyThirdSecond, ""},
+		{"jmeter-samples.jtl", Selection{Column: "sum"}, everyThirdSecond, ""},
+		{jmeter, Selection{}, "every 1s: 2 1", ""},
+		{jmeter, Selection{Column: "a"}, "every 1s: 1 1", ""},
+		{jmeter, Selection{Column: "both"}, "every 1s: 1 1", "the rows are transactions"},
+		{jmeter, Selection{Column: "bytes"}, "", `choose from "a", "both", "b"`},
+		{"k6-samples.csv", Selection{}, "every 1s: 2; every 4s: 0; every 1s: 1; every 4s: 0; every 1s: 1", ""},
+		{k6, Selection{}, "", `choose from "grpc_req_duration" with`},
+		{k6, Selection{Column: "grpc_req_duration"}, "every 1s: 1 2", ""},
+		{"request-rows.csv", Selection{}, fiveRequests, ""},
+		{"request-rows.csv", Selection{Column: "sum"}, fiveRequests, ""},
+		{"10:00:01.5\n10:00:00.2\n10:00:01.1", Selection{}, "every 1s: 1 2", ""},
+		{"ts,path\n7,/a\n7,/b\n8,/a", Selection{}, "every 1s: 2 1", ""},
+		{"day,clock\n2026-01-01,23:59:59\n2026-01-02,00:00:00", Selection{}, "every 1s: 1 1", ""},
+		{"ts,path\n7,/a\n7,/b", Selection{}, "", "in the same second"},
+		{either, Selection{}, "", `use --rate-column count-rows; otherwise choose the rates from "x" with`},
+		{either, Selection{Column: "count-rows"}, "every 1s: 2 1 0 1", ""},
+		{either, Selection{Column: "x", Length: time.Second / 10}, "every 100ms: 5", "count-rows"},
+		{"t,x,y\n0,1,2\n0,1,2\n1,3,4", Selection{}, "", "count-rows"},
+		{"t,x\n0,1\n0,1\n1,3", Selection{}, "", "count-rows"},
+
+		{"locust-burst.csv", Selection{From: "14s", Length: 4 * time.Second}, "every 1s: 100 2000 2000 100", ""},
+		{"locust-burst.csv", Selection{Column: "Requests/s", From: "19s", Length: 2 * time.Second}, "every 1s: 290 480", ""},
+		{"locust-repeated-second.csv", Selection{}, "every 5s: 20 22 21", ""},
+		{locustCounts(0, 50, 100, 20, 60), Selection{}, "every 1s: 50 50 20 40", ""},
+		{locustCounts(0, 0, 0, 90, 90, 90, 210), Selection{}, "every 3s: 30 40", "Locust's workers"},
+		{"prometheus-labels.json", Selection{}, "every 15s: 100.53 120.26 90.73 110.2", ""},
+		{"Time,\"{op=\"\"put\"\"}\"\n0,5\n15,4", Selection{}, "every 15s: 5 4", ""},
+		{"op,time,value\nTxn,0,5\nRange,0,1\nTxn,15,4\nRange,15,2", Selection{Column: "Txn"}, "every 15s: 5 4", ""},
+		{"prometheus-idle-counters.json", Selection{}, "", "counters that do not change"},
+		{"prometheus-idle-counters.json", Selection{Column: "sum"}, "", "counters that do not change"},
+		{named("hits_total", `[0,"700"],[5,"800"],[10,"850"]`), Selection{}, "every 5s: 20 10", ""},
+		{named("open_count", `[0,"700"],[5,"800"],[10,"650"]`), Selection{}, "every 5s: 700 800 650", "--rate-scale 1/5"},
+		{"cloudwatch-idle.json", Selection{}, "every 1m: 100 100; every 3m: 0; every 1m: 100 100", ""},
+		{`{"Datapoints":[{"Timestamp":0,"Sum":60},{"Timestamp":120,"Sum":120},{"Timestamp":300,"Sum":60}]}`, Selection{},
+			"every 1m: 1 0 2; every 2m: 0; every 1m: 1", ""},
+		{"cloudwatch-metric-data.json", Selection{}, "every 1m: 20 30 10", ""},
+		{`{"MetricDataResults":[{"Timestamps":[0,60],"Values":[1.5,2]}]}`, Selection{}, "", "the statistic Sum"},
+		{`{"MetricDataResults":[{"Timestamps":[0,60],"Values":[1]}]}`, Selection{}, "", "2 times but 1 values"},
+		{`{"MetricDataResults":[{"Timestamps":[60],"Values":[60]},{"Timestamps":[0],"Values":[120],"StatusCode":"PartialData"}]}`,
+			Selection{}, "every 1m: 2 1", "PartialData"},
+
+		{"t,rate\n0,0\n1,0\n2,9\n3,1", Selection{Length: time.Second}, "", "--rate-from peak"},
+		{spike, Selection{From: Peak, Length: 3 * time.Second}, "every 1s: 15 15 15", "has 30/s at the time 6; --rate-from 4.5s"},
+		{spike, Selection{From: "4.5s", Length: 3 * time.Second}, "every 500ms: 1; every 1s: 1 30; every 500ms: 1", ""},
+		{spike, Selection{From: Peak, Length: time.Second}, "every 1s: 30", ""},
+
 		{"one-missed-sample.csv", Selection{}, "every 1s: 100 200 150 150 120 50", "for 1s in all, first at line 5"},
 		{"one-missed-sample.csv", Selection{Length: 2 * time.Second}, "every 1s: 100 200", ""},
 		{"t,r\n0,5\n1,\n2,NaN\n3,4", Selection{}, "every 1s: 5; every 2s: 5; every 1s: 4", "the previous rate holds"},
@@ -88,6 +155,24 @@ func TestSelections(t *testing.T) {
 		}
 		if trace.String() != c.want || !strings.Contains(message, c.message) || (c.message == "" && message != "") {
 			t.Errorf("%q with %+v: got %q and %q, want %q and %q", c.file, c.s, trace, message, c.want, c.message)
+		}
+	}
+}
+
+func TestSumIsOfferedOnlyForOneUnit(t *testing.T) {
+	metrics := func(a, b string) string {
+		const format = `{"metric":{"__name__":%q,"pod":%q},"values":[[0,"3"],[1,"2"]]}`
+		return `{"data":{"resultType":"matrix","result":[` + fmt.Sprintf(format+","+format, a, "a", b, "b") + "]}}"
+	}
+	const rows = "\n0,1,2\n1,2,1"
+	for text, want := range map[string]bool{
+		"t,cart,search" + rows: true, "t,reads/s,writes/min" + rows: true, metrics("job:hits", "job:hits"): true,
+		"t,orders,replySize" + rows: false, "t,orders/s,cpu" + rows: false, "t,orders,errors" + rows: false,
+		"t,orders,Total" + rows: false, metrics("job:hits", "job:load"): false,
+	} {
+		_, err := readAll([]byte(text))
+		if err == nil || strings.Contains(err.Error(), "--rate-column sum") != want {
+			t.Errorf("%q: got the error %v; it should offer the sum: %v", text, err, want)
 		}
 	}
 }

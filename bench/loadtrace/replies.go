@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sheet"
 )
 
@@ -32,6 +33,15 @@ type reply struct {
 		Timestamp, Sum, Average json.RawMessage
 		Unit                    string
 	}
+
+	// aws cloudwatch get-metric-data
+	MetricDataResults []metricData
+}
+
+// metricData is one page of one result of get-metric-data.
+type metricData struct {
+	ID, Label, StatusCode string
+	Timestamps, Values    []json.RawMessage
 }
 
 // parseReply reads a reply of Prometheus or CloudWatch.
@@ -46,23 +56,27 @@ func parseReply(data []byte) (*contents, error) {
 	switch {
 	case r.Error != "":
 		return nil, fileStart.Errorf("the query failed: %.200q", r.Error)
-	case err != nil || (r.Data.ResultType != "matrix" && r.Datapoints == nil):
+	case err != nil || (r.Data.ResultType != "matrix" && r.Datapoints == nil && r.MetricDataResults == nil):
 		return nil, fileStart.Errorf("this JSON is not the reply of Prometheus's /api/v1/query_range " +
-			"or of aws cloudwatch get-metric-statistics; use one of them, or export CSV")
+			"or of aws cloudwatch get-metric-statistics or get-metric-data; use one of them, or export CSV")
 	}
-	c := &contents{separator: ',', unordered: r.Datapoints != nil}
+	c := &contents{separator: ',', unordered: r.Data.ResultType != "matrix"}
 	for _, warning := range r.Warnings {
 		c.warnings = append(c.warnings, fmt.Sprintf("data may be missing, because Prometheus warned: %.200q", warning))
 	}
 	for _, result := range r.Data.Result {
-		var s series
+		s := series{metric: result.Metric["__name__"]}
 		for _, name := range slices.Sorted(maps.Keys(result.Metric)) {
 			s.label += " " + name + "=" + result.Metric[name]
 		}
 		for _, pair := range result.Values {
 			position.addSample(&s, pair[0], pair[1])
 		}
+		s.isCounter = isPrometheusCounter(s.metric, s.values.cells)
 		c.series = append(c.series, s)
+	}
+	if err := c.addMetricData(r.MetricDataResults, &position); err != nil {
+		return nil, err
 	}
 	metric := series{label: r.Label}
 	for _, point := range r.Datapoints {
@@ -83,6 +97,27 @@ func parseReply(data []byte) (*contents, error) {
 		return nil, fileStart.Errorf("the reply has no values; check the metric and the time range of the query")
 	}
 	return c, nil
+}
+
+// addMetricData adds a series for each result. The reply does not name the statistic, so it must be the Sum of a count.
+func (c *contents) addMetricData(all []metricData, position *cursor) error {
+	for _, result := range lists.GroupBy(all, func(page metricData) string { return page.ID + " " + page.Label }) {
+		last := result.Values[len(result.Values)-1]
+		s := series{label: result.Key, metric: last.Label, counts: true, assumesSum: true}
+		for _, page := range result.Values {
+			if len(page.Timestamps) != len(page.Values) {
+				return fileStart.Errorf("%.80q has %d times but %d values", s.label, len(page.Timestamps), len(page.Values))
+			}
+			for i, at := range page.Timestamps {
+				position.addSample(&s, at, page.Values[i])
+			}
+		}
+		if cmp.Or(last.StatusCode, "Complete") != "Complete" {
+			c.warnings = append(c.warnings, fmt.Sprintf("data may be missing, because %.80q has the status %.40q", s.label, last.StatusCode))
+		}
+		c.series = append(c.series, s)
+	}
+	return nil
 }
 
 // cursor is a position in a file that only moves forward.

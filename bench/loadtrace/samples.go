@@ -76,6 +76,16 @@ func intervals(samples []sample) (lengths []time.Duration) {
 	return lengths
 }
 
+// commonStep returns the longest step of which all intervals between samples are multiples.
+func commonStep(samples []sample) (step time.Duration) {
+	for _, length := range intervals(samples) {
+		for length != 0 {
+			step, length = length, step%length
+		}
+	}
+	return step
+}
+
 // usualStep returns the median of the intervals between samples, and whether at least half of them are close to it.
 // Only then can a gap be told from an interval that is meant to be long.
 func usualStep(samples []sample) (step time.Duration, regular bool) {

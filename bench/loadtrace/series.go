@@ -23,6 +23,9 @@ var (
 	// Headings without a unit may still say whether their values are rates or counts.
 	rateHeading  = regexp.MustCompile(`(?i)rate|throughput|(^|[ _-])[qrt]ps`)
 	countHeading = regexp.MustCompile(`(?i)(\b|_)(` + nouns + `|total|sum|number)(\b|_)|(?-i)Count`)
+	// otherHeading matches the headings of what a log records about a request. Words may be joined, as in replySize.
+	otherHeading = regexp.MustCompile(`(?i)(size|bytes|length|tokens|latency|duration|elapsed|time|status|code|users)|` +
+		`(\b|_)(id|ms|p\d\d+)(\b|_)|%`)
 )
 
 // locustTotal is the label of the rows in which Locust adds up all requests.
@@ -31,6 +34,9 @@ const locustTotal = "Aggregated"
 // contents holds the series of a file of any format. Their cells have not been interpreted yet.
 type contents struct {
 	series    []series
+	times     column      // of all rows of a table; it has no cells in other formats
+	log       *requestLog // not nil if the format always has one row for each request
+	isLocust  bool
 	title     string // the text above the header
 	separator rune
 	unordered bool     // the format does not keep the samples in order of time
@@ -40,8 +46,31 @@ type contents struct {
 // series is a column of values with their times.
 type series struct {
 	label         string // tells it from other series with the same heading
+	metric        string // the name of what was measured, if the format has it apart from the heading
 	times, values column
-	counts        bool // the format says that each value counts the commands of one step
+	counts        bool // the format says that each value counts the commands of one step, and omits idle steps
+	assumesSum    bool // counts is only an assumption, because the format does not name its statistic
+	isCounter     bool // each value counts all commands so far
+}
+
+// subject returns the words that say what s measures. Labels do not, because their values may be any words.
+func (s series) subject() string {
+	return strings.TrimSpace(s.metric + " " + labels.ReplaceAllString(s.values.heading.Text, ""))
+}
+
+// isOtherQuantity reports whether the heading of s names something other than a load, such as a size or a status.
+func (s series) isOtherQuantity() bool {
+	return otherHeading.MatchString(s.subject()) && !s.isRequestRate()
+}
+
+// haveOneUnit reports whether the sum of all series could be a load.
+func (c *contents) haveOneUnit() bool {
+	first := c.series[0]
+	differs := func(s series) bool { return s.metric != first.metric || s.isRequestRate() != first.isRequestRate() }
+	isOfFailures := func(s series) bool { return failureHeading.MatchString(s.subject()) }
+	return !slices.ContainsFunc(c.series, func(s series) bool {
+		return differs(s) || s.isOtherQuantity() || s.isTotal() || isOfFailures(s)
+	})
 }
 
 func (s series) name() string { return strings.TrimSpace(s.label + " " + s.values.heading.Text) }
@@ -71,7 +100,7 @@ func (c *contents) choose(name string) ([]series, error) {
 		chosen = lists.Filter(c.series, func(s series) bool { return strings.Contains(s.name(), name) })
 	}
 	if chosen == nil {
-		return nil, fileStart.Errorf("--rate-column %q is not in the file, which has %s", name, listNames(c.series))
+		return nil, fileStart.Errorf("--rate-column %q is not in the file, which has %s", name, listSeries(c.series))
 	}
 	if slices.ContainsFunc(chosen, func(s series) bool { return allRequests.MatchString(s.values.heading.Text) }) {
 		chosen = lists.Filter(chosen, series.isRequestRate)
@@ -80,29 +109,50 @@ func (c *contents) choose(name string) ([]series, error) {
 		chosen = totals
 	}
 	if len(chosen) > 1 {
-		return nil, fileStart.Errorf("%d series could be the rates: %s; choose one with --rate-column NAME, "+
-			"or add them all up with --rate-column sum", len(chosen), listNames(chosen))
+		advice := "choose one with --rate-column NAME"
+		if len(chosen) == len(c.series) && c.haveOneUnit() {
+			advice += ", or add them all up with --rate-column sum"
+		}
+		return nil, fileStart.Errorf("%d series could be the rates: %s; %s", len(chosen), listSeries(chosen), advice)
+	}
+	if !strings.Contains(name, locustRate) {
+		chosen = lists.Map(chosen, c.counterFor)
 	}
 	return chosen, nil
 }
 
-func listNames(all []series) string {
-	const most = 20
-	names := lists.Map(all[:min(len(all), most)], func(s series) string { return fmt.Sprintf("%.200q", s.name()) })
+func listSeries(all []series) string { return listNames(lists.Map(all, series.name)) }
+
+// listNames quotes the first few names, and says how many others there are.
+func listNames(all []string) string {
+	const most = 5
+	text := strings.Join(lists.Map(all[:min(len(all), most)], func(name string) string { return fmt.Sprintf("%.200q", name) }), ", ")
 	if len(all) > most {
-		names = append(names, "...")
+		text += fmt.Sprintf(" and %d more", len(all)-most)
 	}
-	return strings.Join(names, ", ")
+	return text
 }
 
-// read interprets the series that name selects.
+// anyValue lets every cell decide the decimal mark of a file.
+func anyValue(_, _ string) bool { return true }
+
+// read interprets the series or the rows that name selects.
 func (c *contents) read(name string) (*recording, error) {
+	log, err := c.asLog(name)
+	if err != nil {
+		return nil, err
+	} else if log != nil {
+		return log.read(name, c.separator)
+	}
+	if lists.Count(c.series, series.isIdleCounter) == len(c.series) {
+		return nil, fileStart.Errorf("the series are counters that do not change, so they record no load; " +
+			"query a time with requests")
+	}
 	chosen, err := c.choose(name)
 	if err != nil {
 		return nil, err
 	}
 	numbers := lists.FlatMap(chosen, func(s series) []sheet.Cell { return s.values.cells })
-	anyValue := func(_, _ string) bool { return true }
 	decimal, err := sheet.DecimalMark(append(numbers, chosen[0].times.cells...), c.separator, "numbers", anyValue)
 	if err != nil {
 		return nil, err
@@ -137,8 +187,19 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 	for i, at := range times {
 		samples[i] = sample{at: at, cell: &s.times.cells[i], value: &s.values.cells[i]}
 	}
+	if c.isLocust { // It writes a further row when it stops, often in the same second.
+		slices.Reverse(samples)
+		samples = slices.CompactFunc(samples, func(a, b sample) bool { return byTime(a, b) == 0 })
+		slices.Reverse(samples)
+	}
 	if err := order(samples, c.unordered); err != nil {
+		if c.times.cells != nil && !s.isRequestRate() {
+			err = fmt.Errorf("%w; %s", err, countAdvice)
+		}
 		return nil, err
+	}
+	if s.isCounter {
+		return c.readCounter(samples, decimal, r)
 	}
 
 	heading := s.values.heading
@@ -152,8 +213,8 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 		}
 	}
 	if s.counts && len(samples) > 1 {
-		plain.period = slices.Min(intervals(samples)) // The longer ones are gaps.
-		r.Step = plain.period
+		plain.period = commonStep(samples)
+		r.Step, r.gaps = plain.period, gapsAreIdle
 	}
 	units := map[string]unit{} // Parsing one is slow, and a column has few.
 	hasPlain, allWhole := false, true
@@ -177,6 +238,9 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 		}
 		allWhole = allWhole && value == math.Trunc(value)
 	}
+	if s.assumesSum && !allWhole {
+		return nil, fileStart.Errorf("%.80q has fractions, so it is not a count of requests; export one with the statistic Sum", s.name())
+	}
 	if hasPlain && !isClear {
 		return nil, heading.Errorf("cannot tell the unit of the rates from %.80q; "+
 			"change that text to a unit such as requests/s, kops/s or requests per 5 minutes", heading.Text)
@@ -189,10 +253,11 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 	if r.Unit = cmp.Or(r.Unit, description); r.Unit != description {
 		r.Unit = "the unit of each series"
 	}
-	if hasPlain && plain.period == 0 && !rateHeading.MatchString(s.name()) {
-		step, _ := usualStep(samples)
+	if hasPlain && plain.period == 0 && !rateHeading.MatchString(s.subject()) {
+		step, regular := usualStep(samples)
+		r.mayBeLog = r.mayBeLog || (!regular && c.times.cells != nil)
 		// A mean over a minute or more is rarely a whole number.
-		r.mayCount = r.mayCount || countHeading.MatchString(s.name()) || (allWhole && step >= time.Minute)
+		r.mayCount = r.mayCount || countHeading.MatchString(s.subject()) || (allWhole && step >= time.Minute)
 	}
 	return samples, nil
 }

@@ -31,7 +31,7 @@ type column struct {
 	cells   []sheet.Cell
 }
 
-// parseTable reads a table with a column of times and columns of rates.
+// parseTable reads a table with a column of times. Its rows hold rates, or are requests.
 func parseTable(data []byte) (*contents, error) {
 	if bytes.Count(data, []byte("\n")) > maxLines {
 		return nil, fileStart.Errorf("the file has more than %s lines, which is the limit; "+
@@ -43,11 +43,16 @@ func parseTable(data []byte) (*contents, error) {
 		return nil, err
 	}
 	columns, title := dataColumns(table)
-	all := findSeries(columns)
-	if all == nil {
+	c := &contents{title: strings.TrimSpace(title), separator: table.Separator, log: logOfTool(columns)}
+	if c.log != nil {
+		return c, nil
+	}
+	c.times, c.series = findSeries(columns)
+	if c.series == nil && !c.times.isTimes() {
 		return nil, fileStart.Errorf("found no columns of times and rates; %s", tableAdvice)
 	}
-	return &contents{series: all, title: strings.TrimSpace(title), separator: table.Separator}, nil
+	c.markLocust()
+	return c, nil
 }
 
 // isValue reports whether a cell looks like a time or a rate, and not like a label.
@@ -61,6 +66,9 @@ func isValue(c sheet.Cell) bool {
 func dataColumns(table *sheet.Table) (columns []column, title string) {
 	rows := table.Rows
 	first := slices.IndexFunc(rows, func(row []sheet.Cell) bool { return lists.Count(row, isValue) >= 2 })
+	if first < 0 { // A log of requests may have nothing but times.
+		first = slices.IndexFunc(rows, func(row []sheet.Cell) bool { return slices.ContainsFunc(row, isValue) })
+	}
 	if first < 0 {
 		return nil, ""
 	}
@@ -140,27 +148,27 @@ func isFooter(row, first []sheet.Cell) bool {
 	return isSummary || !slices.ContainsFunc(row, isValue)
 }
 
-// findSeries finds the column of times, and returns a series for each column of numbers and each label.
-func findSeries(all []column) (found []series) {
+// findSeries returns the column of times, and a series for each column of numbers and each label.
+func findSeries(all []column) (times column, found []series) {
 	columns := lists.Filter(all, func(c column) bool { return slices.ContainsFunc(c.cells, isValue) })
 	if len(columns) > 2 && columns[0].numbersRows() && columns[1].heading.Text != "" {
 		columns = columns[1:]
 	}
-	if len(columns) > 2 && dateOnly.MatchString(columns[0].cells[0].Text) && columns[1].hasClocks() {
+	if len(columns) > 1 && dateOnly.MatchString(columns[0].cells[0].Text) && columns[1].hasClocks() {
 		for i, clock := range columns[1].cells {
 			columns[0].cells[i].Text += " " + clock.Text
 		}
 		columns = slices.Delete(columns, 1, 2)
 	}
 	columns = slices.DeleteFunc(columns, column.isLabel)
-	if len(columns) < 2 {
-		return nil
+	if len(columns) == 0 {
+		return column{}, nil
 	}
 	at := slices.IndexFunc(columns, column.hasDates)
 	if at < 0 {
 		at = max(0, slices.IndexFunc(columns, func(c column) bool { return timeHeading.MatchString(c.heading.Text) }))
 	}
-	times := columns[at]
+	times = columns[at]
 	numbers := slices.DeleteFunc(slices.Delete(columns, at, at+1), column.hasDates)
 	for _, group := range groupRows(times, lists.Filter(all, column.isLabel)) {
 		ownTimes := times.only(group.Values)
@@ -171,7 +179,7 @@ func findSeries(all []column) (found []series) {
 			found = append(found, series{label: group.Key, times: ownTimes, values: c.only(group.Values)})
 		}
 	}
-	return found
+	return times, found
 }
 
 // groupRows returns the rows of each series by its label. A table holds several series in one column only if its times
@@ -203,6 +211,15 @@ func (c column) only(rows []int) column {
 
 // hasDates reports whether c begins with a date, a time of day or both.
 func (c column) hasDates() bool { return c.hasClocks() || isoDate.MatchString(c.cells[0].Text) }
+
+// isTimes reports whether c shows by itself that it holds times, and not rates.
+func (c column) isTimes() bool {
+	if c.cells == nil {
+		return false
+	}
+	first, _, _ := readNumber(c.cells[0].Text, ".")
+	return c.hasDates() || timeHeading.MatchString(c.heading.Text) || first >= earliestUnix
+}
 
 // hasClocks reports whether c begins with a time of day, with or without a date.
 func (c column) hasClocks() bool { return hasClock.MatchString(c.cells[0].Text) }

@@ -1,4 +1,5 @@
-// Package loadtrace reads recorded loads: tables of times and rates, and the replies of Prometheus and CloudWatch.
+// Package loadtrace reads recorded loads: tables of times and rates, logs with one row for each request, and the
+// replies of Prometheus and CloudWatch.
 package loadtrace
 
 import (
