@@ -88,7 +88,7 @@ func (c *contents) readCounter(samples []sample, decimal string, r *recording) (
 		}
 		samples[i].rate = rise / length.Seconds()
 	}
-	r.Unit, r.gaps = "the increase of a counter per second", noGaps
+	r.Unit, r.gaps = "commands per second, from the increase of a counter", noGaps
 	return samples[:max(len(samples)-1, 0)], nil
 }
 
