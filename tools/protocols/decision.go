@@ -1,11 +1,5 @@
 package main
 
-import (
-	"slices"
-
-	"github.com/consbench/consbench/bench/support/lists"
-)
-
 // The rows that the decision table has for each deployment.
 const (
 	bestLeader    = "mean, best leader"
@@ -16,18 +10,6 @@ const (
 	leaderCrash   = "longest wait, the leader's replica crashes"
 	followerCrash = "longest wait, another replica crashes"
 )
-
-// readmeRows names the rows of the decision table that the README repeats.
-var readmeRows = []string{
-	threeRegions.rowName(bestLeader),
-	threeRegions.rowName(worstLeader),
-	fiveRegions.rowName(bestLeader),
-	fiveRegions.rowName(worstLeader),
-	fiveRegions.rowName(tailLatency),
-	fiveRegions.rowName(oneKey),
-	fiveRegions.rowName(leaderCrash),
-	fiveRegions.rowName(followerCrash),
-}
 
 // decision builds the first table of the page, and the advice that follows from it.
 func decision(l *lab) *study {
@@ -51,11 +33,4 @@ func decision(l *lab) *study {
 	notes, err := adviceText(t, recommendations)
 	l.fail("advice", err)
 	return &study{tables: []*table{t}, notes: notes}
-}
-
-// readmeTable returns the rows of the decision table that the README repeats, without their ranges.
-func readmeTable(decision *table) *table {
-	t := &table{heading: decision.heading, contenders: decision.contenders, mediansOnly: true}
-	t.rows = lists.Filter(decision.rows, func(r row) bool { return slices.Contains(readmeRows, r.name) })
-	return t
 }

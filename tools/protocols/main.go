@@ -1,7 +1,6 @@
 // Command protocols compares Raft, Multi-Paxos, Mencius and EPaxos in simulation, and writes
-// results/protocols.md with its plots. It also updates the summary in the README. Run it with
-// "make protocols". With -groups or -disk, it instead regenerates the figures of results/groups.md
-// or results/disk.md.
+// results/protocols.md with its plots. Run it with "make protocols". With -groups or -disk, it
+// instead regenerates the figures of results/groups.md or results/disk.md.
 //
 // Every figure comes from a command of the consbench binary, which the page lists.
 package main
@@ -19,7 +18,7 @@ import (
 
 func main() {
 	program := flag.String("program", "", "`path` of the consbench binary (required)")
-	root := flag.String("root", ".", "`directory` that has README.md and results/")
+	root := flag.String("root", ".", "`directory` that has results/")
 	commit := flag.String("commit", "", "`name` of the commit that the binary was built from (required)")
 	groups := flag.Bool("groups", false, "regenerate the figures of "+groupsPage+" instead")
 	disk := flag.Bool("disk", false, "regenerate the figures of "+diskPage+" instead")

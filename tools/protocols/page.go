@@ -3,7 +3,6 @@ package main
 import (
 	_ "embed"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -21,12 +20,6 @@ var introduction string
 //go:embed method.txt
 var commonMethod string
 
-// The summary stands between these lines in the README.
-const (
-	summaryStart = "<!-- make protocols writes this summary -->\n"
-	summaryEnd   = "<!-- end of the summary -->\n"
-)
-
 // fastModel is the recommended cost model with interfaces of 100 Gbit/s.
 const fastModel = "results/protocols/100gbit.json"
 
@@ -40,18 +33,14 @@ func writeFastModel() error {
 	return os.WriteFile(fastModel, append(data, '\n'), 0o644)
 }
 
-// write writes the page and its plots, and updates the README. The first study is the decision.
+// write writes the page and its plots. The first study is the decision.
 func write(studies []*study, commit string) error {
 	for _, s := range studies {
 		if err := s.writePlot("results/protocols"); err != nil {
 			return err
 		}
 	}
-	summary := "\n" + readmeTable(studies[0].tables[0]).markdown() + "\n"
-	return errors.Join(
-		atomicfile.WriteFile("results/protocols.md", []byte(page(studies, commit))),
-		replaceBetween("README.md", summaryStart, summaryEnd, summary),
-	)
+	return atomicfile.WriteFile("results/protocols.md", []byte(page(studies, commit)))
 }
 
 // replaceBetween replaces the text between two lines of a file.

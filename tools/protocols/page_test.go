@@ -108,23 +108,13 @@ func TestOnlyThreeReplicasHaveTheThriftyNote(t *testing.T) {
 	}
 }
 
-func TestReadmeHasTheSummaryOfThePage(t *testing.T) {
-	readme, err := os.ReadFile("../../README.md")
-	page, err2 := os.ReadFile("../../results/protocols.md")
-	if err := errors.Join(err, err2); err != nil {
+func TestPageHasTheCurrentTexts(t *testing.T) {
+	page, err := os.ReadFile("../../results/protocols.md")
+	if err != nil {
 		t.Fatal(err)
 	}
-	_, rest, _ := strings.Cut(string(readme), summaryStart)
-	lines, _, _ := strings.Cut(rest, summaryEnd)
 	if !strings.HasPrefix(string(page), introduction) || !strings.Contains(string(page), commonMethod) {
 		t.Error("results/protocols.md lacks introduction.txt or method.txt; run make protocols")
-	}
-	withoutRanges := regexp.MustCompile(` \(\d[^)]*\)`).ReplaceAllString(string(page), "")
-	for _, name := range readmeRows {
-		line := regexp.MustCompile(regexp.QuoteMeta("| "+name+" |") + ".*\n").FindString(lines)
-		if line == "" || !strings.Contains(withoutRanges, line) {
-			t.Errorf("the row %q of README.md is missing or differs from results/protocols.md; run make protocols", name)
-		}
 	}
 }
 

@@ -24,13 +24,12 @@ func (c contender) style() doc.Style {
 
 // table compares contenders in several situations.
 type table struct {
-	metric      string // such as "Median response time"
-	heading     string // of the column of situations
-	contenders  []contender
-	rows        []row
-	unranked    bool // no cell is bold
-	numbered    bool // each row starts with its number
-	mediansOnly bool // ranges are not shown, but still decide which cells are bold
+	metric     string // such as "Median response time"
+	heading    string // of the column of situations
+	contenders []contender
+	rows       []row
+	unranked   bool // no cell is bold
+	numbered   bool // each row starts with its number
 }
 
 // add appends rows to t.
@@ -130,9 +129,6 @@ func (t *table) markdown() string {
 		b.WriteString("| " + r.name + " |")
 		winners := t.winners(r)
 		for k, c := range r.cells {
-			if t.mediansOnly {
-				c.Min, c.Max = c.Median, c.Median
-			}
 			text := c.text(r.unit)
 			if slices.Contains(winners, k) {
 				text = "**" + text + "**"
