@@ -9,8 +9,8 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
-	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -88,11 +88,19 @@ func (r *reference) tolerance(m measure.Metric) float64 {
 		least = float64(r.config.Heartbeat)
 	case m.Kind == measure.LongestGap || m.Statistic == measure.Maximum || m.Name == restartCatchUp:
 		least = gapTolerance
-	case m.Kind == measure.ClientLatency && m.Quantile > 0.5 && mean(r.samples, "unavailable") >= finding.ShortestOutage:
+	case m.Kind == measure.ClientLatency && m.Quantile > 0.5 && r.hasOutage():
 		// It jumps when an outage affects a few more commands. The gaps of a healthy run have no such effect.
 		least = share * mean(r.samples, "unavailable")
 	}
 	return max(least, share*math.Abs(mean(r.samples, m.Name)))
+}
+
+// hasOutage reports whether the runs have an outage. A baseline has only the longest gap of each later seed.
+func (r *reference) hasOutage() bool {
+	if d := r.run.Downtime; d != nil && d.Outages > 0 {
+		return true
+	}
+	return mean(r.samples, "unavailable") > float64(outage.Ordinary(r.config, r.run))
 }
 
 // lostBatching returns the rise in a cost per command that shorter outages explain, which adds to its tolerance. The

@@ -21,9 +21,9 @@ const (
 	slight
 )
 
-// ShortestOutage is the shortest time without an acknowledgement, in nanoseconds, that counts as an
-// outage. Every healthy run has shorter gaps between its acknowledgements.
-const ShortestOutage = 20e6
+// noticeableGap is the time without an acknowledgement, in nanoseconds, below which a change of that time ranks as a
+// detail. It does not say what an outage is: the brief outage of a leadership transfer harms users very little.
+const noticeableGap = 20e6
 
 // Harm is how much a change in a metric affects users.
 type Harm struct {
@@ -44,7 +44,7 @@ func concernOf(m measure.Metric, value float64) measure.Concern {
 		return measure.MissingRun
 	case m.Name == result.FailedShare || m.Name == result.FailedAfterFault:
 		return measure.Outage
-	case m.Concern == measure.Outage && m.Unit == measure.Nanoseconds && value < ShortestOutage:
+	case m.Concern == measure.Outage && m.Unit == measure.Nanoseconds && value < noticeableGap:
 		return measure.Detail
 	}
 	return m.Concern
