@@ -148,21 +148,3 @@ func withinNoise(p *result.SweepPoint, objective []stat.Threshold, errors float6
 	}
 	return ""
 }
-
-// saveProbe keeps what the probe of the first run of a point found.
-func (r *runner) saveProbe(point string, s *result.SweepSample) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if s.Pair == 0 {
-		r.probed[point] = s.Overload
-	}
-}
-
-// earlierProbe returns the saved result of a probe, if rep is a run that a search added. A probe has neither
-// random arrivals nor faults, so these runs need none of their own.
-func (r *runner) earlierProbe(point string, rep int) (evidence string, known bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	evidence, known = r.probed[point]
-	return evidence, known && len(r.o.Objective) > 0 && rep >= r.o.Repeat
-}

@@ -33,10 +33,10 @@
 //
 // # Overload
 //
-// The package overload defines when a run is overloaded, with a margin for the noise of its arrivals.
-// The margin is wide for a run with few commands: 8% for 1,500 of them. In simulation, an extra
-// run, called a probe, decides the cases that fall within the margin. The probe has the same rate,
-// constant arrivals and no faults, so it needs no margin, and a growth of 0.5% counts as overload.
+// The package overload defines when a run is overloaded, and a sweep has no limits of its own. The
+// margin for random arrivals is wide in a run with few commands: 8% for 1,500 of them. In simulation,
+// an extra run, called a probe, follows a steady run that may hide overload within that margin. The
+// probe has the same rate, constant arrivals and no faults. The sample is overloaded if either run is.
 //
 // A replica is fully busy long before it is overloaded. Commands that arrive one at a time each
 // need their own messages, but commands that arrive while the leader is busy are batched and cost

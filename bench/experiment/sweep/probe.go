@@ -1,7 +1,8 @@
 package sweep
 
 import (
-	"time"
+	"context"
+	"fmt"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
@@ -9,43 +10,66 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// The size of a run that [overload.Probed] can judge.
-const (
-	probeCommands   = 2000    // with constant arrivals
-	poissonCommands = 200_000 // with Poisson arrivals
-	probeDuration   = 2 * time.Second
-	probeRoundTrips = 50 // multiples of the shortest response time
-)
+// A probe is an extra simulation that shows whether a rate is sustainable, if a steady run leaves that open.
 
-// settling returns how long a run like this one must be, so that neither its start nor the
-// variation of its response times looks like growth.
-func settling(run *result.Run) time.Duration {
-	if shortest := run.Latency.Response.Min; shortest != nil && run.Commands.Acknowledged > 0 {
-		return max(probeDuration, probeRoundTrips*time.Duration(*shortest))
-	}
-	return probeDuration
+// needsProbe reports whether a good run leaves open whether its rate is sustainable.
+func (r *runner) needsProbe(run *result.Run, cfg *bench.Config) bool {
+	hasOneRate := cfg.Rate > 0 && !cfg.LoadVaries()
+	isOpen := overload.Evidence(run, cfg) == "" && !overload.Decisive(run, cfg)
+	return r.virtual && hasOneRate && isOpen && (len(r.o.Objective) > 0 || overload.Suspected(run, cfg))
 }
 
-// conclusive reports whether a simulated run is long and smooth enough for [overload.Probed].
-func conclusive(run *result.Run, cfg *bench.Config) bool {
-	enough := uint64(poissonCommands)
-	if cfg.Arrival == workload.ArrivalConstant {
-		enough = probeCommands
-	}
-	return overload.Stationary(cfg) && run.Commands.Offered >= enough && time.Duration(run.Measured) >= settling(run)
-}
-
-// queued reports whether commands spent most of their time waiting, as they do near the capacity.
-func queued(run *result.Run) bool {
-	l := &run.Latency.Response
-	return l.Mean != nil && l.Min != nil && *l.Mean > 2*float64(*l.Min)
-}
-
-// probeFor returns the configuration of a conclusive run at the rate of cfg: it has constant
+// probeFor returns the configuration of a decisive run at the rate of cfg: it has constant
 // arrivals and no faults. run is a result of cfg.
-func probeFor(run *result.Run, cfg bench.Config) bench.Config {
+func (r *runner) probeFor(run *result.Run, cfg bench.Config) bench.Config {
+	asked := cfg.Duration
 	cfg.Arrival, cfg.Faults, cfg.Propose = workload.ArrivalConstant, nil, nil
-	commands := max(probeCommands/10, min(probeCommands, affordable(&cfg)))
-	cfg.Duration = roundUp(max(settling(run).Seconds(), commands/cfg.Rate), longestSimulated)
+	commands := max(overload.DecisiveCommands/10, min(overload.DecisiveCommands, affordable(&cfg)))
+	cfg.Duration = roundUp(max(overload.Settling(run).Seconds(), commands/cfg.Rate), longestSimulated)
+	if len(r.o.Objective) > 0 { // Mixed sizes and background work call for more.
+		cfg.Duration = max(cfg.Duration, min(asked, steadyLoad{&cfg, cfg.Rate}.need(r.boundAccuracy()).Duration))
+	}
 	return cfg
+}
+
+// probeOverload adds the state of a probe to s, which is the sample of run.
+func (r *runner) probeOverload(ctx context.Context, name string, s *result.SweepSample, run *result.Run, cfg *bench.Config) error {
+	if evidence, known := r.earlierProbe(name, s.Pair); known {
+		s.Overload = evidence
+		return nil
+	}
+	c := r.probeFor(run, *cfg)
+	probe, err := r.execute(ctx, name, c)
+	if err != nil {
+		return err
+	}
+	switch probe.Outcome() {
+	case result.OutcomeCorrect:
+		s.Overload = overload.Evidence(probe, &c)
+		r.saveProbe(name, s)
+	case result.OutcomeIncorrect:
+		*s = sampleOf(probe, &c, s.Pair)
+		s.Detail += fmt.Sprintf(" (in the test for overload, which runs with --arrival constant --duration %s and no faults)", workload.FormatDuration(c.Duration))
+	default:
+		s.Overload = "with constant arrivals, " + probe.Reason()
+	}
+	return nil
+}
+
+// saveProbe keeps what the probe of the first run of a point found.
+func (r *runner) saveProbe(point string, s *result.SweepSample) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if s.Pair == 0 {
+		r.probed[point] = s.Overload
+	}
+}
+
+// earlierProbe returns the saved result of a probe, if rep is a run that a search added. A probe has neither
+// random arrivals nor faults, so these runs need none of their own.
+func (r *runner) earlierProbe(point string, rep int) (evidence string, known bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	evidence, known = r.probed[point]
+	return evidence, known && len(r.o.Objective) > 0 && rep >= r.o.Repeat
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"runtime/debug"
 	"slices"
@@ -23,7 +22,6 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/lists"
-	"github.com/consbench/consbench/bench/workload"
 )
 
 // MaxRuns is the maximum number of runs in a sweep.
@@ -424,53 +422,10 @@ func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep
 	}
 	s := sampleOf(run, cfg, rep)
 	addRegional(&s.Sample, run, &r.o)
-	if s.Status == result.Good && r.virtual && cfg.Rate > 0 && !cfg.LoadVaries() {
-		err = r.settleOverload(ctx, name, &s, run, cfg)
+	if s.Status == result.Good && r.needsProbe(run, cfg) {
+		err = r.probeOverload(ctx, name, &s, run, cfg)
 	}
 	return s, run, err
-}
-
-// settleOverload decides whether the rate of a simulated run is sustainable. If the run itself
-// leaves that open, a probe decides.
-func (r *runner) settleOverload(ctx context.Context, name string, s *result.SweepSample, run *result.Run, cfg *bench.Config) error {
-	search := len(r.o.Objective) > 0
-	var sustained time.Duration // the part of the run that mixed sizes and background work call for
-	if search {
-		sustained = min(cfg.Duration, steadyLoad{cfg, cfg.Rate}.need(r.boundAccuracy()).Duration)
-	}
-	mayEndInPause := sustained > settling(run) // The backlog of a pause looks like overload.
-	switch {
-	case s.Stalled, s.Overload != "" && time.Duration(run.Measured) >= settling(run) && !mayEndInPause:
-		return nil
-	case s.Overload != "" && len(cfg.Faults) > 0: // a probe has no faults, so it cannot refute this
-		return nil
-	case conclusive(run, cfg):
-		s.Overload = overload.Probed(run)
-		return nil
-	case !search && (!overload.Stationary(cfg) || s.Overload == "" && !queued(run) && !overload.Suspected(run, cfg)):
-		return nil
-	}
-	if evidence, known := r.earlierProbe(name, s.Pair); known {
-		s.Overload = evidence
-		return nil
-	}
-	c := probeFor(run, *cfg)
-	c.Duration = max(c.Duration, sustained)
-	probe, err := r.execute(ctx, name, c)
-	if err != nil {
-		return err
-	}
-	switch probe.Outcome() {
-	case result.OutcomeCorrect:
-		s.Overload = overload.Probed(probe)
-		r.saveProbe(name, s)
-	case result.OutcomeIncorrect:
-		*s = sampleOf(probe, &c, s.Pair)
-		s.Detail += fmt.Sprintf(" (in the test for overload, which runs with --arrival constant --duration %s and no faults)", workload.FormatDuration(c.Duration))
-	default:
-		s.Overload = cmp.Or(s.Overload, "with constant arrivals, "+probe.Reason())
-	}
-	return nil
 }
 
 // execute waits for its turn and runs cfg once.

@@ -35,7 +35,7 @@ func (r *runner) shortDuration(curve int, v Value) time.Duration {
 	}
 	response := cfg.Trip() + cfg.SlowSync() + cfg.ApplyLatency + cfg.ExtraWait()
 	need := longestNeed(steadyLoad{&cfg, rate}.need(r.boundAccuracy()), needForSyncs(&cfg, r.boundAccuracy()))
-	short := max(shortestRun, probeRoundTrips*response, need.Duration)
+	short := max(shortestRun, overload.DecisiveTrips*response, need.Duration)
 	short = roundUp(max(short.Seconds(), commands/rate), longestSimulated)
 	if leastSaving*short > cfg.Duration {
 		return 0
@@ -55,7 +55,7 @@ func (r *runner) throughputBelow(curve int, v Value) (rate float64) {
 	return rate
 }
 
-// sampleBriefly is like sample for a short run, which is its own test for overload.
+// sampleBriefly is like sample for a short run, which is neither lengthened nor followed by a probe.
 func (r *runner) sampleBriefly(ctx context.Context, name string, cfg *bench.Config, rep int) (result.SweepSample, *result.Run, error) {
 	if r.o.ChooseWarmup {
 		cfg.Warmup = min(cfg.Warmup, max(cfg.Duration/warmupDivisor, cfg.TCPWarmup()))
@@ -66,9 +66,6 @@ func (r *runner) sampleBriefly(ctx context.Context, name string, cfg *bench.Conf
 	}
 	s := sampleOf(run, cfg, rep)
 	addRegional(&s.Sample, run, &r.o)
-	if s.Status == result.Good && cfg.Rate > 0 {
-		s.Overload = cmp.Or(s.Overload, overload.Probed(run))
-	}
 	return s, run, nil
 }
 

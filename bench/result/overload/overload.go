@@ -15,7 +15,7 @@
 // Counting responses is unreliable just above the capacity, because they then come in large
 // batches. The growth of the response time remains reliable. If the offered rate is L and the
 // capacity X, the response time grows by 1 - X/L seconds per second. A run is also overloaded if
-// that growth exceeds 2% by the same margin.
+// that growth exceeds 2% by the same margin. In a [Decisive] simulation, a steady growth of 0.5% is enough.
 //
 // An outage also causes a backlog. In a run with faults, the tests of the rate and of the growth therefore
 // apply to the time after the last fault began or ended and after its outage, if that is long enough for a
@@ -44,7 +44,6 @@ const (
 	KeepsUp    = 0.98  // the share of the offered rate that a run must acknowledge
 	unanswered = 0.001 // the share of commands that may get no response
 	noise      = 3     // standard deviations of Poisson arrivals that are attributed to chance
-	steady     = 0.005 // the highest growth of a run whose arrivals have no noise
 
 	responseTrips = 3                      // the round trips that a response may take without any queue
 	longestPause  = 200 * time.Millisecond // for which a busy machine may stop a healthy live run
@@ -83,7 +82,7 @@ func Judge(run *result.Run, cfg *config.Config) (state result.State, evidence st
 	case disturbed:
 		evidence = withFaults(run, cfg)
 	default:
-		evidence = cmp.Or(fallsBehind(run, cfg, 0), lost(&run.Commands))
+		evidence = cmp.Or(fallsBehind(run, cfg, 0), slightlyBehind(run, cfg), lost(&run.Commands))
 	}
 	mayHaveStalled := disturbed || evidence != "" && lostLeader(run)
 	switch stalled := stall(run, cfg); {
@@ -121,24 +120,6 @@ func externalOutages(run *result.Run, cfg *config.Config) []result.Gap {
 		return nil
 	}
 	return outage.Unscheduled(cfg, run)
-}
-
-// Probed is like [Evidence] for a stationary simulation that is so long and smooth that it needs no margin.
-func Probed(run *result.Run) string {
-	switch g, known := growth(run, 0, 1, 3); {
-	case !known: // a quarter of the run had no response at all
-		return shortfall(run.Throughput, OfferedRate(run))
-	case g > steady:
-		return shortfall((1-g)*OfferedRate(run), OfferedRate(run))
-	}
-	return lost(&run.Commands)
-}
-
-// Suspected reports whether the response time of a stationary run grew faster than its arrivals explain.
-// In a short run with long round trips, that is not yet evidence of overload.
-func Suspected(run *result.Run, cfg *config.Config) bool {
-	g, known := growth(run, 0, 1, 3)
-	return known && g > growthMargin(run, cfg, run.Measured/2)
 }
 
 // CatchingUp reports whether the backlog of an open loop was shrinking after the last fault and its outage. The
