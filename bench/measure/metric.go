@@ -112,8 +112,12 @@ func (m Metric) IsExtreme() bool { return m.Statistic == Minimum || m.Statistic 
 
 // DependsOnDuration reports whether m is a total or an extreme over the measured period.
 func (m Metric) DependsOnDuration() bool {
-	return m.Kind == CommandCount || m.Kind == FailureCount || m.Kind == LongestGap || m.IsExtreme() ||
-		m.Name == "at_risk" || m.Name == "downtime"
+	return m.IsTotal() || m.Kind == LongestGap || m.IsExtreme()
+}
+
+// IsTotal reports whether m is a sum over the measured period.
+func (m Metric) IsTotal() bool {
+	return m.Kind == CommandCount || m.Kind == FailureCount || m.Name == "at_risk" || m.Name == "downtime"
 }
 
 // IsShare reports whether m is a part of a whole, so that its limit can be written as a percentage.

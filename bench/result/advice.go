@@ -155,6 +155,8 @@ type AdvisedLoad struct {
 	Fresh      *FreshRuns  `json:"fresh,omitempty"`      // as in [SweepFound]
 	Uncertain  *Need       `json:"uncertain,omitempty"`  // as in [SweepFound]
 
+	Duration int64 `json:"duration_ns,omitempty"` // of the runs that chose Rate; 0 in older files
+
 	// Voter is set if Rate is lower than the clients' limit, because that voter did not sustain more.
 	Voter *AdvisedVoter `json:"voter,omitempty"`
 }

@@ -37,6 +37,8 @@ const (
 	NeedRounds    NeedCause = "rounds"    // the rounds in which clients get their responses
 	NeedVariation NeedCause = "variation" // a variation that was measured, whatever its cause is
 	NeedSeeds     NeedCause = "seeds"     // a difference between seeds that longer runs do not remove
+
+	NeedConfirmation NeedCause = "confirmation" // whatever kept a much longer run from confirming the result
 )
 
 // IsUnmet reports whether the throughput of a run of the given duration is uncertain. A need is an estimate that

@@ -139,6 +139,11 @@ type SweepFound struct {
 	Uncertain *Need `json:"uncertain,omitempty"`
 }
 
+// IsUnconfirmed reports whether Value missed the objective with fresh seeds or in a long run.
+func (f *SweepFound) IsUnconfirmed() bool {
+	return f.Fresh != nil && !f.Fresh.Holds || f.Uncertain != nil && f.Uncertain.Cause == NeedConfirmation
+}
+
 // FreshRuns says how the result of a search did in further runs.
 type FreshRuns struct {
 	Runs  int  `json:"runs"`

@@ -62,10 +62,10 @@ func (a *advisor) load() error {
 	}
 
 	a.Progress("measuring the maximum load")
-	curve, err := a.search(at, from, to, limit)
+	curve, long, err := a.search(at, from, to, limit)
 	if asked := sweep.Rate.Round(max(a.base.Rate, 1)); err == nil && curve.Found.Value == "" && asked.Number < from.Number {
 		from, to = asked, from // the capacity is below leastLoad
-		curve, err = a.search(at, from, to, limit)
+		curve, long, err = a.search(at, from, to, limit)
 	}
 	if err != nil {
 		return err
@@ -80,6 +80,8 @@ func (a *advisor) load() error {
 		load.Rate = v.Number
 		load.Fresh, load.Uncertain = found.Fresh, found.Uncertain
 		a.atMaxLoad = curve.PointAt(found.Value)
+		ran, _ := config.Read(a.atMaxLoad.Config) // The search wrote it.
+		load.Duration = int64(ran.Duration)
 		if found.Fresh != nil && !found.Fresh.Holds {
 			a.advice.Notes = append(a.advice.Notes, "Runs with fresh seeds did not confirm the maximum load.")
 		}
@@ -100,42 +102,44 @@ func (a *advisor) load() error {
 			"--over "+config.Quote("rate="+from.Text+".."+to.Text), "--precision "+workload.Probability(precision).String())
 	}
 	a.advice.Load = load
-	return a.limitToVoters(at, load)
+	if long.config.Rate != load.Rate || long.Run == nil { // There is no answer, or it is uncertain for lack of that run.
+		return nil
+	}
+	return a.limitToVoters(at, load, long)
 }
 
 // limitToVoters lowers the load to one that every voter sustains.
-func (a *advisor) limitToVoters(at configAt, load *result.AdvisedLoad) error {
-	rate, voter, err := a.lowerToSustained(at, sweep.Rate.Round(load.Rate))
+func (a *advisor) limitToVoters(at configAt, load *result.AdvisedLoad, long longRun) error {
+	sustained, voter, err := a.lowerToSustained(at, long)
 	if err != nil || voter == nil {
 		return err
 	}
 	// The other evidence of the search describes its higher rate.
-	*load = result.AdvisedLoad{Cost: load.Cost, Rate: rate.Number, Found: true, Limit: load.Limit, More: load.More, Voter: voter}
+	load.Fresh, load.Bottleneck, load.EndedBy = nil, nil, nil
+	load.Rate, load.Found, load.Voter = sustained.config.Rate, true, voter
 	a.atMaxLoad = nil
-	if rate.Number > 0 {
-		cfg, err := at(rate)
-		if err != nil {
-			return err
-		}
-		load.More = config.Command("run", config.RerunFlags(lengthened(cfg)))
+	if sustained.Run != nil {
+		load.More = config.Command("run", config.RerunFlags(sustained.config))
 	}
 	return nil
 }
 
-// search finds the highest sustainable rate that meets limit, as consbench sweep --find-max does.
-func (a *advisor) search(at configAt, from, to sweep.Value, limit stat.Threshold) (*result.SweepCurve, error) {
+// search finds the highest sustainable rate that meets limit, as consbench sweep --find-max does. It also returns the
+// last long run that repeated an answer.
+func (a *advisor) search(at configAt, from, to sweep.Value, limit stat.Threshold) (_ *result.SweepCurve, long longRun, _ error) {
 	base, err := at(from)
 	if err != nil {
-		return nil, err
+		return nil, long, err
 	}
 	s, err := sweep.Run(a.ctx, sweep.Options{
 		Base: base, Over: []sweep.Axis{{Setting: "rate", Kind: sweep.Rate, From: from, To: to}},
 		Curves: []sweep.Curve{{Protocol: base.Protocols[0], Config: at}},
 		Repeat: 1, Jobs: 1, Objective: []stat.Threshold{limit}, Precision: precision, EndFirst: true,
 		ChooseDuration: true, Run: a.carryOut,
+		Repeated: func(run *result.Run, cfg *bench.Config) { long = longRun{run, *cfg} },
 	})
 	if err != nil {
-		return nil, err
+		return nil, long, err
 	}
-	return &s.Curves[0], nil
+	return &s.Curves[0], long, nil
 }

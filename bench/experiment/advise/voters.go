@@ -9,13 +9,19 @@ import (
 )
 
 // The search for the maximum load watches only the clients, which the fastest quorum serves. Its runs are also too
-// short to show a slowly growing lag. So one longer run checks that every voter sustains the rate that it found.
-const (
-	sustainedCommands = 300_000 // the length of that run, within the following bounds
-	longestSustained  = 2 * time.Minute
+// short to show a slowly growing lag. So every voter must sustain the long run that repeats its answer.
 
+const (
 	leastReduction = 0.05 // of a rate that a voter does not sustain
+	// longestLowered limits the runs at lower rates, because a lossy link can take many of them.
+	longestLowered = 2 * time.Minute
 )
+
+// longRun is a run with the length that the search chose to confirm its answer.
+type longRun struct {
+	*result.Run
+	config bench.Config
+}
 
 // slowVoter is a voter that did not sustain a rate.
 type slowVoter struct {
@@ -23,26 +29,14 @@ type slowVoter struct {
 	share float64 // of that rate, which it probably sustains
 }
 
-// lengthened returns cfg with a duration that is long enough to see a lag grow.
-func lengthened(cfg bench.Config) bench.Config {
-	length := time.Duration(sustainedCommands/cfg.Rate) * time.Second
-	cfg.Duration = max(2*cfg.Duration, min(length, longestSustained))
-	return cfg
-}
-
-// slowestVoter returns nil if every voter sustains the rate of cfg.
-func (a *advisor) slowestVoter(cfg bench.Config) (slowest *slowVoter, err error) {
-	file, err := a.carryOut(a.ctx, lengthened(cfg), nil)
-	if err != nil {
-		return nil, err
-	}
-	run := &file.Runs[0]
-	if err := run.Err(); err != nil || run.Lag == nil {
-		return nil, err
+// slowestVoter returns nil if every voter sustained the rate of a run.
+func slowestVoter(run longRun) (slowest *slowVoter) {
+	if run.Lag == nil {
+		return nil
 	}
 	for _, replica := range run.Lag.Replicas {
 		voter := slowVoter{share: 1 - leastReduction}
-		voter.Node, voter.Region = replica.Node, cfg.NodeRegions()[replica.Node-1]
+		voter.Node, voter.Region = replica.Node, run.config.NodeRegions()[replica.Node-1]
 		// Close to its limit, a lossy link keeps a voter behind, although the lag rises and falls.
 		mostlyBehind := 2*replica.NotCurrent > run.Measured
 		if g := replica.Growth; g != nil {
@@ -55,25 +49,37 @@ func (a *advisor) slowestVoter(cfg bench.Config) (slowest *slowVoter, err error)
 			slowest = &voter
 		}
 	}
-	return slowest, nil
+	return slowest
 }
 
-// lowerToSustained returns the highest rate up to the given one that every voter sustains, and the voter that did not
-// sustain the next higher one. That voter is nil if the rate is unchanged. The rate is 0 if no rate is sustained.
-func (a *advisor) lowerToSustained(at configAt, rate sweep.Value) (_ sweep.Value, limiting *result.AdvisedVoter, _ error) {
-	for rate.Number >= 1 {
-		cfg, err := at(rate)
-		if err != nil {
-			return rate, nil, err
-		}
-		slow, err := a.slowestVoter(cfg)
-		if err != nil || slow == nil {
-			return rate, limiting, err
+// lowerToSustained returns a run at the highest rate up to that of the given run that every voter sustains, and the voter
+// that did not sustain the next higher one. That voter is nil if the rate is unchanged. The run is empty if no rate is
+// sustained.
+func (a *advisor) lowerToSustained(at configAt, run longRun) (_ longRun, limiting *result.AdvisedVoter, _ error) {
+	for {
+		slow := slowestVoter(run)
+		if slow == nil {
+			return run, limiting, nil
 		}
 		if limiting == nil || slow.Limit != nil || slow.Node != limiting.Node {
 			limiting = &slow.AdvisedVoter
 		}
-		rate = sweep.Rate.Round(rate.Number * slow.share)
+		rate := sweep.Rate.Round(run.config.Rate * slow.share)
+		if rate.Number < 1 {
+			return longRun{}, limiting, nil
+		}
+		cfg, err := at(rate)
+		if err != nil {
+			return run, nil, err
+		}
+		cfg.Duration = min(run.config.Duration, longestLowered)
+		file, err := a.carryOut(a.ctx, cfg, nil)
+		if err == nil {
+			err = file.Runs[0].Err()
+		}
+		if err != nil {
+			return run, nil, err
+		}
+		run = longRun{&file.Runs[0], cfg}
 	}
-	return sweep.Value{}, limiting, nil
 }

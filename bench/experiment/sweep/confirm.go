@@ -16,9 +16,6 @@ const (
 	batchBudget            = 1e6
 	fewestSeeds, mostSeeds = 3, 30
 
-	// bytesPerUnit is the payload whose replication takes about one unit of work.
-	bytesPerUnit = 256
-
 	// freshTests is the number of results that a search tests before it reports one as not confirmed.
 	freshTests = 3
 
@@ -31,10 +28,10 @@ const (
 	clearErrors = 20
 )
 
-// confirm repeats the bounds of a simulated search at full length, and then with a batch of seeds. It tests the result
-// on a batch of fresh seeds. If that misses the objective, those seeds join the others, and the search continues. It
-// returns nil if the runs are not random or no value meets the objective.
-func (r *runner) confirm(ctx context.Context, curve int, s *search) (fresh *result.FreshRuns, err error) {
+// confirmWithSeeds repeats the bounds of a simulated search at full length, and then with a batch of seeds. It tests the
+// result on a batch of fresh seeds. If that misses the objective, those seeds join the others, and the search continues.
+// It returns nil if the runs are not random or no value meets the objective.
+func (r *runner) confirmWithSeeds(ctx context.Context, curve int, s *search) (fresh *result.FreshRuns, err error) {
 	if err := r.repeatInFull(ctx, curve, s); err != nil {
 		return nil, err
 	}
@@ -42,15 +39,13 @@ func (r *runner) confirm(ctx context.Context, curve int, s *search) (fresh *resu
 	if !r.isRandom(curve, bounds.best) && !r.isRandom(curve, bounds.above) {
 		return nil, nil
 	}
-	affordable := r.affordableSeeds(curve, cmp.Or(bounds.best, bounds.above))
+	affordable := int(batchBudget / r.workAt(curve, cmp.Or(bounds.best, bounds.above)))
 	batch := max(r.o.Repeat, fewestSeeds, min(mostSeeds, affordable))
 	// A few seeds can agree by chance if there are faults, for example because none of them has a split vote.
 	mayEndEarly := affordable == 0 && r.o.Repeat == 1 && len(r.o.Base.Faults) == 0
 	for test := 1; test <= freshTests; test++ {
 		seeds := test * batch
-		s.meets = func(v Value) (bool, error) { return r.meets(ctx, curve, v, seeds) }
-		s.markStale(func(Value) bool { return true })
-		if err := s.narrow(); err != nil {
+		if err := r.narrowWith(ctx, curve, s, seeds); err != nil {
 			return nil, err
 		}
 		best := s.bounds().best
@@ -71,28 +66,34 @@ func (r *runner) confirm(ctx context.Context, curve int, s *search) (fresh *resu
 	return fresh, nil
 }
 
+// narrowWith continues a search until its bounds have the given number of seeds.
+func (r *runner) narrowWith(ctx context.Context, curve int, s *search, seeds int) error {
+	s.meets = func(v Value) (bool, error) { return r.meets(ctx, curve, v, seeds) }
+	s.markStale(func(Value) bool { return true })
+	return s.narrow()
+}
+
 // isRandom reports whether a value was tried, and its runs depend on their seed.
 func (r *runner) isRandom(curve int, v Value) bool {
 	cfg, err := config.Read(r.point(curve, v.Text).Config)
 	return err == nil && cfg.Random()
 }
 
-// affordableSeeds returns the number of seeds that the budget allows for values near v.
-func (r *runner) affordableSeeds(curve int, v Value) int {
+// workAt returns the work of one run of a value.
+func (r *runner) workAt(curve int, v Value) float64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	work := cmp.Or(r.work[r.name(curve, v)], batchBudget) // it is unknown if the first run was not good
-	return int(batchBudget / work)
+	return cmp.Or(r.work[r.name(curve, v)], batchBudget) // it is unknown if the first run was not good
 }
 
 // judgeFresh tests the objective on the last runs of a value, both together and one by one.
 func (r *runner) judgeFresh(curve int, v Value, runs int) *result.FreshRuns {
 	all := r.point(curve, v.Text)
-	cfg, _ := config.Read(all.Config) // the sweep wrote it
+	cfg := configOf(&all)
 	meet := func(samples ...result.SweepSample) bool {
 		p := newPoint(v)
 		p.Samples = samples
-		summarize(&p, &cfg)
+		summarize(&p, cfg)
 		return missed(&p, r.o.Objective) == ""
 	}
 	fresh := all.Samples[len(all.Samples)-runs:]

@@ -65,7 +65,8 @@
 // continues.
 //
 // A random simulation instead repeats its bounds with a batch of seeds, and then tests its result on
-// seeds that had no part in choosing it (see confirm.go).
+// seeds that had no part in choosing it (see confirm.go). Last, any simulation repeats its answer in
+// one much longer run, and searches again if that fails (see planner.go).
 //
 // # Capacity
 //

@@ -36,10 +36,11 @@ func (r *runner) search(ctx context.Context) error {
 		s.endFirst = r.o.EndFirst || axis.Setting == "rate" && s.to <= freeRate && !r.o.Base.RanksThroughput()
 		o, err := s.run()
 		var fresh *result.FreshRuns
+		var unconfirmed *result.Need
 		switch {
 		case err != nil:
 		case r.virtual:
-			fresh, err = r.confirm(ctx, i, s)
+			fresh, unconfirmed, err = r.confirmBound(ctx, i, s)
 			o = s.bounds()
 		case o.confirmed && o.best.Text != "":
 			fresh = r.judgeFresh(i, o.best, r.o.Repeat)
@@ -53,6 +54,9 @@ func (r *runner) search(ctx context.Context) error {
 		c.Found = &result.SweepFound{
 			Value: o.best.Text, Above: o.above.Text, Unsettled: o.unsettled, Doubts: s.doubts(), Tries: len(c.Points), Fresh: fresh,
 			Uncertain: r.unmetNeed(c.PointAt(o.best.Text)),
+		}
+		if predicted := c.Found.Uncertain; predicted == nil || unconfirmed != nil && unconfirmed.Duration > predicted.Duration {
+			c.Found.Uncertain = unconfirmed
 		}
 		switch {
 		case ctx.Err() != nil:

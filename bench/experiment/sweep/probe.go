@@ -33,20 +33,20 @@ func (r *runner) probeFor(run *result.Run, cfg bench.Config) bench.Config {
 }
 
 // probeOverload adds the state of a probe to s, which is the sample of run.
-func (r *runner) probeOverload(ctx context.Context, name string, s *result.SweepSample, run *result.Run, cfg *bench.Config) error {
-	if evidence, known := r.earlierProbe(name, s.Pair); known {
+func (r *runner) probeOverload(ctx context.Context, of subject, s *result.SweepSample, run *result.Run, cfg *bench.Config) error {
+	if evidence, known := r.earlierProbe(of.name, s.Pair); known {
 		s.Overload = evidence
 		return nil
 	}
 	c := r.probeFor(run, *cfg)
-	probe, err := r.execute(ctx, name, c)
+	probe, err := r.execute(ctx, of, c)
 	if err != nil {
 		return err
 	}
 	switch probe.Outcome() {
 	case result.OutcomeCorrect:
 		s.Overload = overload.Evidence(probe, &c)
-		r.saveProbe(name, s)
+		r.saveProbe(of.name, s)
 	case result.OutcomeIncorrect:
 		*s = sampleOf(probe, &c, s.Pair)
 		s.Detail += fmt.Sprintf(" (in the test for overload, which runs with --arrival constant --duration %s and no faults)", workload.FormatDuration(c.Duration))

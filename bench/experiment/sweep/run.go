@@ -47,8 +47,8 @@ type Options struct {
 	EndFirst  bool             // a search tries the end of the range first, because that is likely to meet the objective
 	Metrics   []measure.Metric // get verdicts in addition to the key metrics
 	// ChooseSeeds and ChooseDuration let a simulated sweep add seeds and lengthen runs, as far as its budget
-	// allows. ChooseDuration is only for runs without a schedule. A search uses it only for mixed sizes, for
-	// background work and for stalls of the disk.
+	// allows. ChooseDuration is only for runs without a schedule. A search uses it for mixed sizes, for
+	// background work, for stalls of the disk, and after an answer that a long run did not confirm.
 	ChooseSeeds, ChooseDuration bool
 	// ChooseWarmup lets --clients max set the warm-up of each point (see [SuitPeak]), and a search that of a short run.
 	ChooseWarmup bool
@@ -57,6 +57,8 @@ type Options struct {
 	// Run executes one run, as [bench.Run] does.
 	Run      func(context.Context, bench.Config, bench.Progress) (*result.File, error)
 	Progress func(Progress)
+	// Repeated, if set, receives each long run that repeats an answer of a search, with its configuration.
+	Repeated func(*result.Run, *bench.Config)
 }
 
 // Progress describes how far a sweep has got.
@@ -74,6 +76,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 	}}
 	r.pilots = map[result.SweepPlace]*pilot{}
 	r.work = map[string]float64{}
+	r.planners, r.shortest = make([]planner, len(o.Curves)), make([]time.Duration, len(o.Curves))
 	r.probed = map[string]string{}
 	r.capacities = map[string]func() (*result.Capacity, error){}
 	r.limiter = parallel.NewLimiter(r.workers())
@@ -137,6 +140,8 @@ type runner struct {
 	virtual bool
 	limiter *parallel.Limiter
 
+	planners []planner // of the search of each curve
+
 	mu   sync.Mutex // guards the fields below
 	file *result.Sweep
 	done int
@@ -151,7 +156,8 @@ type runner struct {
 	// capacities holds the search of --clients max for each point, by its name. Each searches only once.
 	capacities map[string]func() (*result.Capacity, error)
 
-	longest time.Duration // the duration of the longest run that was lengthened
+	longest  time.Duration   // the duration of the longest run that was lengthened
+	shortest []time.Duration // the least duration of the runs of each curve, once its search has begun again
 }
 
 // job is one run of a point.
@@ -317,7 +323,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		if j.short {
 			sample = r.sampleBriefly
 		}
-		s, run, err = sample(ctx, name, &cfg, rep)
+		s, run, err = sample(ctx, subject{name, &r.planners[curve]}, &cfg, j)
 	}
 	switch {
 	case errors.Is(err, bench.ErrInterrupted) || ctx.Err() != nil:
@@ -327,6 +333,9 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		if _, incorrect := errors.AsType[*IncorrectProbe](err); incorrect {
 			s.Status = result.Incorrect
 		}
+	}
+	if rep == longRep && s.Status == result.Good && r.o.Repeated != nil {
+		r.o.Repeated(run, &cfg)
 	}
 	if r.virtual {
 		compare.DropProcessWide(&s.Sample)
@@ -350,7 +359,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		if rep == 0 {
 			work, shortfalls := compare.Needs(run)
 			r.pilots[j.SweepPlace] = &pilot{cfg, work, shortfalls, compare.LoadOf(run, &cfg), s.Faults, s.Caused}
-			r.work[name] = work + float64(run.Commands.Offered)*cfg.MeanSize()/bytesPerUnit
+			r.work[name] = workOf(run, &cfg)
 		}
 	}
 	p.Samples = append(p.Samples, s)
@@ -381,19 +390,26 @@ func (r *runner) saturate(ctx context.Context, name string, cfg *bench.Config) (
 }
 
 // sample measures cfg. In a search it may lengthen cfg first, or run it again for longer.
-func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep int) (result.SweepSample, *result.Run, error) {
+func (r *runner) sample(ctx context.Context, of subject, cfg *bench.Config, j job) (result.SweepSample, *result.Run, error) {
 	if h := r.unhealthy.Load(); h != nil {
 		const detail = "not run, because an earlier run left the cluster unhealthy"
-		return result.SweepSample{Sample: result.Sample{Pair: rep, Seed: cfg.Seed, Status: result.Failed, Detail: detail, Unhealthy: h.Advice()}}, nil, nil
+		return result.SweepSample{Sample: result.Sample{Pair: j.rep, Seed: cfg.Seed, Status: result.Failed, Detail: detail, Unhealthy: h.Advice()}}, nil, nil
 	}
 	asked, stretch := cfg.Duration, stretchable(cfg, r.o.Objective)
 	if stretch && r.virtual && r.o.Over[0].Setting == "rate" {
 		cfg.Duration = preciseDuration(cfg)
 	}
 	if stretch {
-		cfg.Duration = r.sustainedDuration(cfg, cfg.Rate)
+		r.mu.Lock()
+		cfg.Duration = max(r.sustainedDuration(cfg, cfg.Rate), r.shortest[j.Curve])
+		r.mu.Unlock()
 	}
-	run, err := r.execute(ctx, name, *cfg)
+	run, err := r.execute(ctx, of, *cfg)
+	if stretch && r.virtual && err == nil && overload.Evidence(run, cfg) != "" && cfg.Duration < overload.Settling(run) {
+		// One slow command can look like growth in so short a run, and would end the search far too early.
+		cfg.Duration = min(roundUp(overload.Settling(run).Seconds(), longestSimulated), leastFactor*cfg.Duration)
+		run, err = r.execute(ctx, of, *cfg)
+	}
 	const retries = 2 // the first estimate may rest on very few samples
 	for try := 0; try < retries && stretch && err == nil && run.Err() == nil && overload.Evidence(run, cfg) == ""; try++ {
 		longer := sampledDuration(run, cfg, r.o.Objective)
@@ -407,7 +423,7 @@ func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep
 			break
 		}
 		cfg.Duration = longer
-		run, err = r.execute(ctx, name, *cfg)
+		run, err = r.execute(ctx, of, *cfg)
 	}
 	if cfg.Duration > asked {
 		r.mu.Lock()
@@ -420,17 +436,23 @@ func (r *runner) sample(ctx context.Context, name string, cfg *bench.Config, rep
 	if run.Health.Worse() {
 		r.unhealthy.Store(&run.Health)
 	}
-	s := sampleOf(run, cfg, rep)
+	s := sampleOf(run, cfg, j.rep)
 	addRegional(&s.Sample, run, &r.o)
 	if s.Status == result.Good && r.needsProbe(run, cfg) {
-		err = r.probeOverload(ctx, name, &s, run, cfg)
+		err = r.probeOverload(ctx, of, &s, run, cfg)
 	}
 	return s, run, err
 }
 
+// subject says what a run belongs to.
+type subject struct {
+	name    string // for progress reports
+	planner *planner
+}
+
 // execute waits for its turn and runs cfg once.
-func (r *runner) execute(ctx context.Context, name string, cfg bench.Config) (*result.Run, error) {
-	file, err := r.executeFile(ctx, name, cfg)
+func (r *runner) execute(ctx context.Context, of subject, cfg bench.Config) (*result.Run, error) {
+	file, err := r.executeFile(ctx, of, cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -438,14 +460,14 @@ func (r *runner) execute(ctx context.Context, name string, cfg bench.Config) (*r
 }
 
 // executeFile is like execute, but returns the whole result.
-func (r *runner) executeFile(ctx context.Context, name string, cfg bench.Config) (*result.File, error) {
+func (r *runner) executeFile(ctx context.Context, of subject, cfg bench.Config) (*result.File, error) {
 	release := r.limiter.Acquire(parallel.RunMemory(&cfg))
 	if ctx.Err() != nil {
 		release()
 		return nil, bench.ErrInterrupted
 	}
-	r.report(name)
-	file, err := r.o.Run(ctx, cfg, func(bench.Update) { r.report(name) })
+	r.report(of.name)
+	file, err := r.o.Run(ctx, cfg, func(bench.Update) { r.report(of.name) })
 	release()
 	switch {
 	case err != nil:
@@ -453,6 +475,7 @@ func (r *runner) executeFile(ctx context.Context, name string, cfg bench.Config)
 	case file == nil || len(file.Runs) == 0:
 		return nil, errors.New("the run produced no result")
 	}
+	of.planner.record(&file.Runs[0], &cfg)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.file.Environment.Go == "" {

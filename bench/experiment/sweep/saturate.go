@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -24,6 +25,10 @@ const (
 	// clientStep multiplies the clients from one probe to the next. Doubling would take twice as many probes, and
 	// its gains would be harder to distinguish from noise.
 	clientStep = 4
+	// finestStep is the factor by which the clients and the response time of the chosen probe may exceed those of the
+	// probe below. The clients alone do not show a needless queue: if they pause between commands, a few more can
+	// multiply the response time.
+	finestStep = 2
 	// leastGrowth is the gain over the best earlier probe below which a step is flat.
 	leastGrowth = 1.1
 	// Noise or a pause in the growth of batches can cause one flat step, so a second one confirms it. That is left out
@@ -77,38 +82,52 @@ type capacitySearch struct {
 	config bench.Config // of the probes, except for their clients and their length
 	probes []result.CapacityProbe
 
+	planner    planner
 	eventRates map[int]float64      // simulated events per second, by the clients of the probe
+	workRates  map[int]float64      // likewise for the work; see planner
 	shortest   time.Duration        // the least duration of a probe, once lengthenProbes has set it
 	lengthened result.CapacityProbe // the first probe of that duration, which the search need not repeat
+
+	found    *result.Capacity
+	previous [2]float64 // the throughputs of the final and of the long run in the last test that failed
 }
 
 // findCapacity searches for the clients that saturate cfg. A probe that fails only ends the search, because the run
 // that follows reports any problem that does not come from the load.
 func (r *runner) findCapacity(ctx context.Context, name string, cfg bench.Config) (*result.Capacity, error) {
 	s := &capacitySearch{runner: r, name: name, config: withoutEvents(cfg), probes: []result.CapacityProbe{}}
-	s.eventRates = map[int]float64{}
-	found := &result.Capacity{Clients: max(cfg.FewestClients(), len(cfg.Generators))}
-	saturated, err := s.climbSustained(ctx, found.Clients)
+	s.eventRates, s.workRates = map[int]float64{}, map[int]float64{}
+	s.found = &result.Capacity{Clients: max(cfg.FewestClients(), len(cfg.Generators))}
+	saturated, err := s.climbSustained(ctx, s.found.Clients)
+	if err = s.conclude(ctx, saturated, err); err == nil && len(s.probes) > 0 {
+		err = s.planFinalRun(ctx)
+	}
+	if isFatal(err) {
+		return nil, err
+	}
+	return s.found, nil
+}
+
+// conclude chooses the clients after a climb that ended with saturated and err. It returns only fatal errors.
+func (s *capacitySearch) conclude(ctx context.Context, saturated bool, err error) error {
+	s.found.AtLeast = ""
 	if !saturated {
-		found.AtLeast = err.Error()
+		s.found.AtLeast = err.Error()
 	}
 	if saturated && !isFatal(err) || errors.Is(err, errLongQueue) {
 		err = s.refine(ctx)
 	}
 	if isFatal(err) {
-		return nil, err
+		return err
 	}
-	found.Probes = s.probes
+	s.found.Probes = s.probes
 	if len(s.probes) > 0 {
-		found.Clients = s.chosen().Clients
-		if err := s.planFinalRun(ctx, found); isFatal(err) {
-			return nil, err
-		}
+		s.found.Clients = s.chosen().Clients
 	}
 	if saturated && s.best().Limit == result.ResourceGenerator {
-		found.AtLeast = "the load generator was saturated first"
+		s.found.AtLeast = "the load generator was saturated first"
 	}
-	return found, nil
+	return nil
 }
 
 // isFatal reports whether the error of a probe leaves its search without a result.
@@ -132,13 +151,16 @@ func (s *capacitySearch) climbSustained(ctx context.Context, clients int) (satur
 	if len(s.probes) == 0 || isFatal(err) {
 		return saturated, err
 	}
-	switch resume, failure := s.lengthenProbes(ctx); {
-	case failure != nil:
-		return saturated, failure
-	case resume > 0:
-		return s.climb(ctx, resume)
+	chosen := s.chosen()
+	need, longest := s.needAt(chosen, probeAccuracy, s.budget()/4) // About four probes follow.
+	if need.Duration = min(need.Duration, longest); !need.IsUnmet(time.Duration(chosen.Measured)) {
+		return saturated, err
 	}
-	return saturated, err
+	resume, err := s.lengthenProbes(ctx, need.Duration)
+	if err != nil {
+		return saturated, err
+	}
+	return s.climb(ctx, resume)
 }
 
 // climb multiplies the clients until the throughput stops growing or a probe fails, as one with more clients than
@@ -177,20 +199,38 @@ func (s *capacitySearch) maySendInStep(p result.CapacityProbe) bool {
 	return hasIdleTime && !isLate && p.Clients*cfg.Inflight < pipelineBatches*perBatch
 }
 
-// refine halves the step below the chosen probe. If the throughput falls after the best probe, the peak may lie in
-// the step above that one, so it is halved too.
+// refine halves the step below the chosen probe until it is small. If the throughput falls after the best probe, the
+// peak may lie in the step above that one, so it is halved too.
 func (s *capacitySearch) refine(ctx context.Context) error {
-	best, chosen := s.best(), s.chosen()
+	best := s.best()
 	if next := slices.Index(s.probes, best) + 1; next < len(s.probes) && !s.isClose(s.probes[next]) {
-		if _, err := s.probe(ctx, 2*best.Clients); err != nil {
+		if _, err := s.halve(ctx, best, s.probes[next]); err != nil {
 			return err
 		}
 	}
-	if chosen == s.probes[0] || !s.isClose(chosen) {
-		return nil
+	for {
+		i := slices.Index(s.probes, s.chosen())
+		if i == 0 {
+			return nil
+		}
+		below, chosen := s.probes[i-1], s.probes[i]
+		if chosen.Clients <= finestStep*below.Clients && chosen.Response <= finestStep*below.Response {
+			return nil
+		}
+		if halved, err := s.halve(ctx, below, chosen); !halved || err != nil {
+			return err
+		}
 	}
-	_, err := s.probe(ctx, chosen.Clients/2)
-	return err
+}
+
+// halve adds a probe in the middle of two others, unless their clients are too close for their throughputs to differ.
+func (s *capacitySearch) halve(ctx context.Context, low, high result.CapacityProbe) (halved bool, err error) {
+	middle := int(math.Round(math.Sqrt(float64(low.Clients) * float64(high.Clients))))
+	if middle == low.Clients || float64(low.Clients) >= (1-result.CapacityMargin(s.virtual))*float64(high.Clients) {
+		return false, nil
+	}
+	_, err = s.probe(ctx, middle)
+	return true, err
 }
 
 func (s *capacitySearch) best() result.CapacityProbe {
@@ -255,6 +295,7 @@ func (s *capacitySearch) measure(ctx context.Context, clients int, duration time
 		return p, err
 	}
 	s.eventRates[clients] = float64(run.Totals.Events) / cfg.Duration.Seconds()
+	s.workRates[clients] = workOf(run, &cfg) / cfg.Duration.Seconds()
 	p = result.CapacityProbe{
 		Clients: clients, Measured: run.Measured, Throughput: run.Throughput,
 		Response: *run.Latency.Response.Mean, Limit: run.Limit.Resource,
@@ -273,7 +314,7 @@ func (s *capacitySearch) runProbe(ctx context.Context, cfg bench.Config) (*resul
 	if len(s.probes) > 0 {
 		status += ", best so far " + workload.Count(uint64(s.best().Throughput)) + "/s"
 	}
-	file, err := s.executeFile(ctx, status, cfg)
+	file, err := s.executeFile(ctx, subject{status, &s.planner}, cfg)
 	_, lacksMemory := errors.AsType[*machine.MemoryError](err)
 	refusal, isRefused := errors.AsType[*config.FieldError](err)
 	switch {

@@ -22,9 +22,6 @@ const (
 	shortestLiveProbe = 300 * time.Millisecond
 	// A simulated probe lasts for sampleCommands, so that random delays average out, unless that takes over a second.
 	sampleCommands = 2000
-	// TCP's throughput varies with each loss. lossyTrips hold over 100 losses at 1%, which averages it to about 5%.
-	// lossyCommands limit the cost of a probe if losses are rare.
-	lossyTrips, lossyCommands = 1000, 100_000
 	// mostCommands take about ten seconds to simulate. A slow protocol does not lengthen the runs of a fast one further.
 	mostCommands = 5e6
 	// longestNamed keeps an estimated duration within the range of --duration.
@@ -45,11 +42,7 @@ func probeLength(cfg *bench.Config, p result.CapacityProbe) time.Duration {
 	if p.Throughput > 0 {
 		sampling = min(sampleCommands/p.Throughput, 1)
 	}
-	if cfg.Packets != "" && cfg.Loss > 0 {
-		sampling = max(sampling, min(lossyTrips*cfg.Trip().Seconds(), lossyCommands/max(p.Throughput, 1)))
-	}
-	commits := 2 * cfg.DatabaseSync // A shorter probe could miss the pauses of the database.
-	length := twoDigits(max(simulatedRounds*roundOf(cfg, p), sampling*float64(time.Second), float64(commits)))
+	length := twoDigits(max(simulatedRounds*roundOf(cfg, p), sampling*float64(time.Second)))
 	return min(length, longestSimulated)
 }
 

@@ -3,8 +3,10 @@ package sweep
 import (
 	"context"
 	"math"
+	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -13,13 +15,14 @@ import (
 // chance below the 10% within which a peak should hold.
 const (
 	mostDisagreement = 0.05 // between two runs
-	mostNoise        = 0.03 // the standard error of one run
+	mostNoise        = 0.04 // the standard error of the final run
 	// seedEffect is a difference between two seeds that a standard error of mostNoise rarely explains.
 	seedEffect = 0.08
 	// contending is the share of the peak from which a short probe might be the best one in a longer run.
 	contending = 0.75
-	// lengthStep multiplies the duration after a failed test, which halves the noise.
-	lengthStep = 4
+
+	// peakRuns is the usual cost of searching again, in final runs: about six probes, the final run and the long one.
+	peakRuns = 12
 )
 
 // needAt returns the duration that runs like p need, and the longest one that fits into the given work.
@@ -30,106 +33,95 @@ func (s *capacitySearch) needAt(p result.CapacityProbe, a accuracy, budget float
 	return longestNeed(load.need(a), needForSyncs(&cfg, a)), load.longestWithin(budget, s.eventRates[p.Clients])
 }
 
-// lengthenProbes discards the probes near the peak if they were too short, and makes later probes long enough. It
-// returns the clients with which the search must resume, or 0 if the probes can stay.
-func (s *capacitySearch) lengthenProbes(ctx context.Context) (resume int, err error) {
+// lengthenProbes discards the probes near the peak, and gives later probes at least the given duration. It returns the
+// clients with which the search must resume.
+func (s *capacitySearch) lengthenProbes(ctx context.Context, duration time.Duration) (resume int, err error) {
 	chosen := s.chosen()
-	need, longest := s.needAt(chosen, probeAccuracy, s.budget()/4) // About four probes follow.
-	need.Duration = min(need.Duration, longest)
-	if !need.IsUnmet(time.Duration(chosen.Measured)) {
-		return 0, nil
-	}
-	s.shortest = need.Duration
+	s.shortest, s.lengthened = duration, result.CapacityProbe{}
 	if s.lengthened, err = s.measure(ctx, chosen.Clients, probeLength(&s.config, chosen)); err != nil {
 		return 0, err
 	}
-	for i, p := range s.probes {
-		isNearPeak := p.Busy >= result.Saturation || p.Throughput > contending*s.lengthened.Throughput
-		if p == chosen || isNearPeak {
-			s.probes = s.probes[:i]
-			return p.Clients, nil
-		}
-	}
-	return 0, nil
+	first := slices.IndexFunc(s.probes, func(p result.CapacityProbe) bool {
+		return p == chosen || p.Busy >= result.Saturation || p.Throughput > contending*s.lengthened.Throughput
+	})
+	resume, s.probes = s.probes[first].Clients, slices.Clone(s.probes[:first])
+	return resume, nil
 }
 
-// planFinalRun sets the duration that the peak needs, and the part of it that the budget allows. It may
-// correct the choice of clients.
-func (s *capacitySearch) planFinalRun(ctx context.Context, found *result.Capacity) (err error) {
+// planFinalRun sets the duration that the peak needs, and the part of it that the budget allows. A simulation then
+// confirms its peak, which may change the choice of clients.
+func (s *capacitySearch) planFinalRun(ctx context.Context) error {
 	chosen := s.chosen()
 	need, longest := s.needAt(chosen, peakAccuracy, s.budget())
 	if s.virtual {
 		round := time.Duration(roundOf(&s.config, chosen))
 		need = longestNeed(need, needOf(round.Seconds()/peakAccuracy.pause, result.NeedRounds))
-		need, err = s.testSteadiness(ctx, need, longest)
 	}
-	found.Need, found.Planned = need, min(need.Duration, longest)
-	if err == nil && need.Cause == result.NeedVariation {
-		err = s.repeatContenders(ctx, min(need.Duration, longest)/lengthStep)
-		found.Clients = s.chosen().Clients
+	s.found.Need, s.found.Planned = need, min(need.Duration, longest)
+	if !s.virtual || need.IsUnmet(s.finalRun().Duration) { // The peak is already known to be uncertain.
+		return nil
+	}
+	toTry, err := s.planner.confirm(ctx, s, effort{runs: peakRuns, reserve: s.budget(), lengthens: true})
+	if err != nil { // A run that failed has confirmed nothing.
+		toTry = leastFactor * s.finalRun().Duration
+	}
+	if toTry > 0 {
+		s.found.Need = result.Need{Duration: toTry, Cause: result.NeedConfirmation}
 	}
 	return err
 }
 
-// repeatContenders measures the probes near the best one again for the given duration. If the throughput varies
-// much, luck has decided among them.
-func (s *capacitySearch) repeatContenders(ctx context.Context, duration time.Duration) error {
-	s.shortest, s.lengthened = duration, result.CapacityProbe{}
-	least := contending * s.best().Throughput
-	for i, p := range s.probes {
-		if p.Throughput < least || 2*time.Duration(p.Measured) > duration {
-			continue
-		}
-		longer, err := s.measure(ctx, p.Clients, probeLength(&s.config, p))
-		if err != nil {
-			return err
-		}
-		s.probes[i] = longer
-	}
-	return nil
+// finalRun returns the configuration of the run that follows the search, without its faults.
+func (s *capacitySearch) finalRun() bench.Config {
+	cfg := s.config
+	cfg.Clients = s.found.Clients
+	SuitPeak(&cfg, []*result.Capacity{s.found}, true, true)
+	return cfg
 }
 
-// testSteadiness finds the variation that the settings do not predict, such as that of lost messages. The chosen
-// probe must agree with a longer run of another seed. Otherwise, both seeds run for longer until they agree. It
-// returns the predicted need, or a longer one.
-func (s *capacitySearch) testSteadiness(ctx context.Context, need result.Need, longest time.Duration) (result.Need, error) {
-	chosen := s.chosen()
-	usual := finalFactor * probeLength(&s.config, chosen)
-	if need.Duration > max(usual, longest/2) { // The test would double a wait that is already long.
-		return need, nil
+func (s *capacitySearch) answer() (time.Duration, float64) {
+	duration := s.finalRun().Duration
+	return duration, s.workRates[s.found.Clients] * duration.Seconds()
+}
+
+// holdsFor compares the final run with a long run of another seed. They must not agree only by chance.
+func (s *capacitySearch) holdsFor(ctx context.Context, duration time.Duration) (bool, error) {
+	cfg := s.finalRun()
+	final, err := s.runProbe(ctx, cfg)
+	if err != nil {
+		return false, err
 	}
-	cfg := s.config
-	cfg.Clients, cfg.Duration = chosen.Clients, max(usual, need.Duration)
-	cfg.Warmup = max(usual/warmupDivisor, cfg.TCPWarmup())
-	for shorter := chosen.Throughput; ; {
-		longer := needOf(lengthStep*cfg.Duration.Seconds(), result.NeedVariation)
-		reseeded := cfg
-		reseeded.Seed++
-		other, err := s.runProbe(ctx, reseeded)
-		if err != nil {
-			return longer, err
-		}
-		isSmooth := throughputNoise(other) <= mostNoise
-		if isSmooth && disagreement(other.Throughput, shorter) <= mostDisagreement {
-			return need, nil
-		}
-		own, err := s.runProbe(ctx, cfg)
-		if err != nil {
-			return longer, err
-		}
-		isSmooth = isSmooth && throughputNoise(own) <= mostNoise
-		isSettled := isSmooth && disagreement(own.Throughput, shorter) <= mostDisagreement
-		betweenSeeds := disagreement(own.Throughput, other.Throughput)
-		switch {
-		case isSettled && betweenSeeds > seedEffect && need.Cause == result.NeedVariation:
-			return result.Need{Duration: cfg.Duration, Cause: result.NeedSeeds}, nil
-		case isSmooth && betweenSeeds <= mostDisagreement && (isSettled || s.shortest > 0):
-			return need, nil // A probe that had to be lengthened is too coarse to show a trend.
-		case longer.Duration > longest:
-			return longer, nil
-		}
-		need, cfg.Duration, shorter = longer, longer.Duration, own.Throughput
+	factor := float64(duration) / float64(cfg.Duration)
+	cfg.Seed, cfg.Duration = cfg.Seed+1, duration
+	long, err := s.runProbe(ctx, cfg)
+	if err != nil {
+		return false, err
 	}
+	isSmooth := throughputNoise(long)*math.Sqrt(factor) <= mostNoise
+	difference := disagreement(final.Throughput, long.Throughput)
+	if isSmooth && difference <= mostDisagreement {
+		return true, nil
+	}
+	change := max(disagreement(final.Throughput, s.previous[0]), disagreement(long.Throughput, s.previous[1]))
+	s.previous = [2]float64{final.Throughput, long.Throughput}
+	isSettled := isSmooth && change <= mostDisagreement/2 // Longer runs have changed neither seed.
+	if isSettled && difference > seedEffect {
+		s.found.Need.Cause = result.NeedSeeds
+	}
+	return isSettled, nil
+}
+
+func (s *capacitySearch) searchAgain(ctx context.Context, duration time.Duration) error {
+	s.found.Need, s.found.Planned = result.Need{Duration: duration, Cause: result.NeedVariation}, duration
+	resume, err := s.lengthenProbes(ctx, twoDigits(float64(duration/finalFactor)))
+	if err != nil {
+		return err
+	}
+	saturated, err := s.climb(ctx, resume)
+	if len(s.probes) == 0 {
+		return err
+	}
+	return s.conclude(ctx, saturated, err)
 }
 
 // disagreement returns the share by which the higher of two throughputs exceeds the lower one.

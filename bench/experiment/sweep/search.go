@@ -17,6 +17,8 @@ const (
 	// beyond is how far above its upper bound a search looks once more, for
 	// something that does well there.
 	beyond = 1.25
+	// thinning is the growth of the steps down from a refuted value. Each step costs a long run.
+	thinning = 3
 )
 
 // search looks for the highest value of an axis at which an objective is met.
@@ -42,6 +44,7 @@ type try struct {
 	v                   Value
 	met, low, transient bool
 	stale               bool // it has fewer or shorter runs than a bound needs
+	refuted             bool // it missed the objective in a long run, which more short runs must not outvote
 }
 
 // outcome is what a search came to.
@@ -171,7 +174,28 @@ func (s *search) widen() error {
 // markStale selects the values that need more or longer runs. narrow tries them again only if they are a bound.
 func (s *search) markStale(isStale func(Value) bool) {
 	for i := range s.tried {
-		s.tried[i].stale = isStale(s.tried[i].v)
+		s.tried[i].stale = !s.tried[i].refuted && isStale(s.tried[i].v)
+	}
+}
+
+// refute records that a value has missed the objective after all.
+func (s *search) refute(v Value) {
+	i := slices.IndexFunc(s.tried, func(t try) bool { return t.v == v })
+	s.tried[i] = try{v: v, refuted: true}
+}
+
+// thinOut forgets values below the upper bound until each lies at least thinning times as far from it as the next one.
+// If they all have to be tried again, the search then moves down in growing steps.
+func (s *search) thinOut() {
+	above, least := s.bounds().above.Number, 0.0
+	for i := len(s.tried) - 1; i > 0; i-- {
+		switch distance := above - s.tried[i].v.Number; {
+		case distance <= 0:
+		case distance < least && s.tried[i].v.Number > above/2: // Lower ones come from doubling.
+			s.tried = slices.Delete(s.tried, i, i+1)
+		default:
+			least = thinning * distance
+		}
 	}
 }
 

@@ -56,15 +56,15 @@ func (r *runner) throughputBelow(curve int, v Value) (rate float64) {
 }
 
 // sampleBriefly is like sample for a short run, which is neither lengthened nor followed by a probe.
-func (r *runner) sampleBriefly(ctx context.Context, name string, cfg *bench.Config, rep int) (result.SweepSample, *result.Run, error) {
+func (r *runner) sampleBriefly(ctx context.Context, of subject, cfg *bench.Config, j job) (result.SweepSample, *result.Run, error) {
 	if r.o.ChooseWarmup {
 		cfg.Warmup = min(cfg.Warmup, max(cfg.Duration/warmupDivisor, cfg.TCPWarmup()))
 	}
-	run, err := r.execute(ctx, name, *cfg)
+	run, err := r.execute(ctx, of, *cfg)
 	if err != nil {
 		return result.SweepSample{}, nil, err
 	}
-	s := sampleOf(run, cfg, rep)
+	s := sampleOf(run, cfg, j.rep)
 	addRegional(&s.Sample, run, &r.o)
 	return s, run, nil
 }

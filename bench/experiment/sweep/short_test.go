@@ -13,12 +13,14 @@ import (
 )
 
 // searchModel searches a model in which the p99 of a run is 1ms up to its limit, and 11ms above it. It also returns
-// the number of commands in all runs.
+// the number of commands in all runs, except for the long ones that repeat an answer.
 func searchModel(ctx context.Context, t *testing.T, limit func(*bench.Config) float64) (_ *result.SweepCurve, commands float64) {
 	o := rateSearch(t, "1k..2M", "p99<10ms", func(*bench.Config) {})
 	o.ChooseWarmup = true
 	o.Run = func(_ context.Context, cfg bench.Config, _ bench.Progress) (*result.File, error) {
-		commands += cfg.Rate * (cfg.Warmup + cfg.Duration).Seconds()
+		if cfg.Duration <= o.Base.Duration {
+			commands += cfg.Rate * (cfg.Warmup + cfg.Duration).Seconds()
+		}
 		f, p99 := fake(1e9, &cfg), time.Millisecond
 		if cfg.Rate > limit(&cfg) {
 			p99 = 11 * time.Millisecond

@@ -217,8 +217,8 @@ func (r *runner) unmetNeed(p *result.SweepPoint) *result.Need {
 	if p == nil || p.Good == 0 {
 		return nil
 	}
-	cfg, _ := config.Read(p.Config) // The sweep wrote it.
-	need := steadyLoad{&cfg, cmp.Or(cfg.Rate, p.Values["throughput"].Median)}.need(r.boundAccuracy())
+	cfg := configOf(p)
+	need := steadyLoad{cfg, cmp.Or(cfg.Rate, p.Values["throughput"].Median)}.need(r.boundAccuracy())
 	if cfg.LoadVaries() || !need.IsUnmet(cfg.Duration) {
 		return nil
 	}

@@ -74,14 +74,16 @@ func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 		}
 		text := fmt.Sprintf("%s meets %s at %s %s, but not at %s.", name, objective, axis, p.Value, found.Above)
 		switch {
-		case found.Fresh != nil && !found.Fresh.Holds:
+		case found.IsUnconfirmed():
 			text = fmt.Sprintf("Further runs did not confirm that %s meets %s at %s %s.", name, objective, axis, p.Value)
+		case found.Uncertain != nil:
+			text = fmt.Sprintf("%s meets %s at %s %s in runs that may be too short (uncertain).", name, objective, axis, p.Value)
 		case found.Above == "":
 			text = fmt.Sprintf("%s meets %s at the end of the range, so no limit was found.", name, objective)
 		case found.Fresh != nil:
 			text = fmt.Sprintf("%s meets %s up to %s %s.", name, objective, axis, p.Value)
 		}
-		if fresh := found.Fresh; fresh != nil {
+		if fresh := found.Fresh; fresh != nil && found.Uncertain == nil { // Runs that are too short say little.
 			text += fmt.Sprintf(" The objective held there in %d of %s with fresh seeds.", fresh.Met, doc.Plural(fresh.Runs, "run"))
 		}
 		return text

@@ -194,7 +194,7 @@ func (s plotter) markAnswers(f *doc.Figure, x position) {
 			continue
 		}
 		span := doc.Span{Name: "met up to " + c.Found.Value}
-		if fresh := c.Found.Fresh; c.Found.Unfinished != "" || fresh != nil && !fresh.Holds {
+		if c.Found.Unfinished != "" || c.Found.IsUnconfirmed() {
 			span.Name += " (not confirmed)"
 		} else if c.Found.Above == "" {
 			span.Name += " (the end of the range)"

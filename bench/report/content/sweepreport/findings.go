@@ -184,8 +184,10 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 	if !s.Exact {
 		parts = append(parts, fmt.Sprintf("each bound is based on at least %s", doc.Plural(f.Confirmed, "run")))
 	}
-	if f.Fresh != nil && !f.Fresh.Holds {
+	if f.IsUnconfirmed() {
 		color = doc.Doubt
+	}
+	if f.Fresh != nil && !f.Fresh.Holds {
 		parts = append(parts, "runs with fresh seeds did not confirm this; increase --repeat or --duration")
 	}
 	if f.Unsettled {

@@ -45,8 +45,11 @@ var needCauses = map[result.NeedCause]string{
 // WhyUncertain returns a clause that says why a throughput is uncertain, and which flags measure it better.
 func WhyUncertain(need result.Need) string {
 	flag := doc.Keep("-d " + workload.FormatDuration(need.Duration))
-	if need.Cause == result.NeedSeeds {
+	switch need.Cause {
+	case result.NeedSeeds:
 		return "it depends on the seed; try several seeds with " + flag
+	case result.NeedConfirmation:
+		return "a much longer run did not confirm it; use " + flag
 	}
 	return "the measurement was too short" + needCauses[need.Cause] + "; use " + flag
 }

@@ -1,0 +1,100 @@
+package sweep
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// No rule can foresee every slow process, such as the collapse of TCP after a few close losses. A simulated search
+// therefore repeats its answer in one much longer run, and searches again with longer runs if that fails.
+const (
+	// The long run takes confirmShare of the work so far, so that it does not double the cost of a search. Within
+	// these factors, it is therefore longest where a search needed many seeds or steps.
+	confirmShare            = 0.8
+	leastFactor, mostFactor = 3, 50
+
+	// suggestedFactor limits the duration to try, because the user then waits for a whole search of such runs.
+	suggestedFactor = 10
+
+	// mostCost limits the planned work to a multiple of that until the first answer. It leaves some room below four,
+	// because the work of searching again is an estimate.
+	mostCost = 3.5
+	// leastLengthening is the smallest factor by which longer runs are worth another search.
+	leastLengthening = 2
+
+	// bytesPerUnit is the payload whose replication takes about one unit of work.
+	bytesPerUnit = 256
+)
+
+// planner decides how long the runs of one search must be. It counts work in units of about a microsecond. Unlike
+// a time limit, that gives the same result on every machine.
+type planner struct {
+	spent atomic.Int64
+}
+
+// workOf returns the work of a run of cfg.
+func workOf(run *result.Run, cfg *bench.Config) float64 {
+	work, _ := compare.Needs(run)
+	return work + float64(run.Commands.Offered)*cfg.MeanSize()/bytesPerUnit
+}
+
+// record adds a run to the work of the search.
+func (p *planner) record(run *result.Run, cfg *bench.Config) {
+	p.spent.Add(int64(workOf(run, cfg)))
+}
+
+// confirmable is a simulated search that has ended.
+type confirmable interface {
+	// answer describes one of the runs on which the answer rests. Its duration is 0 if there is nothing to confirm.
+	answer() (duration time.Duration, work float64)
+	// holdsFor repeats the answer for the given duration with a fresh seed.
+	holdsFor(context.Context, time.Duration) (bool, error)
+	// searchAgain replaces an answer that did not hold, with runs of the given duration.
+	searchAgain(context.Context, time.Duration) error
+}
+
+// effort says how a search may continue after an answer that did not hold.
+type effort struct {
+	runs      float64 // the cost of searching again and of confirming that, in runs of the answer
+	reserve   float64 // the work that it may take in all, however cheap the first answer was
+	lengthens bool    // its runs may become longer
+	// retries lets it continue once without longer runs. An answer close to the limit can fail by chance.
+	retries bool
+}
+
+// confirm tests the answers of s until one holds or the work runs out. In that case, it returns a duration to try, and
+// otherwise 0.
+func (p *planner) confirm(ctx context.Context, s confirmable, e effort) (time.Duration, error) {
+	limit := max(mostCost*float64(p.spent.Load()), e.reserve)
+	var long time.Duration
+	for mayRetry := e.retries; ; mayRetry = false {
+		duration, perRun := s.answer()
+		if duration == 0 {
+			return 0, nil
+		}
+		times := func(factor float64) time.Duration { return twoDigits(factor * float64(duration)) }
+
+		spent := float64(p.spent.Load())
+		affordable := min(confirmShare*spent, limit-spent) / perRun
+		long = max(long, times(max(leastFactor, min(affordable, mostFactor))))
+		if holds, err := s.holdsFor(ctx, long); holds || err != nil {
+			return 0, err
+		}
+
+		lengthening := (limit - float64(p.spent.Load())) / (e.runs * perRun)
+		switch {
+		case e.lengthens && lengthening >= leastLengthening && duration < longestSimulated:
+			duration = min(times(lengthening), long, longestSimulated)
+		case !mayRetry:
+			return min(long, times(suggestedFactor)), nil
+		}
+		if err := s.searchAgain(ctx, duration); err != nil {
+			return 0, err
+		}
+	}
+}

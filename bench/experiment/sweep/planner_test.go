@@ -1,0 +1,176 @@
+package sweep_test
+
+import (
+	"context"
+	"math"
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/experiment/sweep"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// slowModel fakes runs whose p99 is 1ms up to the rate that limit returns, and 11ms above it.
+type slowModel struct {
+	limit func(seconds float64) float64
+
+	work, untilAnswer float64 // of all runs, and of those before the first long one
+	longRuns          int
+}
+
+func (m *slowModel) search(t *testing.T, objective string, change func(*sweep.Options)) (*result.SweepCurve, error) {
+	o := rateSearch(t, "100..20k", objective, func(c *bench.Config) {
+		c.Cost, c.Arrival, c.Jitter = "example", "constant", time.Microsecond
+	})
+	o.ChooseDuration = true
+	o.Repeated = func(*result.Run, *bench.Config) { m.longRuns++ }
+	o.Run = func(_ context.Context, cfg bench.Config, _ bench.Progress) (*result.File, error) {
+		f, p99 := fake(1e9, &cfg), time.Millisecond
+		if cfg.Rate > m.limit(cfg.Duration.Seconds()) {
+			p99 = 11 * time.Millisecond
+		}
+		run := &f.Runs[0]
+		run.Latency.Response.P99, run.Downtime = new(int64(p99)), &result.Downtime{}
+		run.Totals.Events = uint64(cfg.Rate * cfg.Duration.Seconds())
+		if isLong := cfg.Seed >= o.Base.Seed+sweep.MaxRuns; isLong && m.untilAnswer == 0 {
+			m.untilAnswer = m.work
+		}
+		work, _ := compare.Needs(run)
+		m.work += work
+		return f, nil
+	}
+	change(&o)
+	s, err := sweep.Run(t.Context(), o)
+	return &s.Curves[0], err
+}
+
+func TestSearchConfirmsItsAnswer(t *testing.T) {
+	after := func(onset, then float64) func(float64) float64 {
+		return func(seconds float64) float64 {
+			if seconds > onset {
+				return then
+			}
+			return 9000
+		}
+	}
+	for name, c := range map[string]struct {
+		limit         func(float64) float64
+		fixedDuration bool
+		want          float64 // 0 if the answer must be uncertain
+		mostCost      float64
+	}{
+		"steady":             {after(0, 9000), false, 9000, 2},
+		"slow process":       {after(8, 6000), false, 6000, 4},
+		"slightly too high":  {after(8, 8800), true, 8800, 4},
+		"fixed duration":     {after(8, 6000), true, 0, 4},
+		"never long enough":  {func(seconds float64) float64 { return 9000 * math.Sqrt(5/seconds) }, false, 0, 4},
+		"nothing holds long": {after(8, 0), false, -1, 4},
+	} {
+		m := slowModel{limit: c.limit}
+		curve, err := m.search(t, "p99<10ms", func(o *sweep.Options) { o.ChooseDuration = !c.fixedDuration })
+		if err != nil {
+			t.Fatal(err)
+		}
+		switch found := curve.Found; {
+		case c.want < 0:
+			if found.Value != "" {
+				t.Errorf("%s: found %+v, want nothing", name, found)
+			}
+		case c.want == 0:
+			ran, _ := config.Read(curve.PointAt(found.Value).Config)
+			if !found.IsUnconfirmed() || found.Uncertain.Duration < 3*ran.Duration {
+				t.Errorf("%s: found %+v, want a longer duration to try", name, found)
+			}
+		default:
+			got := number(t, curve, found.Value)
+			if got > c.want || got < c.want/1.02 || found.Uncertain != nil || found.Doubts != "" {
+				t.Errorf("%s: found %+v, want %g/s within 2%%", name, found, c.want)
+			}
+		}
+		if cost := m.work / m.untilAnswer; cost > c.mostCost {
+			t.Errorf("%s: the search cost %.1f times as much as its first answer, want at most %g", name, cost, c.mostCost)
+		}
+	}
+}
+
+func TestLongRunOnlyForTheSameQuestion(t *testing.T) {
+	for name, c := range map[string]struct {
+		objective string
+		change    func(*sweep.Options)
+		want      int
+	}{
+		"percentile": {"p99<10ms", func(*sweep.Options) {}, 1},
+		"count":      {"late<=10", func(*sweep.Options) {}, 0},
+		"sum":        {"downtime<=1s", func(*sweep.Options) {}, 0},
+		"live":       {"p99<10ms", func(o *sweep.Options) { o.Base.Network = bench.NetworkTCP }, 0},
+	} {
+		m := slowModel{limit: func(float64) float64 { return 9000 }}
+		curve, err := m.search(t, c.objective, c.change)
+		if err != nil || curve.Found.Value == "" || m.longRuns != c.want {
+			t.Errorf("%s: found %+v with %d long runs, want %d; error: %v", name, curve.Found, m.longRuns, c.want, err)
+		}
+	}
+}
+
+func TestBadLongRun(t *testing.T) {
+	search := func(spoil func(*result.Run)) (*result.SweepCurve, error) {
+		m := slowModel{limit: func(float64) float64 { return 9000 }}
+		return m.search(t, "p99<10ms", func(o *sweep.Options) {
+			model := o.Run
+			o.Run = func(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
+				f, err := model(ctx, cfg, p)
+				if m.untilAnswer > 0 {
+					spoil(&f.Runs[0])
+				}
+				return f, err
+			}
+		})
+	}
+	curve, err := search(func(r *result.Run) { r.Verdict = result.Verdict{Checks: []result.Check{{Name: "logs agree"}}} })
+	if err == nil || curve.PointAt(curve.Found.Above).Incorrect != 1 {
+		t.Errorf("an incorrect run gave %+v and the error %v", curve.Found, err)
+	}
+	curve, err = search(func(r *result.Run) { r.Aborted = "the disk is full" })
+	if err != nil || !curve.Found.IsUnconfirmed() {
+		t.Errorf("an aborted run gave %+v and the error %v", curve.Found, err)
+	}
+}
+
+// TestPeakIsConfirmed searches fake simulations whose 64 clients get a throughput that depends on the run.
+func TestPeakIsConfirmed(t *testing.T) {
+	for name, c := range map[string]struct {
+		peak  func(seconds float64, seed uint64) float64
+		cause result.NeedCause // of the mark, if there must be one
+		want  float64
+	}{
+		"steady":       {func(float64, uint64) float64 { return 1e4 }, "", 1e4},
+		"fast start":   {func(seconds float64, _ uint64) float64 { return 1e4 + 3e3/max(seconds, 0.5) }, "", 1e4},
+		"never steady": {func(seconds float64, _ uint64) float64 { return 1e4 / math.Pow(seconds, 0.2) }, result.NeedConfirmation, 0},
+		"two leaders":  {func(_ float64, seed uint64) float64 { return 1e4 + 3e3*float64(seed%2) }, result.NeedSeeds, 0},
+	} {
+		o := sweep.Options{Run: func(_ context.Context, cfg bench.Config, _ bench.Progress) (*result.File, error) {
+			run := result.Run{Verdict: result.Verdict{Correct: true}, Measured: int64(cfg.Duration)}
+			run.Throughput = c.peak(cfg.Duration.Seconds(), cfg.Seed) * min(float64(cfg.Clients)/64, 1)
+			run.Totals.Events = uint64(10 * run.Throughput * cfg.Duration.Seconds())
+			run.Limit = &result.Bottleneck{Resource: result.ResourceCPU, Busy: 1}
+			run.Latency.Response.Mean = new(1e9 * float64(cfg.Clients) / run.Throughput)
+			return &result.File{Runs: []result.Run{run}}, nil
+		}}
+		cfg := bench.Defaults()
+		found, err := sweep.FindCapacities(t.Context(), o, []string{"raft"}, []bench.Config{cfg})
+		if err != nil {
+			t.Fatal(err)
+		}
+		sweep.SuitPeak(&cfg, found, true, true)
+		need, peak := found[0].Need, c.peak(cfg.Duration.Seconds(), cfg.Seed)
+		switch isUncertain := need.IsUnmet(cfg.Duration); {
+		case c.cause != "" && (!isUncertain || need.Cause != c.cause):
+			t.Errorf("%s: a run of %v needs %v, want a mark with the cause %s", name, cfg.Duration, need, c.cause)
+		case c.cause == "" && (isUncertain || math.Abs(peak/c.want-1) > 0.1 || found[0].Clients != 64):
+			t.Errorf("%s: a run of %v has %.0f/s after the search %+v, want %g/s", name, cfg.Duration, peak, found[0], c.want)
+		}
+	}
+}
