@@ -79,6 +79,9 @@ examples: ## test the example nodes (examples/README.md lists the packages)
 bin/etcd: tools/servers/go.mod
 	cd tools/servers && $(GO) build -o ../../$@ go.etcd.io/etcd/server/v3
 
+bin/etcd-3.6: cmd/consbench-peers/go.mod
+	$(GO) build -C cmd/consbench-peers -o ../../$@ go.etcd.io/etcd/server/v3
+
 bin/libraft-node: $(wildcard examples/libraft/*.[ch])
 	@mkdir -p bin
 	$(CC) -O2 -Wall -o $@ $(filter %.c,$^) -lraft -ljansson

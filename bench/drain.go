@@ -99,6 +99,11 @@ func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.
 // settle heals all faults and reports whether the replicas then applied the same entry.
 func (r *runner) settle(ctx context.Context) (settled bool, err error) {
 	r.faults.EndAll()
+	if !r.operator.FinishShutdown() {
+		if _, err := r.await(ctx, Draining, 2*r.shutdownLimit(), r.operator.FinishShutdown); err != nil {
+			return false, err
+		}
+	}
 	answered := func() bool {
 		r.faults.RestartStopped()
 		return r.clients.Open() == 0

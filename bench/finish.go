@@ -87,7 +87,7 @@ func (r *runner) judge(p period, end ending) (result.Verdict, stopped) {
 		From: p.from, Keys: r.cfg.Keys, Settled: end.settled, Interrupted: end.interrupted,
 		Stuck: stuck(last.replicas, r.faults.RestartDue), Patience: time.Duration(r.patience()),
 		Frozen: r.clients.Frozen(), Found: r.evidence.Found(), Proposed: r.proposed, Explain: r.evidence.Save,
-		To: p.to, HasFolder: r.evidence.UsesFolder(),
+		To: p.to, Operations: p.operations, HasFolder: r.evidence.UsesFolder(),
 	}
 	if effects := last.outcome.Faults; effects != nil {
 		r.faults.Retract(effects.Ineffective)

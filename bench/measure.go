@@ -190,7 +190,7 @@ func (r *runner) observeCatchUps() {
 
 // pollingCatchUps extends poll, which may be nil, to follow the replicas that are catching up.
 func (r *runner) pollingCatchUps(poll func() bool) func() bool {
-	if _, behind := r.catchUps.Due(); !behind {
+	if _, behind := r.catchUps.Due(); !behind && !r.operator.Busy() { // An operation may restart a replica.
 		return poll
 	}
 	return func() bool {

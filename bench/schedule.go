@@ -13,7 +13,12 @@ import (
 // leadership transfer.
 const defaultTransferLimit = smr.Time(10 * time.Second)
 
-// operatorOptions returns the options for the transfers and membership changes of the schedule.
+// leastShutdownLimit is how long a node may take to shut down, unless --timeout is longer. Docker allows the same.
+const leastShutdownLimit = 10 * time.Second
+
+func (r *runner) shutdownLimit() smr.Time { return smr.Time(max(leastShutdownLimit, r.cfg.Timeout)) }
+
+// operatorOptions returns the options for the operations of the schedule.
 func (r *runner) operatorOptions() operate.Options {
 	cfg := r.cfg
 	o := operate.Options{
@@ -22,11 +27,34 @@ func (r *runner) operatorOptions() operate.Options {
 		Grace:   smr.Time(cfg.Trip()+cfg.SlowSync()+cfg.ExtraWait()) + r.faults.LongestDelay(),
 
 		RestartedAt: r.faults.RestartedAt,
+		Restarts: operate.RestartOptions{
+			View: r.faults, Cycle: r.cycle, Leaderless: !r.protocol.Routing().HasLeader(),
+			HandsOver:     r.backend.Has(capability.OwnProcesses) && r.backend.Has(capability.Transfers),
+			Upgrades:      cfg.UpgradeTo != "" && r.backend.Has(capability.Upgrades),
+			KnowsLag:      r.backend.Has(capability.Commits),
+			ShutdownLimit: r.shutdownLimit(),
+		},
 	}
-	if !r.backend.Has(capability.HostedReplicas) {
+	if !r.backend.Has(capability.HostedReplicas) || r.protocol.IsDescribed() {
 		o.Grace = defaultTransferLimit
 	}
 	return o
+}
+
+// cycle implements [operate.RestartOptions.Cycle].
+func (r *runner) cycle(id smr.NodeID) error {
+	now := r.clients.Now()
+	if !r.measured.Has(now) {
+		return r.faults.Cycle(id, func() {})
+	}
+	err := r.faults.Cycle(id, func() { // The figures of a recovery need one observation in which the replica is down.
+		r.observeCatchUps()
+		r.lags.noteFault()
+		r.lags.sample(now, r.measured.From())
+	})
+	r.observeCatchUps()
+	r.lags.noteFault()
+	return err
 }
 
 // poller returns the function that advances the schedule while the runner waits, or nil if nothing

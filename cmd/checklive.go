@@ -39,6 +39,7 @@ func liveFlags() config.Settings {
 		flag("election-timeout", "range of the nodes' election timeouts, to which the faults are scaled", "10 to 20 heartbeats"),
 		flag("heartbeat", "interval between the leader's heartbeats", "30ms, or a tenth of the shortest --election-timeout"),
 		flag("size", "size of the values, as in run", "8B with --exec, and otherwise 256B"),
+		flag("upgrade-to", "command or description of a new version, to which each case upgrades some nodes", "-"),
 		flag("maelstrom", "use Maelstrom's exact message format", ""),
 	}
 }
@@ -47,7 +48,7 @@ func liveFlags() config.Settings {
 func (k *checking) liveSettings() config.Settings {
 	network := config.Setting{
 		Name: "network", Group: "Real time", FlagOnly: true, Var: &k.network,
-		Help:    "run the nodes of --exec in simulated time (sim) or in real time (inproc); --nodes, --size, --maelstrom and the timer flags imply inproc",
+		Help:    "run the nodes of --exec in simulated time (sim) or in real time (inproc); --nodes, --size, --upgrade-to, --maelstrom and the timer flags imply inproc",
 		Choices: []string{config.NetworkSim, config.NetworkInproc},
 		Example: config.NetworkInproc, DefaultHelp: "sim if the nodes support it",
 	}
@@ -70,7 +71,7 @@ func (k *checking) liveErrors() (errs flagErrors) {
 	for _, name := range lists.Filter(liveFlags().Names(), k.IsSet) {
 		errs.addIf(k.exec == "" && k.start == "", name, needsExec)
 		errs.addIf(k.network == config.NetworkSim, name, "applies only in real time; remove --network sim")
-		errs.addIf(k.IsSet("replay") && name != "maelstrom", name, "cannot be combined with --replay, because the file defines the case")
+		errs.addIf(k.IsSet("replay") && name != "maelstrom" && name != "upgrade-to", name, "cannot be combined with --replay, because the file defines the case")
 	}
 	given, _ := k.Resolve()
 	errs.addIf(k.IsSet("nodes") && (given.Nodes < 3 || given.Nodes > 9), "nodes", "must be between 3 and 9")
@@ -101,6 +102,9 @@ func (k *checking) liveConfig() (config.Config, error) {
 			in.AssignFlag(s.Name, s.Value(&given).String())
 		}
 	}
+	if given.UpgradeTo != "" { // An upgrade is valid only with a restart. Each case has its own schedule instead.
+		in.AssignFlag("fault", "restart all in turn at 0s")
+	}
 	if given.Heartbeat > 0 {
 		heartbeat = given.Heartbeat
 	} else if given.ElectionMin > 0 {
@@ -128,6 +132,12 @@ func (k *checking) replayLive(ctx context.Context, progress *progress) error {
 	}
 	if !ofServers && (p == nil || p.Command == "") {
 		return failed(fmt.Errorf("--replay: %s is a case of your own node; add --exec COMMAND or --server FILE", k.replay))
+	}
+	if c.Upgrades && !k.IsSet("upgrade-to") {
+		return failed(fmt.Errorf("--replay: %s is a case with an upgrade; add --upgrade-to", k.replay))
+	}
+	if !c.Upgrades && k.IsSet("upgrade-to") {
+		return failed(fmt.Errorf("--replay: %s is a case without an upgrade; remove --upgrade-to", k.replay))
 	}
 	return k.runLive(ctx, &live.Search{Protocol: *p, Replay: c, Path: k.replay}, progress)
 }
@@ -207,6 +217,9 @@ func (k *checking) reportLiveFailure(s *live.Search, f *result.LiveFailure) erro
 		command := replayFile(s.Protocol, f.Case)
 		if s.Base.Start != "" {
 			command += " --start " + s.Base.Start
+		}
+		if s.Base.UpgradeTo != "" && f.Seed != 0 { // The cases that precede the search have no restart.
+			command += " --upgrade-to " + config.Quote(s.Base.UpgradeTo)
 		}
 		if s.Base.Maelstrom {
 			command += " --maelstrom"

@@ -47,7 +47,7 @@ func (k *checking) chosenServers() ([]smr.Protocol, error) {
 	var errs flagErrors
 	errs.addIf(!reads.Linearizable, "start", "this system has no linearizable reads to check; use run with --fault instead")
 	errs.addIf(run.Nodes < 3, "start", "needs at least 3 servers, such as etcd:3")
-	for _, name := range []string{"protocol", "exec", "maelstrom", "nodes", "network"} {
+	for _, name := range []string{"protocol", "exec", "upgrade-to", "maelstrom", "nodes", "network"} {
 		errs.addIf(k.HasFlag(name), name, "cannot be combined with --start; remove one of the two")
 	}
 	return []smr.Protocol{*p}, errors.Join(errs...)

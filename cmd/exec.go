@@ -30,22 +30,40 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 	if settings.NamesTwoPrograms() {
 		return &config.FieldError{Flag: "server", Msg: "cannot be combined with --exec; to compare the two, use compare server=FILE exec=COMMAND"}
 	}
-	if !slices.ContainsFunc(in.protocols, func(p smr.Protocol) bool { return p.Command == command }) {
-		in.protocols = append(slices.Clip(in.protocols), smr.Exec(command))
+	program := smr.Exec(command)
+	given, _ := settings.Resolve()
+	if settings.HasFlag("upgrade-to") {
+		program.Upgrade = given.UpgradeTo
+		if strings.TrimSpace(program.Upgrade) == "" { // An unset variable in a script must not skip the upgrade.
+			return &config.FieldError{Flag: "upgrade-to", Msg: "needs the command or the description of the new version"}
+		}
 	}
-	return checkDescription(command)
+	isKnown := func(p smr.Protocol) bool { return p.Command == command && p.Upgrade == program.Upgrade }
+	if !slices.ContainsFunc(in.protocols, isKnown) {
+		in.protocols = append(slices.Clip(in.protocols), program)
+	}
+	return checkDescriptions(&program, &given)
 }
 
-// checkDescription returns the mistakes in the file of --server, if that flag has given the command.
-func checkDescription(command string) error {
-	path, ok := config.DescriptionOf(command)
+// checkDescriptions returns the mistakes in the files of --server and --upgrade-to, if p runs described servers.
+func checkDescriptions(p *smr.Protocol, cfg *config.Config) error {
+	path, ok := config.DescriptionOf(p.Command)
 	if !ok {
 		return nil
 	}
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // Each run reads it, so a pipe would not do.
-		return &config.FieldError{Flag: "server", Msg: fmt.Sprintf("%q is not a file; give a description such as examples/servers/etcd.yaml", path)}
+	for _, given := range [][2]string{{"server", path}, {"upgrade-to", p.Upgrade}} {
+		flag, file := given[0], given[1]
+		info, err := os.Stat(file)
+		isFile := err == nil && info.Mode().IsRegular() // Each run reads it, so a pipe would not do.
+		if !isFile && (flag == "server" || file != "") {
+			return &config.FieldError{Flag: flag, Msg: fmt.Sprintf("%q is not a file; give a description such as examples/servers/etcd.yaml", file)}
+		}
 	}
-	return nodes.CheckDescription(path)
+	schedule, err := cfg.Schedule()
+	if err != nil { // The validation of cfg reports it.
+		schedule = nil
+	}
+	return (&nodes.Options{UpgradeTo: p.Upgrade}).LoadDescriptions(path, schedule, cfg.Nodes)
 }
 
 // isDescribed reports whether a value of the setting exec comes from --server.
@@ -70,7 +88,7 @@ func execCommand(settings *config.Input) string {
 // withoutExec returns the settings of run for a command that cannot start programs.
 func withoutExec() config.Settings {
 	return slices.DeleteFunc(slices.Clone(config.RunSettings), func(s config.Setting) bool {
-		return s.Name == "exec" || s.Name == "server" || s.Name == "maelstrom"
+		return s.Name == "exec" || s.Name == "server" || s.Name == "upgrade-to" || s.Name == "maelstrom"
 	})
 }
 

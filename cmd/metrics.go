@@ -141,6 +141,11 @@ func checkPeriod(m measure.Metric, cfg *config.Config) error {
 				"for one that lasts, use %s@after", m.Name, metric)
 		}
 		return nil
+	case measure.OldVersion, measure.MixedVersions, measure.NewVersion:
+		if cfg.UpgradeTo == "" {
+			return fmt.Errorf("%s names a period of an upgrade; add --upgrade-to", m.Name)
+		}
+		return nil
 	case measure.Before, measure.After:
 		lastPhaseIsAfter := period == measure.After && len(cfg.Phases) > 0
 		if len(cfg.Faults) == 0 && !lastPhaseIsAfter {

@@ -50,7 +50,7 @@ SCENARIO is a built-in scenario, a scenario file or a result that was saved with
 built-in scenario then runs on the cluster that your files describe.`
 
 const runExamples = `  consbench run
-  consbench run cluster.yaml rolling-upgrade --threshold 'p99.9<=100ms'
+  consbench run cluster.yaml upgrade-in-turn --threshold 'p99.9<=100ms'
   consbench run -p raft,paxos -n 5 -d 30s --fault 'crash leader every 3s for 1s'
   consbench run -p raft,multipaxos --network tcp --clients max
   consbench run --network tcp --rate 10k/s -d 10s -o result.json

@@ -50,7 +50,7 @@ const scenarioExamples = `  consbench scenario ls
   consbench scenario show leader-crash > mine.yaml
   consbench scenario validate mine.yaml
   consbench scenario explain mine.yaml --nodes 7
-  consbench scenario explain mine.yaml rolling-upgrade
+  consbench scenario explain mine.yaml upgrade-in-turn
   consbench run mine.yaml`
 
 func listScenarios(in *invocation) error {

@@ -50,7 +50,8 @@ var companions = map[string]string{
 	"proposers": "-p paxos", "out-of-order": "-p mencius", "fsync": "--storage disk", "cores": "--cost epyc",
 	"arrival": "--rate 100/s", "key-distribution": "--read-ratio 50%",
 	"max-clock-drift": "--read-mode lease --read-ratio 50%", "maelstrom": "--exec true",
-	"processes": "--network tcp", "listen": "--network tcp", "keep": "--network tcp --storage disk",
+	"upgrade-to": "--exec true --fault 'restart leader at 1s'",
+	"processes":  "--network tcp", "listen": "--network tcp", "keep": "--network tcp --storage disk",
 	"cluster": "--insecure", "rate-column": "--rate-file 'every 1s: 5 9'", "rate-scale": "--rate-file 'every 1s: 5 9'",
 	"rate-from": "--rate-file 'every 1s: 5 9' -d 1s",
 }

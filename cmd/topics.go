@@ -142,6 +142,10 @@ Operations (they run one at a time, and take "at" and "jitter"):
   replace node 2 at 8s          add a new node and remove this one, which may be
                                 down; also "replace leader", "replace follower"
                                 or "replace node 2 with node 4"
+  restart leader at 2s          shut down in good order, start again and catch
+                                up; also "node 2", "follower" or "any"
+  restart all in turn at 2s     one node at a time, the leader last; also
+                                "{1,2} in turn"; see --upgrade-to
   remove node 2 at 5s force     carry out any operation even if it depends on
                                 unresponsive replicas; otherwise it is refused
   New nodes are numbered after the first --nodes, without gaps. With --topology,
@@ -219,7 +223,7 @@ replaces its topology, and --fault replaces all of its faults. To see where each
 value comes from, run consbench scenario explain NAME|FILE.
 
 run, compare, sweep, elections, advise and gate all take scenarios. Several are
-combined, as in consbench run cluster.yaml rolling-upgrade. Among files, the
+combined, as in consbench run cluster.yaml upgrade-in-turn. Among files, the
 later one wins. A built-in scenario adds what defines it, such as its faults and
 its duration, but not its cluster or its expectations.
 

@@ -3,6 +3,7 @@
 package examples
 
 import (
+	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -10,7 +11,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -33,18 +36,61 @@ func wantFailover(t *testing.T, r *result.Run) {
 	}
 }
 
-func TestIntegrationDescribedEtcd(t *testing.T) {
+// useEtcd puts the current version of etcd on the path.
+func useEtcd(t *testing.T) {
 	bin, err := filepath.Abs(filepath.Dir(build(t, "bin/etcd")))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+}
+
+func TestIntegrationDescribedEtcd(t *testing.T) {
+	useEtcd(t)
 	r := runServers(t, "servers/etcd.yaml", "--delay=5ms", "--rate=50/s", "-d=6s", "--warmup=0s", "--size=1KiB",
 		"--election-timeout=500ms-1s", "--heartbeat=50ms", "--fault=crash leader at 500ms until healed")
 	wantFailover(t, r)
 	skipsCAS := func(o result.Omission) bool { return o.Check == result.CheckCompareAndSet }
 	if r.Lag == nil || r.Warned(result.WarnUnreplicated) || slices.ContainsFunc(r.Verdict.Omissions, skipsCAS) {
 		t.Errorf("the run has the lag %v, the warnings %q and the omissions %v", r.Lag, r.Warnings, r.Verdict.Omissions)
+	}
+}
+
+// TestIntegrationEtcdUpgrade upgrades a cluster from 3.6 to 3.7. A crash of the leader follows, for comparison.
+func TestIntegrationEtcdUpgrade(t *testing.T) {
+	useEtcd(t)
+	build(t, "bin/etcd-3.6")
+	text, err := os.ReadFile("servers/etcd.yaml")
+	old := filepath.Join(t.TempDir(), "old.yaml")
+	if err == nil {
+		err = os.WriteFile(old, bytes.ReplaceAll(text, []byte("etcd --name"), []byte("etcd-3.6 --name")), 0o600)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := runServers(t, old, "--upgrade-to=servers/etcd.yaml", "--rate=50/s", "-d=20s", "--warmup=0s",
+		"--election-timeout=1500ms-3s", "--heartbeat=150ms", "--fault=restart all in turn at 1s; crash leader at 16s")
+	if len(r.Operations) != 3 || r.OperationsNotDone() > 0 || r.NamedPeriod(measure.NewVersion) == nil {
+		t.Fatalf("got the operations %+v and the periods %q", r.Operations, r.PeriodNames())
+	}
+	last, crash := r.Operations[2], r.Faults[0]
+	if last.Node != r.Series[0].Leader || last.Restart.Killed || last.CatchUp == nil || *last.Pause >= crash.Unavailable {
+		t.Errorf("the restart of the leader n%d is %+v with a pause of %v, and its crash caused one of %v",
+			r.Series[0].Leader, last, time.Duration(*last.Pause), time.Duration(crash.Unavailable))
+	}
+	t.Logf("the restart paused the clients for %v, and the crash for %v", time.Duration(*last.Pause), time.Duration(crash.Unavailable))
+}
+
+// etcd refuses the first requests, because its members have not been connected for 5 s.
+func TestIntegrationEtcdReplacesItsLeader(t *testing.T) {
+	useEtcd(t)
+	r := runServers(t, "servers/etcd.yaml", "--rate=50/s", "-d=15s", "--warmup=0s", "--fault=replace leader at 0s")
+	op := r.Operations[0]
+	if op.Status != result.OperationDone || len(op.Changes) != 3 || op.CatchUp == nil {
+		t.Fatalf("got %+v", op)
+	}
+	if voters := op.Changes[2].Voters; len(voters) != 3 || !slices.Contains(voters, 4) || slices.Contains(voters, op.Node) {
+		t.Errorf("n%d was replaced, and the voters are %v", op.Node, voters)
 	}
 }
 

@@ -202,7 +202,7 @@ var (
 
 	// Alpha is the number of slots after which a membership change takes effect.
 	Alpha = define(Cores,
-		skipped(Library|Programs|External, "has a fixed membership"),
+		skipped(Library|Programs|External, "does not delay membership changes by a number of slots"),
 	).onlyIf(changesAfterAlpha, Skipped, "does not delay membership changes by a number of slots")
 )
 
@@ -275,13 +275,25 @@ var (
 			instead("remove it, or use --network sim if the nodes have simulated time"),
 		refused(Library|External, "reads the real clock"))
 
-	Transfers = define(Cores|Library|External,
-		refused(Programs, "does not support leadership transfer"),
-	).onlyIf(hasLeader, Refused, "has no leader").
-		onlyIf(func(p *smr.Protocol) bool { return p.Transfers }, Refused, "does not support leadership transfer")
+	// Restarts are orderly, unlike those that end a crash.
+	Restarts = define(Cores|LiveProgram|StartedServers,
+		refused(SimulatedProgram, "cannot be sent a signal in simulation").instead("use --network inproc, or a crash"),
+		refused(Library, "cannot be shut down in good order").instead("use a crash instead"),
+		refused(ExistingServers, "has servers that consbench cannot signal").
+			instead("use a crash, with a --kill command that stops a server in good order"))
 
-	MembershipChanges = define(Cores,
-		refused(Library|Programs, "does not support membership changes"),
+	// Upgrades let a restart start another version.
+	Upgrades = define(LiveProgram,
+		refused(SimulatedProgram, "is upgraded only in real time").instead("use --network inproc"),
+		skipped(Cores|Library|External, "has only one version").instead("name the old version with --exec or --server"))
+
+	Transfers = define(Cores|Library|External|LiveProgram,
+		refused(SimulatedProgram, "does not support leadership transfer"),
+	).onlyIf(hasLeader, Refused, "has no leader").
+		onlyIf(transfers, Refused, "does not support leadership transfer")
+
+	MembershipChanges = define(Cores|LiveProgram,
+		refused(Library|SimulatedProgram, "does not support membership changes"),
 		refused(External, "has a membership that consbench never changes"),
 	).onlyIf(changesMembers, Refused, "does not support membership changes")
 )
@@ -325,7 +337,8 @@ var (
 )
 
 func hasLeader(p *smr.Protocol) bool         { return p.Routing().HasLeader() }
-func changesMembers(p *smr.Protocol) bool    { return p.Changes != smr.NoChanges }
+func changesMembers(p *smr.Protocol) bool    { return p.Changes != smr.NoChanges || p.IsDescribed() }
+func transfers(p *smr.Protocol) bool         { return p.Transfers || p.IsDescribed() }
 func changesAfterAlpha(p *smr.Protocol) bool { return p.Changes == smr.ChangeAfterAlpha }
 func hostsGroups(p *smr.Protocol) bool       { return p.Library == nil || p.HostsGroups }
 

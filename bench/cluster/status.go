@@ -17,6 +17,7 @@ type ReplicaStatus struct {
 	Live     bool // it is running and not paused
 	Gone     bool // it is down permanently, because its log cannot be read
 	NonVoter bool // it has lost its log and must not vote
+	Starting bool // its process has been started, but does not answer yet
 	Opaque   bool // its View has only its role and term
 	View     replica.View
 	Acks     []replica.Ack // see [replica.Board.Acks]

@@ -126,6 +126,34 @@ type Administrator interface {
 	Request(smr.NodeID, replica.Request) error
 }
 
+// Dispatcher is an [Administrator] for servers that change one member at a time, and may refuse a request for now.
+// It repeats the latest request until a leader accepts it.
+type Dispatcher interface {
+	Administrator
+	// Transfers reports whether the servers can transfer the leadership.
+	Transfers() bool
+	// Objections returns what the servers have objected to the requests since the last call of Withdraw.
+	Objections() Objections
+	// Withdraw ends the repetitions. A request that was sent may still take effect.
+	Withdraw()
+}
+
+// Objections are the replies in which servers did not accept a request.
+type Objections struct {
+	Count  int
+	Latest string // names the step, and quotes the reply
+	Final  bool   // the latest one will not pass, so the request is no longer repeated
+}
+
+// Terminator is implemented by a system whose replicas can shut down in good order. To start one again, the caller
+// injects a crash, which ends what is left of it, and heals that.
+type Terminator interface {
+	// Terminate sends SIGTERM to the processes of a replica that is up. Their exit is then no failure.
+	Terminate(smr.NodeID)
+	// Terminating reports whether any of those processes is still running.
+	Terminating(smr.NodeID) bool
+}
+
 // ErrUnsupported is returned by Inject for a fault that the system does not support.
 var ErrUnsupported = errors.New("this system does not support this kind of fault")
 

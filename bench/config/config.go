@@ -173,6 +173,8 @@ type Config struct {
 	// Exec is the shell command that starts one node of the protocol "exec"; see [Config.Protocol].
 	// It may also be a value of [Described]. It is not part of the fingerprint.
 	Exec string `json:"exec,omitempty"`
+	// UpgradeTo is the command, or the path of the description, that a node uses from its first orderly restart.
+	UpgradeTo string `json:"upgrade_to,omitempty"`
 	// Maelstrom gives those nodes exactly the names, the envelopes and the init of Maelstrom.
 	Maelstrom bool `json:"maelstrom,omitempty"`
 

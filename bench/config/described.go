@@ -1,6 +1,10 @@
 package config
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/consbench/consbench/bench/smr"
+)
 
 // A described server runs as the protocol "exec" too, so --server FILE is another way to give the setting exec. That
 // setting then has the value "--server FILE", which no shell accepts as a command. Whatever keeps files and variables
@@ -17,7 +21,7 @@ var describedSetting = Setting{
 	Except: except(onlySimulated, unswept("use consbench compare server=one.yaml server=other.yaml")),
 }
 
-const describedPrefix = "--server "
+const describedPrefix = smr.DescribedPrefix
 
 // Described returns the value of [Config.Exec] for the servers that a file describes.
 func Described(path string) string { return describedPrefix + path }

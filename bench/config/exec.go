@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -18,6 +20,18 @@ var execSetting = Setting{
 	Field:  func(c *Config) any { return &c.Exec },
 	Needs:  needsNothing,
 	Except: except(onlySimulated, unswept("use consbench compare exec=./one exec=./other")),
+}
+
+// upgradeSetting names the next version of the program or of the described servers.
+var upgradeSetting = Setting{
+	Name: "upgrade-to", Group: "Cluster", FlagOnly: true,
+	Help: "the new version that a node runs after the operation 'restart', with the same data and addresses: " +
+		"a shell command with --exec, or a description with --server",
+	Kind: "command", Example: "./my-new-node", DefaultHelp: "-",
+	Field: func(c *Config) any { return &c.UpgradeTo },
+	Needs: needs(capability.Upgrades),
+	Except: except(onlySimulated, unswept("use one run for each new version"),
+		Exclusion{From: InElections | InGate, Reason: "it upgrades no node; use consbench run upgrade-in-turn"}),
 }
 
 // maelstromSetting selects the variant of that protocol for nodes that rely on the details of Maelstrom.
@@ -45,10 +59,18 @@ func (c *Config) NeedsSizedValues() bool { return c.Size != execSize || c.Sizes 
 const execReadRatio = 0.5
 
 // Protocol returns the protocol in known that a run of c uses for name, or nil if there is none.
-// [Config.Exec] only selects among the commands in known, so a stored configuration cannot start a
-// program by itself.
+// [Config.Exec] and [Config.UpgradeTo] only select among the commands in known, so a stored configuration cannot
+// start a program by itself.
 func (c *Config) Protocol(known []smr.Protocol, name string) *smr.Protocol {
-	return lists.Find(known, func(p smr.Protocol) bool { return p.Name == name && (p.Command == "" || p.Command == c.Exec) })
+	return lists.Find(known, func(p smr.Protocol) bool {
+		hasCommands := p.Command == c.Exec && (c.UpgradeTo == "" || p.Upgrade == c.UpgradeTo)
+		return p.Name == name && (p.Command == "" || hasCommands)
+	})
+}
+
+// RestartsNodes reports whether the schedule has an orderly restart.
+func (c *Config) RestartsNodes() bool {
+	return slices.ContainsFunc(c.operations(), func(f fault.Fault) bool { return f.Verb.Restarts() })
 }
 
 // RunsProgram reports whether one of the protocols of the run is the program that --exec names.
@@ -94,6 +116,8 @@ func (c *Config) validateExec(v *validation) {
 	if !c.RunsProgram() {
 		return
 	}
+	v.refuse(c.UpgradeTo != "" && !c.RestartsNodes(), "upgrade-to",
+		"has no effect without a restart; run the scenario upgrade-in-turn, or add --fault 'restart all in turn at 2s'")
 	flag := "--exec"
 	if c.IsDescribed() {
 		flag = "--server"

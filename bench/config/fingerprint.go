@@ -21,6 +21,9 @@ func (c *Config) Fingerprint(protocol string) string {
 	comparable.Dir, comparable.Keep, comparable.Listen, comparable.GOGC = "", false, "", 0
 	comparable.VerifyAll = c.VerifyAll && c.Network != NetworkSim // it changes nothing in a simulation
 	comparable.Exec = ""                                          // a program stays comparable when its path changes
+	if c.UpgradeTo != "" {
+		comparable.UpgradeTo = "another version" // the same holds for its path; this text is part of the hash
+	}
 	comparable.SyncFile = ""
 	comparable.forgetTraceSource()
 	comparable.Certs, comparable.Insecure = "", false

@@ -202,6 +202,9 @@ func (in *Input) Variant(flags ...string) *Input {
 	}
 	own := func(name string) bool { return slices.Contains(out.varied, name) }
 	if own("protocol") && !slices.Contains(flags, smr.ExecName) { // neither the protocol nor the setting
+		if out.IsSet("exec") {
+			out.Unset("upgrade-to")
+		}
 		out.Unset("exec")
 		if !own("maelstrom") {
 			out.Unset("maelstrom")

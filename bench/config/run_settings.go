@@ -18,7 +18,7 @@ var Groups = []string{"Cluster", "Network", GroupServer, "Machines", "Workload",
 // defaults all follow this order, so a setting must come after those that its default depends on.
 // This is why the settings for programs, external clusters, servers and reads, and cluster, topology and phase come first.
 // Defaults may also depend on the faults, which are always known by then.
-var RunSettings = slices.Concat(Settings{describedSetting, execSetting, maelstromSetting}, serviceSettings, serverSettings, readSettings, Settings{
+var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeSetting, maelstromSetting}, serviceSettings, serverSettings, readSettings, Settings{
 	{
 		Name: "cluster", Group: "Machines",
 		Help: "comma-separated addresses of remote nodes, which run one replica each. Addresses after the first --nodes are spares for the replicas that --fault adds. Start each node with 'consbench node'",

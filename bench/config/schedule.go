@@ -73,6 +73,8 @@ func (c *Config) missingFor(verb fault.Verb) string {
 		return needsCommands + "--disconnect COMMAND --reconnect COMMAND"
 	case needs == capability.Pauses && c.Start != "" && runtime.GOOS == "windows":
 		return "Windows cannot pause the servers of --start; use a crash instead"
+	case verb.Restarts() && c.Start != "" && runtime.GOOS == "windows":
+		return "Windows cannot ask the servers of --start to shut down; use a crash instead"
 	case needs == capability.CostModels && c.Cost == "":
 		return "slowing a CPU needs a cost model; use --network sim with --cost, such as --cost " + cost.Recommended
 	case verb == fault.DiskCorrupt && c.Storage != StorageDisk:
@@ -107,8 +109,14 @@ func nameRegions(all []fault.Fault, m *topology.Matrix) {
 // survives returns an error if a replica could not recover from a fault in the schedule.
 func (c *Config) survives(all []fault.Fault) error {
 	for _, f := range all {
-		if c.Processes && c.Storage == "memory" && f.Verb.Subject() == fault.OnProcess {
+		if !c.Processes || c.Storage != "memory" {
+			break
+		}
+		if f.Verb.Subject() == fault.OnProcess {
 			return errors.New("with --processes, a crash kills the replica's process and loses its in-memory log; add --storage disk")
+		}
+		if f.Verb.Restarts() {
+			return errors.New("with --processes, a restart ends the replica's process and loses its in-memory log; add --storage disk")
 		}
 	}
 	return nil

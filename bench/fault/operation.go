@@ -24,6 +24,7 @@ var operands = map[Verb]struct {
 	Promote:    {[]Role{Node}, "node 4", "at jitter force"},
 	Remove:     {[]Role{Node, Leader, Follower}, "node 2, leader or follower", "at jitter force"},
 	Replace:    {[]Role{Node, Leader, Follower}, "node 2, leader or follower", "with in at jitter force"},
+	Restart:    {[]Role{Node, Leader, Follower, Any, All, Nodes}, "node 2, leader, follower or all in turn", "at every jitter force"},
 }
 
 // otherWords maps the names that other systems have for operations to advice.
@@ -37,6 +38,8 @@ var otherWords = map[string]string{
 	"move":         "use transfer to move the leader, as in transfer to node 2 at 2s, or replace to move a replica, as in replace node 2 in eu-west-1 at 2s",
 	"move-leader":  "use transfer, as in transfer to node 2 at 2s",
 	"handover":     "use transfer, as in transfer to node 2 at 2s",
+	"reboot":       "use restart, as in restart node 2 at 2s",
+	"upgrade":      "use restart with --upgrade-to, as in restart all in turn at 2s",
 	"stepdown":     "use transfer, as in transfer to follower at 2s",
 }
 
@@ -56,6 +59,11 @@ func (f Fault) Joins() smr.NodeID {
 		return f.Target.node()
 	}
 	return f.With
+}
+
+// InTurn reports whether f restarts several replicas, one after another.
+func (f Fault) InTurn() bool {
+	return f.Verb.Restarts() && (f.Target.Role == All || f.Target.Role == Nodes)
 }
 
 // node returns the replica that t names by its number, or [smr.None] for any other role.
@@ -79,6 +87,9 @@ func (f Fault) operation() string {
 	text := f.Verb.lead() + " " + f.Target.String()
 	if f.Verb == AddLearner {
 		text = strings.Replace(text, " node", "", 1)
+	}
+	if f.InTurn() {
+		text += " in turn"
 	}
 	if f.With != smr.None {
 		text += " with node " + strconv.Itoa(int(f.With))
@@ -118,6 +129,9 @@ func (p *parser) operation(f *Fault) (err error) {
 	if err != nil {
 		return err
 	}
+	if f.InTurn() && !(p.accept("in") && p.accept("turn")) {
+		return p.errorAt(p.peek(), `expected "in turn", as in restart %s in turn at 2s; to stop the nodes at once, use crash`, f.Target)
+	}
 	if slices.Contains(accepts.roles, f.Target.Role) {
 		return nil
 	}
@@ -140,6 +154,8 @@ func (p *parser) joinClause(f *Fault) (err error) {
 	switch {
 	case with && f.Verb != Replace:
 		return p.errorAt(t, `"with" applies only to replace, as in replace node 2 with node 4`)
+	case f.Verb == Restart:
+		return p.errorAt(t, `"in turn" follows a target of several nodes, as in restart all in turn`)
 	case f.Verb != Add && f.Verb != AddLearner && f.Verb != Replace:
 		return p.errorAt(t, `"in" gives the region of a new replica, so it applies only to add and replace`)
 	case with && f.With != smr.None, !with && f.In != "":

@@ -21,14 +21,15 @@ func mustParse(t *testing.T, text string) []Fault {
 
 func TestOperationSpellings(t *testing.T) {
 	for typed, want := range map[string]string{
-		"remove node 2 Force at 1s; add n4 in eu force at 2s": "remove node 2 at 1s force; add node 4 in eu at 2s force",
-		"Transfer To n2 every 1s":                             "transfer to node 2 every 1s",
-		"transfer to region West Europe at 1s":                "transfer to region West-Europe at 1s",
-		"add learner node 4 at 1s in region eu":               "add learner 4 in eu at 1s",
-		"replace leader in West Europe with n5 at 1s":         "replace leader with node 5 in West-Europe at 1s",
-		"add n4 in eu at 1s, and remove follower at 2s":       "add node 4 in eu at 1s; remove follower at 2s",
-		"add learner 4 at 1s and promote node 4 at 2s":        "add learner 4 at 1s; promote node 4 at 2s",
-		"remove leader jitter 1s at 2s; crash leader at 0s":   "remove leader at 2s jitter 1s; crash leader at 0s",
+		"remove node 2 Force at 1s; add n4 in eu force at 2s":             "remove node 2 at 1s force; add node 4 in eu at 2s force",
+		"Restart ALL In Turn every 9s; restart {2,1} in turn at 1s force": "restart all in turn every 9s; restart {1,2} in turn at 1s force",
+		"Transfer To n2 every 1s":                                         "transfer to node 2 every 1s",
+		"transfer to region West Europe at 1s":                            "transfer to region West-Europe at 1s",
+		"add learner node 4 at 1s in region eu":                           "add learner 4 in eu at 1s",
+		"replace leader in West Europe with n5 at 1s":                     "replace leader with node 5 in West-Europe at 1s",
+		"add n4 in eu at 1s, and remove follower at 2s":                   "add node 4 in eu at 1s; remove follower at 2s",
+		"add learner 4 at 1s and promote node 4 at 2s":                    "add learner 4 at 1s; promote node 4 at 2s",
+		"remove leader jitter 1s at 2s; crash leader at 0s":               "remove leader at 2s jitter 1s; crash leader at 0s",
 	} {
 		if got := printed(mustParse(t, typed)); got != want || !MayOperate(typed) {
 			t.Errorf("%s: got %s, want %s; MayOperate is %v", typed, got, want, MayOperate(typed))
@@ -38,6 +39,10 @@ func TestOperationSpellings(t *testing.T) {
 
 func TestOperationSyntaxErrors(t *testing.T) {
 	for text, want := range map[string]string{
+		"restart all at 1s":                   `expected "in turn"`,
+		"restart leader in turn at 1s":        "follows a target of several nodes",
+		"restart leader at 1s for 1s":         "cannot have a duration",
+		"upgrade all at 1s":                   "--upgrade-to",
 		"add 4 at 1s":                         "did you mean add node 4?",
 		"add lerner 4 at 1s":                  "did you mean learner?",
 		"remove learner 4 at 1s":              "did you mean remove node 4?",

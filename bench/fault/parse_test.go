@@ -97,10 +97,10 @@ expected a time after "at", such as 2s
 expected a target, such as leader, follower, any, minority, node 3 or {1,2}: did you mean leader?
   crash leeder at 2s
         ^^^^^^`, `
-expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, disk, clock or cpu): did you mean crash?
+expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, disk, clock or cpu): did you mean crash?
   crsh leader at 2s
   ^^^^`, `
-expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, disk, clock or cpu)
+expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, disk, clock or cpu)
   explode leader at 2s
   ^^^^^^^`, `
 expected at, every, for, until or jitter: did you mean for?

@@ -50,8 +50,8 @@ type Effect struct {
 // determined by the action's seed and takes the first that qualify. Two protocols therefore lose
 // the same replica whenever their leaders allow it.
 //
-// The target of an operation other than a drain is a single replica. For a follower or a region, it is
-// a live voter other than the leader.
+// The target of an operation is a single replica, except in a drain or a restart in turn. For a follower or a
+// region, it is a live voter other than the leader.
 func (a *Action) Resolve(v View) (Effect, error) {
 	c := chooser{view: v, seed: a.Seed}
 	f := a.Fault
@@ -61,7 +61,7 @@ func (a *Action) Resolve(v View) (Effect, error) {
 	e := Effect{voters: c.voters}
 	var err error
 	switch {
-	case f.Verb.Operation() && f.Verb != Drain:
+	case f.Verb.Operation() && f.Verb != Drain && !f.InTurn():
 		e.Nodes, err = c.operand(f.Target)
 		if err == nil {
 			e.Text = set(e.Nodes)

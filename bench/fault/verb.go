@@ -38,6 +38,7 @@ const (
 	Replace
 	Drain
 	PowerLoss
+	Restart
 
 	numVerbs
 )
@@ -80,6 +81,7 @@ const (
 	OnProcessor                     // the speed of a replica's CPU
 	OnLeadership                    // the choice of the leader
 	OnMembership                    // the set of members
+	OnLifecycle                     // the process of a replica, which ends in good order and starts again
 )
 
 // Impact says how a verb limits the part that its replicas can take in the cluster.
@@ -136,6 +138,7 @@ var verbs = [numVerbs]verbInfo{
 	Remove:      {name: "remove", on: OnMembership, impact: Harmless, needs: capability.MembershipChanges, instant: true},
 	Replace:     {name: "replace", on: OnMembership, impact: Harmless, needs: capability.MembershipChanges, instant: true},
 	Drain:       {name: "drain", on: OnLeadership, impact: Harmless, needs: capability.Transfers, instant: true},
+	Restart:     {name: "restart", on: OnLifecycle, impact: Harmless, needs: capability.Restarts, instant: true},
 }
 
 // Verbs returns all verbs.
@@ -156,8 +159,11 @@ func (v Verb) Subject() Subject { return verbs[v].on }
 func (v Verb) Impact() Impact { return verbs[v].impact }
 
 // Operation reports whether the verb is a planned operation instead of a fault: a leadership
-// transfer or a membership change.
-func (v Verb) Operation() bool { return v.MovesLeader() || v.ChangesMembers() }
+// transfer, a membership change or an orderly restart.
+func (v Verb) Operation() bool { return v.MovesLeader() || v.ChangesMembers() || v.Restarts() }
+
+// Restarts reports whether the verb is an orderly restart.
+func (v Verb) Restarts() bool { return v.Subject() == OnLifecycle }
 
 // ChangesMembers reports whether the verb is a membership change.
 func (v Verb) ChangesMembers() bool { return v.Subject() == OnMembership }

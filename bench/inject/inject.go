@@ -1,6 +1,6 @@
 // Package inject applies the fault schedule of a run to the system under test. It records each
 // fault, the replicas that it affected and how long it lasted. Package operate carries out the
-// transfers and membership changes of the same schedule.
+// operations of the same schedule.
 package inject
 
 import (
@@ -323,6 +323,20 @@ func (j *Injector) endCrash(id smr.NodeID) {
 	if j.down[cluster.ReplicaCrash][id]--; j.down[cluster.ReplicaCrash][id] == 0 {
 		j.restart(id)
 	}
+}
+
+// Cycle stops a replica and starts it again at once, for an orderly restart. It calls whileDown in between.
+// If a fault keeps the replica down, the end of that fault starts it.
+func (j *Injector) Cycle(id smr.NodeID, whileDown func()) error {
+	if j.down[cluster.ReplicaCrash][id] > 0 {
+		return nil
+	}
+	if err := j.system.Inject(cluster.Fault{Kind: cluster.ReplicaCrash, Node: id}); err != nil {
+		return err
+	}
+	whileDown()
+	j.restart(id)
+	return nil
 }
 
 // restart restarts a replica that is down. If recovery fails, the replica stays down and the

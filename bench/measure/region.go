@@ -3,6 +3,7 @@ package measure
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -39,6 +40,16 @@ const (
 	After  = "after"  // the last period
 )
 
+// The names of the periods of a run with an upgrade.
+const (
+	OldVersion    = "old"   // until the first restart
+	MixedVersions = "mixed" // from then until the last member has been upgraded
+	NewVersion    = "new"
+)
+
+// VersionPeriods lists those names in order of time.
+var VersionPeriods = []string{OldVersion, MixedVersions, NewVersion}
+
 // PhaseName returns the name of the period of a phase. Phases are numbered from 1.
 func PhaseName(number int) string { return "phase" + strconv.Itoa(number) }
 
@@ -46,7 +57,7 @@ var phaseName = regexp.MustCompile(`^phase[1-9][0-9]*$`)
 
 // IsPeriod reports whether a period can have the given name. A region may have the same one.
 func IsPeriod(name string) bool {
-	return name == Before || name == During || name == After || phaseName.MatchString(name)
+	return name == Before || name == During || name == After || slices.Contains(VersionPeriods, name) || phaseName.MatchString(name)
 }
 
 // HasPeriods reports whether results also have a metric of the registry for each period.

@@ -76,13 +76,15 @@ func (o *Operator) awaitApplying(s *state, targets ...smr.NodeID) error {
 func stillApplying(id smr.NodeID) string { return fmt.Sprintf("%v was still applying its log", id) }
 
 // leave precedes the removal of a voter. A leader that is removed chooses its successor by the logs alone, so
-// leave drains it first if some voter is applying.
+// leave drains it first if some voter is applying. A server may choose none, so it is always drained if it can be.
 type leave struct {
 	drain
 	needed bool
 }
 
-func newLeave(id smr.NodeID) *leave { return &leave{drain: drain{from: []smr.NodeID{id}}} }
+func (o *Operator) newLeave(id smr.NodeID) *leave {
+	return &leave{drain: drain{from: []smr.NodeID{id}}, needed: o.servers != nil && o.servers.Transfers()}
+}
 
 func (l *leave) poll(o *Operator, s *state) (smr.Time, error) {
 	leads := s.leader != nil && s.leader.ID == l.from[0]

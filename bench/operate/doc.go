@@ -1,4 +1,4 @@
-// Package operate carries out the leadership transfers and membership changes of a schedule, as an
+// Package operate carries out the leadership transfers, membership changes and restarts of a schedule, as an
 // operator's tooling would. It watches the status of the replicas and sends requests to the leader.
 // Link faults do not affect it.
 //
@@ -13,10 +13,17 @@
 //	promote      catch up, promote
 //	remove       remove
 //	replace      add as a learner, catch up, promote it and remove the old replica in one change
+//	restart      wait until the replica can be spared, hand over, shut down, start, catch up
 //
 // A membership change is requested again until it is in force, so it survives a change of leader. A
 // transfer is requested only once, because each attempt pauses the clients. With several groups, the
 // operator asks whole nodes to hand over, and each group checks its own target; see [replica.Eviction].
+//
+// Described servers change one member at a time, so a replacement is promoted before the old replica is removed.
+// Their backend repeats a request that they refuse for now; see [cluster.Dispatcher].
+//
+// Only cores are asked to hand over before a restart. A real server gets SIGTERM, and decides that itself. A restart
+// in turn is one operation for each replica, and ends with the first of them that is not done.
 //
 // A learner catches up in rounds (Ongaro's dissertation, section 4.2.1). In each round it must apply
 // everything that was committed when the round began. It has caught up when a round takes less than

@@ -17,7 +17,7 @@ var errNoSuccessor = errors.New("no running voter can take over")
 // canLead reports whether a replica is a running voter.
 func (s *state) canLead(id smr.NodeID) bool {
 	r := &s.replicas[id-1]
-	return r.Live && !r.NonVoter && s.members.Votes(id)
+	return r.Live && !r.Starting && !r.NonVoter && s.members.Votes(id)
 }
 
 // drained reports whether an earlier drain of a node is still in force. Later drains then avoid that node.

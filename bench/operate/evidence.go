@@ -40,6 +40,8 @@ type guard struct {
 	term    uint64 // of the leader whose evidence is awaited
 	goal    uint64 // what that leader had committed when the wait began
 	waiting string // see [step]; empty unless the guard is holding the request back
+
+	absent smr.NodeID // a voter that must not count, because it is about to stop; may be None
 }
 
 // passes reports whether the replica needed, unless that is None, and a quorum of the voters have
@@ -62,7 +64,7 @@ func (g *guard) passes(o *Operator, s *state, needed smr.NodeID, voters smr.Set)
 		if a.Idle > o.patience() {
 			unresponsive.Add(int(id) - 1)
 		}
-		if s.replicas[id-1].NonVoter {
+		if s.replicas[id-1].NonVoter || id == g.absent {
 			lost.Add(int(id) - 1)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/fault"
@@ -28,6 +29,8 @@ type Options struct {
 	// or 0. A restart ends a drain. It may be nil.
 	RestartedAt func(smr.NodeID) smr.Time
 
+	Restarts RestartOptions
+
 	// Note receives a description of each operation when it starts and when it ends. It may be nil.
 	Note func(at smr.Time, format string, args ...any)
 }
@@ -37,10 +40,13 @@ type Operator struct {
 	opts    Options
 	targets cluster.Targets
 	admin   cluster.Administrator // nil if the system is none
+	servers cluster.Dispatcher    // nil if the system is none
 	from    smr.Time              // the start of the measured period
 
 	queue     []fault.Action // the operations that have not started
 	current   *operation     // nil if none is in progress
+	turns     *turns         // nil unless a restart in turn has replicas left
+	stopping  *shutdown      // nil unless a replica is shutting down
 	records   []result.Operation
 	evicting  smr.Set                 // the nodes that the current operation has asked to hand over their groups
 	drainedAt map[smr.NodeID]smr.Time // when the drain of each node began; see [Operator.drained]
@@ -55,11 +61,12 @@ type operation struct {
 	result.Operation
 	steps []step // the remaining steps; the first is in progress
 
-	behind map[smr.NodeID]applyProgress // see [Operator.applying]
+	members smr.Membership               // that of the last of its Changes
+	behind  map[smr.NodeID]applyProgress // see [Operator.applying]
 }
 
-// New returns an Operator for s. It returns an error if the schedule has an operation and s is not
-// a [cluster.Administrator].
+// New returns an Operator for s. It returns an error if the schedule has a transfer or a membership change, and
+// s is not a [cluster.Administrator].
 func New(s cluster.System, opts Options) (*Operator, error) {
 	if opts.Note == nil {
 		opts.Note = func(smr.Time, string, ...any) {}
@@ -70,11 +77,12 @@ func New(s cluster.System, opts Options) (*Operator, error) {
 		requested: map[smr.Membership]bool{opts.Core.InitialMembership(): true},
 	}
 	o.admin, _ = s.(cluster.Administrator)
+	o.servers, _ = s.(cluster.Dispatcher)
 	for _, a := range opts.Actions {
 		if !a.Fault.Verb.Operation() {
 			continue
 		}
-		if o.admin == nil {
+		if o.admin == nil && !a.Fault.Verb.Restarts() {
 			return nil, fmt.Errorf("the replicas of this run do not support the operation %q: remove it from --fault", a.Fault.Verb)
 		}
 		o.Enqueue(a)
@@ -91,7 +99,7 @@ func (o *Operator) Begin(from smr.Time) { o.from = from }
 func (o *Operator) now() smr.Time { return o.targets.System.Workload().Now() }
 
 // Busy reports whether an operation is in progress or due. The caller must then poll [Operator.Step].
-func (o *Operator) Busy() bool { return o.current != nil || o.due() }
+func (o *Operator) Busy() bool { return o.current != nil || o.turns != nil || o.due() }
 
 // due reports whether an operation that has not started is due.
 func (o *Operator) due() bool { return len(o.queue) > 0 && o.from+o.queue[0].At <= o.now() }
@@ -113,7 +121,7 @@ func (o *Operator) Step() {
 	s := o.observe()
 	for o.Busy() {
 		if o.current == nil {
-			if s.leader == nil {
+			if !s.ready {
 				return
 			}
 			o.start(s)
@@ -121,6 +129,9 @@ func (o *Operator) Step() {
 		}
 		op := o.current
 		end, err := op.steps[0].poll(o, s)
+		if end == smr.Never && err == nil {
+			err = o.rejection()
+		}
 		switch {
 		case errors.As(err, new(refusal)):
 			o.finish(s.now, result.OperationRefused, err.Error())
@@ -132,6 +143,9 @@ func (o *Operator) Step() {
 			o.finish(end, result.OperationDone, op.Reason)
 		default:
 			op.steps = op.steps[1:]
+			if s.outdated {
+				return
+			}
 		}
 	}
 }
@@ -142,11 +156,17 @@ type state struct {
 	replicas []cluster.ReplicaStatus
 	leader   *cluster.ReplicaStatus // nil unless a leader is ready for a request
 	members  smr.Membership         // the stable membership of leader
+	ready    bool                   // there is such a leader, or the protocol has none
+	outdated bool                   // a replica has been restarted since
 }
 
 // observe reads the status of the replicas. It ignores a leader that is known to have been replaced.
 func (o *Operator) observe() *state {
 	s := &state{now: o.now(), replicas: o.targets.System.Replicas()}
+	if o.opts.Restarts.Leaderless {
+		s.ready, s.members = true, cluster.Membership(s.replicas)
+		return s
+	}
 	id := cluster.Leader(s.replicas, smr.ToLeader)
 	if id == smr.None {
 		return s
@@ -162,18 +182,23 @@ func (o *Operator) observe() *state {
 		if !v.Members.Stable || !v.Members.Votes(id) {
 			return s
 		}
-		if !o.requested[v.Members.Membership] && o.problem == nil {
+		// A server may promote a learner by itself, and its verdict does not depend on the membership.
+		if !o.requested[v.Members.Membership] && o.problem == nil && o.servers == nil {
 			o.problem = fmt.Errorf("%v reports the membership %v, which was never requested", id, v.Members.Membership)
 		}
 	}
-	s.leader, s.members = leader, cluster.Membership(s.replicas)
+	s.leader, s.members, s.ready = leader, cluster.Membership(s.replicas), true
 	return s
 }
 
-// start starts the first operation in the queue. It fails at once if it is impossible.
+// start starts the next operation. It fails at once if it is impossible.
 func (o *Operator) start(s *state) {
-	a := o.queue[0]
-	o.queue = o.queue[1:]
+	var a fault.Action
+	if o.turns != nil {
+		a = o.turns.action
+	} else {
+		a, o.queue = o.queue[0], o.queue[1:]
+	}
 	op := &operation{Operation: newRecord(&a), behind: map[smr.NodeID]applyProgress{}}
 	op.At, o.current = new(int64(s.now-o.from)), op
 	var err error
@@ -189,6 +214,9 @@ func (o *Operator) prepare(a *fault.Action, s *state) ([]step, error) {
 	if a.Fault.Verb == fault.Drain {
 		return o.planDrain(a, s)
 	}
+	if a.Fault.Verb.Restarts() {
+		return o.planRestart(a, s)
+	}
 	if o.opts.Groups > 1 {
 		return o.planGroupTransfer(a, s)
 	}
@@ -198,7 +226,7 @@ func (o *Operator) prepare(a *fault.Action, s *state) ([]step, error) {
 	}
 	o.current.Node = uint32(effect.Nodes[0])
 	delete(o.drainedAt, effect.Nodes[0])
-	return plan(a.Fault, effect.Nodes[0], s)
+	return o.plan(a.Fault, effect.Nodes[0], s)
 }
 
 func newRecord(a *fault.Action) result.Operation {
@@ -209,22 +237,54 @@ func newRecord(a *fault.Action) result.Operation {
 func (o *Operator) finish(at smr.Time, status result.OperationStatus, reason string) {
 	o.endEvictions()
 	op := o.current
+	reason = o.withdraw(reason)
 	op.Until, op.Status, op.Reason = new(max(int64(at-o.from), *op.At)), status, reason
 	o.records, o.current = append(o.records, op.Operation), nil
 	if reason != "" {
 		reason = ": " + reason
 	}
 	o.opts.Note(o.now(), "OPERATION %s: %s%s", status, op, reason)
+	if status != result.OperationDone {
+		o.skipTurns(fmt.Sprintf("the restart of n%d did not complete", op.Node))
+	}
+}
+
+// rejection returns an error if the servers will not carry out the request of the current step.
+func (o *Operator) rejection() error {
+	if o.servers == nil {
+		return nil
+	}
+	if objections := o.servers.Objections(); objections.Final {
+		return errors.New(objections.Latest)
+	}
+	return nil
+}
+
+// withdraw ends the requests of the current operation, and adds the objections of the servers to its reason.
+func (o *Operator) withdraw(reason string) string {
+	if o.servers == nil {
+		return reason
+	}
+	objections := o.servers.Objections()
+	o.servers.Withdraw()
+	if objections.Count == 0 || objections.Final {
+		return reason
+	}
+	text := fmt.Sprintf("its time includes the wait for requests that were refused or not answered (%d); the last was %s",
+		objections.Count, objections.Latest)
+	return strings.TrimPrefix(reason+"; "+text, "; ")
 }
 
 // End records the operation in progress as unfinished, and those that are due as not started. It
-// discards the rest of the schedule. A change that the leader has begun may still complete.
+// discards the rest of the schedule. A change that the leader has begun may still complete. The caller must then
+// poll [Operator.FinishShutdown].
 func (o *Operator) End() {
 	why := "no leader was ready before the measured period ended"
 	if op := o.current; op != nil {
 		why = "an earlier operation was still in progress when the measured period ended"
 		o.finish(o.now(), result.OperationUnfinished, "the measured period ended while "+op.steps[0].waiting())
 	}
+	o.skipTurns(why)
 	for ; o.Busy(); o.queue = o.queue[1:] {
 		r := newRecord(&o.queue[0])
 		r.Status, r.Reason = result.OperationNotStarted, why
@@ -257,12 +317,18 @@ func (op *operation) String() string {
 var errLastVoter = errors.New("the cluster would have no voter left")
 
 // plan returns the steps of an operation on replica id, or the reason why it is impossible.
-func plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
+func (o *Operator) plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
 	m := s.members
 	join := func(id smr.NodeID) []step {
-		return []step{&change{edit: func(m smr.Membership) smr.Membership { return m.WithLearner(id) }}, newCatchUp(id, s)}
+		add := func(m smr.Membership) smr.Membership {
+			if m.Contains(id) { // A server without learners makes it a voter at once.
+				return m
+			}
+			return m.WithLearner(id)
+		}
+		return []step{&change{edit: add}, newCatchUp(id, s)}
 	}
-	promote := &change{voter: id, edit: func(m smr.Membership) smr.Membership { return m.WithVoter(id) }}
+	promote := promotion(id)
 	remove := &change{edit: func(m smr.Membership) smr.Membership { return m.Without(id) }}
 	switch adds := f.Verb == fault.Add || f.Verb == fault.AddLearner; {
 	case adds && m.Contains(id):
@@ -286,14 +352,21 @@ func plan(f *fault.Fault, id smr.NodeID, s *state) ([]step, error) {
 		}
 		return []step{newCatchUp(id, s), promote}, nil
 	case fault.Remove:
-		return []step{newLeave(id), remove}, nil
+		return []step{o.newLeave(id), remove}, nil
 	}
 	if m.Contains(f.With) {
 		return nil, fmt.Errorf("%v is already a member", f.With)
 	}
-	swap := remove
-	if m.Votes(id) {
+	steps, swap := join(f.With), remove
+	if m.Votes(id) && o.servers != nil {
+		steps = append(steps, promotion(f.With))
+	} else if m.Votes(id) {
 		swap = &change{voter: f.With, edit: func(m smr.Membership) smr.Membership { return m.WithVoter(f.With).Without(id) }}
 	}
-	return append(join(f.With), newLeave(id), swap), nil
+	return append(steps, o.newLeave(id), swap), nil
+}
+
+// promotion returns the step that makes a learner a voter.
+func promotion(id smr.NodeID) *change {
+	return &change{voter: id, edit: func(m smr.Membership) smr.Membership { return m.WithVoter(id) }}
 }

@@ -84,9 +84,10 @@ func (c *change) poll(o *Operator, s *state) (smr.Time, error) {
 	}
 	if c.target = c.edit(s.members); c.target == s.members {
 		at := l.View.Members.Since
-		o.current.Changes = append(o.current.Changes, result.MembershipChange{
-			At: max(int64(at-o.from), *o.current.At), Voters: numbers(c.target.Voters), Learners: numbers(c.target.Learners),
-		})
+		o.current.recordChange(at-o.from, c.target)
+		if o.servers != nil && c.term == 0 { // The server had made the change by itself, before the previous step ended.
+			return s.now, nil
+		}
 		return at, nil
 	}
 	if l.View.Term == c.term && s.now < c.retryAt {
@@ -104,6 +105,17 @@ func (c *change) poll(o *Operator, s *state) (smr.Time, error) {
 	c.term, c.retryAt = l.View.Term, s.now+o.opts.Core.Heartbeat
 	o.requested[c.target] = true
 	return smr.Never, o.admin.Request(l.ID, replica.Request{From: s.members, To: c.target})
+}
+
+// recordChange records that a membership has been in force since a time in the measured period.
+func (op *operation) recordChange(at smr.Time, m smr.Membership) {
+	if len(op.Changes) > 0 && m == op.members {
+		return
+	}
+	op.members = m
+	op.Changes = append(op.Changes, result.MembershipChange{
+		At: max(int64(at), *op.At), Voters: numbers(m.Voters), Learners: numbers(m.Learners),
+	})
 }
 
 func (c *change) waiting() string {
@@ -145,9 +157,10 @@ const MaxRounds = 10
 
 // catchUp waits until a learner is less than an election timeout behind the leader.
 type catchUp struct {
-	id       smr.NodeID
-	began    smr.Time // the start of the operation
-	received uint64   // the bytes that the learner had received by then
+	id         smr.NodeID
+	began      smr.Time // the start of the operation
+	received   uint64   // the bytes that the learner had received by then
+	lagUnknown bool     // the leader had reported no progress by then
 
 	goal    uint64   // the index that ends the current round
 	roundAt smr.Time // when that round began; 0 between rounds
@@ -155,14 +168,22 @@ type catchUp struct {
 }
 
 func newCatchUp(id smr.NodeID, s *state) *catchUp {
-	return &catchUp{id: id, began: s.now, liveAt: s.now, received: s.replicas[id-1].View.Received}
+	return &catchUp{id: id, began: s.now, liveAt: s.now, received: s.replicas[id-1].View.Received, lagUnknown: s.leader.View.Applied == 0}
 }
 
 func (c *catchUp) poll(o *Operator, s *state) (smr.Time, error) {
-	if o.current.CatchUp == nil {
-		o.current.CatchUp = new(result.CatchUp)
+	learner := &s.replicas[c.id-1]
+	if o.servers != nil && c.lagUnknown {
+		o.current.LagUnknown = true
+		if learner.Live && !learner.Starting {
+			return s.now, nil
+		}
+		return smr.Never, nil
 	}
-	r, learner := o.current.CatchUp, &s.replicas[c.id-1]
+	if o.current.CatchUp == nil {
+		o.current.CatchUp = &result.CatchUp{BytesUnknown: o.servers != nil}
+	}
+	r := o.current.CatchUp
 	r.Time, r.Bytes = int64(s.now-c.began), max(learner.View.Received, c.received)-c.received
 	if learner.Gone {
 		return 0, fmt.Errorf("%v is down permanently", c.id)
@@ -176,8 +197,8 @@ func (c *catchUp) poll(o *Operator, s *state) (smr.Time, error) {
 		}
 		c.roundAt = 0
 	}
-	if c.roundAt == 0 && s.leader != nil {
-		c.goal, c.roundAt = s.leader.View.Commit, s.now
+	if c.roundAt == 0 && s.leader != nil && !learner.Starting {
+		c.goal, c.roundAt = max(s.leader.View.Commit, s.leader.View.Applied), s.now
 		r.Rounds++
 	}
 	if learner.Live {

@@ -7,10 +7,10 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Operation is one occurrence of a scheduled leadership transfer or membership change. Times are in
-// nanoseconds since the start of the measured period.
+// Operation is one occurrence of a scheduled leadership transfer, membership change or restart. A restart in turn has
+// one for each replica. Times are in nanoseconds since the start of the measured period.
 type Operation struct {
-	Action   string `json:"action"`      // transfer, drain, add, add learner, promote, remove or replace
+	Action   string `json:"action"`      // transfer, drain, add, add learner, promote, remove, replace or restart
 	Role     string `json:"role"`        // the target as written in the schedule: leader, node 3 ...
 	Intended int64  `json:"intended_ns"` // scheduled start
 	At       *int64 `json:"at_ns"`       // actual start, after earlier operations have ended; null if it never started
@@ -31,8 +31,11 @@ type Operation struct {
 	Forced    bool `json:"forced,omitempty"`    // the schedule said to skip the check for unresponsive replicas
 	Unchecked bool `json:"unchecked,omitempty"` // that check was impossible, because the system does not report acknowledgements
 
-	CatchUp *CatchUp           `json:"catch_up,omitempty"` // nil unless a learner had to catch up
+	CatchUp *CatchUp           `json:"catch_up,omitempty"` // nil unless a learner or a restarted replica had to catch up
 	Changes []MembershipChange `json:"changes,omitempty"`  // the memberships that it put in force, in order
+
+	Restart    *OrderlyRestart `json:"restart,omitempty"`     // nil unless it has begun to shut its replica down
+	LagUnknown bool            `json:"lag_unknown,omitempty"` // it waited only until its replica answered, and has no CatchUp
 
 	// The remaining fields say what the clients saw. They are nil if the operation never started, or if
 	// the run had no commands.
@@ -92,12 +95,22 @@ const (
 	OperationNotStarted OperationStatus = "not started" // it was still waiting for an earlier operation or a leader
 )
 
-// CatchUp describes how a learner caught up with the leader.
+// CatchUp describes how a learner caught up with the leader. For a restarted replica, Time begins with its new start.
 type CatchUp struct {
 	Time     int64  `json:"time_ns"`  // from the start of the operation until the learner had caught up, or until the operation ended
 	Bytes    uint64 `json:"bytes"`    // what the learner received from other replicas in that time
 	Rounds   int    `json:"rounds"`   // in each round, the learner applies what was committed when the round began
 	Complete bool   `json:"complete"` // the learner caught up; otherwise the figures are lower bounds
+
+	BytesUnknown bool `json:"bytes_unknown,omitempty"` // the system does not count Bytes
+}
+
+// OrderlyRestart describes how a replica was stopped and started again.
+type OrderlyRestart struct {
+	Shutdown int64 `json:"shutdown_ns"`        // from SIGTERM until its processes had ended; 0 if it has no processes to signal
+	Started  int64 `json:"started_ns"`         // when it was started again, which may be after the measured period
+	Killed   bool  `json:"killed,omitempty"`   // it did not exit in time
+	Upgraded bool  `json:"upgraded,omitempty"` // it was started with the version of --upgrade-to
 }
 
 // MembershipChange is a membership that has come into force.

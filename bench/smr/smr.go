@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr/arena"
@@ -249,6 +250,8 @@ type Protocol struct {
 	// Command is set instead of New if each replica is a process that speaks the protocol of
 	// docs/node-protocol.md. It is the shell command that starts one. See [Exec].
 	Command string
+	// Upgrade takes the place of Command for the replicas that a run upgrades. It may be empty.
+	Upgrade string
 
 	// Leaderless is true if any replica may propose and there are no elections.
 	Leaderless bool
@@ -344,6 +347,12 @@ const ExecName = "exec"
 func Exec(command string) Protocol {
 	return Protocol{Name: ExecName, Doc: "the program that --exec names", Command: command, Describe: func(m []byte) string { return string(m) }}
 }
+
+// DescribedPrefix begins a [Protocol.Command] that is the path of a description of servers, and no shell command.
+const DescribedPrefix = "--server "
+
+// IsDescribed reports whether the replicas are servers that a file describes. That file says which operations they have.
+func (p *Protocol) IsDescribed() bool { return strings.HasPrefix(p.Command, DescribedPrefix) }
 
 // IsLive reports whether the protocol can run only in real time, because its replicas use
 // their own clocks.

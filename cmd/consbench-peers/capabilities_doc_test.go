@@ -125,6 +125,11 @@ func systemsWith(c *capability.Capability, matches func(*capability.Gap) bool) s
 			names = append(names, s.Protocol.Name)
 		}
 	}
+	program, servers := smr.Exec(pythonNode), smr.Exec(config.Described("server.yaml"))
+	live := func(p *smr.Protocol) *capability.Gap { return capability.Of(p, capability.Placement{}).Gap(c) }
+	if matches(live(&servers)) && !matches(live(&program)) {
+		names = append(names, "`--server`")
+	}
 	for _, b := range backendNames {
 		if whole&b.set == b.set {
 			names = append(names, b.name)

@@ -24,7 +24,7 @@ cas:
     "success": [{"request_put": {"key": "{key:base64}", "value": "{value:base64}"}}]}
   ok: $.succeeded
   mismatch: $.header
-refused: [too many requests, raft proposal dropped]
+refused: [too many requests, raft proposal dropped, not supported for learner]
 status:
   http: POST /v3/maintenance/status
   body: "{}"
@@ -36,3 +36,30 @@ joined:
   http: POST /v3/cluster/member/list
   body: "{}"
   voters: '"clientURLs"' # A member has them once it has started.
+operations:
+  members:
+    http: POST /v3/cluster/member/list
+    body: '{"linearizable": true}'
+    each: $.members
+    is: '"http://{target.peer.advertised}"'
+    id: $.ID
+    learner: $.isLearner
+  add:
+    http: POST /v3/cluster/member/add
+    body: '{"peerURLs": ["http://{target.peer.advertised}"], "isLearner": true}'
+  start: >
+    etcd --name {name} --data-dir {dir} --initial-cluster {cluster} --initial-cluster-state existing
+    --listen-client-urls http://{client} --advertise-client-urls http://{client}
+    --listen-peer-urls http://{peer} --initial-advertise-peer-urls http://{peer.advertised}
+    --election-timeout {election_ms} --heartbeat-interval {heartbeat_ms}
+  promote:
+    http: POST /v3/cluster/member/promote
+    body: '{"ID": "{target.member_id}"}'
+  remove:
+    http: POST /v3/cluster/member/remove
+    body: '{"ID": "{target.member_id}"}'
+  transfer:
+    http: POST /v3/maintenance/transfer-leadership
+    body: '{"targetID": "{target.member_id}"}'
+  # etcd changes its members only after they have been connected for 5 s, which gives the status 503.
+  retry: [503, in sync with leader, not enough started members]

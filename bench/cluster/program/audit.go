@@ -1,6 +1,8 @@
 package program
 
 import (
+	"time"
+
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
@@ -12,16 +14,52 @@ import (
 
 // markers are the keys after those of the clients. Each is written once: just after a fault has begun, or at the
 // start of a run with restarts. A node that loses or misses this write cannot hide that behind later ones, as it
-// can with a key that the clients overwrite.
+// can with a key that the clients overwrite. Upgrades and shutdowns get more of them.
 type markers struct {
-	count  int    // the number of those that have been sent
-	latest uint32 // the last one that was acknowledged; 0 if none was
-	due    bool
-	readIn uint64 // the last term whose leader [Cluster.explore] has asked for them
+	count  int      // the number of those that have been sent
+	latest uint32   // the last one that was acknowledged; 0 if none was
+	due    int      // the number of those that are to be sent
+	nextAt smr.Time // when a node that shuts down gets its next one
+	readIn uint64   // the last term whose leader [Cluster.explore] has asked for them
 }
 
-// maxMarkers is the most markers that a run writes.
-const maxMarkers = 1000
+const (
+	maxMarkers = 1000 // in a run
+
+	// upgradeMarkers are written at the start of a run with an upgrade, because a new version may drop only a part of
+	// the old data. The chance that they all miss a loss of one key in twenty is below 1%.
+	upgradeMarkers  = 100
+	markersPerWrite = 10
+
+	// shutdownMarkerInterval applies while a node that shuts down still acknowledges writes.
+	shutdownMarkerInterval = smr.Time(20 * time.Millisecond)
+)
+
+func newMarkers(o *Options) (m markers) {
+	if o.UpgradeTo != "" {
+		m.due = upgradeMarkers
+	} else if o.NeedsRestarts {
+		m.request()
+	}
+	return m
+}
+
+// request makes a marker due, unless one already is.
+func (m *markers) request() { m.due = max(m.due, 1) }
+
+// sendMarkers sends the markers that are due to a node that has just acknowledged a write.
+func (n *node) sendMarkers(now smr.Time) {
+	c, m := n.cluster, &n.cluster.markers
+	if n.terminating() && now >= m.nextAt {
+		m.nextAt = now + shutdownMarkerInterval
+		m.request()
+	}
+	for range min(m.due, markersPerWrite, maxMarkers-m.count) {
+		m.due--
+		m.count++
+		n.ask(now, command.Write, uint32(c.opts.Clients.Keys+m.count))
+	}
+}
 
 func (c *Cluster) isMarker(key uint32) bool { return int(key) > c.opts.Clients.Keys }
 
@@ -63,9 +101,9 @@ func (n *node) sendAimedRead(now smr.Time) {
 	}
 }
 
-// takesRequests reports whether the node has started, and has room for more input.
+// takesRequests reports whether the node is a voter that has started, and has room for more input.
 func (n *node) takesRequests() bool {
-	return n.initialized && (n.pipes == nil || n.pipes.input.size() < maxQueued)
+	return n.initialized && n.votes() && (n.pipes == nil || n.pipes.input.size() < maxQueued)
 }
 
 // ask sends one of the gateway's own requests from outside the node's iteration. The watchdog does not wait for
@@ -90,10 +128,8 @@ func (c *Cluster) audit(now smr.Time, n *node, key uint32) {
 	if c.opts.Explore {
 		c.explore(now, n, key)
 	}
-	if c.markers.due && c.markers.count < maxMarkers && (!c.opts.Simulated || c.ObservedStale) {
-		c.markers.due = false
-		c.markers.count++
-		n.ask(now, command.Write, uint32(c.opts.Clients.Keys+c.markers.count))
+	if !c.opts.Simulated || c.ObservedStale {
+		n.sendMarkers(now)
 	}
 	for _, other := range c.nodes {
 		if other != n {
@@ -104,8 +140,10 @@ func (c *Cluster) audit(now smr.Time, n *node, key uint32) {
 		return
 	}
 	other := c.nodes[(int(n.id)+c.writes/c.opts.Audit%(len(c.nodes)-1))%len(c.nodes)]
-	other.audit = key
-	other.waker.Wake()
+	if other.votes() {
+		other.audit = key
+		other.waker.Wake()
+	}
 }
 
 // followerReads is what the audits have shown about a node while it was a follower.

@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
@@ -40,6 +41,11 @@ type Options struct {
 
 	// Description is nil unless the nodes are described servers. They need real time and sized values.
 	Description *described.Description
+
+	// UpgradeTo is the command of a node after its first orderly shutdown. It is empty if the run has no new version.
+	// For described servers, it is the path of NewDescription.
+	UpgradeTo      string
+	NewDescription *described.Description
 
 	Simulated bool
 	Maelstrom bool       // the names, the envelopes and init are exactly those of Maelstrom
@@ -102,6 +108,7 @@ type Cluster struct {
 
 	gateway
 	leadership
+	administration
 	transport
 	replication
 	totals    cluster.Totals // without the counters of open ports
@@ -111,6 +118,9 @@ type Cluster struct {
 	impaired  int            // the number of active link faults
 
 	hadFault atomic.Bool
+
+	upgrading      bool   // some node has been upgraded
+	failedShutdown string // describes the first one
 
 	// The load of the router in the measured period.
 	reading, writing, blocked waits
@@ -218,6 +228,7 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 		})
 		c.nodes[i].stderr = nodelog.New(c.nodes[i].dir+".log", c.nodes[i].logTime)
 	}
+	c.members = replica.Members{Membership: o.Replica.Core.InitialMembership(), Stable: true}
 	c.openTransport()
 	c.Links = cluster.NewLinks(o.Nodes, o.Link, o.Links, c)
 	c.shortestTrip = shortestTrip(&o)

@@ -32,6 +32,8 @@
 //	sockets.go   finding the node that owns a connection
 //	servers.go   starting described servers
 //	session.go   the requests to a described server, and polling its status
+//	restart.go   orderly shutdowns and upgrades
+//	members.go   the membership changes and transfers of described servers
 //	replication.go noticing writes that were not replicated
 //	journal.go   the check for determinism
 package program

@@ -155,6 +155,9 @@ func (n *node) fail(err error) {
 	if c.opts.Maelstrom {
 		text = fmt.Sprintf("(node_id %s) %s", n.name, text)
 	}
+	if n.upgraded {
+		text = fmt.Sprintf("(upgraded to %s) %s", c.opts.UpgradeTo, text)
+	}
 	stream, advice := "stderr", n.advice(err)
 	if n.server != nil {
 		stream, advice = "output", n.serverAdvice()
@@ -186,7 +189,7 @@ const statusNotExecutable, statusNotFound = 126, 127
 
 // advice returns the likely fix for a node that has failed and exited, or "".
 func (n *node) advice(err error) string {
-	_, program := child.ShellScript(n.cluster.opts.Replica.Protocol.Command)
+	_, program := child.ShellScript(n.command())
 	info, statErr := os.Stat(program)
 	isFile := statErr == nil && info.Mode().IsRegular()
 	switch status := n.process.cmd.ProcessState.ExitCode(); {

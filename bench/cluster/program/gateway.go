@@ -68,7 +68,7 @@ const maxAbandoned = 1 << 16
 
 func newGateway(o *Options) gateway {
 	return gateway{
-		pending: map[uint64]request{}, sent: map[ticket]uint64{}, last: initID, markers: markers{due: o.NeedsRestarts},
+		pending: map[uint64]request{}, sent: map[ticket]uint64{}, last: initID, markers: newMarkers(o),
 		finished: make([][2]command.Seen, o.Replica.Sessions), values: make([]uint64, o.Clients.Keys+1), value: make([]byte, o.Clients.Size),
 		sized: newSizedValues(o),
 	}

@@ -4,18 +4,23 @@ package program_test
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"io"
 	"log"
+	"maps"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/consbench/consbench/bench/config"
 )
@@ -28,6 +33,7 @@ func serveHTTP(name, listen, advertised string, traits []string) {
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: peers[1]})
 	var mu sync.Mutex
 	values, writes := map[string][]byte{}, 0
+	keepAcrossRestarts(values, &mu, traits)
 	log.Fatal(http.ListenAndServe(listen, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.URL.Path == "/copy":
@@ -64,6 +70,38 @@ func serveHTTP(name, listen, advertised string, traits []string) {
 			w.Write(value)
 		}
 	})))
+}
+
+// keepAcrossRestarts loads the values from the file of the trait file=PATH, and saves them only on SIGTERM. They
+// therefore survive a restart only if that is orderly.
+func keepAcrossRestarts(values map[string][]byte, mu *sync.Mutex, traits []string) {
+	i := slices.IndexFunc(traits, func(trait string) bool { return strings.HasPrefix(trait, "file=") })
+	if i < 0 {
+		return
+	}
+	path := strings.TrimPrefix(traits[i], "file=")
+	if text, err := os.ReadFile(path); err == nil && (slices.Contains(traits, "incompatible") || json.Unmarshal(text, &values) != nil) {
+		log.Fatal("unknown format of the data")
+	}
+	if slices.Contains(traits, "drops") { // The clients use none of these keys.
+		maps.DeleteFunc(values, func(key string, _ []byte) bool { return strings.HasSuffix(key, "7") })
+	}
+	terminated := make(chan os.Signal, 1)
+	signal.Notify(terminated, syscall.SIGTERM)
+	go func() {
+		<-terminated
+		time.Sleep(50 * time.Millisecond) // A wrapper script has exited by then.
+		mu.Lock()
+		text, _ := json.Marshal(values)
+		os.WriteFile(path, text, 0o600)
+		if slices.Contains(traits, "lingers") { // It goes on serving until it has acknowledged two new keys.
+			for saved := len(values); len(values) < saved+3; mu.Lock() {
+				mu.Unlock()
+				time.Sleep(10 * time.Millisecond)
+			}
+		}
+		os.Exit(0)
+	}()
 }
 
 // httpDescription describes [serveHTTP]. Its clients and its peers share one port.

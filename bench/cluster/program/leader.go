@@ -126,10 +126,12 @@ func (c *Cluster) announce(n *node, term uint64) {
 		c.leader.suspect()
 	}
 	c.leader, c.term, c.announcedAt = n, term, c.Now()
+	n.servesSince = c.announcedAt
 	if c.announcedAt < c.opts.Measured.From() {
 		c.first = n.id
 	}
 	n.audit = c.written
+	c.announceMembers()
 	n.notify(command.Answer{Status: command.Serving, Term: term})
 }
 

@@ -42,6 +42,10 @@ type node struct {
 	reads    followerReads
 	final    *readBack // nil unless it takes part in the final proof
 
+	restarted bool // it has had an orderly shutdown
+	upgraded  bool // it runs the new version, or will from its next start
+	tenure
+
 	syncs *synctime.Stream // nil until the first latency is drawn
 
 	line, input, output []byte    // buffers
@@ -59,7 +63,9 @@ type incarnation struct {
 	held        bool // it gets no init until [Cluster.release]
 	initialized bool // it has answered init
 	paused      bool
-	deferred    bool // it could not take input in its last iteration
+	shutDown    bool     // it has been asked to shut down, has ended, and all its output has been routed
+	servesSince smr.Time // when it was last announced as the leader
+	deferred    bool     // it could not take input in its last iteration
 	status      smr.Status
 	unrouted    []byte   // the rest of node.output
 	syncedAt    smr.Time // the end of its last sync
@@ -83,11 +89,12 @@ type incarnation struct {
 func (n *node) open() {
 	c := n.cluster
 	n.life++
+	n.chooseVersion()
 	n.stepAt.Store(int64(c.Now()))
 	n.stderr.Restarted()
 	n.commands.Swap() // Discard the commands that were sent while it was down.
 	port, err := c.network.Open(n.id, n.waker)
-	err = cmp.Or(err, os.MkdirAll(n.dir, 0o700))
+	err = cmp.Or(err, os.MkdirAll(n.dir, 0o700), n.describeAgain())
 	if err == nil {
 		start := func(cmd *exec.Cmd) (<-chan struct{}, error) { return c.disks.Start(n.id, cmd) }
 		n.process, err = c.opts.Pool.get(n.command(), n.stderr, start)
@@ -126,6 +133,9 @@ func (n *node) begin(now smr.Time) {
 	n.aim.left = max(n.aim.left, 1) // This read shows whether it serves reads as a follower.
 	if n.life > 1 {
 		n.returned(now)
+	}
+	if c := n.cluster; n.restarted && c.leader == n { // It was away too briefly for the clients to look for another one.
+		c.presume(n)
 	}
 }
 
@@ -202,7 +212,13 @@ func (n *node) liveTurn(now smr.Time) (wake smr.Time, err error) {
 		n.waker.Wake() // Newer output may be waiting.
 	}
 	now = c.Now() // No answer may appear to precede the moment at which it was read.
-	if err := cmp.Or(n.route(now), closed, n.supervise(now)); err != nil {
+	if err := n.route(now); err != nil {
+		return smr.Never, err
+	}
+	if closed != nil {
+		return smr.Never, n.exited(closed)
+	}
+	if err := n.supervise(now); err != nil {
 		return smr.Never, err
 	}
 	wake = n.checkAt

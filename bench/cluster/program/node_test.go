@@ -52,6 +52,9 @@ func run(command string, settings ...string) (*result.Run, error) {
 	for _, s := range slices.Concat([]string{"exec=" + command, "warmup=50ms", "duration=300ms"}, settings) {
 		name, value, _ := strings.Cut(s, "=")
 		in.AssignFlag(name, value)
+		if name == "upgrade-to" {
+			known[0].Upgrade = value
+		}
 	}
 	cfg, err := in.Config(known)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 func (c *Cluster) Stop() *cluster.Outcome {
 	o := &cluster.Outcome{Proof: c.Proof(), ViolatedAt: map[string]smr.Time{}}
 	c.end()
+	c.checkDepartures()
 	o.Rejected = c.rejectedWrites
 	c.forget(0)
 	for _, e := range c.extensions {
@@ -33,6 +34,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Checks = append(o.Checks, result.Check{Name: "deterministic", OK: true, Detail: "two runs printed the same " + workload.Count(uint64(j.lines)) + " messages"})
 	}
 	c.reportServers(o)
+	c.reportRestarts(o)
 	c.reportLeaders(o)
 	c.reportErrors(o)
 	c.reportSwaps(o)

@@ -141,6 +141,7 @@ func (s *pipes) read(p *process, c *Cluster, loop netsim.Waker) {
 			}
 		}
 	}
+	p.awaitShutdown()
 	s.close(p.whyClosed(), loop)
 }
 

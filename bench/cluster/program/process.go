@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/consbench/consbench/bench/support/child"
@@ -24,6 +25,7 @@ type process struct {
 	stderr        tail
 	stderrPipe    *stderrPipe
 	killed        sync.Once
+	terminating   atomic.Bool     // it has been asked to shut down
 	exited        <-chan struct{} // closed when cmd.ProcessState is set
 }
 
@@ -77,6 +79,14 @@ func (p *process) kill() {
 	<-p.exited
 	p.stderrPipe.close()
 	closeAll(p.stdin, p.stdout, p.lifeline)
+}
+
+// awaitShutdown waits for the whole process group if that has been asked to shut down.
+func (p *process) awaitShutdown() {
+	if p.terminating.Load() {
+		<-p.exited
+		child.AwaitGroup(p.cmd.Process)
+	}
 }
 
 // whyClosed explains why stdout has no more lines.

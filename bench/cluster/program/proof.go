@@ -76,8 +76,8 @@ func (c *Cluster) beginProof() {
 	if c.opts.Simulated {
 		p.events = c.Simulated()
 	}
-	running := lists.Filter(c.nodes, func(n *node) bool { return n.process != nil })
-	if len(running) <= len(c.nodes)/2 {
+	running := lists.Filter(c.nodes, func(n *node) bool { return n.votes() && (n.process != nil || n.entering) })
+	if len(running) <= c.members.Voters.Len()/2 && c.servers == nil {
 		p.Skipped = "no majority of the nodes is running, because they cannot restart without a data directory"
 		return
 	}

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -42,10 +44,31 @@ var startPatience = described.Patience{Start: 30 * time.Second, Mistake: 5 * tim
 // defaultElectionMin is the lower end of the default --election-timeout of described servers.
 const defaultElectionMin = smr.Time(time.Second)
 
-// CheckDescription returns the mistakes in a file for --server.
-func CheckDescription(path string) error {
-	_, err := described.Load(path)
-	return err
+// LoadDescriptions reads the files of --server and of o.UpgradeTo into o, and checks them against a schedule for the
+// given number of initial nodes.
+func (o *Options) LoadDescriptions(path string, schedule []fault.Fault, nodes int) (err error) {
+	load := func(path string) (*described.Description, error) {
+		d, err := described.Load(path)
+		if err != nil {
+			return nil, err
+		}
+		if err := d.CheckSchedule(schedule, nodes); err != nil {
+			return nil, &config.FieldError{Flag: "fault", Msg: err.Error()}
+		}
+		return d, nil
+	}
+	o.Description, err = load(path)
+	if err != nil || o.UpgradeTo == "" {
+		return err
+	}
+	o.NewDescription, err = load(o.UpgradeTo)
+	if err != nil {
+		return err
+	}
+	if err := o.Description.CheckUpgrade(o.NewDescription); err != nil {
+		return &config.FieldError{Flag: "upgrade-to", Msg: err.Error()}
+	}
+	return nil
 }
 
 // peerPorts returns the number of addresses per node that the other nodes dial.
@@ -78,7 +101,8 @@ func (c *Cluster) describeNodes() error {
 	}
 	ports := slices.Concat(d.PeerPorts, d.Ports)
 	index := func(id smr.NodeID, port string) int { return slices.Index(ports, port)*len(c.nodes) + int(id-1) }
-	layout := &described.Layout{
+	layout := described.Layout{
+		Members: c.members.Voters.IDs(), First: 1,
 		ElectionMin: time.Duration(core.ElectionMin), ElectionMax: time.Duration(core.ElectionMax),
 		Heartbeat: time.Duration(core.Heartbeat),
 	}
@@ -92,20 +116,55 @@ func (c *Cluster) describeNodes() error {
 		layout.Dirs = append(layout.Dirs, n.dir)
 	}
 	for _, n := range c.nodes {
-		var err error
-		if n.server, err = d.Server(layout, n.id); err != nil {
-			return err
-		}
+		n.absent = !n.votes()
+		n.layout = layout
+		n.layout.Adds = n.absent
 		if err := os.Mkdir(n.dir, 0o700); err != nil {
 			return err
 		}
-		for name, text := range n.server.Files {
-			if err := os.WriteFile(filepath.Join(n.dir, name), []byte(text), 0o600); err != nil {
-				return err
-			}
+		if err := n.describe(d); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// describe gives a node that is down the commands and the requests of a description. It writes only the files that
+// differ from those of the previous one, because the server may have changed the others.
+func (n *node) describe(d *described.Description) error {
+	server, err := d.Server(&n.layout, n.id)
+	if err != nil {
+		return err
+	}
+	for name, text := range server.Files {
+		if n.server != nil && n.server.Files[name] == text {
+			continue
+		}
+		if err := os.WriteFile(filepath.Join(n.dir, name), []byte(text), 0o600); err != nil {
+			return err
+		}
+	}
+	n.server = server
+	return nil
+}
+
+// describeAgain is called before each start. A node that is being added needs the current members, and an upgraded one
+// the new description.
+func (n *node) describeAgain() error {
+	c := n.cluster
+	d := c.opts.Description
+	if n.upgraded {
+		d = c.opts.NewDescription
+	}
+	if n.entering {
+		members := c.members.Voters.Union(c.members.Learners)
+		members.Add(int(n.id) - 1)
+		n.layout.Members, n.layout.First = members.IDs(), c.leader.id
+	}
+	if n.server == nil || n.server.Description == d && !n.entering {
+		return nil
+	}
+	return n.describe(d)
 }
 
 // declareDescribed takes the extensions from the description, and checks them against the run.
@@ -139,7 +198,7 @@ func (c *Cluster) formCluster() {
 	s := c.servers
 	var all []*described.Server
 	var err error
-	for _, n := range c.nodes {
+	for _, n := range c.nodes[:len(c.nodes)-c.opts.Replica.Core.Spares] {
 		all = append(all, n.server)
 	}
 	for i := 0; i < len(all) && err == nil; i++ {
@@ -176,14 +235,17 @@ func (c *Cluster) lastOutput(f *described.Failure) string {
 
 // command returns the shell command that starts the next incarnation of the node.
 func (n *node) command() string {
+	if n.server == nil && n.upgraded {
+		return n.cluster.opts.UpgradeTo
+	}
 	if n.server == nil {
 		return n.cluster.opts.Replica.Protocol.Command
 	}
 	processes := n.server.Start
-	if n.life > 1 {
+	if n.life > 1 && !n.entering {
 		processes = n.server.Restart
 	}
-	script := "exec >&2; cd " + child.Quote(n.cluster.servers.Dir()) + " || exit\n"
+	script := "exec >&2; cd " + child.Quote(n.server.Description.Dir()) + " || exit\n"
 	if len(processes) == 1 {
 		only, _ := child.ShellScript(processes[0])
 		return script + only
@@ -202,7 +264,7 @@ func (n *node) serverAdvice() string {
 	case 0:
 		return "A server must stay in the foreground."
 	case statusNotFound, statusNotExecutable:
-		return "Install the program, or give its path relative to " + n.cluster.servers.Path + "."
+		return "Install the program, or give its path relative to " + n.server.Description.Path + "."
 	}
 	return ""
 }
@@ -223,7 +285,7 @@ func (c *Cluster) reportServers(o *cluster.Outcome) {
 	}
 	setup := []string{"the servers of " + s.Path + ", which decide themselves when they sync"}
 	if s.FindsLeader || s.FindsApplied {
-		usual, urgent := s.pollIntervals()
+		usual, urgent := c.pollIntervals()
 		setup = append(setup, fmt.Sprintf("their status was polled every %v, and every %v while clients waited for a leader",
 			time.Duration(usual), time.Duration(urgent)))
 	}

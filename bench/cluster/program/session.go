@@ -25,6 +25,11 @@ type session struct {
 	polling  bool
 	polledAt smr.Time
 	polled   chan poll // has room for the result of the poll in progress
+
+	// While it leads, the server may also be asked for its members and for a step of an operation.
+	listing, operating bool
+	listedAt           smr.Time
+	finished           chan func() // has room for the results of both
 }
 
 // poll is the result of asking a server for its status.
@@ -44,30 +49,44 @@ const (
 // openSession begins the session of a process that has just started.
 func (n *node) openSession() {
 	ctx, cancel := context.WithCancel(context.Background())
-	s := &session{ctx: ctx, connections: make(chan struct{}, maxConnections), polled: make(chan poll, 1)}
+	s := &session{ctx: ctx, connections: make(chan struct{}, maxConnections), polled: make(chan poll, 1), finished: make(chan func(), 2)}
 	process, pipes := n.process, new(pipes)
 	n.session, n.pipes = s, pipes
 	pipes.running.Go(func() {
 		<-process.exited
+		process.awaitShutdown()
 		cancel()
 		pipes.close(fmt.Errorf("ended by itself (%v)", process.cmd.ProcessState), n.waker)
 	})
-	if n.life == 1 {
+	if n.formsCluster() {
 		s.joined.Store(true) // Otherwise the cluster does not start.
 		return
+	}
+	voters := len(n.cluster.nodes)
+	if n.cluster.opts.Replica.Core.Reconfigures {
+		voters = 0
 	}
 	pipes.running.Go(func() { // If it never returns, the final proof says so.
 		forever := described.Patience{Start: time.Duration(smr.Never), Mistake: time.Duration(smr.Never)}
 		s.listens.Store(n.server.AwaitListening(ctx, forever) == nil)
 		n.waker.Wake()
-		s.joined.Store(n.server.AwaitRejoining(ctx, len(n.cluster.nodes), forever) == nil)
+		s.joined.Store(n.server.AwaitRejoining(ctx, voters, forever) == nil)
 	})
 }
 
+// formsCluster reports whether the incarnation is one of those that the cluster starts with.
+func (n *node) formsCluster() bool { return n.life == 1 && !n.layout.Adds }
+
 // serverTurn is an iteration of a described server. Every request has a time limit, so it needs no watchdog.
-func (n *node) serverTurn(smr.Time) (wake smr.Time, err error) {
+func (n *node) serverTurn(began smr.Time) (wake smr.Time, err error) {
 	c := n.cluster
 	if n.life == 0 && int32(n.id) <= c.servers.startable.Load() && c.servers.lifetime.Err() == nil {
+		n.open()
+	}
+	if n.entering && n.process == nil && !n.hasCrashFault && !n.hasPauseFault {
+		if began < n.entersAt {
+			return n.entersAt, nil
+		}
 		n.open()
 	}
 	if n.session == nil {
@@ -81,9 +100,9 @@ func (n *node) serverTurn(smr.Time) (wake smr.Time, err error) {
 		return smr.Never, err
 	}
 	if closed != nil {
-		return smr.Never, closed
+		return smr.Never, n.exited(closed)
 	}
-	isUp := n.life == 1 && c.servers.tried.Load() || n.session.listens.Load()
+	isUp := n.formsCluster() && c.servers.tried.Load() || n.session.listens.Load()
 	if isUp && !n.initialized {
 		c.record("%v takes requests", n.id)
 		n.begin(now)
@@ -92,6 +111,7 @@ func (n *node) serverTurn(smr.Time) (wake smr.Time, err error) {
 		return smr.Never, nil
 	}
 	wake = min(n.pollStatus(now), n.serve(now))
+	n.administer(now)
 	if c.opts.Measured.Has(now) {
 		c.busy += c.Now() - now
 	}
@@ -173,8 +193,11 @@ func appendString(dst []byte, prefix, text string) []byte {
 
 // pollIntervals returns the usual time between two polls of a server, and that while the clients wait for a leader.
 // The second limits what polling adds to an outage.
-func (s *servers) pollIntervals() (usual, urgent smr.Time) {
-	if s.PollsCommand {
+func (c *Cluster) pollIntervals() (usual, urgent smr.Time) {
+	if c.servers.PollsCommand && c.opts.Replica.Operations { // A round of catch-up must fit into an election timeout.
+		return smr.Time(200 * time.Millisecond), smr.Time(100 * time.Millisecond)
+	}
+	if c.servers.PollsCommand {
 		return smr.Time(time.Second), smr.Time(100 * time.Millisecond)
 	}
 	return smr.Time(50 * time.Millisecond), smr.Time(10 * time.Millisecond)
@@ -193,7 +216,7 @@ func (n *node) pollStatus(now smr.Time) smr.Time {
 		n.polled(p)
 	default:
 	}
-	interval, urgent := c.servers.pollIntervals()
+	interval, urgent := c.pollIntervals()
 	if c.Uses(Status) && c.awaitsLeader(now) {
 		interval = urgent
 	}
@@ -210,10 +233,11 @@ func (n *node) pollStatus(now smr.Time) smr.Time {
 	return (now/urgent + 1) * urgent
 }
 
-// awaitsLeader reports whether the leader is gone, or has served nothing for so long that it may soon be replaced.
+// awaitsLeader reports whether the leader is gone or leaving, or has served nothing for so long that it may soon be replaced.
 func (c *Cluster) awaitsLeader(now smr.Time) bool {
 	isGone := c.leader == nil || c.leader.status.Role != smr.Leader || c.leader.paused
-	return isGone || c.needsLeader() && now-c.progress > c.opts.Replica.Core.ElectionMin/4
+	isLeaving := !isGone && (c.leader.terminating() || c.order != nil && c.order.step == described.Transfer)
+	return isGone || isLeaving || c.needsLeader() && now-c.progress > c.opts.Replica.Core.ElectionMin/4
 }
 
 // polled applies the result of a poll. The parts of a reply need not be from one instant, so terms only order the claims
@@ -225,6 +249,7 @@ func (n *node) polled(p poll) {
 	}
 	if !p.failed {
 		n.applied, n.reportedAt, n.polledTerm = p.Applied, n.session.polledAt, p.Term
+		n.entering = false
 	}
 	isOutdated := c.leader != nil && c.leader != n && c.leader.status.Role == smr.Leader && p.Term < c.leader.polledTerm
 	role := smr.Follower

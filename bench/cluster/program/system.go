@@ -19,8 +19,14 @@ func (c *Cluster) Replicas() (all []cluster.ReplicaStatus) {
 		for _, n := range c.nodes {
 			up := n.process != nil
 			view := replica.View{Status: n.status, Applied: n.reportedApplied()}
+			if n.status.Role == smr.Leader {
+				view.Serving = n.servesSince
+			}
+			if c.opts.Replica.Core.Reconfigures {
+				view.Members = c.members
+			}
 			all = append(all, cluster.ReplicaStatus{
-				ID: n.id, Up: up, Live: up && !n.paused, Opaque: true, View: view,
+				ID: n.id, Up: up, Live: up && !n.paused, Starting: up && !n.answers(), Opaque: true, View: view,
 				Reported: n.reportedAt,
 			})
 		}
@@ -98,7 +104,7 @@ func (c *Cluster) injectDisk(f cluster.Fault) error {
 		paused = n.paused
 	})
 	err := c.disks.Inject(f, paused)
-	c.do(func() { c.markers.due = true })
+	c.do(func() { c.markers.request() })
 	return err
 }
 
@@ -116,9 +122,10 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 	}
 	c.do(func() {
 		n := c.nodes[f.Node-1]
-		c.markers.due = true
+		c.markers.request()
 		switch f.Kind {
 		case cluster.ReplicaCrash:
+			n.hasCrashFault = true
 			c.release()
 			n.tell(watch.Event{Kind: watch.Crashed})
 			n.recordUsage()
@@ -127,6 +134,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			c.replaceCrashed(n)
 		case cluster.ReplicaPause:
 			n.confirmTerm(c.Now())
+			n.hasPauseFault = true
 			n.suspect()
 			n.setPaused(true, child.Pause)
 		case cluster.LinkFailure:
@@ -146,12 +154,14 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 	c.do(func() {
 		switch n := c.nodes[f.Node-1]; f.Kind {
 		case cluster.ReplicaCrash:
-			if n.process == nil && c.Uses(DataDir) {
+			n.hasCrashFault = false
+			if n.process == nil && c.Uses(DataDir) && !n.absent {
 				n.open()
 				n.tell(watch.Event{Kind: watch.Started, Text: "from its data directory"})
 				n.start()
 			}
 		case cluster.ReplicaPause:
+			n.hasPauseFault = false
 			n.terms.since = c.Now()
 			n.returned(c.Now())
 			n.setPaused(false, child.Resume)
@@ -179,13 +189,13 @@ func (n *node) setPaused(paused bool, signal syscall.Signal) {
 	n.waker.Wake()
 }
 
-// faulty reports whether a crash, a pause, a disk fault or a link fault is active.
+// faulty reports whether a crash, a pause, a disk fault or a link fault is active, or a node shuts down.
 func (c *Cluster) faulty() bool {
-	return c.impaired > 0 || slices.ContainsFunc(c.nodes, func(n *node) bool { return n.hindered() || n.process == nil })
+	return c.impaired > 0 || slices.ContainsFunc(c.nodes, func(n *node) bool { return n.hindered() || n.process == nil && !n.absent })
 }
 
-// hindered reports whether a fault may keep a running node from doing its work.
-func (n *node) hindered() bool { return n.paused || n.cluster.disks.Impaired(n.id) }
+// hindered reports whether a fault or a shutdown may keep a running node from doing its work.
+func (n *node) hindered() bool { return n.paused || n.terminating() || n.cluster.disks.Impaired(n.id) }
 
 // bypassed reports whether the nodes appear to reach each other without consbench.
 func (c *Cluster) bypassed() bool {

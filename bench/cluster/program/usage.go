@@ -5,9 +5,9 @@ import (
 	"github.com/consbench/consbench/bench/cluster/internal/usage"
 )
 
-// recordUsage keeps the usage of an incarnation that is about to crash.
+// recordUsage keeps the usage of an incarnation that is about to crash or to shut down.
 func (n *node) recordUsage() {
-	if c := n.cluster; n.process != nil && !c.opts.Simulated {
+	if c := n.cluster; n.process != nil && !c.opts.Simulated && !n.terminating() {
 		c.crashed.Add(n.process.cmd.Process.Pid)
 	}
 }
@@ -24,7 +24,7 @@ func (c *Cluster) nodeUsage() *cluster.NodeUsage {
 	c.do(func() {
 		meter = c.crashed
 		for _, n := range c.nodes {
-			if n.process != nil {
+			if n.process != nil && !n.terminating() {
 				running = append(running, n.process.cmd.Process.Pid)
 			}
 		}

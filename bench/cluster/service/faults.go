@@ -28,6 +28,7 @@ type Servers interface {
 
 // startedServers are [Servers] whose processes belong to the run.
 type startedServers interface {
+	cluster.Terminator
 	Disks() *disks.Set
 	DiskWarning() string
 	Usage() *cluster.NodeUsage
@@ -39,6 +40,14 @@ func (c *Cluster) disks() *disks.Set {
 		return started.Disks()
 	}
 	return nil
+}
+
+// Terminate implements [cluster.Terminator]. The servers must have been started for the run.
+func (c *Cluster) Terminate(id smr.NodeID) { c.opts.Servers.(startedServers).Terminate(id) }
+
+// Terminating implements [cluster.Terminator].
+func (c *Cluster) Terminating(id smr.NodeID) bool {
+	return c.opts.Servers.(startedServers).Terminating(id)
 }
 
 // SyncHold implements [cluster.SyncHolder].

@@ -374,7 +374,7 @@ func (c *Cluster) Replicas() []cluster.ReplicaStatus {
 		r.Live = r.Up && m.Err == nil && !c.isDown(cluster.ReplicaPause, id)
 		r.View.Term, r.View.Applied, r.View.Last, r.View.Commit = m.Term, m.Applied, m.Applied, m.Applied
 		r.View.Members.Membership = roles
-		r.Reported = m.answered
+		r.Reported, r.Starting = m.answered, r.Up && m.answered < c.restored[id]
 		if m.Leader {
 			r.View.Role, r.View.Serving = smr.Leader, m.leading
 		}

@@ -67,6 +67,7 @@ var definitions = map[string]definition{
 	"slow-replica":       knownLeader,
 	"steady":             anyCluster,
 	"three-regions":      {needs: []string{"topology"}},
+	"upgrade-in-turn":    anyCluster,
 	"wan":                {wins: []string{"leader"}, needs: []string{"topology"}},
 	"zone-loss":          {wins: []string{"leader"}, needs: []string{"topology"}},
 }

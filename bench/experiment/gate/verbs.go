@@ -94,6 +94,7 @@ var eventWorkloads = []Workload{
 	},
 	withVoterDown("transfer", "", "transfer to follower at 600ms every 500ms"),
 	withVoterDown("drain", " --groups 8", "drain leader at 600ms every 500ms"),
+	withVoterDown("restart", " --nodes 5", "restart {1,2,4} in turn at 600ms"),
 	withVoterDown("add", "", "add node 4 at 600ms"),
 	withVoterDown("promote", "", "add learner 4 at 600ms; promote node 4 at 1200ms"),
 	withVoterDown("remove", " --nodes 5", "remove leader at 600ms; remove node 3 at 1200ms"),

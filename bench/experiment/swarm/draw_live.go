@@ -15,10 +15,11 @@ import (
 // LiveCluster describes a cluster in real time to [DrawSchedule].
 type LiveCluster struct {
 	Nodes    int           // at least 3
-	Verbs    []fault.Verb  // those of [fault.Basic] and [LiveDiskVerbs] that it supports; they must include Pause
+	Verbs    []fault.Verb  // those of [fault.Basic], [LiveDiskVerbs] and [fault.Operations] that it supports; they must include Pause
 	Election time.Duration // its longest election timeout
 	Delay    time.Duration // the longest one-way delay to add to all links; it ends with the other faults
 	Heavy    bool          // it is under heavy load, which is expensive, so it gets only a few episodes
+	Upgrades bool          // a restart gives a node a new version
 }
 
 // LiveDiskVerbs are the faults of a live case that need control of the disks. A cluster has all of them or none.

@@ -78,6 +78,14 @@ func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 			log.Faults = append(log.Faults, f)
 		}
 	}
+	for _, op := range r.Operations {
+		if op.Restart != nil && op.Restart.Started <= *op.Until { // A leader that has not handed over is lost as in a crash.
+			log.Faults = append(log.Faults, measure.Fault{
+				ID: notInjected, Kind: measure.Crashes, Nodes: []smr.NodeID{smr.NodeID(op.Node)},
+				At: r.From + smr.Time(op.Restart.Started), Until: r.From + smr.Time(op.Restart.Started) + 1,
+			})
+		}
+	}
 	for _, s := range r.Outcome.Stops {
 		f := measure.Fault{ID: notInjected, Kind: measure.Crashes, At: s.At, Until: smr.Never, Nodes: []smr.NodeID{s.Node}}
 		back := func(b cluster.Restart) bool { return b.Node == s.Node && b.At >= s.At }

@@ -20,14 +20,17 @@ func (r *Run) memberships() []measure.Voters {
 	add(-smr.Never, core.InitialMembership().Voters)
 	for _, op := range r.Operations {
 		for _, c := range op.Changes {
-			var set smr.Set
-			for _, id := range c.Voters {
-				set.Add(int(id) - 1)
-			}
-			add(r.From+smr.Time(c.At), set)
+			add(r.From+smr.Time(c.At), setOf(c.Voters))
 		}
 	}
 	return all
+}
+
+func setOf(ids []uint32) (set smr.Set) {
+	for _, id := range ids {
+		set.Add(int(id) - 1)
+	}
+	return set
 }
 
 // handovers returns the operations that can move the leadership on purpose.
@@ -58,7 +61,7 @@ func (r *Run) handovers() (all []measure.Handover) {
 				all = append(all, h)
 			}
 			continue
-		case fault.Remove.String():
+		case fault.Remove.String(), fault.Restart.String():
 			h.From = smr.NodeID(op.Node)
 		case fault.Replace.String():
 			if op.CatchUp == nil || !op.CatchUp.Complete {

@@ -53,7 +53,7 @@ func (m *impact) planned(g measure.Gap) bool {
 		if op.At == nil || smr.Time(*op.At)-g.From > m.ordinary || g.To <= smr.Time(*op.At) {
 			continue
 		}
-		movesLeader := op.Action == fault.Transfer.String() || op.Action == fault.Drain.String()
+		movesLeader := op.Action == fault.Transfer.String() || op.Action == fault.Drain.String() || op.Restart != nil
 		if own, _ := m.handedOver(i, g); own || movesLeader && g.From < smr.Time(*op.Until) {
 			since := min(int64(g.From-m.ordinary), *op.At)
 			return !slices.ContainsFunc(m.run.Faults, func(f result.Fault) bool { return f.Skipped == "" && since <= f.At && f.At < int64(g.To) })
@@ -77,7 +77,7 @@ func (m *impact) handedOver(i int, g measure.Gap) (own, other bool) {
 func (m *impact) measure(i int) {
 	op := &m.run.Operations[i]
 	from, end, next := smr.Time(*op.At), m.end(i), m.next(i)
-	if len(op.Changes) > 0 {
+	if len(op.Changes) > 0 || op.Restart != nil {
 		end = m.extend(i, end, next)
 	}
 	felt := end // when the last command that the operation may have delayed was answered
@@ -112,7 +112,7 @@ func (m *impact) end(i int) smr.Time {
 	return smr.Time(end)
 }
 
-// extend moves the end of membership change i into an outage that the first commands after it meet. A
+// extend moves the end of membership change or restart i into an outage that the first commands after it meet. A
 // leader can complete a change, and only then find that the new voters cannot commit. Responses that are
 // already on their way may still arrive first.
 func (m *impact) extend(i int, end, next smr.Time) smr.Time {
@@ -215,6 +215,21 @@ func stored(from, until smr.Time, w measure.Window) *result.Window {
 		out.P99, out.P99AtLeast = new(int64(w.P99)), w.P99AtLeast
 	}
 	return out
+}
+
+// shutdownWarnings warns if replicas had to be killed.
+func shutdownWarnings(run *result.Run) []string {
+	killed := lists.Filter(run.Operations, func(o result.Operation) bool { return o.Restart != nil && o.Restart.Killed })
+	if len(killed) == 0 {
+		return nil
+	}
+	first := &killed[0]
+	text := fmt.Sprintf("n%d had not exited %v after SIGTERM and was killed, so its restart was not orderly",
+		first.Node, rounded(smr.Time(first.Restart.Shutdown)))
+	if len(killed) > 1 {
+		text += fmt.Sprintf(" (and %d more)", len(killed)-1)
+	}
+	return []string{text + "; a longer --timeout allows more time"}
 }
 
 // operationWarnings warns if operations are not done.

@@ -30,6 +30,7 @@ type span struct {
 	measure.Gap
 	phase     int
 	inForce   []string
+	version   string // see [versions.nameAt]
 	outage    bool
 	overload  bool
 	after     bool // only overloads divide the time from its start to the end of the run
@@ -139,6 +140,7 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times 
 	}
 
 	spans := make([]span, len(starts))
+	versions := r.versionsOf(operations)
 	var active []disturbance
 	for i, from := range starts {
 		s := &spans[i]
@@ -147,6 +149,7 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times 
 			s.To = starts[i+1]
 		}
 		s.phase, s.stage, s.before = passed(phases, from), passed(unique, from), from < firstDisturbance
+		s.version = versions.nameAt(from)
 		s.after = hasSchedule && from >= after
 		s.overload = passed(overloadEdges, from)%2 == 1
 		for len(waiting) > 0 && waiting[0].From <= from {

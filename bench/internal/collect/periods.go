@@ -145,6 +145,9 @@ func (d *divider) named() (names lists.Groups[string, int]) {
 		if s.after {
 			names.Add(measure.After, i)
 		}
+		if s.version != "" {
+			names.Add(s.version, i)
+		}
 	}
 	return names
 }

@@ -41,7 +41,7 @@ var errNotSent = errors.New("cannot connect")
 // send sends a request once, and waits for its reply.
 func (r *request) send(ctx context.Context, o Operands) (*reply, error) {
 	if r.protocol == byCommand {
-		return r.run(ctx)
+		return r.run(ctx, o)
 	}
 	conn, err := r.pool.get(ctx)
 	if err != nil {
@@ -66,9 +66,9 @@ func (r *request) describe(o Operands) string {
 }
 
 // run runs a command. Its reply is its output.
-func (r *request) run(ctx context.Context) (*reply, error) {
+func (r *request) run(ctx context.Context, o Operands) (*reply, error) {
 	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", r.words[0].tail)
+	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", r.words[0].fill(o))
 	cmd.Dir, cmd.Stdout, cmd.Stderr = r.dir, &stdout, &stderr
 	cmd.Cancel = func() error { return child.KillGroup(cmd.Process) }
 	cmd.WaitDelay = time.Second // A child may keep the output open.

@@ -24,19 +24,21 @@ var format = strictyaml.Format{
 var (
 	topKeys = []string{
 		"ports", "peer-ports", "lists", "files", "start", "join", "restart",
-		"setup", "joined", "status", "write", "read", "cas", "refused",
+		"setup", "joined", "status", "write", "read", "cas", "refused", "operations",
 	}
 	listKeys    = []string{"each", "of", "separator"}
 	requestKeys = []string{"http", "body", "headers", "redis", "port", "ok"}
 
 	// furtherKeys has the keys that a request may have in addition, by its section.
 	furtherKeys = map[string][]string{
-		"setup":  {"command"},
-		"joined": {"command", "voters"},
-		"status": {"command", "leads", "leader", "id", "term", "applied"},
-		"write":  {},
-		"read":   {"value", "decode", "absent"},
-		"cas":    {"mismatch", "absent"},
+		"setup":   {"command"},
+		"joined":  {"command", "voters"},
+		"status":  {"command", "leads", "leader", "id", "term", "applied"},
+		"write":   {},
+		"read":    {"value", "decode", "absent"},
+		"cas":     {"mismatch", "absent"},
+		"members": {"command", "each", "is", "id", "learner"},
+		"step":    {"command"},
 	}
 )
 
@@ -49,6 +51,7 @@ type decoder struct {
 	Description
 	layout *Layout
 	server Server
+	target smr.NodeID // the node for which a step of an operation is being read, or None
 
 	lists    map[string]list
 	reported map[string]bool // see [decoder.misplaced]
@@ -122,8 +125,13 @@ func (d *decoder) decode() {
 	if n := top["files"]; n != nil {
 		d.Fields(n, "files", nil, d.addFile)
 	}
-	d.decodeCommands(top)
+	var operations map[string]*yaml.Node
+	if n := top["operations"]; n != nil {
+		operations = d.fields(n, "operations", operationKeys)
+	}
+	d.decodeCommands(top, operations["start"])
 	d.decodeRequests(top)
+	d.decodeOperations(top["operations"], operations)
 }
 
 var validName = regexp.MustCompile(`^[a-z]\w*$`)
@@ -188,20 +196,23 @@ func (d *decoder) addFile(name string, n *yaml.Node, path string) {
 	d.server.Files[name] = d.fixed(n, path, verbatim)
 }
 
-// decodeCommands chooses the commands of the node.
-func (d *decoder) decodeCommands(top map[string]*yaml.Node) {
-	commands := func(key string) (all []string) {
-		d.items(top[key], key, func(n *yaml.Node, path string) {
+// decodeCommands chooses the commands of the node. ofAdded is the value of operations.start, or nil.
+func (d *decoder) decodeCommands(top map[string]*yaml.Node, ofAdded *yaml.Node) {
+	commands := func(n *yaml.Node, path string) (all []string) {
+		d.items(n, path, func(n *yaml.Node, path string) {
 			all = append(all, strings.TrimSpace(d.fixed(n, path, inShell)))
 		})
 		return all
 	}
 	s := &d.server
-	s.Start, s.Restart = commands("start"), commands("restart")
-	join := commands("join")
+	s.Start, s.Restart = commands(top["start"], "start"), commands(top["restart"], "restart")
+	join, added := commands(top["join"], "join"), commands(ofAdded, "operations.start")
 	d.JoinsInTurn = join != nil
 	if join != nil && s.ID > 1 {
 		s.Start = join
+	}
+	if added != nil && d.layout.Adds {
+		s.Start = added
 	}
 	if s.Restart == nil {
 		s.Restart = s.Start
@@ -233,7 +244,7 @@ func (d *decoder) decodeRequests(top map[string]*yaml.Node) {
 	}
 }
 
-// request reads a request, which must use all the given operands.
+// request reads a request, which must use all the given operands except the ID of a member.
 func (d *decoder) request(n *yaml.Node, section, path string, operands []string) *request {
 	names := slices.Concat(requestKeys, furtherKeys[section])
 	keys := d.fields(n, path, names)
@@ -248,11 +259,8 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 	}
 	r.protocol = given[0]
 	d.decodeMessage(r, keys, path, operands)
-	for i, name := range operands {
-		uses := func(t template) bool {
-			return slices.ContainsFunc(t.parts, func(p part) bool { return p.operand == i })
-		}
-		if !slices.ContainsFunc(r.words, uses) {
+	for _, name := range operands {
+		if name != memberID && !r.uses(name) {
 			d.At(n, path, "the request does not contain {%s}", name)
 		}
 	}
@@ -262,13 +270,20 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 		}
 	}
 	r.base64 = d.choice(keys["decode"], path+".decode", "base64") != ""
-	if (keys["leader"] == nil) != (keys["id"] == nil) {
+	if section == "status" && (keys["leader"] == nil) != (keys["id"] == nil) {
 		d.At(n, path, "leader and id need each other, because a node leads if the two are equal; or use leads")
 	}
 	if section == "cas" && keys["mismatch"] == nil {
 		d.At(n, path, "the key mismatch is missing; it recognizes the reply if the key has another value")
 	}
 	return r
+}
+
+// uses reports whether the request contains an operand.
+func (r *request) uses(operand string) bool {
+	return slices.ContainsFunc(r.words, func(t template) bool {
+		return slices.ContainsFunc(t.parts, func(p part) bool { return operandNames[p.operand] == operand })
+	})
 }
 
 var (

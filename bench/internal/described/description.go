@@ -7,6 +7,7 @@
 //	selector.go     finding something in a reply
 //	connections.go  sending a request over HTTP, over the Redis protocol or as a command
 //	server.go       what the replies of a server mean
+//	operations.go   the steps of membership changes and transfers, and the list of members
 //	trial.go        waiting for the cluster, and trying each request before the load
 package described
 
@@ -39,7 +40,8 @@ type Description struct {
 	HasCAS        bool
 	JoinsInTurn   bool // a node may start only when the previous one listens
 
-	text []byte
+	operations map[string]bool // the keys in the section of that name, and learner if the list of members has it
+	text       []byte
 }
 
 // Load reads a description. Its error joins one [strictyaml.Error] per mistake.
@@ -54,7 +56,7 @@ func Load(path string) (*Description, error) {
 // parse validates a description by decoding it for a cluster that does not exist.
 func parse(path string, text []byte) (*Description, error) {
 	const anyAddress = "127.0.0.1:1"
-	sample := &Layout{Dirs: []string{"1", "2", "3"}}
+	sample := &Layout{Dirs: []string{"1", "2", "3"}, Members: []smr.NodeID{1, 2, 3}, First: 1}
 	sample.Listen = func(smr.NodeID, string) string { return anyAddress }
 	sample.Advertised = sample.Listen
 	d := newDecoder(path, text, sample, 1)
@@ -65,12 +67,37 @@ func parse(path string, text []byte) (*Description, error) {
 	return &d.Description, nil
 }
 
+// CheckUpgrade returns an error if next cannot take the place of d while a cluster runs.
+func (d *Description) CheckUpgrade(next *Description) error {
+	for _, part := range []struct {
+		name    string
+		differs bool
+	}{
+		{"ports", !slices.Equal(d.Ports, next.Ports)},
+		{"peer-ports", !slices.Equal(d.PeerPorts, next.PeerPorts)},
+		{"advertised addresses", d.Advertises != next.Advertises},
+		{"cas", d.HasCAS != next.HasCAS},
+		{"status", d.FindsLeader != next.FindsLeader || d.FindsApplied != next.FindsApplied},
+	} {
+		if part.differs {
+			return fmt.Errorf("%s differs from %s in its use of %s; both versions need the same ports, and the same kinds of requests",
+				next.Path, d.Path, part.name)
+		}
+	}
+	return nil
+}
+
 // Dir returns the directory in which the commands of the description run.
 func (d *Description) Dir() string { return filepath.Dir(d.Path) }
 
 // Layout is what consbench has chosen for one cluster.
 type Layout struct {
-	Dirs []string // the data directory of node i+1
+	Dirs []string // the data directory of node i+1, for all nodes that the run may start
+
+	// Members and First are the nodes that lists and the placeholders of the first node stand for.
+	Members []smr.NodeID
+	First   smr.NodeID
+	Adds    bool // the node is added to a running cluster
 
 	// Listen returns the address of a named port, and Advertised the one that other nodes dial for a peer port.
 	Listen, Advertised func(id smr.NodeID, port string) string
@@ -82,12 +109,13 @@ type Layout struct {
 func (d *Description) Server(l *Layout, id smr.NodeID) (*Server, error) {
 	decoder := newDecoder(d.Path, d.text, l, id)
 	decoder.decode()
+	decoder.server.Description = d
 	return &decoder.server, decoder.Err()
 }
 
 // placeholders returns the values of the placeholders that are fixed for a node.
 func (d *Description) placeholders(l *Layout, id smr.NodeID) map[string]string {
-	nodes := len(l.Dirs)
+	nodes := len(l.Members)
 	values := map[string]string{}
 	for name, value := range map[string]any{
 		"host": "127.0.0.1", "nodes": nodes, "majority": nodes/2 + 1, "followers": nodes - 1,
@@ -96,7 +124,7 @@ func (d *Description) placeholders(l *Layout, id smr.NodeID) map[string]string {
 	} {
 		values[name] = fmt.Sprint(value)
 	}
-	for name, value := range d.ownPlaceholders(l, 1) {
+	for name, value := range d.ownPlaceholders(l, l.First) {
 		values["first."+name] = value
 	}
 	maps.Copy(values, d.ownPlaceholders(l, id))

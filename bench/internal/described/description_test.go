@@ -29,7 +29,8 @@ read: {http: "GET /{key}"}
 // testLayout gives port P of node N the address 127.0.0.1:L0N, where L is the length of P. The proxy's is 9L0N.
 func testLayout(dir string) *Layout {
 	return &Layout{
-		Dirs:        []string{"/1", dir, "/3"},
+		Dirs:    []string{"/1", dir, "/3"},
+		Members: []smr.NodeID{1, 2, 3}, First: 1,
 		Listen:      func(id smr.NodeID, port string) string { return fmt.Sprintf("127.0.0.1:%d0%d", len(port), uint64(id)) },
 		Advertised:  func(id smr.NodeID, port string) string { return fmt.Sprintf("127.0.0.1:9%d0%d", len(port), uint64(id)) },
 		ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 100 * time.Millisecond,
@@ -75,6 +76,13 @@ func TestMistakes(t *testing.T) {
 		{minimal + "status: {http: GET /, leader: $.a}", "leader and id need each other"},
 		{minimal + "status: {command: x, port: peer}", "status.port: cannot be combined with command"},
 		{minimal + "cas: {redis: 'CAS {key} {expected} {value}'}", "the key mismatch is missing"},
+		{minimal + "operations: {remove: {command: x}}", "s.yaml:4:13: operations: the key members is missing"},
+		{minimal + "operations: {transfer: {command: 'x {target.member_id}'}}", "the key members is missing"},
+		{minimal + "operations: {members: {command: x, each: a}}", "needs the keys each and is"},
+		{minimal + "operations: {members: {command: x, each: a, is: b}, remove: {command: 'x {target.member_id}'}}", "the key id is missing"},
+		{minimal + "operations: {add: {command: 'x {target.member_id}'}}", "has a value only in the requests promote"},
+		{minimal + "operations: {transfer: {comand: x}}", `did you mean "command"?`},
+		{minimal + "join: s {target.name}", "unknown placeholder"},
 		{replace(`"{value}"`, "{value}"), "put a value that begins with { or [ in quotes"},
 		{replace("{value}", "x"), "s.yaml:2:8: write: the request does not contain {value}"},
 		{replace("{value}", "{value} {value:hex}"), "the encodings are base64 and json"},
@@ -159,6 +167,7 @@ func TestSchema(t *testing.T) {
 		}
 	}
 	compare("the file", schema, topKeys)
+	compare("operations", schema.Defs["operations"], operationKeys)
 	compare("a list", schema.Defs["list"], listKeys)
 	for section, keys := range furtherKeys {
 		compare(section, schema.Defs[section], slices.Concat(requestKeys, keys))

@@ -70,14 +70,15 @@ func (all selectors) match(r *reply) bool {
 	return ok
 }
 
-// count returns the number of matches of the patterns, and of items in the arrays that the paths select.
-func (all selectors) count(r *reply) (n int) {
+// each returns all matches of the patterns, and the items of the arrays that the paths select.
+func (all selectors) each(r *reply) (items [][]byte) {
 	for _, s := range all {
 		if s.pattern != nil {
-			n += len(s.pattern.FindAllIndex(r.body, -1))
+			items = append(items, s.pattern.FindAll(r.body, -1)...)
 		} else if s.status == 0 { // Anything but an array has no items.
-			_, _ = jsonparser.ArrayEach(r.body, func([]byte, jsonparser.ValueType, int, error) { n++ }, s.path...)
+			add := func(item []byte, _ jsonparser.ValueType, _ int, _ error) { items = append(items, item) }
+			_, _ = jsonparser.ArrayEach(r.body, add, s.path...)
 		}
 	}
-	return n
+	return items
 }

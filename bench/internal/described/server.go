@@ -15,12 +15,14 @@ import (
 // Server is one node of a described cluster. Its methods are safe for concurrent use.
 type Server struct {
 	ID             smr.NodeID
+	Description    *Description
 	Start, Restart []string          // a shell command for each of its processes
 	Files          map[string]string // by their names in its data directory
 
 	setup, joined, status []*request
 	write, read, cas      *request // cas may be nil
 	refused               selectors
+	operations            operations
 	pools                 map[string]*pool // by protocol and address
 }
 

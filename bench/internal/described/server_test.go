@@ -23,7 +23,11 @@ import (
 // at returns a layout in which node i+1 has only the address addresses[i].
 func at(addresses ...string) *Layout {
 	address := func(id smr.NodeID, _ string) string { return addresses[id-1] }
-	return &Layout{Dirs: make([]string, len(addresses)), Listen: address, Advertised: address}
+	l := &Layout{Dirs: make([]string, len(addresses)), First: 1, Listen: address, Advertised: address}
+	for i := range addresses {
+		l.Members = append(l.Members, smr.NodeID(i+1))
+	}
+	return l
 }
 
 func serve(t *testing.T, handler http.HandlerFunc) (address string) {

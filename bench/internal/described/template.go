@@ -17,11 +17,14 @@ import (
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
-// Operands are the values of the placeholders that change with each request. They have only letters and digits.
-type Operands struct{ Key, Value, Expected string }
+// Operands are the values of the placeholders that change with each request. None of them needs quotes.
+type Operands struct{ Key, Value, Expected, MemberID string }
 
-// The names of the operands. A read has the first of them, a write two, and a compare-and-set all.
-var operandNames = []string{"key", "value", "expected"}
+// The names of the operands. A read has the first of them, a write two, and a compare-and-set three.
+var operandNames = []string{"key", "value", "expected", memberID}
+
+// memberID is the operand of an operation: the ID under which the servers list its target.
+const memberID = "target.member_id"
 
 // A template is a text in which only the operands are still open.
 type template struct {
@@ -41,7 +44,7 @@ func (t *template) fill(o Operands) string {
 	if len(t.parts) == 0 {
 		return t.tail
 	}
-	operands := [...]string{o.Key, o.Value, o.Expected}
+	operands := [...]string{o.Key, o.Value, o.Expected, o.MemberID}
 	var text strings.Builder
 	for _, p := range t.parts {
 		text.WriteString(p.before)
@@ -113,6 +116,11 @@ func (d *decoder) expand(n *yaml.Node, path, text string, escape escape, operand
 // appendText adds a text to e, with the placeholders of one node.
 func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id smr.NodeID, lists map[string]list) {
 	values := d.placeholders(d.layout, id)
+	if d.target != smr.None {
+		for name, value := range d.ownPlaceholders(d.layout, d.target) {
+			values["target."+name] = value
+		}
+	}
 	for {
 		at := placeholder.FindStringIndex(text)
 		if at == nil {
@@ -125,7 +133,7 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 		text = text[at[1]:]
 		value, isFixed := values[name]
 		l, isList := lists[name]
-		switch operand := slices.Index(e.operands, name); {
+		switch operand := slices.Index(operandNames, name); {
 		case name == "":
 			e.tail += cmp.Or(literal, whole)
 		case encode == nil:
@@ -134,7 +142,7 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 			e.tail += e.escape(e.tail, encode(value))
 			d.Advertises = d.Advertises || strings.Contains(name, advertised)
 			d.UsesTimers = d.UsesTimers || strings.HasPrefix(name, "election_")
-		case operand >= 0:
+		case slices.Contains(e.operands, name):
 			escape := e.escape
 			e.parts = append(e.parts, part{e.tail, operand, func(value string) string { return escape("", encode(value)) }})
 			e.tail = ""
@@ -142,7 +150,9 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 			d.misplaced(n, path, whole, "a list has no encoding; put that on the placeholders in the list")
 		case isList:
 			d.appendList(e, l)
-		case slices.Contains(operandNames, name):
+		case name == memberID:
+			d.misplaced(n, path, whole, "it has a value only in the requests promote, remove and transfer")
+		case operand >= 0:
 			d.misplaced(n, path, whole, "it has no value here; the message that read sends has {key}, that of write also {value}, "+
 				"and that of cas also {expected}")
 		default:
@@ -156,8 +166,8 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 // appendList adds the items of a list to e. They cannot contain further lists.
 func (d *decoder) appendList(e *expansion, l list) {
 	separator := ""
-	for i := range d.layout.Dirs {
-		if id := smr.NodeID(i + 1); !l.others || id != d.server.ID {
+	for _, id := range d.layout.Members {
+		if !l.others || id != d.server.ID {
 			e.tail += separator
 			d.appendText(e, l.each, l.path, l.each.Value, id, nil)
 			separator = l.separator

@@ -84,6 +84,7 @@ func (s *Server) AwaitListening(ctx context.Context, p Patience) error {
 }
 
 // AwaitRejoining returns when a restarted server has joined again, and gives a read a known answer.
+// nodes is 0 if the number of voters can change.
 func (s *Server) AwaitRejoining(ctx context.Context, nodes int, p Patience) error {
 	return p.repeat(ctx, func(ctx context.Context) error {
 		if a := s.Do(ctx, command.Read, trialOperands(0)); a.Outcome == Unknown {
@@ -100,8 +101,9 @@ func (s *Server) checkJoined(ctx context.Context, nodes int) error {
 		if a.Outcome != Done {
 			return s.passing(&a, "has not joined the cluster")
 		}
-		if voters := r.finds["voters"]; voters != nil && voters.count(a.reply) != nodes {
-			return s.passing(&a, fmt.Sprintf("lists %d of the %d nodes as voters", voters.count(a.reply), nodes))
+		voters := r.finds["voters"]
+		if listed := len(voters.each(a.reply)); voters != nil && nodes > 0 && listed != nodes {
+			return s.passing(&a, fmt.Sprintf("lists %d of the %d nodes as voters", listed, nodes))
 		}
 	}
 	return nil
@@ -139,6 +141,9 @@ func (d *Description) Try(ctx context.Context, servers []*Server, p Patience) (o
 	steps = append(steps, t.write, t.read, t.readAbsent)
 	for _, s := range servers {
 		steps = append(steps, func(ctx context.Context) error { return t.readAt(ctx, s) })
+	}
+	if d.operations["members"] {
+		steps = append(steps, t.listMembers)
 	}
 	if d.HasCAS {
 		steps = append(steps, t.swap)
@@ -224,6 +229,16 @@ func (t *trial) readAt(ctx context.Context, s *Server) error {
 		return s.passing(&a, fmt.Sprintf("has not joined the cluster: it lacks a write that %v has acknowledged", t.leader.ID))
 	}
 	return s.failure(&a, "neither served nor refused a read; list the reply under refused if it is normal for a follower")
+}
+
+// listMembers shows that the list of members is understood.
+func (t *trial) listMembers(ctx context.Context) error {
+	list, err := t.leader.Members(ctx)
+	if err == nil && list.Voters.Len() != len(t.servers) {
+		return t.leader.failure(&list.answer, fmt.Sprintf("gave a list in which %d of the %d nodes are recognized as voters; "+
+			"correct the keys each, is and learner", list.Voters.Len(), len(t.servers)))
+	}
+	return err
 }
 
 // swap tries a compare-and-set that must fail, and one that must succeed.

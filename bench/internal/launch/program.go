@@ -10,7 +10,6 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
-	"github.com/consbench/consbench/bench/internal/described"
 )
 
 // Program starts the nodes of --exec or --server. A simulation first runs once without a result, and the system
@@ -45,10 +44,10 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		Maelstrom: c.Maelstrom, Disks: run.diskControl(), WantsProgress: true,
 	}
 	o.Record = run.Evidence.Record
+	o.UpgradeTo = c.UpgradeTo
 	path, isDescribed := config.DescriptionOf(run.Protocol.Command)
 	if isDescribed {
-		var err error
-		if o.Description, err = described.Load(path); err != nil {
+		if err := o.LoadDescriptions(path, run.Schedule, c.Nodes); err != nil {
 			return nil, err
 		}
 	}
@@ -63,7 +62,8 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		if f.Verb.Needs() == capability.MessageFaults {
 			o.NeedsMessages = "--fault"
 		}
-		o.NeedsRestarts = o.NeedsRestarts || f.Verb.Subject() == fault.OnProcess && (f.For > 0 || f.UntilHealed)
+		endsCrash := f.Verb.Subject() == fault.OnProcess && (f.For > 0 || f.UntilHealed)
+		o.NeedsRestarts = o.NeedsRestarts || endsCrash || f.Verb.Restarts()
 		o.NeedsLeader = o.NeedsLeader || targetsRole(f) && !run.Explore // Any target will do in a search for bugs.
 	}
 	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect() || c.RealPackets()

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,7 +13,19 @@ import (
 
 // circumstances returns the end of the explanation of a violation, given its time on the cluster's clock.
 func (r *Run) circumstances(at smr.Time) string {
-	return "; " + FaultsAt(r.Faults, at-r.From, r.To-r.From) + clockNote
+	return "; " + FaultsAt(r.disturbances(), at-r.From, r.To-r.From) + clockNote
+}
+
+// disturbances returns the faults and the restarts, in order of time.
+func (r *Run) disturbances() []result.Fault {
+	all := slices.Clone(r.Faults)
+	for _, op := range r.Operations {
+		if op.Restart != nil {
+			all = append(all, result.Fault{Action: op.Action, Target: smr.NodeID(op.Node).String(), At: *op.At, Until: op.Until})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b result.Fault) int { return cmp.Compare(a.At, b.At) })
+	return all
 }
 
 const clockNote = " (times count from the start of the measured period)"
@@ -20,7 +33,7 @@ const clockNote = " (times count from the start of the measured period)"
 // circumstancesSince is like circumstances, for a violation that consists of two operations or events. since is when the first
 // one began.
 func (r *Run) circumstancesSince(since, at smr.Time) string {
-	between := faultsBetween(r.Faults, since-r.From, at-r.From, r.To-r.From)
+	between := faultsBetween(r.disturbances(), since-r.From, at-r.From, r.To-r.From)
 	if between == "" {
 		return r.circumstances(at)
 	}
@@ -40,7 +53,7 @@ func faultsBetween(faults []result.Fault, from, to, length smr.Time) string {
 			continue
 		}
 		text := fmt.Sprintf("%q from %.3fms to %.3fms", nameOf(&f), float64(f.At)/1e6, float64(end)/1e6)
-		if slices.ContainsFunc(fault.Verbs(), func(v fault.Verb) bool { return v.Stops() && v.String() == f.Action }) {
+		if slices.ContainsFunc(fault.Verbs(), func(v fault.Verb) bool { return (v.Stops() || v.Restarts()) && v.String() == f.Action }) {
 			stopping = append(stopping, text)
 		} else {
 			others = append(others, text)

@@ -29,9 +29,10 @@ type Run struct {
 	To       smr.Time         // its end
 	Keys     int              // number of keys, whose history the clients kept; 0 if commands have no keys
 
-	Faults  []result.Fault // the faults that came due, apart from the excused ones
-	Excused int            // occurrences of repeating faults that were skipped for lack of a target or of time
-	Lease   Lease
+	Faults     []result.Fault // the faults that came due, apart from the excused ones
+	Operations []result.Operation
+	Excused    int // occurrences of repeating faults that were skipped for lack of a target or of time
+	Lease      Lease
 
 	Found smr.Time // when a violation first showed; 0 if none did
 

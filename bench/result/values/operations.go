@@ -12,7 +12,8 @@ var ofOperations = map[string]ofOperation{
 		return ofCatchUp(o, func(c *result.CatchUp) float64 { return float64(c.Time) })
 	},
 	"operation.catch_up_bytes": func(_ *result.Run, o *result.Operation) (Figure, bool) {
-		return ofCatchUp(o, func(c *result.CatchUp) float64 { return float64(c.Bytes) })
+		f, known := ofCatchUp(o, func(c *result.CatchUp) float64 { return float64(c.Bytes) })
+		return f, known && !o.CatchUp.BytesUnknown
 	},
 	"operation.pause": func(_ *result.Run, o *result.Operation) (Figure, bool) {
 		v, known := orUnknown(o.Pause)

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"runtime"
 	"syscall"
+	"time"
 )
 
 // Start starts cmd in its own process group, so that signals from the terminal reach only this process.
@@ -50,3 +51,14 @@ func Output(cmd *exec.Cmd) ([]byte, error) {
 
 // KillGroup kills the process group that p leads.
 func KillGroup(p *os.Process) error { return SignalGroup(p, syscall.SIGKILL) }
+
+// TerminateGroup asks the process group that p leads to shut down.
+func TerminateGroup(p *os.Process) error { return SignalGroup(p, syscall.SIGTERM) }
+
+// AwaitGroup returns when the rest of the group has ended, after its leader p. A wrapper script that gets SIGTERM
+// exits before its server does.
+func AwaitGroup(p *os.Process) {
+	for groupRuns(p) {
+		time.Sleep(5 * time.Millisecond)
+	}
+}

@@ -1,6 +1,7 @@
 package child
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -37,6 +38,20 @@ func Tree(leader int) ([]int, error) {
 		}
 	}
 	return pids, nil
+}
+
+// groupRuns reports whether the group that p led still has a process. Zombies do not count, because the first process
+// of a container may never reap them.
+func groupRuns(p *os.Process) bool {
+	if SignalGroup(p, 0) != nil {
+		return false
+	}
+	pids, err := Tree(p.Pid)
+	return err != nil || slices.ContainsFunc(pids, func(pid int) bool {
+		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+		isZombie := bytes.Contains(status, []byte("\nState:\tZ")) && bytes.Contains(status, []byte("\nThreads:\t1\n"))
+		return err == nil && !isZombie
+	})
 }
 
 // Children returns the children of a process, or none if the kernel does not list them.

@@ -39,6 +39,8 @@ type server struct {
 	log  *nodelog.Log
 	cmd  *exec.Cmd       // nil while it is down
 	gone <-chan struct{} // closed when cmd has ended
+
+	terminated <-chan struct{} // nil unless it has been asked to shut down; closed when all its processes have ended
 }
 
 // Options configure the servers that [Start] starts.
@@ -148,7 +150,7 @@ func (l *Local) DiskWarning() string { return l.diskWarning }
 func (l *Local) Usage() *cluster.NodeUsage {
 	meter := l.killed
 	for _, s := range l.all {
-		if s.cmd != nil {
+		if s.cmd != nil && s.terminated == nil {
 			meter.Add(s.cmd.Process.Pid)
 		}
 	}
@@ -186,7 +188,7 @@ func (l *Local) kill(id smr.NodeID) {
 		_ = child.KillGroup(s.cmd.Process) // an error means that it has already exited
 		<-s.gone
 		l.disks.Killed(id)
-		s.cmd = nil
+		s.cmd, s.terminated = nil, nil
 		_ = os.Remove(l.pidFile(id)) // the PID may be reused
 		if l.network != nil {
 			l.network.callers.SetProcess(id, 0)
@@ -198,7 +200,7 @@ func (l *Local) kill(id smr.NodeID) {
 // Err implements [service.Servers].
 func (l *Local) Err() error {
 	for i, s := range l.all {
-		if s.cmd != nil && async.IsClosed(s.gone) {
+		if s.cmd != nil && s.terminated == nil && async.IsClosed(s.gone) {
 			failure := fmt.Errorf("%s of n%d exited unexpectedly (%v); its last output was:\n%s", s.Program, i+1, s.cmd.ProcessState, s.log.LastLines(5))
 			return l.disks.Blame(smr.NodeID(i+1), failure)
 		}
@@ -227,11 +229,34 @@ func (l *Local) Strike(kind cluster.FaultKind, id smr.NodeID, _ string) error {
 	if kind == cluster.ReplicaPause {
 		return child.SignalGroup(l.all[id-1].cmd.Process, child.Pause)
 	}
-	if cmd := l.all[id-1].cmd; cmd != nil {
-		l.killed.Add(cmd.Process.Pid)
+	if s := l.all[id-1]; s.cmd != nil && s.terminated == nil {
+		l.killed.Add(s.cmd.Process.Pid)
 	}
 	l.kill(id)
 	return nil
+}
+
+// Terminate implements [cluster.Terminator]. It takes the usage first, because that ends with the process.
+func (l *Local) Terminate(id smr.NodeID) {
+	s := l.all[id-1]
+	if s.cmd == nil {
+		return
+	}
+	process, gone, terminated := s.cmd.Process, s.gone, make(chan struct{})
+	l.killed.Add(process.Pid)
+	s.terminated = terminated
+	_ = child.TerminateGroup(process) // an error means that it has just exited
+	go func() {
+		defer close(terminated)
+		<-gone
+		child.AwaitGroup(process)
+	}()
+}
+
+// Terminating implements [cluster.Terminator].
+func (l *Local) Terminating(id smr.NodeID) bool {
+	terminated := l.all[id-1].terminated
+	return terminated != nil && !async.IsClosed(terminated)
 }
 
 // Restore implements [service.Servers].

@@ -5,22 +5,26 @@ import (
 	"errors"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // abilities determine the cases that suit a system.
 type abilities struct {
-	verbs    []fault.Verb
-	disks    bool          // cases may also have [swarm.LiveDiskVerbs]
-	heavy    bool          // cases may have heavy load
-	election time.Duration // the longest election timeout, to which the faults are scaled
+	verbs      []fault.Verb
+	operations []fault.Verb
+	disks      bool          // cases may also have [swarm.LiveDiskVerbs]
+	heavy      bool          // cases may have heavy load
+	election   time.Duration // the longest election timeout, to which the faults are scaled
 }
 
 // discover finds the abilities of the system in a few simple runs. It returns nil if one of them ends the search.
@@ -46,8 +50,41 @@ func (s *session) discover(ctx context.Context) (*abilities, error) {
 	} else {
 		a.disks = true
 	}
-	s.skip("torn writes, disk errors, clock faults and membership changes", "they need access to the inside of a node")
-	return a, nil
+	s.skip("torn writes, disk errors and clock faults", "they need access to the inside of a node")
+	var err error
+	a.operations, err = s.supportedOperations(a)
+	return a, err
+}
+
+// supportedOperations returns the operations that the nodes have, and records which others are omitted.
+func (s *session) supportedOperations(a *abilities) ([]fault.Verb, error) {
+	system := s.Base.SystemOf(&s.Protocol)
+	verbs := lists.Filter(fault.Operations, func(v fault.Verb) bool { return system.Has(v.Needs()) })
+	if !slices.Contains(a.verbs, fault.Crash) || runtime.GOOS == "windows" {
+		verbs = slices.DeleteFunc(verbs, fault.Verb.Restarts)
+	}
+	if s.Base.UpgradeTo != "" && !slices.Contains(verbs, fault.Restart) {
+		return nil, errors.New("--upgrade-to: the nodes cannot restart, because they do not use their data directories")
+	}
+	reason := "consbench cannot ask these nodes for them"
+	if path, isDescribed := config.DescriptionOf(s.Base.Exec); isDescribed {
+		reason = "the description lacks their keys"
+		for _, file := range slices.DeleteFunc([]string{path, s.Base.UpgradeTo}, func(f string) bool { return f == "" }) {
+			d, err := described.Load(file)
+			if err != nil {
+				return nil, err
+			}
+			verbs = slices.DeleteFunc(verbs, func(v fault.Verb) bool { return d.Lacks(v) != "" })
+		}
+	}
+	omitted := lists.Filter([]fault.Verb{fault.Restart, fault.Transfer, fault.Replace}, func(v fault.Verb) bool {
+		return !slices.Contains(verbs, v)
+	})
+	names := map[fault.Verb]string{fault.Restart: "orderly restarts", fault.Transfer: "transfers", fault.Replace: "membership changes"}
+	if len(omitted) > 0 {
+		s.skip(strings.Join(lists.Map(omitted, func(v fault.Verb) string { return names[v] }), ", "), reason)
+	}
+	return verbs, nil
 }
 
 // supportedVerbs returns the faults that the backend and the nodes of a run allow, and records why others are omitted.

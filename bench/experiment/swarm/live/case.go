@@ -23,9 +23,10 @@ const maxCase = 1 << 20
 type Case struct {
 	Schema   string            `json:"schema"`
 	Protocol string            `json:"protocol"`
-	Seed     uint64            `json:"seed"`     // 0 for the runs that precede the search
-	Settings map[string]string `json:"settings"` // flags of consbench run, by name
-	Faults   []string          `json:"faults"`   // arguments of --fault
+	Seed     uint64            `json:"seed"`               // 0 for the runs that precede the search
+	Settings map[string]string `json:"settings"`           // flags of consbench run, by name
+	Faults   []string          `json:"faults"`             // arguments of --fault
+	Upgrades bool              `json:"upgrades,omitempty"` // its restarts need --upgrade-to
 }
 
 // caseSettings lists the settings that a case may have. None of them starts a program or names a server.
@@ -81,6 +82,9 @@ const clients, inflight = 4, 4
 // config returns the configuration of the case's run, given that of the search.
 func (c *Case) config(cfg config.Config) (config.Config, error) {
 	cfg.Seed, cfg.Faults = c.Seed, c.Faults
+	if !c.Upgrades {
+		cfg.UpgradeTo = ""
+	}
 	cfg.Check = config.CheckLinearizable
 	cfg.Clients, cfg.Inflight = clients, inflight
 	if c.hasHeavyLoad() {

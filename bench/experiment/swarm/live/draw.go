@@ -16,6 +16,10 @@ import (
 // streamSettings separates the random numbers of the settings from those of the faults and of the run.
 const streamSettings = 0x11fe
 
+// operationsEvery is the number of seeds per case with operations, unless the search has an upgrade. Such a case takes
+// up to twice as long.
+const operationsEvery = 3
+
 func pick[T any](rng *rand.Rand, of ...T) T { return of[rng.IntN(len(of))] }
 
 func (c *Case) set(name string, value any) { c.Settings[name] = fmt.Sprint(value) }
@@ -65,6 +69,11 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 		cluster.Delay = shortestTimeout / 100 * pick[time.Duration](rng, 0, 1, 4, 8, 12)
 	}
 	faults, duration := swarm.DrawSchedule(cluster, seed)
+	c.Upgrades = s.Base.UpgradeTo != ""
+	if c.Upgrades || seed%operationsEvery == 0 && !isHeavy {
+		cluster.Verbs, cluster.Upgrades = slices.Concat(cluster.Verbs, a.operations), c.Upgrades
+		faults, duration = swarm.DrawOperations(cluster, seed, faults, duration)
+	}
 	c.Faults = lists.Map(faults, fault.Fault.String)
 	c.set("duration", duration)
 

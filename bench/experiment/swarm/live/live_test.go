@@ -63,6 +63,43 @@ func TestCasesAreValid(t *testing.T) {
 	}
 }
 
+// A seed must keep the faults that it had before cases had operations.
+func TestOperationsOnlyExtendACase(t *testing.T) {
+	s := newSearch()
+	s.Base.Exec = config.Described("old.yaml")
+	s.Protocol = smr.Exec(s.Base.Exec)
+	s.Protocol.Upgrade = "new.yaml"
+	plain := &abilities{verbs: fault.Basic, election: time.Second, heavy: true}
+	operated := *plain
+	operated.operations = fault.Operations
+	drawn := map[fault.Verb]bool{}
+	for seed := range uint64(200) {
+		s.Base.UpgradeTo = map[bool]string{true: "new.yaml"}[seed >= 150]
+		without, with := s.draw(plain, seed), s.draw(&operated, seed)
+		cfg, err := with.config(s.Base)
+		if err := errors.Join(err, cfg.Validate([]smr.Protocol{s.Protocol})); err != nil {
+			t.Fatalf("seed %d: %v", seed, err)
+		}
+		length, _ := time.ParseDuration(without.Settings["duration"])
+		faults, _ := cfg.Schedule()
+		var early []string
+		for _, f := range faults {
+			drawn[f.Verb] = true
+			if f.At < smr.Time(length) && !(with.Upgrades && f.Verb.Restarts()) {
+				early = append(early, f.String())
+			}
+		}
+		if !slices.Equal(early, without.Faults) || cfg.UpgradeTo != s.Base.UpgradeTo {
+			t.Fatalf("seed %d has the faults %q with operations, and %q without", seed, with.Faults, without.Faults)
+		}
+	}
+	for _, v := range []fault.Verb{fault.Restart, fault.Transfer, fault.Drain, fault.Add, fault.Remove, fault.Replace} {
+		if !drawn[v] {
+			t.Errorf("no case has %v", v)
+		}
+	}
+}
+
 func FuzzParse(f *testing.F) {
 	f.Add(encode(newSearch().draw(&abilities{verbs: fault.Basic, election: time.Second}, 1)))
 	for _, setting := range []string{"exec", "dir", "endpoints", "unknown", "nodes"} {

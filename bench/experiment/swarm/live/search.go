@@ -75,7 +75,8 @@ type session struct {
 	summary  result.LiveSearch
 	failure  *attempt // the one that ended the search
 
-	scheduledFaults, skippedFaults int
+	scheduledFaults, skippedFaults      int
+	scheduledOperations, doneOperations int
 }
 
 // Run runs the search, and saves a failing case with its evidence. If any case has finished, it returns the summary
@@ -101,6 +102,7 @@ func (s *session) run(ctx context.Context) (*result.LiveSearch, error) {
 		err = s.search(ctx)
 	}
 	s.reportSkippedFaults()
+	s.reportIncompleteOperations()
 	err = cmp.Or(context.Cause(ctx), err)
 	if err == nil && s.failure == nil && s.summary.Passed == 0 {
 		err = errNothingPassed

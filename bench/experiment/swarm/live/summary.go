@@ -36,6 +36,13 @@ func (s *session) countWork(a *attempt) {
 	}
 	t.LeaderChanges += leaderChanges(a.run.Series)
 	s.countFaults(a.run.Faults)
+	for _, o := range a.run.Operations {
+		s.scheduledOperations++
+		if o.Status == result.OperationDone {
+			s.doneOperations++
+			t.Faults[o.Action]++
+		}
+	}
 	for _, o := range a.run.Verdict.Omissions {
 		s.omit(o)
 	}
@@ -80,6 +87,14 @@ func (s *session) reportSkippedFaults() {
 	reason := fmt.Sprintf("%d of %d had no target, because nodes were down or none was the leader",
 		s.skippedFaults, s.scheduledFaults)
 	s.omit(result.Omission{Check: "faults", Extent: result.OmissionSampled, Reason: reason})
+}
+
+// reportIncompleteOperations adds an omission if some operations were not done, which a fault can cause.
+func (s *session) reportIncompleteOperations() {
+	if missing := s.scheduledOperations - s.doneOperations; missing > 0 {
+		reason := fmt.Sprintf("%d of %d did not complete within their case", missing, s.scheduledOperations)
+		s.omit(result.Omission{Check: "restarts, transfers and membership changes", Extent: result.OmissionSampled, Reason: reason})
+	}
 }
 
 // countRecurrences adds the replays of the failing case to the summary.

@@ -14,7 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// operationBlocks says what the table of the given periods does not say about the transfers and membership changes
+// operationBlocks says what the table of the given periods does not say about the operations
 // of a run.
 func operationBlocks(r *result.Run, periods []result.Period) []doc.Block {
 	if len(r.Operations) == 0 {
@@ -35,6 +35,9 @@ func operationBlocks(r *result.Run, periods []result.Period) []doc.Block {
 	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.Unchecked }) {
 		out = append(out, doc.Note("the operations were not checked for unresponsive replicas, because this system does not report what its leader has seen acknowledged"))
 	}
+	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.LagUnknown }) {
+		out = append(out, doc.Note("the nodes do not report what they have applied, so the operations waited only until a node answered, and it may still have been behind"))
+	}
 	return append(out, slices.Concat(notDone(r), handovers(r), finalMembers(r)))
 }
 
@@ -48,6 +51,11 @@ func operationFigures(r *result.Run, o *result.Operation) (figures []string) {
 	}
 	if o.Groups != nil {
 		figures = append(figures, doc.Plural(*o.Groups, "group"))
+	}
+	if restart := o.Restart; restart != nil && restart.Killed {
+		figures = append(figures, "killed after "+doc.Duration(float64(restart.Shutdown)))
+	} else if restart != nil && restart.Shutdown > 0 {
+		figures = append(figures, "shutdown "+doc.Duration(float64(restart.Shutdown)))
 	}
 	if catchUp, known := values.OfOperation(r, o, "operation.catch_up"); known {
 		text := "catch-up " + wording.Time(catchUp)

@@ -31,20 +31,11 @@ func periodBlocks(named namedRun, limit int) []doc.Block {
 		shown = append(slices.Clone(shown[:limit-1]), shown[len(shown)-1])
 	}
 	latencies := periodLatencies(r)
-	t := &doc.Table{Title: "Periods", Columns: []doc.Column{
-		{}, {Name: "from"}, {Name: "length"}, {Name: "achieved rate"},
-	}}
-	for _, l := range latencies {
-		t.Columns = append(t.Columns, l.Column)
-	}
+	t := periodTable("Periods", latencies)
 	t.Columns = append(t.Columns, doc.Column{Name: "limited by", Words: true, Optional: 1})
 	sampled := false
 	for i := range shown {
 		p := &shown[i]
-		var throughput doc.Cell
-		if p.Throughput != nil {
-			throughput = doc.Words(rate(r, *p.Throughput) + "/s")
-		}
 		label, note := periodLabel(c, r, p)
 		name := doc.Words(label)
 		if o := lists.Find(r.Operations, func(o result.Operation) bool { return begins(&o, p) }); o != nil {
@@ -52,18 +43,8 @@ func periodBlocks(named namedRun, limit int) []doc.Block {
 			note = withOperation(note, r, o)
 		}
 		t.Notes = append(t.Notes, note)
-		row := []doc.Cell{
-			name, {Value: float64(p.From), Unit: doc.Instant}, doc.Words(doc.Duration(float64(p.Length))),
-			throughput,
-		}
-		for _, column := range latencies {
-			var cell doc.Cell
-			if l := p.NamedLatency(column.latency); l != nil {
-				cell = latencyCell(l, column.statistic)
-				sampled = sampled || l.Sampled
-			}
-			row = append(row, cell)
-		}
+		row, isSampled := periodRow(name, r, p, latencies)
+		sampled = sampled || isSampled
 		t.Rows = append(t.Rows, append(row, doc.Words(wording.PeriodLimit(p))))
 	}
 	t.Compact()
@@ -71,7 +52,55 @@ func periodBlocks(named namedRun, limit int) []doc.Block {
 	if sampled {
 		out = append(out, doc.Note("the run had too many commands to keep them all, so the periods rest on a random sample"))
 	}
-	return append(out, operationBlocks(r, shown)...)
+	return slices.Concat(out, operationBlocks(r, shown), versionBlocks(r, latencies))
+}
+
+// periodTable returns an empty table with the columns of [periodRow].
+func periodTable(title string, latencies []periodColumn) *doc.Table {
+	t := &doc.Table{Title: title, Columns: []doc.Column{
+		{}, {Name: "from"}, {Name: "length"}, {Name: "achieved rate"},
+	}}
+	for _, l := range latencies {
+		t.Columns = append(t.Columns, l.Column)
+	}
+	return t
+}
+
+// periodRow returns the figures of a period after its name, and whether they rest on a sample.
+func periodRow(name doc.Cell, r *result.Run, p *result.Period, latencies []periodColumn) (row []doc.Cell, sampled bool) {
+	var throughput doc.Cell
+	if p.Throughput != nil {
+		throughput = doc.Words(rate(r, *p.Throughput) + "/s")
+	}
+	row = []doc.Cell{
+		name, {Value: float64(p.From), Unit: doc.Instant}, doc.Words(doc.Duration(float64(p.Length))),
+		throughput,
+	}
+	for _, column := range latencies {
+		var cell doc.Cell
+		if l := p.NamedLatency(column.latency); l != nil {
+			cell = latencyCell(l, column.statistic)
+			sampled = sampled || l.Sampled
+		}
+		row = append(row, cell)
+	}
+	return row, sampled
+}
+
+// versionBlocks returns the table of the periods of an upgrade, or nothing if the run had none.
+func versionBlocks(r *result.Run, latencies []periodColumn) []doc.Block {
+	t := periodTable("Versions", latencies)
+	for _, name := range measure.VersionPeriods {
+		if p := r.NamedPeriod(name); p != nil {
+			row, _ := periodRow(doc.Words(name), r, p, latencies)
+			t.Rows = append(t.Rows, row)
+		}
+	}
+	if len(t.Rows) == 0 {
+		return nil
+	}
+	t.Compact()
+	return []doc.Block{t, doc.Note("mixed includes the restarts themselves")}
 }
 
 // withOperation adds the figures of the operation that began a period to the note of its row.
@@ -118,7 +147,7 @@ const periodLabelWidth = 19
 // periodLabel returns the first cell of a period's row. It has the names that select the period in a metric, and
 // what was in force. If that is too long, it moves to a note.
 func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note string) {
-	names := slices.Clone(p.Names)
+	names := lists.Filter(p.Names, func(name string) bool { return !slices.Contains(measure.VersionPeriods, name) })
 	mostlyServed := p.Throughput != nil && *p.Throughput > r.Throughput/2
 	switch {
 	case p.InOutage() && mostlyServed: // The outage began late in the period, or affected only some groups.
@@ -164,9 +193,9 @@ func periodsOfRuns(runs []namedRun) (out []doc.Block) {
 	for _, r := range runs {
 		blocks := periodBlocks(r, allPeriods)
 		for _, t := range doc.Only[*doc.Table](blocks) {
-			t.Title = ""
+			t.Title = strings.TrimPrefix(t.Title, "Periods") // The section has that heading.
 			if len(runs) > 1 {
-				t.Title, t.Folded = r.name, len(runs) > wording.MaxNamed
+				t.Title, t.Folded = strings.TrimPrefix(t.Title+" of "+r.name, " of "), len(runs) > wording.MaxNamed
 			}
 		}
 		out = append(out, blocks...)

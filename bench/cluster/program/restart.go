@@ -1,0 +1,94 @@
+package program
+
+import (
+	"fmt"
+	"syscall"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/child"
+)
+
+// Terminate implements [cluster.Terminator]. The node keeps getting requests, as it would from real clients.
+func (c *Cluster) Terminate(id smr.NodeID) {
+	c.hadFault.Store(true)
+	c.do(func() {
+		n := c.nodes[id-1]
+		n.restarted = true
+		if n.process == nil {
+			return
+		}
+		c.record("%v gets SIGTERM", id)
+		n.confirmTerm(c.Now())
+		n.recordUsage()
+		n.process.terminating.Store(true)
+		_ = child.TerminateGroup(n.process.cmd.Process) // The reader notices a process that has exited.
+	})
+}
+
+// Terminating implements [cluster.Terminator].
+func (c *Cluster) Terminating(id smr.NodeID) (terminating bool) {
+	c.do(func() { terminating = c.nodes[id-1].terminating() && !c.nodes[id-1].shutDown })
+	return terminating
+}
+
+// terminating reports whether the current incarnation has been asked to shut down.
+func (n *node) terminating() bool { return n.process != nil && n.process.terminating.Load() }
+
+// chooseVersion is called before each start. A node that is added during an upgrade needs no upgrade of its own.
+func (n *node) chooseVersion() {
+	c := n.cluster
+	if c.opts.UpgradeTo != "" && (n.restarted || n.entering && n.life == 1 && c.upgrading) {
+		n.upgraded, c.upgrading = true, true
+	}
+}
+
+// exited handles the end of the node's output. It returns why if that end is a failure.
+func (n *node) exited(why error) error {
+	switch {
+	case n.terminating():
+		n.shutDown = len(n.unrouted) == 0
+		n.noteFailedShutdown()
+	case n.leaving:
+		n.earlyExit = why.Error() + n.process.stderr.describe("output")
+		n.retire()
+	case n.entering && n.mayEnterAgain():
+		n.enterAgain(why)
+	default:
+		return why
+	}
+	return nil
+}
+
+// noteFailedShutdown keeps the first exit status that is neither a success nor the usual result of SIGTERM.
+func (n *node) noteFailedShutdown() {
+	const terminated = 128 + int(syscall.SIGTERM) // as shells and the JVM report it
+	c := n.cluster
+	if c.failedShutdown != "" || !async.IsClosed(n.process.exited) {
+		return
+	}
+	if status := n.process.cmd.ProcessState.ExitCode(); status > 0 && status != terminated {
+		c.failedShutdown = fmt.Sprintf("%v exited with status %d after SIGTERM, so its shutdown may not have been orderly", n.id, status)
+	}
+}
+
+// answers reports whether the node has finished its start. A learner may be unable to serve requests.
+func (n *node) answers() bool {
+	if n.session == nil {
+		return n.initialized
+	}
+	awaitsPoll := n.cluster.Uses(Progress) && n.reportedAt == 0
+	return n.initialized && !n.entering && !awaitsPoll && (n.session.joined.Load() || !n.votes())
+}
+
+// reportRestarts adds the new version and a failed shutdown to o.
+func (c *Cluster) reportRestarts(o *cluster.Outcome) {
+	if c.failedShutdown != "" {
+		o.Warn(result.WarnOther, c.failedShutdown)
+	}
+	if c.upgrading {
+		o.Setup = append(o.Setup, "the restarts upgraded the nodes to "+c.opts.UpgradeTo)
+	}
+}
