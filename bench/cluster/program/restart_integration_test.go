@@ -21,7 +21,7 @@ func version(t *testing.T, traits string) (exec, path string) {
 }
 
 // The clients only write, so nothing but consbench's own reads can find a loss.
-var upgradeSettings = []string{"fault=restart all in turn at 300ms", "duration=3s", "read-ratio=0%"}
+var upgradeSettings = []string{"fault=restart all in turn at 300ms", "duration=6s", "read-ratio=0%"}
 
 func TestIntegrationUpgrade(t *testing.T) {
 	old, _ := version(t, "")
@@ -72,7 +72,7 @@ func TestIntegrationWritesAreLostInAShutdown(t *testing.T) {
 
 func TestIntegrationProgramIsRestartedAndUpgraded(t *testing.T) {
 	const traits = "+status +data_dir"
-	settings := []string{"rate=100/s", "fault=restart node 3 at 50ms", "duration=1s"}
+	settings := []string{"rate=100/s", "fault=restart node 3 at 50ms", "duration=2s"}
 	r, err := run(node(traits), settings...)
 	if err != nil {
 		t.Fatal(err)
