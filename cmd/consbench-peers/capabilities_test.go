@@ -186,7 +186,9 @@ type walk struct {
 }
 
 func newWalk(t *testing.T, c column, ran map[string]bool) *walk {
-	w := &walk{column: c, ran: ran, known: append(allProtocols(), smr.Exec(pythonNode))}
+	program := smr.Exec(pythonNode)
+	program.Upgrade = pythonNode
+	w := &walk{column: c, ran: ran, known: append(allProtocols(), program)}
 	w.system = capability.System{Protocol: config.Find(w.known, c.protocol), Backend: c.backend}
 	unused := unusedAddress(t) + "," + unusedAddress(t) + "," + unusedAddress(t)
 	w.places = map[string]string{
