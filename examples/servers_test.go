@@ -4,6 +4,7 @@ package examples
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -36,17 +37,12 @@ func wantFailover(t *testing.T, r *result.Run) {
 	}
 }
 
-// useEtcd puts the current version of etcd on the path.
-func useEtcd(t *testing.T) {
+func TestIntegrationDescribedEtcd(t *testing.T) {
 	bin, err := filepath.Abs(filepath.Dir(build(t, "bin/etcd")))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
-}
-
-func TestIntegrationDescribedEtcd(t *testing.T) {
-	useEtcd(t)
 	r := runServers(t, "servers/etcd.yaml", "--delay=5ms", "--rate=50/s", "-d=6s", "--warmup=0s", "--size=1KiB",
 		"--election-timeout=500ms-1s", "--heartbeat=50ms", "--fault=crash leader at 500ms until healed")
 	wantFailover(t, r)
@@ -56,20 +52,25 @@ func TestIntegrationDescribedEtcd(t *testing.T) {
 	}
 }
 
-// TestIntegrationEtcdUpgrade upgrades a cluster from 3.6 to 3.7. A crash of the leader follows, for comparison.
-func TestIntegrationEtcdUpgrade(t *testing.T) {
-	useEtcd(t)
-	build(t, "bin/etcd-3.6")
-	text, err := os.ReadFile("servers/etcd.yaml")
-	old := filepath.Join(t.TempDir(), "old.yaml")
-	if err == nil {
-		err = os.WriteFile(old, bytes.ReplaceAll(text, []byte("etcd --name"), []byte("etcd-3.6 --name")), 0o600)
-	}
-	if err != nil {
+// describeEtcd builds a version of etcd, and returns a copy of the example that starts it.
+func describeEtcd(t *testing.T, program string) (path string) {
+	binary, pathErr := filepath.Abs(build(t, program))
+	text, readErr := os.ReadFile("servers/etcd.yaml")
+	text = bytes.ReplaceAll(text, []byte("etcd --name"), []byte(quote(binary)+" --name"))
+	path = filepath.Join(t.TempDir(), "etcd.yaml")
+	if err := errors.Join(pathErr, readErr, os.WriteFile(path, text, 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	r := runServers(t, old, "--upgrade-to=servers/etcd.yaml", "--rate=50/s", "-d=20s", "--warmup=0s",
-		"--election-timeout=1500ms-3s", "--heartbeat=150ms", "--fault=restart all in turn at 1s; crash leader at 16s")
+	return path
+}
+
+// TestIntegrationEtcdUpgrade upgrades a cluster from 3.6 to 3.7. A crash of the leader follows, for comparison. A member
+// that starts can take 8 s to answer, because etcd may have to repeat the request in which it publishes its name.
+func TestIntegrationEtcdUpgrade(t *testing.T) {
+	old, next := describeEtcd(t, "bin/etcd-3.6"), describeEtcd(t, "bin/etcd")
+	t.Parallel()
+	r := runServers(t, old, "--upgrade-to", next, "--rate=50/s", "-d=35s", "--warmup=0s",
+		"--election-timeout=1500ms-3s", "--heartbeat=150ms", "--fault=restart all in turn at 1s; crash leader at 31s")
 	if len(r.Operations) != 3 || r.OperationsNotDone() > 0 || r.NamedPeriod(measure.NewVersion) == nil {
 		t.Fatalf("got the operations %+v and the periods %q", r.Operations, r.PeriodNames())
 	}
@@ -83,8 +84,9 @@ func TestIntegrationEtcdUpgrade(t *testing.T) {
 
 // etcd refuses the first requests, because its members have not been connected for 5 s.
 func TestIntegrationEtcdReplacesItsLeader(t *testing.T) {
-	useEtcd(t)
-	r := runServers(t, "servers/etcd.yaml", "--rate=50/s", "-d=15s", "--warmup=0s", "--fault=replace leader at 0s")
+	etcd := describeEtcd(t, "bin/etcd")
+	t.Parallel()
+	r := runServers(t, etcd, "--rate=50/s", "-d=25s", "--warmup=0s", "--fault=replace leader at 0s")
 	op := r.Operations[0]
 	if op.Status != result.OperationDone || len(op.Changes) != 3 || op.CatchUp == nil {
 		t.Fatalf("got %+v", op)

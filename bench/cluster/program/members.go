@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -38,6 +40,7 @@ type tenure struct {
 	entering      bool     // it has been added, and has never told its status
 	entersAt      smr.Time // the earliest time of its next attempt
 	failedEntries int      // its attempts that failed although no fault was active
+	firstExit     string   // describes the first attempt that failed
 	leaving       bool     // its removal has been requested, so it may exit
 	earlyExit     string   // describes such an exit
 
@@ -216,6 +219,7 @@ func (n *node) mayEnterAgain() bool {
 func (n *node) enterAgain(why error) {
 	c := n.cluster
 	c.record("%v %v before it had joined, and will be started again", n.id, why)
+	n.firstExit = cmp.Or(n.firstExit, why.Error())
 	n.recordUsage()
 	n.crash()
 	n.entersAt = c.Now() + c.opts.Replica.Core.ElectionMin
@@ -228,6 +232,15 @@ func (n *node) retire() {
 	n.recordUsage()
 	n.crash()
 	n.absent, n.entering, n.final = true, false, nil
+}
+
+// reportEntries warns of the added nodes that needed several attempts.
+func (c *Cluster) reportEntries(o *cluster.Outcome) {
+	for _, n := range c.nodes {
+		if n.firstExit != "" {
+			o.Warn(result.WarnOther, fmt.Sprintf("%v %s before it had joined, so its catch-up includes the wait for a further start", n.id, n.firstExit))
+		}
+	}
 }
 
 // checkDepartures fails the run if a node has exited after a request for its removal, but was never removed.

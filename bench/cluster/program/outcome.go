@@ -35,6 +35,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	}
 	c.reportServers(o)
 	c.reportRestarts(o)
+	c.reportEntries(o)
 	c.reportLeaders(o)
 	c.reportErrors(o)
 	c.reportSwaps(o)
