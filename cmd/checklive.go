@@ -71,7 +71,8 @@ func (k *checking) liveErrors() (errs flagErrors) {
 	for _, name := range lists.Filter(liveFlags().Names(), k.IsSet) {
 		errs.addIf(k.exec == "" && k.start == "", name, needsExec)
 		errs.addIf(k.network == config.NetworkSim, name, "applies only in real time; remove --network sim")
-		errs.addIf(k.IsSet("replay") && name != "maelstrom" && name != "upgrade-to", name, "cannot be combined with --replay, because the file defines the case")
+		describesNodes := name == "maelstrom" || name == "upgrade-to"
+		errs.addIf(k.IsSet("replay") && !describesNodes, name, "cannot be combined with --replay, because the file defines the case")
 	}
 	given, _ := k.Resolve()
 	errs.addIf(k.IsSet("nodes") && (given.Nodes < 3 || given.Nodes > 9), "nodes", "must be between 3 and 9")

@@ -168,7 +168,10 @@ type catchUp struct {
 }
 
 func newCatchUp(id smr.NodeID, s *state) *catchUp {
-	return &catchUp{id: id, began: s.now, liveAt: s.now, received: s.replicas[id-1].View.Received, lagUnknown: s.leader.View.Applied == 0}
+	return &catchUp{
+		id: id, began: s.now, liveAt: s.now,
+		received: s.replicas[id-1].View.Received, lagUnknown: s.leader.View.Applied == 0,
+	}
 }
 
 func (c *catchUp) poll(o *Operator, s *state) (smr.Time, error) {

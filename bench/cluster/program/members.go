@@ -238,7 +238,8 @@ func (n *node) retire() {
 func (c *Cluster) reportEntries(o *cluster.Outcome) {
 	for _, n := range c.nodes {
 		if n.firstExit != "" {
-			o.Warn(result.WarnOther, fmt.Sprintf("%v %s before it had joined, so its catch-up includes the wait for a further start", n.id, n.firstExit))
+			const format = "%v %s before it had joined, so its catch-up includes the wait for a further start"
+			o.Warn(result.WarnOther, fmt.Sprintf(format, n.id, n.firstExit))
 		}
 	}
 }

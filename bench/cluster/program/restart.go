@@ -70,7 +70,8 @@ func (n *node) noteFailedShutdown() {
 		return
 	}
 	if status := n.process.cmd.ProcessState.ExitCode(); status > 0 && status != terminated {
-		c.failedShutdown = fmt.Sprintf("%v exited with status %d after SIGTERM, so its shutdown may not have been orderly", n.id, status)
+		const format = "%v exited with status %d after SIGTERM, so its shutdown may not have been orderly"
+		c.failedShutdown = fmt.Sprintf(format, n.id, status)
 	}
 }
 

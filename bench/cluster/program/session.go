@@ -49,7 +49,10 @@ const (
 // openSession begins the session of a process that has just started.
 func (n *node) openSession() {
 	ctx, cancel := context.WithCancel(context.Background())
-	s := &session{ctx: ctx, connections: make(chan struct{}, maxConnections), polled: make(chan poll, 1), finished: make(chan func(), 2)}
+	s := &session{
+		ctx: ctx, connections: make(chan struct{}, maxConnections),
+		polled: make(chan poll, 1), finished: make(chan func(), 2),
+	}
 	process, pipes := n.process, new(pipes)
 	n.session, n.pipes = s, pipes
 	pipes.running.Go(func() {

@@ -53,7 +53,8 @@ func faultsBetween(faults []result.Fault, from, to, length smr.Time) string {
 			continue
 		}
 		text := fmt.Sprintf("%q from %.3fms to %.3fms", nameOf(&f), float64(f.At)/1e6, float64(end)/1e6)
-		if slices.ContainsFunc(fault.Verbs(), func(v fault.Verb) bool { return (v.Stops() || v.Restarts()) && v.String() == f.Action }) {
+		endsProcess := func(v fault.Verb) bool { return (v.Stops() || v.Restarts()) && v.String() == f.Action }
+		if slices.ContainsFunc(fault.Verbs(), endsProcess) {
 			stopping = append(stopping, text)
 		} else {
 			others = append(others, text)

@@ -80,7 +80,9 @@ func (s *session) supportedOperations(a *abilities) ([]fault.Verb, error) {
 	omitted := lists.Filter([]fault.Verb{fault.Restart, fault.Transfer, fault.Replace}, func(v fault.Verb) bool {
 		return !slices.Contains(verbs, v)
 	})
-	names := map[fault.Verb]string{fault.Restart: "orderly restarts", fault.Transfer: "transfers", fault.Replace: "membership changes"}
+	names := map[fault.Verb]string{
+		fault.Restart: "orderly restarts", fault.Transfer: "transfers", fault.Replace: "membership changes",
+	}
 	if len(omitted) > 0 {
 		s.skip(strings.Join(lists.Map(omitted, func(v fault.Verb) string { return names[v] }), ", "), reason)
 	}
