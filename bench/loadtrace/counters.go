@@ -3,6 +3,7 @@ package loadtrace
 import (
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/support/lists"
@@ -48,18 +49,21 @@ func (c *contents) counterFor(s series) series {
 }
 
 // isPrometheusCounter reports whether a series is a counter of events. The name alone is not enough, because many
-// gauges end in _count too.
+// gauges end in _count too. A counter falls only in rare resets.
 func isPrometheusCounter(name string, values []sheet.Cell) bool {
-	const samplesPerReset = 20
-	falls := 0
+	const samplesPerReset = 10
+	falls, hasSmallFall := 0, false
 	for i := 1; i < len(values); i++ {
 		before, _, _ := readNumber(values[i-1].Text, ".")
 		now, _, isNumber := readNumber(values[i].Text, ".")
 		if isNumber && now < before {
 			falls++
+			hasSmallFall = hasSmallFall || now > before/2
 		}
 	}
-	return counterName.MatchString(name) && !counterOfAmount.MatchString(name) && falls*samplesPerReset <= len(values)
+	mayBeGauge := hasSmallFall && strings.HasSuffix(name, "_count")
+	rarelyFalls := falls <= 1+len(values)/samplesPerReset
+	return counterName.MatchString(name) && !counterOfAmount.MatchString(name) && rarelyFalls && !mayBeGauge
 }
 
 // isIdleCounter reports whether s is a counter that never changes.

@@ -236,7 +236,7 @@ func (r *recording) warningsOf(rows []row, s Selection) (warnings []string) {
 		warn("the values were already converted to rates per second, and --rate-scale divides them again")
 	}
 	if r.mayBeLog {
-		warn("the values were read as rates, but their times are uneven; %s", countAdvice)
+		warn("the values were read as rates, but their heading or their times suggest a log; %s", countAdvice)
 	}
 	if r.mayCount && !dividesBy(1, r.Step) && !dividesBy(s.Scale, r.Step) {
 		warn("the values were read as rates per second, but each may count the commands of %s; "+

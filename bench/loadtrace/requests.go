@@ -124,7 +124,8 @@ func readOwnTimes(c column, separator rune) ([]time.Time, func(string) (time.Tim
 // spacing describes the times of a table.
 type spacing struct {
 	uneven   bool // they repeat, or have no usual step
-	measured bool // they are also too precise to have been chosen by a person
+	dense    bool // they are less than a second apart, which is rare in monitoring
+	measured bool // they are uneven, and too precise to have been chosen by a person
 }
 
 // spacing returns the spacing of the longest series. That of a table with a heading of rates does not matter.
@@ -146,7 +147,7 @@ func (c *contents) spacing() spacing {
 	uneven := !regular || slices.Contains(lengths, 0) || 4*offGrid > len(lengths)
 	const roundTime = 50 * time.Millisecond
 	precise := lists.Count(times, func(at time.Time) bool { return !at.Equal(at.Truncate(roundTime)) })
-	return spacing{uneven: uneven, measured: uneven && 2*precise > len(times)}
+	return spacing{uneven: uneven, dense: step < time.Second, measured: uneven && 2*precise > len(times)}
 }
 
 // asLog returns the table as a log of requests if it is one, or nil if it holds rates. If it could be either and name
@@ -154,6 +155,13 @@ func (c *contents) spacing() spacing {
 func (c *contents) asLog(name string) (*requestLog, error) {
 	if c.log != nil || c.times.cells == nil {
 		return c.log, nil
+	}
+	if !c.times.isTimes() {
+		if name == countRows {
+			return nil, c.times.cells[0].Errorf("found no column with the times of the requests; write them as Unix times " +
+				"or as dates such as 2026-03-14 09:30:00, or give a column of offsets the heading time")
+		}
+		return nil, nil
 	}
 	log := &requestLog{times: c.times}
 	if name == countRows || c.series == nil {
@@ -164,12 +172,14 @@ func (c *contents) asLog(name string) (*requestLog, error) {
 	}
 	times := c.spacing()
 	hasNoRates := lists.Count(c.series, series.isOtherQuantity) == len(c.series)
+	hasTimesOfRequests := times.uneven || times.dense
+	needsChoice := len(c.series) > 1 && (hasTimesOfRequests || hasNoRates)
 	switch {
-	case times.uneven && hasNoRates:
+	case hasTimesOfRequests && hasNoRates:
 		return log, nil
-	case name == "" && (times.measured || (times.uneven && len(c.series) > 1)):
+	case name == "" && (times.measured || needsChoice):
 		headings := lists.Distinct(c.series, func(s series) string { return cmp.Or(s.values.heading.Text, sum) })
-		return nil, fileStart.Errorf("the times are uneven, so the rows may be requests or rates; %s; "+
+		return nil, fileStart.Errorf("the rows may be requests or rates; %s; "+
 			"otherwise choose the rates from %s with --rate-column", countAdvice, listNames(headings))
 	}
 	return nil, nil

@@ -25,7 +25,7 @@ var (
 	countHeading = regexp.MustCompile(`(?i)(\b|_)(` + nouns + `|total|sum|number)(\b|_)|(?-i)Count`)
 	// otherHeading matches the headings of what a log records about a request. Words may be joined, as in replySize.
 	otherHeading = regexp.MustCompile(`(?i)(size|bytes|length|tokens|latency|duration|elapsed|time|status|code|users)|` +
-		`(\b|_)(id|ms|p\d\d+)(\b|_)|%`)
+		`(\b|_)(id|p\d\d+)(\b|_)|_ms\b|\(ms\)|%`)
 )
 
 // locustTotal is the label of the rows in which Locust adds up all requests.
@@ -193,7 +193,7 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 		slices.Reverse(samples)
 	}
 	if err := order(samples, c.unordered); err != nil {
-		if c.times.cells != nil && !s.isRequestRate() {
+		if c.times.isTimes() && !s.isRequestRate() {
 			err = fmt.Errorf("%w; %s", err, countAdvice)
 		}
 		return nil, err
@@ -255,7 +255,8 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 	}
 	if hasPlain && plain.period == 0 && !rateHeading.MatchString(s.subject()) {
 		step, regular := usualStep(samples)
-		r.mayBeLog = r.mayBeLog || (!regular && c.times.cells != nil)
+		resemblesLog := !regular || step < time.Second || s.isOtherQuantity()
+		r.mayBeLog = r.mayBeLog || (resemblesLog && c.times.isTimes())
 		// A mean over a minute or more is rarely a whole number.
 		r.mayCount = r.mayCount || countHeading.MatchString(s.subject()) || (allWhole && step >= time.Minute)
 	}

@@ -22,7 +22,8 @@ const maxLines = 1_000_000
 var (
 	timeHeading = regexp.MustCompile(`(?i)^[_@]?(t|ts|time|timestamp|date|datetime|offset|elapsed|epoch|` +
 		`seconds?|minutes?|hours?)($|[^\pL])`)
-	summaryLabel = regexp.MustCompile(`(?i)^(average|avg|mean|median|sum|(grand )?total|min|max):?$`)
+	arrivalHeading = regexp.MustCompile(`(?i)time|stamp|arriv|start|sent|_at$`)
+	summaryLabel   = regexp.MustCompile(`(?i)^(average|avg|mean|median|sum|(grand )?total|min|max):?$`)
 )
 
 // column is one column of a table.
@@ -212,13 +213,23 @@ func (c column) only(rows []int) column {
 // hasDates reports whether c begins with a date, a time of day or both.
 func (c column) hasDates() bool { return c.hasClocks() || isoDate.MatchString(c.cells[0].Text) }
 
-// isTimes reports whether c shows by itself that it holds times, and not rates.
+// isTimes reports whether c shows by itself that it holds times, and not rates or status codes.
 func (c column) isTimes() bool {
 	if c.cells == nil {
 		return false
 	}
 	first, _, _ := readNumber(c.cells[0].Text, ".")
-	return c.hasDates() || timeHeading.MatchString(c.heading.Text) || first >= earliestUnix
+	return c.hasDates() || timeHeading.MatchString(c.heading.Text) || first >= earliestUnix || c.hasArrivals()
+}
+
+// hasArrivals reports whether c has ascending offsets under a heading such as arrived_at. The heading alone is not
+// enough, because request_time is a latency.
+func (c column) hasArrivals() bool {
+	offsets := lists.Map(c.cells, func(cell sheet.Cell) float64 {
+		offset, _, _ := readNumber(strings.Replace(cell.Text, ",", ".", 1), ".")
+		return offset
+	})
+	return arrivalHeading.MatchString(c.heading.Text) && slices.IsSorted(offsets)
 }
 
 // hasClocks reports whether c begins with a time of day, with or without a date.
