@@ -53,3 +53,21 @@ func TestNotesOfAdviceFollowItsRuns(t *testing.T) {
 		}
 	}
 }
+
+// Close to the capacity, random arrivals queue and evenly spaced ones do not.
+func TestMaxLoadNamesEvenArrivals(t *testing.T) {
+	data, err := os.ReadFile(savedReports + "advise-reads.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var a result.Advice
+	if err := json.Unmarshal(data, &a); err != nil {
+		t.Fatal(err)
+	}
+	for _, found := range []bool{false, true} {
+		a.Load.Found = found
+		if report := fmt.Sprint(advicereport.Advice(&a, false).Sections); strings.Contains(report, "evenly spaced") != found {
+			t.Errorf("a limit was found: %v, and the report is %s", found, report)
+		}
+	}
+}

@@ -190,6 +190,10 @@ func (t *report) estimates(verbose bool) (out doc.Facts) {
 			seeds = fmt.Sprintf("%d of %d seeds", l.Fresh.Met, l.Fresh.Runs)
 		}
 		items := []string{fmt.Sprintf("%s%s with p99 under %s (--cost %s, %s)", whose, rate, doc.Duration(float64(l.Limit)), l.Cost, seeds)}
+		cfg, err := config.Read(t.f.Options[0].Usual.Config)
+		if isEven := err == nil && cfg.Arrival == workload.ArrivalConstant; isEven && l.Found && l.Rate > 0 {
+			items = append(items, "arrivals were evenly spaced; "+doc.Keep("--arrival poisson")+" can give less")
+		}
 		if need := l.Uncertain; need != nil {
 			items = append(items, "this is uncertain, because "+wording.WhyUncertain(*need)+" with sweep --find-max")
 		}
