@@ -11,6 +11,7 @@ import (
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sheet"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // sum is the name of the sum of all series, unless one of them has that name.
@@ -27,6 +28,9 @@ var (
 	otherHeading = regexp.MustCompile(`(?i)(size|bytes|length|tokens|latency|duration|elapsed|time|status|code|users)|` +
 		`(\b|_)(id|p\d\d+)(\b|_)|_ms\b|\(ms\)|%`)
 )
+
+// usualPeriod is the longest period that CloudWatch has by default. A longer step may come from a regular job instead.
+const usualPeriod = 5 * time.Minute
 
 // locustTotal is the label of the rows in which Locust adds up all requests.
 const locustTotal = "Aggregated"
@@ -215,6 +219,10 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 	if s.counts && len(samples) > 1 {
 		plain.period = commonStep(samples)
 		r.Step, r.gaps = plain.period, gapsAreIdle
+		if r.Step > usualPeriod {
+			r.Warnings = lists.Unique(append(r.Warnings, fmt.Sprintf("the period of %s was inferred from the times; if the "+
+				"query had a shorter one, the rates are too low, so add a value of 0 for one idle period", workload.FormatDuration(r.Step))))
+		}
 	}
 	units := map[string]unit{} // Parsing one is slow, and a column has few.
 	hasPlain, allWhole := false, true

@@ -49,6 +49,10 @@ func parseTable(data []byte) (*contents, error) {
 		return c, nil
 	}
 	c.times, c.series = findSeries(columns)
+	isNamedTime := func(other column) bool { return timeHeading.MatchString(other.heading.Text) && other.isLabel() }
+	if named := lists.Find(columns, isNamedTime); named != nil && c.series != nil && !c.times.isTimes() {
+		return nil, notTime(named.cells[0]) // Another column would be taken for the times.
+	}
 	if c.series == nil && !c.times.isTimes() {
 		return nil, fileStart.Errorf("found no columns of times and rates; %s", tableAdvice)
 	}
