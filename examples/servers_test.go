@@ -79,6 +79,13 @@ func TestIntegrationEtcdUpgrade(t *testing.T) {
 		t.Errorf("the restart of the leader n%d is %+v with a pause of %v, and its crash caused one of %v",
 			r.Series[0].Leader, last, time.Duration(*last.Pause), time.Duration(crash.Unavailable))
 	}
+	var shutdowns int64
+	for _, op := range r.Operations {
+		shutdowns += op.Restart.Shutdown + op.CatchUp.Time/2 // A node may be current before the poll that ends its catch-up.
+	}
+	if ofRestarts := r.Lag.AtRisk - (r.Measured - crash.At); ofRestarts < shutdowns/2 {
+		t.Errorf("the restarts put the cluster at risk for %v, but took more than %v", time.Duration(ofRestarts), time.Duration(shutdowns))
+	}
 	t.Logf("the restart paused the clients for %v, and the crash for %v", time.Duration(*last.Pause), time.Duration(crash.Unavailable))
 }
 

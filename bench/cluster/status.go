@@ -18,6 +18,7 @@ type ReplicaStatus struct {
 	Gone     bool // it is down permanently, because its log cannot be read
 	NonVoter bool // it has lost its log and must not vote
 	Starting bool // its process has been started, but does not answer yet
+	Stopping bool // it has been asked to shut down, so it may already have left the protocol
 	Opaque   bool // its View has only its role and term
 	View     replica.View
 	Acks     []replica.Ack // see [replica.Board.Acks]

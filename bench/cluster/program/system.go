@@ -26,8 +26,8 @@ func (c *Cluster) Replicas() (all []cluster.ReplicaStatus) {
 				view.Members = c.members
 			}
 			all = append(all, cluster.ReplicaStatus{
-				ID: n.id, Up: up, Live: up && !n.paused, Starting: up && !n.answers(), Opaque: true, View: view,
-				Reported: n.reportedAt,
+				ID: n.id, Up: up, Live: up && !n.paused, Starting: up && !n.answers(), Stopping: n.terminating(),
+				Opaque: true, View: view, Reported: n.reportedAt,
 			})
 		}
 	})

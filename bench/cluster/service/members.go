@@ -375,6 +375,9 @@ func (c *Cluster) Replicas() []cluster.ReplicaStatus {
 		r.View.Term, r.View.Applied, r.View.Last, r.View.Commit = m.Term, m.Applied, m.Applied, m.Applied
 		r.View.Members.Membership = roles
 		r.Reported, r.Starting = m.answered, r.Up && m.answered < c.restored[id]
+		if servers, started := c.opts.Servers.(startedServers); started {
+			r.Stopping = servers.Terminating(id)
+		}
 		if m.Leader {
 			r.View.Role, r.View.Serving = smr.Leader, m.leading
 		}

@@ -25,7 +25,7 @@ type status struct {
 	member, learner bool
 	voter           bool // in a joint membership, only the new voters count, because the old ones were able to commit it
 	up              bool
-	live            bool // it is running and not paused
+	live            bool // it is running, and neither paused nor shutting down
 	lostLog         bool
 	leads           bool
 }
@@ -67,7 +67,7 @@ func (l *Log) Add(now, origin smr.Time, replicas []cluster.ReplicaStatus) {
 		l.statuses = append(l.statuses, status{
 			at: cmp.Or(r.Reported, origin+now) - origin, applied: r.View.Applied, installs: r.View.Installs,
 			member: members.Contains(r.ID), voter: members.Voters.Has(i), learner: members.Learners.Has(i),
-			up: r.Up, live: r.Live, lostLog: r.NonVoter, leads: r.ID == leader,
+			up: r.Up, live: r.Live && !r.Stopping, lostLog: r.NonVoter, leads: r.ID == leader,
 		})
 	}
 	l.times = append(l.times, now)
