@@ -196,3 +196,12 @@ func TestReportsNameTheRealCause(t *testing.T) {
 		"the warm-up uses the rate of the first phase with commands, 30k/s")
 	lacks(t, report, "lower --rate")
 }
+
+// The last restart ends just inside the gap that follows its outage. That once gave a period of 1 ns.
+func TestNoPeriodIsAnInstant(t *testing.T) {
+	report := runLine(t, 0, "run --rate 50/s -d 4s --sync-latency 1ms --seed 2 --format json "+
+		"--fault 'disk slow 100ms all at 1s' --fault 'restart all in turn at 1s'", `"in_force"`)
+	if strings.Contains(strings.ReplaceAll(report, " ", ""), `"length_ns":1,`) {
+		t.Error("a period lasts 1 ns")
+	}
+}

@@ -122,6 +122,12 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times 
 	unique = boundaries(unique, length)
 
 	outages := outage.Dividing(gaps, scheduled, outage.Shortest(r.Config, times.shortest))
+	for _, g := range lists.Pointers(outages) {
+		// An operation can end 1 ns into the next gap; see [impact.extend]. That instant must not become a span.
+		if slices.Contains(scheduled, g.To+1) {
+			g.To++
+		}
+	}
 	ends := lists.Map(outages, func(g measure.Gap) smr.Time { return g.To })
 	starts := boundaries(slices.Concat(scheduled, ends), length)
 	after := starts[len(starts)-1]
