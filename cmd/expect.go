@@ -85,7 +85,9 @@ func (in *invocation) explainBuiltinLimits(file *result.File) error {
 	if in.scenario == nil || !in.scenario.Builtin || len(in.RunFlags()) == 0 {
 		return nil
 	}
-	unmet := lists.Filter(evaluate(in.scenario.Expect, file), func(x result.Expectation) bool { return !x.Met })
+	unmet := lists.Filter(evaluate(in.scenario.Expect, file), func(x result.Expectation) bool {
+		return !x.Met && x.Metric != "operation.not_done" // An operation should finish with any settings.
+	})
 	if len(unmet) == 0 {
 		return nil
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
@@ -76,6 +77,10 @@ func TestScenariosOnACluster(t *testing.T) {
 
 	const changed = "run rolling-upgrade -p raft --rate 100/s --delay 5ms --threshold max<=200ms"
 	runLine(t, 99, changed, "rolling-upgrade expects unavailable<=12ms with its own settings", "--no-expect")
+	unfinished := runLine(t, 99, "run upgrade-in-turn --rate 50/s -d 5010ms", "operation.not_done")
+	if strings.Contains(unfinished, "--no-expect") {
+		t.Errorf("the report suggests ignoring an operation that did not finish:\n%s", unfinished)
+	}
 	runLine(t, 0, changed+" --no-expect", "the expectation was met")
 }
 
