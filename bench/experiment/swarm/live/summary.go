@@ -36,7 +36,12 @@ func (s *session) countWork(a *attempt) {
 	}
 	t.LeaderChanges += leaderChanges(a.run.Series)
 	s.countFaults(a.run.Faults)
+	upgraded := map[uint32]bool{}
 	for _, o := range a.run.Operations {
+		if o.Restart != nil && o.Restart.Upgraded && !upgraded[o.Node] {
+			upgraded[o.Node] = true
+			t.Faults["upgrade"]++
+		}
 		s.scheduledOperations++
 		if o.Status == result.OperationDone {
 			s.doneOperations++
