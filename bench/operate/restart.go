@@ -106,6 +106,7 @@ func (s *state) mostApplied() (most uint64) {
 // spare waits until a replica is running, and the cluster can do without it.
 type spare struct {
 	guard
+	awayAt smr.Time // when a replica that it needs was last seen down
 }
 
 func (p *spare) poll(o *Operator, s *state) (smr.Time, error) {
@@ -122,7 +123,7 @@ func (p *spare) poll(o *Operator, s *state) (smr.Time, error) {
 	}
 	// A cluster of one or two can never spare a voter, so it would be pointless to wait.
 	checks := !o.current.Forced && s.members.Votes(id) && core.Viable(voters, target)
-	isOverdue := s.now-o.from-smr.Time(*o.current.At) > o.patience()
+	began := o.from + smr.Time(*o.current.At)
 	switch {
 	case !s.answers(id):
 		p.guard.waiting = fmt.Sprintf("%v was not running", id)
@@ -133,14 +134,15 @@ func (p *spare) poll(o *Operator, s *state) (smr.Time, error) {
 		if ok {
 			return s.now, nil
 		}
-		if !isOverdue { // The leader may not yet have heard from the replica that was restarted last.
+		if s.now-max(began, p.awayAt) <= o.patience() { // The leader may not yet have heard from a replica that has just returned.
 			return smr.Never, nil
 		}
 		return smr.Never, err
 	default:
 		return s.now, nil
 	}
-	if o.due() && isOverdue {
+	p.awayAt = s.now
+	if o.due() && s.now-began > o.patience() {
 		return 0, refusal(p.guard.waiting + ", and the next operation was due")
 	}
 	return smr.Never, nil

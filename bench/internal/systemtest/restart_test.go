@@ -20,6 +20,18 @@ func TestRestartInTurnHandsOverOnce(t *testing.T) {
 	})
 }
 
+// When the crashed voter returns, the leader has not heard from it for a long time. That is no reason to refuse.
+func TestRestartInTurnWaitsForACrashedVoter(t *testing.T) {
+	forOperators(t, "crash node 3 at 100ms for 1200ms; restart all in turn at 300ms", func(t *testing.T, c bench.Config) {
+		c.Duration = 2 * time.Second
+		r := run(t, c)
+		wantDone(t, &r, 3)
+		if first := r.Operations[0]; first.Restart.Started < *r.Faults[0].Until {
+			t.Errorf("%s began while n3 was down", first.Name())
+		}
+	})
+}
+
 func TestEveryProtocolRestartsInTurn(t *testing.T) {
 	for _, p := range builtin.Protocols() {
 		t.Run(p.Name, func(t *testing.T) {
