@@ -137,7 +137,8 @@ func (m Metric) IsShare() bool {
 //	5  ends a group's gap with an acknowledgement to any load generator of the process; this affects
 //	   only some runs, so package values decides it and not [Corrected]
 //	6  counts a command that a fault interrupts in the period of that fault; package values decides this too
-//	7  gives faults that begin together the same unavailability; package values decides this too
+//	7  gives faults that begin together the same unavailability, and leaves the drain out of commands/sync;
+//	   package values decides these too
 const Definitions = 7
 
 // Corrected reports whether the definition of a metric has changed since the given version of

@@ -128,7 +128,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		run.ClientCPU = r.clientCPU(ledger.Throughput)
 	}
 	if run.Covers(result.AspectStorage) {
-		run.Storage = r.storage(totals.Commits)
+		run.Storage = r.storage(r.loggedCommands(run))
 	}
 	run.Cost = r.cost(run.Measured)
 	run.Totals.Stopped = r.stops(run.Faults)

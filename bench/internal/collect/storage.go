@@ -47,8 +47,18 @@ func (r *Run) reading() *result.Reading {
 	return out
 }
 
+// loggedCommands returns the part of the throughput of run that went through the log, as a number of commands.
+// Unlike the commits, it leaves out the drain, as the recorded syncs do.
+func (r *Run) loggedCommands(run *result.Run) float64 {
+	rate := run.Throughput
+	if run.Reads != nil && r.Config.ReadMode.OutsideLog() {
+		rate -= run.Reads.Throughput
+	}
+	return rate * time.Duration(r.To-r.From).Seconds()
+}
+
 // storage is the part of the result about logs on disk.
-func (r *Run) storage(commands uint64) *result.Storage {
+func (r *Run) storage(commands float64) *result.Storage {
 	if r.Config.Storage != config.StorageDisk {
 		return nil
 	}
@@ -57,7 +67,7 @@ func (r *Run) storage(commands uint64) *result.Storage {
 		h := &recorded.Histograms
 		s.Sync, s.Records, s.Bytes = latency(h[measure.SyncTime]), batching(h[measure.SyncRecords]), batching(h[measure.SyncBytes])
 		if n := h[measure.SyncTime].Count(); n > 0 {
-			s.Commands = float64(commands) * r.meanMembers() / float64(n)
+			s.Commands = commands * r.meanMembers() / float64(n)
 		}
 	}
 	if len(r.SyncFloor) > 0 {

@@ -15,6 +15,26 @@ func onDisk(protocol string) bench.Config {
 	return c
 }
 
+// TestCommandsPerSync checks that a run without batching reports one command per sync, also if it leaves a backlog
+// for the drain or has reads that bypass the log.
+func TestCommandsPerSync(t *testing.T) {
+	for _, load := range []string{
+		"rate 200/s",
+		"rate 1000/s",
+		"clients 512",
+		"clients 16 keys 100 read-ratio 50% read-mode log",
+		"clients 16 keys 100 read-ratio 50% read-mode index",
+	} {
+		t.Run(load, func(t *testing.T) {
+			flags := strings.Fields("storage disk fsync always batch 1 sync-latency 3ms duration 2s " + load)
+			r := run(t, configFromFlags(t, flags))
+			if got := r.Storage.Commands; got < 0.97 || got > 1.03 {
+				t.Errorf("one sync covered %.2f commands, want 1", got)
+			}
+		})
+	}
+}
+
 // TestLostByAll: when too many replicas have lost their logs, nobody can say that
 // nothing was lost, and nobody may say that something was.
 func TestLostByAll(t *testing.T) {
