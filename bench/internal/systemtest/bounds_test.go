@@ -76,6 +76,9 @@ var pinnedSeeds = map[string][]uint64{
 	"TestGroupsSurviveFaults/multipaxos": {43, 171, 370},
 	// Large entries delay the heartbeats in both directions, so leaders step down.
 	"TestFlowOverloadWithGroups/raft": {34},
+	// A slow link makes the leader batch, so only the faster link overloads disks that sync each record.
+	"TestRelationFasterLink/raft":       {98391000077},
+	"TestRelationFasterLink/multipaxos": {98391000077},
 	// Proposers starve, a restart leaves a slot open, or two proposers have a backlog.
 	"TestFlowRecovery/paxos": {255, 437, 1059, 1394, 1431},
 	// A proposer with small windows starves unless it has a share of the open slots.

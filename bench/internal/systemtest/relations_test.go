@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/wal"
 )
 
 // These tests compare runs that differ in one respect. See "Relations between runs" in docs/contributing/bounds.md.
@@ -75,10 +76,15 @@ func (c *relationCase) run(trace client.Trace, flags ...string) *result.Run {
 	return runTraced(c.Context(), c.T, c.Config, trace)
 }
 
-// judgeSimilar checks that a time exceeds its reference by at most a quarter and a millisecond.
+// similarLimit returns the time that exceeds reference by a quarter and a millisecond.
+func similarLimit(reference time.Duration) time.Duration {
+	return reference + reference/4 + time.Millisecond
+}
+
+// judgeSimilar checks that a time is within the [similarLimit] of its reference.
 func (c *relationCase) judgeSimilar(what string, got, reference time.Duration) {
 	c.Helper()
-	limit := reference + reference/4 + time.Millisecond
+	limit := similarLimit(reference)
 	c.judge(atMost(got, limit, looseFactor*limit), "%s is %v, want at most %v", what, got, limit)
 }
 
@@ -97,11 +103,39 @@ func TestRelationFasterLink(t *testing.T) {
 			c.set("warmup", "200ms")
 			c.set("duration", "500ms")
 		}
-		limited := meanResponse(c.run(nil, "bandwidth", fmt.Sprintf("%dB/s", bandwidth)))
-		faster := meanResponse(c.run(nil, "bandwidth", fmt.Sprintf("%dB/s", 4*bandwidth)))
-		c.judgeSimilar("the mean response time on the faster link", faster, limited)
-		c.judgeSimilar("the mean response time on the unlimited link", meanResponse(c.run(nil)), faster)
+		limited := c.runOnLink("bandwidth", fmt.Sprintf("%dB/s", bandwidth))
+		faster := c.runOnLink("bandwidth", fmt.Sprintf("%dB/s", 4*bandwidth))
+		c.judgeFasterLink("the mean response time on the faster link", faster, limited)
+		c.judgeFasterLink("the mean response time on the unlimited link", c.runOnLink(), faster)
 	})
+}
+
+// linkRun is a run of a case, together with the flags that describe its links.
+type linkRun struct {
+	*result.Run
+	link []string
+}
+
+func (c *relationCase) runOnLink(link ...string) linkRun { return linkRun{c.run(nil, link...), link} }
+
+// judgeFasterLink checks that the mean response time of fast is similar to that of slow, or lower.
+//
+// Commands that wait for a slow link share a record. If each record has its own sync, a fast link can therefore
+// overload disks that a slow one does not. The report must then name the disks, and the loss of batching must explain
+// the whole difference: without any batching, the fast link is neither better than with it nor worse than the slow one.
+func (c *relationCase) judgeFasterLink(what string, fast, slow linkRun) {
+	c.Helper()
+	got, reference := meanResponse(fast.Run), meanResponse(slow.Run)
+	namesDisks := fast.Limit != nil && fast.Limit.Resource == result.ResourceDisk
+	lostBatching := c.Policy() == wal.Always && fast.Totals.Fsyncs > slow.Totals.Fsyncs
+	if got <= similarLimit(reference) || !lostBatching || !namesDisks {
+		c.judgeSimilar(what, got, reference)
+		return
+	}
+	unbatchedSlow := meanResponse(c.run(nil, slices.Concat(slow.link, []string{"batch", "1"})...))
+	unbatchedFast := meanResponse(c.run(nil, slices.Concat(fast.link, []string{"batch", "1"})...))
+	c.judgeSimilar(what+" with --batch 1", unbatchedFast, unbatchedSlow)
+	c.judgeSimilar(what+", compared with --batch 1,", got, unbatchedFast)
 }
 
 // TestRelationGroupsLikeOne checks that several groups have the latency of one, if one node leads them all, the
