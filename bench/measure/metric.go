@@ -137,8 +137,8 @@ func (m Metric) IsShare() bool {
 //	5  ends a group's gap with an acknowledgement to any load generator of the process; this affects
 //	   only some runs, so package values decides it and not [Corrected]
 //	6  counts a command that a fault interrupts in the period of that fault; package values decides this too
-//	7  gives faults that begin together the same unavailability, and leaves the drain out of commands/sync;
-//	   package values decides these too
+//	7  gives faults that begin together the same unavailability, which package values decides too, and
+//	   leaves the drain out of commands/sync
 const Definitions = 7
 
 // Corrected reports whether the definition of a metric has changed since the given version of
@@ -147,6 +147,8 @@ func Corrected(name string, since int) bool {
 	name, _ = SplitRegion(name)
 	family, statistic, _ := strings.Cut(name, ".")
 	switch family {
+	case "commands/sync":
+		return since < 7
 	case "messages/commit", "wire_bytes/commit", "catch_up/commit":
 		return since < 4
 	case "response", "service", "unavailable", "needless_elections":

@@ -2,7 +2,6 @@ package values
 
 import (
 	"strings"
-	"time"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -29,10 +28,6 @@ const interruptedCommands = 6
 // unavailability.
 const sharedFaultGaps = 7
 
-// syncsWithoutDrain is the first version of [measure.Definitions] in which commands/sync leaves out the commands that
-// were committed after the measured period.
-const syncsWithoutDrain = 7
-
 // Redefined reports whether a metric of r, which was recorded with the given version of
 // [measure.Definitions], has another meaning than it has today. Such a value must not be compared
 // with a current one.
@@ -44,9 +39,6 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 		return true
 	}
 	if definitions < sharedFaultGaps && strings.HasPrefix(metric, "election.unavailable") && HasSimultaneousFaults(r) {
-		return true
-	}
-	if definitions < syncsWithoutDrain && metric == "commands/sync" && endsWithBacklog(r) {
 		return true
 	}
 	latency := strings.HasPrefix(metric, "response.") || strings.HasPrefix(metric, "service.")
@@ -62,12 +54,6 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 // mayHaveLagged reports whether a replica of r may have had to catch up.
 func mayHaveLagged(r *result.Run) bool {
 	return len(r.Faults) > 0 || len(r.Operations) > 0 || r.PerCommit.CatchUp > 0
-}
-
-// endsWithBacklog reports whether r was offered over 1% more commands than it answered in the measured period.
-func endsWithBacklog(r *result.Run) bool {
-	answered := r.Throughput * time.Duration(r.Measured).Seconds()
-	return float64(r.Commands.Offered) > 1.01*answered
 }
 
 // usesSharedGaps reports whether a metric of r rests on the gaps of groups with regions or several load generators.

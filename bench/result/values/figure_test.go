@@ -114,8 +114,6 @@ func TestRedefined(t *testing.T) {
 	regions := &result.Run{Regions: make([]result.Region, 2)}
 	both := &result.Run{Groups: groups.Groups, Regions: regions.Regions}
 	lossy := &result.Run{PerCommit: result.PerCommit{CatchUp: 0.1}}
-	steady := &result.Run{Commands: answered.Commands, Throughput: 10, Measured: 1e9}
-	overloaded := &result.Run{Commands: answered.Commands, Throughput: 5, Measured: 1e9}
 	for _, c := range []struct {
 		r           *result.Run
 		definitions int
@@ -140,9 +138,9 @@ func TestRedefined(t *testing.T) {
 		{both, 4, "operation.pause", true},
 		{both, 4, "response.p99", false},
 		{both, measure.Definitions, "unavailable", false},
-		{steady, 6, "commands/sync", false},
-		{overloaded, 6, "commands/sync", true},
-		{overloaded, measure.Definitions, "commands/sync", false},
+		{answered, 6, "commands/sync", true},
+		{answered, 6, "records/sync", false},
+		{answered, measure.Definitions, "commands/sync", false},
 		{lossy, 3, "wire_bytes/commit", true},
 		{unanswered, measure.Definitions, "response.p99", false},
 	} {
