@@ -202,9 +202,6 @@ func (c *replica) appendLaneWants(spans []span, q, most int) []span {
 	if fromOwner {
 		lo, hi = c.firstMissing(q), c.requestLimit(q)
 	}
-	if c.full(q) {
-		hi = min(hi, l.open)
-	}
 	end := len(spans) + most
 	for s, extends := lo, false; s <= min(hi, lo+maxScan*c.n); s += c.n {
 		lacks := !c.slots.peek(s).chosen

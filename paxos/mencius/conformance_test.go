@@ -18,4 +18,9 @@ func TestViewsSettle(t *testing.T) {
 	smrtest.NonVoters(t, Protocol, 49520100737, 1)
 }
 
+// TestFullLanesCatchUp pins a schedule in which later entries fill two lanes of a replica that lacks 20,000 slots.
+func TestFullLanesCatchUp(t *testing.T) {
+	smrtest.Random(t, Protocol, 95125100139, 1)
+}
+
 func FuzzStep(f *testing.F) { smrtest.FuzzStep(f, Protocol) }

@@ -1,6 +1,7 @@
 package mencius
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -224,26 +225,32 @@ func TestStallIsRevokedAsLastResort(t *testing.T) {
 }
 
 // An owner sends no suggestions to a replica that has no room for them. If later entries take up the
-// room, the replica must ask for the earlier ones.
+// room, the replica must ask for the earlier ones, and get many of them in each round trip.
 func TestFullLaneFetchesUnsentSlots(t *testing.T) {
-	cfg := smrtest.DefaultConfig()
-	cfg.Retain = 1 << 20 // A snapshot would close the gap.
-	c := newCluster(t, smrtest.Options{Nodes: 3, Config: cfg, Link: smrtest.Link{Delay: smrtest.Range{Min: ms, Max: ms}}})
-	c.isolate(2)
-	c.run(second)
-	c.load(20*ms, 1)
-	for !c.cores[2].full(1) {
-		tag := c.proposeSized(1, 2<<10)
-		c.run(10 * ms)
-		c.expect(c.applied(1, tag), "a command was not applied")
-		s := c.slotOf[1][tag]
-		c.cores[2].learn(1, s, c.cores[1].Data(s))
+	// A lane is full at two windows of entries, and drops further ones at four.
+	for _, windows := range []int{2, 4} {
+		t.Run(fmt.Sprintf("%d windows", windows), func(t *testing.T) {
+			cfg := smrtest.DefaultConfig()
+			cfg.Retain = 1 << 20 // A snapshot would close the gap.
+			link := smrtest.Link{Delay: smrtest.Range{Min: ms, Max: ms}}
+			c := newCluster(t, smrtest.Options{Nodes: 3, Config: cfg, Link: link})
+			c.isolate(2)
+			c.run(second)
+			c.load(2*second, 1) // At one slot per round trip, these 2,000 commands would take 4 s.
+			for c.cores[2].lanes[1].bytes < windows*cfg.Inflight {
+				tag := c.proposeSized(1, 2<<10)
+				c.run(10 * ms)
+				c.expect(c.applied(1, tag), "a command was not applied")
+				s := c.slotOf[1][tag]
+				c.cores[2].learn(1, s, c.cores[1].Data(s))
+			}
+			c.Cut(2, 1, false) // Only the owner can help.
+			c.Cut(1, 2, false)
+			goal := c.Applied(1)
+			c.run(second)
+			c.expect(c.Applied(2) >= goal, "replica 2 has applied %d of %d slots", c.Applied(2), goal)
+		})
 	}
-	c.Cut(2, 1, false) // Only the owner can help.
-	c.Cut(1, 2, false)
-	goal := c.Applied(1)
-	c.run(second)
-	c.expect(c.Applied(2) >= goal, "replica 2 has applied %d of %d slots", c.Applied(2), goal)
 }
 
 func TestMemoryIsBoundedWithReplicaDown(t *testing.T) {

@@ -87,14 +87,15 @@ func (c *replica) learn(q int, s uint64, data []byte) {
 	c.choose(s, sl)
 }
 
-// stepLearn handles chosen slots of lane q that this replica has asked for.
+// stepLearn handles chosen slots of lane q that this replica has asked for. If they begin with the slot that is applied
+// next, all of them fit. A lane that is full of later entries would otherwise gain only one entry per round trip.
 func (c *replica) stepLearn(q int, sp *span, entries []window.Encoded) {
-	s, hi := max(sp.lo, c.lanes[q].open), min(sp.hi, c.limit())
-	for ; s <= hi; s += c.n {
+	first, hi := max(sp.lo, c.lanes[q].open), min(sp.hi, c.limit())
+	for s := first; s <= hi; s += c.n {
 		data := dataOf(take(&entries, s))
 		sl := c.slots.peek(s)
 		needsRoom := len(data) > 0 && sl.size == 0 && !sl.chosen
-		if needsRoom && !c.hasRoom(q, s) {
+		if needsRoom && !c.hasRoom(q, first) {
 			break
 		}
 		if q == c.self && s >= c.next {
