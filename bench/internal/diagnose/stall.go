@@ -94,7 +94,12 @@ func (c Cluster) Unsettled(first, unloaded Progress, waited smr.Time) error {
 	leader := cluster.Leader(replicas, c.Protocol.Routing())
 	lostLeader := c.Protocol.Routing().HasLeader() && (now.term > first.term || leader == smr.None || leaderless > 0)
 	unstable := whyUnstable(c.Plan.Config, c.Protocol)
-	switch cause, rejection := collect.LongCommand(c.Plan.Config), c.rejection(); {
+	cause := collect.LongCommand(c.Plan.Config)
+	hasModelledCPU := c.Plan.Network == config.NetworkSim && c.Plan.CostModel != nil
+	if lostLeader && hasModelledCPU && cause == "" && unstable == "" {
+		text += "; it lost a leader, which happens under --cost if processing the waiting commands outlasts --election-timeout"
+	}
+	switch rejection := c.rejection(); {
 	case lostLeader && cause != "":
 		text += "; it could not keep a leader, because " + cause
 	case leaderless > 0:

@@ -277,7 +277,42 @@ func nthLimitCase(t *testing.T, i int, seed uint64) (cfg bench.Config, scarce re
 	scarce = candidates[(int(seed)+2*i)%len(candidates)]
 	shift := int(seed) / len(candidates) // lets every verb meet every candidate
 	verb := verbs[(int(seed)+shift+7*i)%len(verbs)]
-	return drawLimitCase(&flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, uint64(i))), protocol: p}, seed, scarce, verb), scarce
+	cfg = drawLimitCase(&flowCase{T: t, Rand: rand.New(rand.NewPCG(seed, uint64(i))), protocol: p}, seed, scarce, verb)
+	if cfg.CostModel != nil && warmupOutlastsLeaders(t, cfg) {
+		cfg.Warmup = 0 // The error advises that. The overload then begins in the measured period, and must be diagnosed.
+	}
+	return cfg, scarce
+}
+
+// warmupOutlastsLeaders reports whether a run of cfg fails because the backlog of its warm-up takes each leader longer
+// than an election timeout. It checks that explanation by raising the timeout.
+func warmupOutlastsLeaders(t *testing.T, cfg bench.Config) bool {
+	_, err := bench.Run(t.Context(), cfg, protocols, nil)
+	if err == nil || !strings.Contains(err.Error(), "outlasts --election-timeout") {
+		return false
+	}
+	cfg.ElectionMin, cfg.ElectionMax = 10*cfg.ElectionMin, 10*cfg.ElectionMax
+	if _, again := bench.Run(t.Context(), cfg, protocols, nil); again != nil {
+		t.Errorf("the error %q blames the election timeout, but ten times as much gives %q", err, again)
+	}
+	return true
+}
+
+// TestBacklogOutlastsLeaders checks both diagnoses of a CPU that needs longer than an election timeout for the waiting
+// commands. Each new leader receives all of them again, so the cluster does not recover.
+func TestBacklogOutlastsLeaders(t *testing.T) {
+	flags := "protocol raft nodes 5 delay 10ms jitter 0s rate 400/s duration 600ms warmup 300ms"
+	cfg := configFromFlags(t, strings.Fields(flags))
+	skipIfShort(t, cfg)
+	const each = float64(6 * time.Millisecond)
+	cfg.Cost, cfg.CostModel = "slow.json", &cost.Model{Propose: each, Apply: each, Send: each / 10, Receive: each / 10}
+	if !warmupOutlastsLeaders(t, cfg) {
+		t.Error("the run with a warm-up has no error that names the election timeout")
+	}
+	cfg.Warmup = 0
+	if limit := runTimed(t, cfg).Limit; !limit.Is(result.ResourceCPU) {
+		t.Errorf("the limit is %+v, want the CPU", limit)
+	}
 }
 
 // TestBottleneckByIntervention draws one case for each seed and protocol.
