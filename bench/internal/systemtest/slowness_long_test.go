@@ -20,6 +20,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/recovery"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // The tests in this file check the bounds in the section "Slow replicas" of docs/contributing/bounds.md.
@@ -33,8 +34,8 @@ type slownessCase struct{ *flowCase }
 
 // eachSlownessCase runs test for each protocol and seed. Two syncs and a round trip take at most the
 // given share of the shortest election timeout, which is at most longest.
-func eachSlownessCase(t *testing.T, share float64, longest time.Duration, test func(*slownessCase)) {
-	eachSeed(t, protocols, 30, func(base *flowCase, seed uint64) {
+func eachSlownessCase(t *testing.T, of []smr.Protocol, share float64, longest time.Duration, test func(*slownessCase)) {
+	eachSeed(t, of, 30, func(base *flowCase, seed uint64) {
 		c := &slownessCase{base}
 		c.Rand = rand.New(rand.NewPCG(seed, 1))
 		c.Config = configFromFlags(c.T, []string{"rate", "1/s", "warmup", "0s", "leader", "1"})
@@ -160,7 +161,7 @@ func p99(sorted []time.Duration) time.Duration { return sorted[(len(sorted)*99+9
 
 // TestLongSlownessNoFault checks that uniformly slow disks and links cause no collapse.
 func TestLongSlownessNoFault(t *testing.T) {
-	eachSlownessCase(t, 0.98, time.Second, func(c *slownessCase) {
+	eachSlownessCase(t, protocols, 0.98, time.Second, func(c *slownessCase) {
 		c.drawLoad(10 * c.ElectionMin)
 		if c.IntN(2) == 0 {
 			c.drawBandwidth()
@@ -183,7 +184,7 @@ func (c *slownessCase) checkClosedForm() {
 func TestLongSlownessOneReplica(t *testing.T) {
 	// The timeout limits the length of a run. After it, the replica must fetch everything that it
 	// has missed within the time that a cluster gets to settle, or the verdict is UNDECIDED.
-	eachSlownessCase(t, 0.5, 200*time.Millisecond, func(c *slownessCase) {
+	eachSlownessCase(t, protocols, 0.5, 200*time.Millisecond, func(c *slownessCase) {
 		kind := pick(c, slowLink, slowLink, longDelay, slowDisk, stalledDisk, slowCPU, catchingUp)
 		if kind == catchingUp {
 			c.Mix, c.ReadRatio, c.Size, c.Retain = "ycsb-a", 0.5, 1<<10, 16<<10
@@ -219,10 +220,10 @@ func (c *slownessCase) checkNoWorseThanCrash(slowdown, crash string, from time.D
 // TestLongSlownessClients checks the same bound for the clients of the slow replica, if they are
 // spread over all replicas although the protocol does not require it.
 func TestLongSlownessClients(t *testing.T) {
-	eachSlownessCase(t, 0.5, 200*time.Millisecond, func(c *slownessCase) {
+	// TestLongSlownessOneReplica covers clients of the nearest replica.
+	others := lists.Filter(protocols, func(p smr.Protocol) bool { return p.Routing() != smr.ToNearest })
+	eachSlownessCase(t, others, 0.5, 200*time.Millisecond, func(c *slownessCase) {
 		switch c.protocol.Routing() {
-		case smr.ToNearest:
-			c.Skip("TestLongSlownessOneReplica covers clients of the nearest replica")
 		case smr.ToAny:
 			c.Proposers = "all"
 		default:
