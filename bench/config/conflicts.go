@@ -71,7 +71,7 @@ func (c *Config) validateConflicts(v *validation) {
 		*v = append(*v, &FieldError{
 			Flag:  "keys",
 			Msg:   fmt.Sprintf("%d is too few for --conflicts, which needs the hot key%s; use at least %d, or omit --keys", c.Keys, clients, need),
-			After: []string{"conflicts", "clients", "rate"},
+			After: afterLoad("conflicts", "clients"),
 		})
 	}
 }

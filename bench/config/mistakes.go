@@ -18,6 +18,11 @@ type FieldError struct {
 	unread bool // the value could not be parsed
 }
 
+// afterLoad returns flags and those that decide whether the load is a closed loop, for [FieldError.After].
+func afterLoad(flags ...string) []string {
+	return append(flags, "rate", "phase", "rate-file")
+}
+
 func (e *FieldError) Error() string { return "--" + e.Flag + ": " + e.Msg }
 
 func wrong(flag, format string, args ...any) error {

@@ -34,6 +34,26 @@ func validConfig(t *testing.T, in *Input) Config {
 	return c
 }
 
+// An invalid value leaves a closed loop that takes no time. That is no second mistake if a valid value would change it.
+func TestInvalidLoadHasOneError(t *testing.T) {
+	const instantReads, instantWrites = "read-ratio=100% read-mode=lease", "nodes=1"
+	load := []string{"rate", "phase", "rate-file", "think-time", "cost", "topology"}
+	for settings, flags := range map[string][]string{
+		instantReads:  load,
+		instantWrites: append([]string{"sync-latency", "disk-bandwidth", "apply-latency"}, load...),
+	} {
+		if _, err := inputOf(settings).Config(readProtocols); err == nil || !strings.Contains(err.Error(), "closed loop") {
+			t.Errorf("%s gave the error %v, want one about a closed loop", settings, err)
+		}
+		for _, flag := range flags {
+			_, err := inputOf(settings + " " + flag + "=invalid").Config(readProtocols)
+			if errs := Flatten(err); len(errs) != 1 || !strings.Contains(err.Error(), "--"+flag) {
+				t.Errorf("%s with an invalid --%s gave the errors %v, want only one about that flag", settings, flag, errs)
+			}
+		}
+	}
+}
+
 func TestReadSettingsAreRefused(t *testing.T) {
 	for settings, want := range map[string]string{
 		"mix=ycsb-e":                                    "--mix: ycsb-e needs range scans",

@@ -98,7 +98,7 @@ func (c *Config) validateInstantReads(v *validation) {
 		Flag: "read-mode",
 		Msg: fmt.Sprintf("%s reads take no simulated time here, because %s, so a closed loop with %v reads would not finish; add writes (--read-ratio 95%%), --rate or --cost epyc, or use --network inproc",
 			c.ReadMode, why, percent(c.ReadRatio)),
-		After: []string{"read-ratio", "mix", "delay", "topology", "rate", "network", "cost", "q1", "q2", "nodes"},
+		After: afterLoad("read-ratio", "mix", "delay", "topology", "think-time", "network", "cost", "q1", "q2", "nodes"),
 	})
 }
 

@@ -222,9 +222,10 @@ func (c *Config) validateInstant(v *validation) {
 		return
 	}
 	*v = append(*v, &FieldError{
-		Flag:  flag,
-		Msg:   fmt.Sprintf("simulated time would never advance, because nothing in this closed loop takes any time (%s); add --sync-latency or --cost, or use --rate or another --network", why),
-		After: []string{"delay", "topology", "rate", "network", "cost", "sync-latency", "q1", "q2", "nodes"},
+		Flag: flag,
+		Msg:  fmt.Sprintf("simulated time would never advance, because nothing in this closed loop takes any time (%s); add --sync-latency or --cost, or use --rate or another --network", why),
+		After: afterLoad("delay", "topology", "think-time", "network", "cost", "sync-latency", "disk-bandwidth",
+			"apply-latency", "q1", "q2", "nodes"),
 	})
 }
 
