@@ -174,8 +174,8 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 	if title == "" {
 		title = columns.Clip(conditions[len(conditions)-1], periodLabelWidth) // the one that began last
 	}
-	if p.Occurrences > 1 {
-		conditions = append(conditions, doc.Count(uint64(p.Occurrences))+" times")
+	if p.Occurrences > 1 { // Outages can divide one fault, so this is not the number of its repetitions.
+		conditions = append(conditions, "in "+doc.Plural(p.Occurrences, "part"))
 	}
 	details := strings.Join(conditions, ", ")
 	label = details

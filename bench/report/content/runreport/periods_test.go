@@ -27,3 +27,12 @@ func TestPeriodLabelOfOutage(t *testing.T) {
 		}
 	}
 }
+
+// TestPeriodLabelOfDividedFault checks that one fault that an outage divides does not look like a repeated one.
+func TestPeriodLabelOfDividedFault(t *testing.T) {
+	period := result.Period{InForce: []string{"restart n1"}, Occurrences: 2}
+	_, note := periodLabel(&config.Config{}, new(result.Run), &period)
+	if want := "restart n1, in 2 parts"; note != want {
+		t.Errorf("the note is %q, want %q", note, want)
+	}
+}
