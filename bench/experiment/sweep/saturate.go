@@ -89,7 +89,8 @@ type capacitySearch struct {
 	lengthened result.CapacityProbe // the first probe of that duration, which the search need not repeat
 
 	found    *result.Capacity
-	previous [2]float64 // the throughputs of the final and of the long run in the last test that failed
+	previous [2]float64  // the throughputs of the final and of the long run in the last test that failed
+	lucky    *result.Run // the last long run, if it shows that the chosen probe was close to the best one only by luck
 }
 
 // findCapacity searches for the clients that saturate cfg. A probe that fails only ends the search, because the run
@@ -296,7 +297,12 @@ func (s *capacitySearch) measure(ctx context.Context, clients int, duration time
 	}
 	s.eventRates[clients] = float64(run.Totals.Events) / cfg.Duration.Seconds()
 	s.workRates[clients] = workOf(run, &cfg) / cfg.Duration.Seconds()
-	p = result.CapacityProbe{
+	return probeOf(clients, run), nil
+}
+
+// probeOf summarizes a valid run with the given clients.
+func probeOf(clients int, run *result.Run) result.CapacityProbe {
+	p := result.CapacityProbe{
 		Clients: clients, Measured: run.Measured, Throughput: run.Throughput,
 		Response: *run.Latency.Response.Mean, Limit: run.Limit.Resource,
 		Busy: max(run.Limit.Utilization(), run.Limit.Waiting),
@@ -304,7 +310,7 @@ func (s *capacitySearch) measure(ctx context.Context, clients int, duration time
 	if run.Warned(result.WarnLoadGenerator) || run.Warned(result.WarnRouter) {
 		p.Limit = result.ResourceGenerator
 	}
-	return p, nil
+	return p
 }
 
 // runProbe returns a valid run of cfg. Its errors are worded for [result.Capacity.AtLeast], unless they are fatal.

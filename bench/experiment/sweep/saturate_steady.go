@@ -61,13 +61,37 @@ func (s *capacitySearch) planFinalRun(ctx context.Context) error {
 	if !s.virtual || need.IsUnmet(s.finalRun().Duration) { // The peak is already known to be uncertain.
 		return nil
 	}
-	toTry, err := s.planner.confirm(ctx, s, effort{runs: peakRuns, reserve: s.budget(), lengthens: true})
+	allowed := effort{runs: peakRuns, reserve: s.budget(), lengthens: true}
+	toTry, err := s.planner.confirm(ctx, s, allowed)
+	if err == nil && toTry == 0 && s.lucky != nil {
+		if err = s.replaceLuckyProbe(ctx); err == nil {
+			toTry, err = s.planner.confirm(ctx, s, allowed)
+		}
+	}
 	if err != nil { // A run that failed has confirmed nothing.
 		toTry = leastFactor * s.finalRun().Duration
 	}
 	if toTry > 0 {
 		s.found.Need = result.Need{Duration: toTry, Cause: result.NeedConfirmation}
 	}
+	return err
+}
+
+// fallsShort reports whether a long run of the chosen clients is further below the best probe than noise explains.
+// Clients that barely saturate a cluster can settle into either of two rhythms, depending on how they start.
+func (s *capacitySearch) fallsShort(long *result.Run) bool {
+	best := s.best()
+	noiseOfProbe := throughputNoise(long) * math.Sqrt(float64(long.Measured)/float64(best.Measured))
+	shortfall := best.Throughput/long.Throughput - 1
+	return best.Clients > s.found.Clients && shortfall > mostDisagreement+2*noiseOfProbe
+}
+
+// replaceLuckyProbe puts the long run in the place of the chosen probe, and chooses the clients again.
+func (s *capacitySearch) replaceLuckyProbe(ctx context.Context) error {
+	s.probes[slices.Index(s.probes, s.chosen())] = probeOf(s.found.Clients, s.lucky)
+	err := s.refine(ctx)
+	s.found.Probes, s.found.Clients = s.probes, s.chosen().Clients
+	s.previous = [2]float64{}
 	return err
 }
 
@@ -96,6 +120,10 @@ func (s *capacitySearch) holdsFor(ctx context.Context, duration time.Duration) (
 	long, err := s.runProbe(ctx, cfg)
 	if err != nil {
 		return false, err
+	}
+	s.lucky = nil
+	if s.fallsShort(long) {
+		s.lucky = long
 	}
 	isSmooth := throughputNoise(long)*math.Sqrt(factor) <= mostNoise
 	difference := disagreement(final.Throughput, long.Throughput)

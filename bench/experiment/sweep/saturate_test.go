@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -155,8 +156,11 @@ func TestCapacityOfDrawnSimulations(t *testing.T) {
 	}
 	resources := []result.Resource{result.ResourceLink, result.ResourceApply, result.ResourceInterface, result.ResourceCPU}
 	misses := sample.Share{Name: "four times the clients add less than 10%", Limit: 0.05}
+	// With this seed, 64 clients saturate the links in their probe, but fall into a slower rhythm in the final run.
+	pinned := map[string][]uint64{"epaxos": {35123400004}}
+	sampled := sample.Seeds(sample.Size(1, 2))
 	for i, p := range protocols {
-		for _, seed := range sample.Seeds(sample.Size(1, 2)) {
+		for k, seed := range slices.Concat(sampled, pinned[p.Name]) {
 			scarce := resources[(int(seed)+i)%len(resources)]
 			t.Run(fmt.Sprintf("%s/%s/%d", p.Name, scarce, seed), func(t *testing.T) {
 				cfg, capacity := drawLimited(rand.New(rand.NewPCG(seed, uint64(i))), p.Name, scarce)
@@ -170,9 +174,11 @@ func TestCapacityOfDrawnSimulations(t *testing.T) {
 				cfg.Clients, cfg.Duration = 4*cfg.Clients, 2*cfg.Duration
 				gain := throughputOf(t, cfg) / peak
 				t.Logf("peak %.0f/s, closed form %.0f/s, gain %.3f, search %+v", peak, capacity, gain, found[0])
-				misses.Cases++
-				if gain >= 1.1 {
-					misses.Misses++
+				if isSampled := k < len(sampled); isSampled {
+					misses.Cases++
+					if gain >= 1.1 {
+						misses.Misses++
+					}
 				}
 				if gain >= 1.5 || found[0].IsLowerBound() {
 					t.Error("the search ended far below the peak")
