@@ -31,8 +31,8 @@ const (
 	finestStep = 2
 	// leastGrowth is the gain over the best earlier probe below which a step is flat.
 	leastGrowth = 1.1
-	// Noise or a pause in the growth of batches can cause one flat step, so a second one confirms it. That is left out
-	// if it would take long: from longResponse, or from manyInFlight simulated commands.
+	// Noise or a pause in the growth of batches can cause one flat step, so a second one confirms it, and both must be
+	// flat together. That is left out if it would take long: from longResponse, or from manyInFlight simulated commands.
 	longResponse = 50 * time.Millisecond
 	manyInFlight = 4096
 	// pipelineBatches keep every stage of a cluster busy: receiving, replicating to each follower and applying.
@@ -171,6 +171,7 @@ func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool
 	if len(s.probes) > 0 {
 		best = s.best().Throughput
 	}
+	earlierBest := best // before the previous step
 	for ; ; clients *= clientStep {
 		p, err := s.probe(ctx, clients)
 		if err != nil {
@@ -178,7 +179,8 @@ func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool
 		}
 		flat := p.Throughput < leastGrowth*best && !s.maySendInStep(p)
 		isCostly := time.Duration(p.Response) >= longResponse || s.virtual && clients*s.config.Inflight >= manyInFlight
-		if flat && (saturated || isCostly) {
+		twoAreFlat := saturated && p.Throughput < leastGrowth*earlierBest
+		if flat && (twoAreFlat || isCostly) {
 			return true, nil
 		}
 		// A live cluster whose responses miss their deadline can take minutes to drain, because clients send again.
@@ -186,6 +188,7 @@ func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool
 		if !s.virtual && isQueueing && clientStep*time.Duration(p.Response) > s.config.Timeout {
 			return false, errLongQueue
 		}
+		earlierBest = best
 		best, saturated = max(best, p.Throughput), flat
 	}
 }

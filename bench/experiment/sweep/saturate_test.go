@@ -156,8 +156,10 @@ func TestCapacityOfDrawnSimulations(t *testing.T) {
 	}
 	resources := []result.Resource{result.ResourceLink, result.ResourceApply, result.ResourceInterface, result.ResourceCPU}
 	misses := sample.Share{Name: "four times the clients add less than 10%", Limit: 0.05}
-	// With this seed, 64 clients saturate the links in their probe, but fall into a slower rhythm in the final run.
-	pinned := map[string][]uint64{"epaxos": {35123400004}}
+	pinned := map[string][]uint64{
+		"epaxos":  {35123400004}, // 64 clients saturate the links in their probe, but not in the final run.
+		"mencius": {35123400025}, // Two steps in a row add 9% each, and the next one adds 16%.
+	}
 	sampled := sample.Seeds(sample.Size(1, 2))
 	for i, p := range protocols {
 		for k, seed := range slices.Concat(sampled, pinned[p.Name]) {
