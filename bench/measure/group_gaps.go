@@ -8,22 +8,33 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
+// keptPerStep limits the gaps that [GroupGaps] keeps of those that end at about the same time.
+const keptPerStep = 4
+
 // GroupGaps holds gaps in the acknowledgements of single groups.
 type GroupGaps struct {
-	List    []Gap
-	stepEnd smr.Time // until then, a new gap competes with the last one
+	List      []Gap
+	stepEnd   smr.Time // until then, a new gap competes with those of the current step
+	stepStart int      // the index of the first of those; their lengths do not increase
 }
 
 // Add records a gap in the acknowledgements of one of several groups. Gaps must be added in the
-// order of their ends. Of those that end within one step, only the longest is kept, because it nearly
-// contains the others. Memory therefore depends on neither the groups nor the rate. A step is a millisecond
-// plus a 65,536th of the time so far.
+// order of their ends. Of those that end within one step, the longest is kept, because it nearly
+// contains the others. So are a few later ones above [alwaysKept], because the last of them may end an outage.
+// Memory therefore depends on neither the groups nor the rate. A step is a millisecond plus a 65,536th of the time so far.
 func (a *GroupGaps) Add(g Gap) {
 	if g.To >= a.stepEnd {
-		a.List = append(a.List, g)
+		a.stepStart = len(a.List)
 		a.stepEnd = g.To + smr.Time(time.Millisecond) + g.To>>16
-	} else if last := &a.List[len(a.List)-1]; g.Length() > last.Length() {
-		*last = g
+	}
+	end := len(a.List)
+	for end > a.stepStart && a.List[end-1].Length() < g.Length() {
+		end--
+	}
+	longer := end - a.stepStart
+	mayEndOutage := longer > 0 && g.Length() > alwaysKept && g.To > a.List[end-1].To
+	if longer == 0 || mayEndOutage && longer < keptPerStep {
+		a.List = append(a.List[:end], g)
 	}
 }
 

@@ -58,7 +58,8 @@ func TestGroupMeasurements(t *testing.T) {
 	}
 	const earlyOutage = 1102       // A group of a closed loop loses its leader before its first response.
 	const nestedGaps = 44519700035 // Gaps that lie within others decided where an outage ended.
-	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage, nestedGaps) {
+	const closeEnds = 35123400295  // The outages of two groups end within a millisecond, and the shorter one ends last.
+	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage, nestedGaps, closeEnds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			flags := drawGroups(seed)
 			cfg, err := configure(flags)
