@@ -21,7 +21,8 @@ type GroupGaps struct {
 // Add records a gap in the acknowledgements of one of several groups. Gaps must be added in the
 // order of their ends. Of those that end within one step, the longest is kept, because it nearly
 // contains the others. So are a few later ones above [alwaysKept], because the last of them may end an outage.
-// Memory therefore depends on neither the groups nor the rate. A step is a millisecond plus a 65,536th of the time so far.
+// Memory therefore depends on neither the groups nor the rate. A step is a millisecond plus a 65,536th of the
+// time so far.
 func (a *GroupGaps) Add(g Gap) {
 	if g.To >= a.stepEnd {
 		a.stepStart = len(a.List)

@@ -78,7 +78,7 @@ func (s *capacitySearch) planFinalRun(ctx context.Context) error {
 }
 
 // fallsShort reports whether a long run of the chosen clients is further below the best probe than noise explains.
-// Clients that barely saturate a cluster can settle into either of two rhythms, depending on how they start.
+// Clients that barely saturate a cluster can reach different steady states, depending on how they start.
 func (s *capacitySearch) fallsShort(long *result.Run) bool {
 	best := s.best()
 	noiseOfProbe := throughputNoise(long) * math.Sqrt(float64(long.Measured)/float64(best.Measured))
