@@ -142,7 +142,18 @@ func (r *runner) settle(ctx context.Context) (settled bool, err error) {
 // patience returns how long the replicas may take to settle, including the time for which faults
 // can delay a message or a write, and the time to send a snapshot.
 func (r *runner) patience() smr.Time {
-	return settleLimit + r.faults.LongestDelay() + smr.Time(r.cfg.ApplyLatency+r.cfg.ExtraWait()+r.cfg.CatchUpTime(&r.protocol))
+	work := r.cfg.ApplyLatency + r.cfg.ExtraWait() + r.cfg.CatchUpTime(&r.protocol) + r.windowWriteTime()
+	return settleLimit + r.faults.LongestDelay() + smr.Time(work)
+}
+
+// windowWriteTime returns the whole seconds that --disk-bandwidth needs for a full window, up to ten minutes. One sync
+// can cover that much, and nothing is applied until it ends.
+func (r *runner) windowWriteTime() time.Duration {
+	if r.cfg.DiskBandwidth == 0 {
+		return 0
+	}
+	seconds := int64(r.cfg.Window) / r.cfg.DiskBandwidth
+	return min(time.Duration(seconds)*time.Second, 10*time.Minute)
 }
 
 // waitsForTCP reports whether rising applied indexes show that TCP is draining a backlog. Those of an external cluster
