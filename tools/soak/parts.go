@@ -64,6 +64,7 @@ func allRows() []row {
 		{"flow/partial-order", systemTests, "TestFlowOverloadWithPartialOrder", sampleFlags, 200, 2000, 250},
 		{"flow/groups", systemTests, "TestFlowOverloadWithGroups", sampleFlags, 200, 2000, 250},
 		{"flow/group-faults", systemTests, "TestFlowOverloadWithGroupsAndFaults", sampleFlags, 100, 2000, 100},
+		{"flow/disks", systemTests, "TestOverloadedDisksDrain", sampleFlags, 100, 2000, 150},
 		{"flow/loss", systemTests, "TestFlowLoss", sampleFlags, 150, 2000, 125},
 		{"flow/tcp", systemTests, "TestLongFaultsOverTCP", sampleFlags, 200, 2000, 250},
 		{"flow/recovery", systemTests, "TestFlowRecovery", sampleFlags, 200, 2000, 250},

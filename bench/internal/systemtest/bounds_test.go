@@ -79,6 +79,11 @@ var pinnedSeeds = map[string][]uint64{
 	// A slow link makes the leader batch, so only the faster link overloads disks that sync each record.
 	"TestRelationFasterLink/raft":       {98391000077},
 	"TestRelationFasterLink/multipaxos": {98391000077},
+	// Logging the open slots for a new ballot looks like a hung disk, or delays the promises that q2 needs.
+	"TestOverloadedDisksDrain/multipaxos": {10079, 20098},
+	// Nothing is applied for 20 s after the last response, because the disks are still writing.
+	"TestOverloadedDisksDrain/paxos":   {10328},
+	"TestOverloadedDisksDrain/mencius": {20231},
 	// Proposers starve, a restart leaves a slot open, or two proposers have a backlog.
 	"TestFlowRecovery/paxos": {255, 437, 1059, 1394, 1431},
 	// A proposer with small windows starves unless it has a share of the open slots.

@@ -6,7 +6,6 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
-	"github.com/consbench/consbench/bench/smr/timer"
 	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/paxos/internal/codec"
 	"github.com/consbench/consbench/paxos/internal/roles"
@@ -510,14 +509,4 @@ func (m *MultiPaxos) keepAliveAt() smr.Time {
 		return at
 	}
 	return smr.Never
-}
-
-// hangsAt returns the time from which the local disk counts as hung, unless a write completes
-// first. An acceptor with a hung disk stops replying. Otherwise a leader could count it toward its
-// quorum and keep leading forever without getting anything chosen.
-func (m *MultiPaxos) hangsAt() smr.Time {
-	if m.entriesNumber <= m.persisted {
-		return smr.Never
-	}
-	return m.wroteAt + timer.Hung(&m.cfg)
 }

@@ -18,6 +18,7 @@
 //   - leader.go: proposing and counting acceptances
 //   - replicate.go: phase 2a, flow control, retransmission and replies to fetches
 //   - acceptor.go: phases 1b and 2b
+//   - slow_disk.go: how a slow disk is told from a hung one
 //   - learner.go: commit notices, gap reports and in-order delivery
 //   - history.go: the memberships of the log, and their encoding in snapshots
 //   - reconfigure.go: how a leader carries out a membership change

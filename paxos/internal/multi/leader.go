@@ -24,6 +24,9 @@ type leading struct {
 	announced uint64   // the start of the last epoch that the peers were told to be in force
 	transfer  transfer // while it is active, the leader takes no commands
 
+	electedAt smr.Time
+	rewroteAt smr.Time // when the last write of inherited slots completed; electedAt before that
+
 	lastEnd     uint64 // the end of the last proposal
 	commitEnd   uint64 // the end of the slot at the commit index
 	releasedEnd uint64 // the end of the last slot released from memory
@@ -63,6 +66,7 @@ func (m *MultiPaxos) becomeLeader(now smr.Time) {
 	m.timer.Stop()
 	m.contacts.Reset(now)
 	m.leading = leading{base: m.commit, inherited: m.win.Last(), last: m.commit, own: m.commit}
+	m.electedAt, m.rewroteAt = now, now
 	m.adopted = slices.Clone(m.holdings(m.base+1, min(m.inherited, m.limit())))
 	m.proposeInherited()
 	for s := m.last + 1; s <= m.inherited; s++ {
@@ -321,7 +325,7 @@ func (m *MultiPaxos) tickLeader(now smr.Time) {
 		m.becomeFollower(now, smr.None)
 		return
 	}
-	if m.cfg.CheckQuorum && now >= m.losesQuorumAt() {
+	if m.cfg.CheckQuorum && now >= m.stepsDownAt() {
 		m.reached(probe.MultiQuorumLost)
 		m.becomeFollower(now, smr.None)
 		return

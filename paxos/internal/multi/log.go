@@ -17,6 +17,7 @@ type storage struct {
 	persisted uint64                    // all Readys up to this number are durable; at most number
 	durable   uint64                    // all slots up to here are durable; advanceDurable updates it on demand
 	wroteAt   smr.Time                  // when the disk last completed a write or had no entries pending
+	slowWrite slowWrite                 // extends the time that later writes may take
 	readyAt   smr.Time                  // the time of the last Ready; Applied is not given the time
 	blockedAt smr.Time                  // since when proposals are refused because the local disk is behind; otherwise Never
 

@@ -114,7 +114,7 @@ func (m *MultiPaxos) deadline() smr.Time {
 			}
 		}
 		if m.cfg.CheckQuorum {
-			d = min(d, m.losesQuorumAt())
+			d = min(d, m.stepsDownAt())
 		}
 		if m.cfg.Reconfigures {
 			d = min(d, m.retryAt)

@@ -256,6 +256,7 @@ func (m *MultiPaxos) Persisted(now smr.Time, number uint64) {
 	}
 	if m.entriesNumber > m.persisted {
 		m.following.newlyDurable = true
+		m.noteWrite(now)
 	}
 	if m.commitNumber > m.persisted && m.commitNumber <= number {
 		m.following.heartbeatDue = true // the leader is waiting for a reply without flagUnlogged
@@ -270,6 +271,9 @@ func (m *MultiPaxos) Persisted(now smr.Time, number uint64) {
 	case smr.Candidate:
 		m.promiseSelf(now)
 	case smr.Leader:
+		if m.isRewriting() {
+			m.rewroteAt = now
+		}
 		before := m.commit
 		m.acceptSelf()
 		m.advanceLeader(now)

@@ -117,3 +117,66 @@ func TestLeaderWithAHungDisk(t *testing.T) {
 		})
 	}
 }
+
+// After a very slow write, the next ballot may take as long to log the same slots. The usual limit applies again once
+// they are chosen.
+func TestAcceptorAllowsForASlowRewrite(t *testing.T) {
+	for _, test := range []struct {
+		name    string
+		chosen  uint64
+		stall   smr.Time // in units of timer.Hung; the slow write took 2
+		replies bool
+	}{
+		{"as slow as before", 0, 2, true},
+		{"far slower than before", 0, 5, false},
+		{"after the slots were chosen", 1, 1, false},
+	} {
+		s := newSingle(t, nil)
+		first, second := roles.NewBallot(1, 2), roles.NewBallot(2, 3)
+		s.accept(first, 0, 0, 1, "a")
+		s.ready()
+		s.now += 2 * timer.Hung(&s.cfg)
+		s.accept(second, 0, 0, 0, "")
+		s.drain()
+		s.accept(second, 0, test.chosen, 1, "a")
+		s.ready()
+		s.now += test.stall * timer.Hung(&s.cfg)
+		s.accept(second, 0, test.chosen, 2, "b")
+		s.wantMessage(test.name, s.ready(), "accepted", test.replies)
+	}
+}
+
+// A new leader that hears nobody waits longer only if it needs more acceptors than have elected it, and never forever.
+func TestLeaderAllowsForSlowRewrites(t *testing.T) {
+	cfg := smallConfig(3)
+	slow := 2 * cfg.ElectionMax
+	for _, test := range []struct {
+		name          string
+		q2            int
+		rewrite, want smr.Time
+	}{
+		{"majorities", 2, slow, cfg.ElectionMin},
+		{"a fast disk", 3, 0, cfg.ElectionMin},
+		{"a slow disk", 3, slow, 3 * slow},
+		{"a hung disk", 3, smr.Never, timer.Hung(&cfg)},
+	} {
+		s := newSingle(t, func(c *smr.Config) { c.CheckQuorum, c.Q1, c.Q2 = true, 2, test.q2 })
+		s.accept(roles.NewBallot(1, 3), 0, 0, 1, "a")
+		s.drain()
+		s.expireTimer()
+		s.drain()
+		s.step(2, message{typ: msgPromise, flags: flagFinal, ballot: s.proposer.Ballot, slot: 1})
+		elected := s.now
+		for s.role == smr.Leader && s.now-elected < 2*test.want {
+			s.ready()
+			if s.now-elected == test.rewrite {
+				s.syncDisk()
+			}
+			s.now += cfg.Heartbeat / 10
+			s.Tick(s.now)
+		}
+		if got := s.now - elected; got != test.want {
+			t.Errorf("with %s, it led for %v, want %v", test.name, got, test.want)
+		}
+	}
+}
