@@ -107,7 +107,7 @@ func (l *requestLog) read(name string, separator rune) (*recording, error) {
 		seconds[len(seconds)-1].rate++
 	}
 	if len(seconds) < 2 {
-		return nil, fileStart.Errorf("all %d requests are in the same second; for a constant load, use --rate", len(requests))
+		return nil, fileStart.Errorf("all requests are in the same second; for a constant load, use --rate")
 	}
 	return r, r.setRows(seconds)
 }
