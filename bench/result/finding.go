@@ -9,6 +9,7 @@ import (
 // Codes of findings. A warning records what only the runner could observe, whereas a finding follows from the figures
 // of a run. Each code needs a row in findingSeverities, and docs/reading.md lists them too.
 const (
+	FindingNoCommands        WarningCode = "no_commands"        // the load was too light to send a command
 	FindingUnrecovered       WarningCode = "unrecovered"        // the run ended in an outage or a failover
 	FindingLivelock          WarningCode = "livelock"           // see [Livelock]
 	FindingShortTimeout      WarningCode = "short_timeout"      // a fault's delay was too long for the election timeout
@@ -29,6 +30,7 @@ const (
 
 // findingSeverities has a row for each code of a finding.
 var findingSeverities = map[WarningCode]Severity{
+	FindingNoCommands:        SeverityQualifies,
 	FindingUnrecovered:       SeverityQualifies,
 	FindingLivelock:          SeverityQualifies,
 	FindingShortTimeout:      SeverityQualifies,

@@ -68,7 +68,7 @@ func TestDowntimeAndAvailability(t *testing.T) {
 	runLine(t, 99, open+"--threshold 'unavailable<=1.1s' --threshold 'downtime<=2s' --threshold 'availability>=99.9%'",
 		"missed 2 of 3 expectations", "DOWNTIME 4.00s: the sum of 4 outages; 79.6% of the commands")
 	runLine(t, 0, open+"--threshold 'downtime<=4.1s' --threshold 'availability>=79%' --threshold 'availability<=0.81'")
-	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "unknown in a closed loop; use --rate")
+	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "in a closed loop; use --rate")
 }
 
 func TestFewSamplesMatterOnlyIfAskedFor(t *testing.T) {

@@ -20,6 +20,7 @@ var seriousFindings = []struct {
 	flags, words string
 	inVerdicts   string // replaces words in compare and sweep, where the finding also withdraws verdicts
 }{
+	{result.FindingNoCommands, "--rate 0.1/s -d 1s", "command was sent, because the rate is too low", ""},
 	{result.FindingUnrecovered, "--rate 200/s -d 1s --fault 'crash leader at 900ms'", "an outage had not ended", ""},
 	{result.FindingUnrecovered, "--rate 200/s -d 1s --fault 'crash majority at 200ms'", "had not recovered", "in an outage"},
 	{result.FindingLivelock, livelocked, "were in a livelock", ""},
@@ -66,7 +67,8 @@ func TestSeriousFindingsReachEveryOutput(t *testing.T) {
 				runLine(t, 0, "report --verbose "+name+".json", words)
 				runLine(t, 0, "export --to markdown "+name+".json", words)
 				runLine(t, 0, "report --format markdown "+name+".json", words)
-				if name != "gate" { // It has no chart.
+				isEmptySweep := name == "sweep" && c.code == result.FindingNoCommands
+				if name != "gate" && !isEmptySweep { // They have no chart.
 					runLine(t, 0, fmt.Sprintf("report %s.json --svg %[1]s.svg", name))
 					fileSays(t, name+".svg", cmp.Or(onCharts[[2]string{name, words}], words))
 				}
@@ -74,8 +76,14 @@ func TestSeriousFindingsReachEveryOutput(t *testing.T) {
 			flags := " --warmup 50ms " + c.flags
 			check("run", "run"+flags, c.words)
 			check("runs", "run -p raft,multipaxos"+flags, c.words)
-			check("gate", "gate --baseline run.json", c.words)
-			for _, file := range []string{"run.json", "gate.json"} {
+			files := []string{"run.json"}
+			if c.code == result.FindingNoCommands {
+				runLine(t, 2, "gate --baseline run.json", "cannot be a baseline")
+			} else {
+				check("gate", "gate --baseline run.json", c.words)
+				files = append(files, "gate.json")
+			}
+			for _, file := range files {
 				runLine(t, 0, "export --to junit "+file, c.words)
 				if data, err := os.ReadFile(file); !strings.Contains(string(data), strconv.Quote(string(c.code))) {
 					t.Errorf("%s lacks the code %s (error: %v)", file, c.code, err)
@@ -119,6 +127,13 @@ func TestOpeningOfRuns(t *testing.T) {
 			`livelock .* too short .* raise --election-timeout to 565ms-1.13s`, []string{"raise --rate", "kept up"}},
 		"recommended timeout": {livelocked + " --election-timeout 565ms-1.13s",
 			`no command was acknowledged for \d`, []string{"livelock", "too short"}},
+		"sparse recording": {"--rate-file 'every 1s: 0.1 0.2'",
+			`^No command was sent, .* raise --rate-scale`, []string{"No command was acknowledged", "--diagnose"}},
+		"sparse phases": {"--phase 'steady 0.1/s for 2s'", `^No command was sent, .* in --phase`, nil},
+		"threshold without commands": {"--rate 0.1/s --threshold 'refused<=0'",
+			`uncertain, because no command was sent`, []string{"--diagnose"}},
+		"outage that keeps clients from sending": {"--clients 1 --think-time 1us -d 1s --fault 'crash all at 0s'",
+			`had not recovered`, []string{"No command was sent"}},
 		"changed settings": {"-d 100ms --clients 2 --batch 1 --pre-vote=false --gogc 200",
 			`256B payload, --batch 1, --pre-vote=false, seed 42`, nil},
 		"equal histograms": {"-d 100ms", `COMMIT AND RESPONSE share count \d`, nil},

@@ -68,6 +68,8 @@ func (r *Run) limit(run *result.Run, periods *divider) *result.Bottleneck {
 	switch {
 	case run.State == result.StateStalled:
 		return d.complete(result.Bottleneck{Resource: result.ResourceOutage})
+	case run.Commands.Offered == 0 && r.Config.Rate > 0:
+		return d.complete(result.Bottleneck{Resource: result.ResourceRate, Amount: r.Config.Rate})
 	case d.serving <= 0 || run.Throughput == 0:
 		return d.complete(result.Bottleneck{Resource: result.ResourceUnknown})
 	}

@@ -108,6 +108,8 @@ func (f Finding) Doubts(m measure.Metric) string {
 	dependsOnDisk := isRate || isElapsedTime || m.Kind == measure.FailureCount
 	dependsOnOutages := m.Kind == measure.LongestGap || m.Name == "downtime" || m.Name == "availability"
 	switch {
+	case f.Code == result.FindingNoCommands:
+		return nothingSent
 	case f.Code == result.WarnDiskMeasurement && dependsOnDisk:
 		return unreliableDisk
 	case f.Code == result.WarnTooShort && dependsOnDisk:

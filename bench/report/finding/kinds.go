@@ -20,6 +20,7 @@ type kind struct {
 // Phrases that several texts share.
 const (
 	notRecovered   = "the cluster had not recovered at the end of the run: "
+	nothingSent    = "no command was sent"
 	uncertain      = "the figures are uncertain, because "
 	missesStalls   = "the run is too short for the rare stalls of its disk"
 	unreliableDisk = "the measurement of the disk is unreliable"
@@ -27,6 +28,7 @@ const (
 
 // kinds lists the findings in the order of their harm to users. A cause follows its effect.
 var kinds = []kind{
+	{result.FindingNoCommands, noCommands, func(f Finding) string { return nothingSent + ", because " + f.Detail }},
 	{result.WarnUnreplicated, promoted(result.WarnUnreplicated), detail},
 	{result.WarnGuessedLeader, promoted(result.WarnGuessedLeader), detail},
 	{result.FindingErrors, errorAnswers, detail},

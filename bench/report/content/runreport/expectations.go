@@ -95,7 +95,7 @@ func Found(x *result.Expectation) string {
 	case x.Value == nil && strings.HasPrefix(x.Metric, "execution.p"):
 		return "too few samples, or the protocol has only commit latency"
 	case x.Value == nil && x.Metric == "availability":
-		return "unknown in a closed loop; use --rate, or limit downtime"
+		return "unknown without commands or in a closed loop; use --rate, or limit downtime"
 	case x.Value == nil && needsSamples:
 		return "too few samples; run longer"
 	case x.Value == nil:

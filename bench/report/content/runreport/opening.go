@@ -110,8 +110,8 @@ func figuresOfRun(named namedRun) string {
 	if r.AbortedInWarmup() {
 		return "Nothing was measured."
 	}
-	if r.Commands.Offered == 0 && named.file.config.MeanPause() > 0 {
-		return "No command was sent, because all clients were pausing; raise --duration or --clients."
+	if named.has(result.FindingNoCommands) { // The opening has already said so.
+		return ""
 	}
 	if r.Commands.Acknowledged == 0 {
 		return "No command was acknowledged."

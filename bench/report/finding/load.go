@@ -1,0 +1,30 @@
+package finding
+
+import (
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
+)
+
+// noCommands finds that the load was too light to send a command in the measured period. The throughput of 0 then says
+// nothing about the cluster.
+func noCommands(c *config.Config, r *result.Run) []Finding {
+	clientsWereIdle := r.Commands.Offered == 0 && r.Throughput == 0 && r.Unavailable == 0
+	if !clientsWereIdle || r.Interrupted {
+		return nil
+	}
+	const lowRate = "the rate is too low for so short a run; "
+	var reason string
+	switch {
+	case c.RateTrace != nil:
+		reason = lowRate + "raise --rate-scale, or replay a longer recording"
+	case len(c.Phases) > 0:
+		reason = lowRate + "raise the rates or the lengths in --phase"
+	case c.Rate > 0:
+		reason = lowRate + "raise --duration or --rate"
+	case c.MeanPause() > 0:
+		reason = "all clients were pausing; raise --duration or --clients"
+	default:
+		return nil
+	}
+	return []Finding{{Metrics: []string{"offered"}, Evidence: Evidence{Detail: reason}}}
+}
