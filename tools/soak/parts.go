@@ -73,7 +73,7 @@ func allRows() []row {
 		{"relations/groups", systemTests, "TestRelationGroupsLikeOne", sampleFlags, 200, 2000, 250},
 		{"relations/healing", systemTests, "TestRelationAfterHealing", sampleFlags, 150, 2000, 100},
 		{"relations/gaps", systemTests, "TestRelationGapsFollowArrivals", sampleFlags, 200, 2000, 500},
-		{"relations/burst", systemTests, "TestRelationBurstTakesItsBacklog", sampleFlags, 20, 200, 10},
+		{"relations/burst", systemTests, "TestRelationBurstTakesItsBacklog", sampleFlags, 20, 200, 20},
 		{"relations/handover", systemTests, "TestRelationHandoverBeatsCrash", sampleFlags, 200, 2000, 250},
 		{"relations/catch-up", systemTests, "TestRelationSameCatchUp", sampleFlags, 200, 2000, 250},
 

@@ -23,6 +23,7 @@ func TestLongSamples(t *testing.T) {
 	t.Run("TestFlowOverloadWithGroupsAndFaults", TestFlowOverloadWithGroupsAndFaults)
 	t.Run("TestFlowOverloadWithPartialOrder", TestFlowOverloadWithPartialOrder)
 	t.Run("TestFlowRecovery", TestFlowRecovery)
+	t.Run("TestOverloadedDisksDrain", TestOverloadedDisksDrain)
 	t.Run("TestGroupsSurviveFaults", TestGroupsSurviveFaults)
 	t.Run("TestOperationsNeedEvidence", TestOperationsNeedEvidence)
 }
