@@ -35,6 +35,7 @@ func (c *core) startRound(now smr.Time) {
 		p := &c.peers[i]
 		p.ask = i != c.self && c.isVoter(i)
 		p.answered = !p.ask
+		p.lacks = 0
 	}
 	if c.role == smr.PreCandidate {
 		c.votes.Add(c.self) // in a real election, the server's own vote counts only once it is durable
@@ -73,6 +74,13 @@ func (c *core) handleVoteReply(now smr.Time, from int, m *voteReply) {
 		c.learnTerm(now, from, m.term)
 		return
 	}
+	p := &c.peers[from]
+	if !m.pre && m.term == c.term && m.round == c.round {
+		p.lacks = m.next
+		if c.role == smr.Leader {
+			c.skipProbe(p)
+		}
+	}
 	// A pre-vote may come from a server in an earlier term. A real vote must be for the
 	// candidate's term.
 	answersPreVote := c.role == smr.PreCandidate && m.pre
@@ -82,7 +90,6 @@ func (c *core) handleVoteReply(now smr.Time, from int, m *voteReply) {
 		c.reached(probe.RaftVoteReplyStale)
 		return
 	}
-	p := &c.peers[from]
 	p.answered = true
 	p.ask = false
 	if !m.granted {

@@ -201,6 +201,7 @@ func (c *core) handleVote(now smr.Time, from int, m *requestVote) {
 	p.voteReplyDue = true
 	c.repliesDue = true
 	p.voteRound = m.round
+	p.voteNext = min(c.log.firstLacked(m.lastIndex, m.lastTerm), maxNext)
 	switch {
 	case m.term < c.term || c.cfg.NonVoter: // refuse: the request is stale, or this server may not vote
 	case c.vote == p.id: // grant the same vote again
@@ -258,7 +259,7 @@ func (c *core) sendRareReplies(rd *smr.Ready) {
 		p := &c.peers[i]
 		if p.voteReplyDue && (c.vote != p.id || c.voteDurable()) {
 			p.voteReplyDue = false
-			m := voteReply{term: c.term, round: p.voteRound, granted: c.vote == p.id}
+			m := voteReply{term: c.term, round: p.voteRound, next: p.voteNext, granted: c.vote == p.id}
 			c.send(rd, p.id, smr.Election, m.encode(c.heads), nil)
 		}
 		if p.preReplyDue {

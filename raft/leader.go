@@ -89,11 +89,12 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 	if p.status == outsider {
 		return nil
 	}
-	if m.rejected || p.state == snapshot || now-p.repliedAt >= c.cfg.ElectionMin {
+	if m.rejected || p.state != replicate || now-p.repliedAt >= c.cfg.ElectionMin {
 		p.backlog = c.log.commit
 	}
 	p.repliedAt = now
 	p.replies++
+	p.down = false
 	if m.nonVoter {
 		p.forget(m)
 	} else {
@@ -145,12 +146,36 @@ func (c *core) resumeAt(p *peer, m *appendReply) uint64 {
 	return next
 }
 
+// skipProbe starts to pipeline entries to a peer whose reply in the election shows how far the logs
+// match. That reply may arrive after the probe has been sent.
+func (c *core) skipProbe(p *peer) {
+	awaitsFirstReply := p.state == probing && p.replies == 0
+	inMemory := c.log.base() < p.lacks && p.lacks <= p.next
+	if !awaitsFirstReply || !inMemory {
+		return
+	}
+	held := p.lacks - 1
+	if acceptsProbe := p.lacks == p.next; acceptsProbe {
+		held = p.sent
+	}
+	c.pipelineAfter(p, held)
+}
+
+// pipelineAfter starts to pipeline the entries after index held, up to which the peer's log is expected to
+// match. That is no acknowledgement, so it leaves match alone.
+func (c *core) pipelineAfter(p *peer, held uint64) {
+	p.become(replicate, held+1)
+	p.held = held
+	p.matchEnd = c.log.end(held)
+}
+
 // backUp uses the hints in a rejection to find the last index at which the peer's log may
 // match. The hints say that the peer's entries from conflictIndex to last have
 // conflictTerm. Each rejection moves next to or below the rejected prevIndex, and can skip
-// a whole term.
+// a whole term. No further probe is needed once the hints name an entry of both logs.
 func (c *core) backUp(p *peer, m *appendReply) {
 	l := &c.log
+	matches := false
 	k := min(m.last, p.next-1, l.last())
 	next := k + 1 // if k is below the base, the peer needs a snapshot
 	if k >= l.base() {
@@ -160,6 +185,7 @@ func (c *core) backUp(p *peer, m *appendReply) {
 			next = l.base() // the logs already differ at the base
 		case j >= m.conflictIndex && l.term(j) == m.conflictTerm:
 			next = j + 1 // both logs contain (j, conflictTerm), so they match up to j
+			matches = true
 		default:
 			next = min(m.conflictIndex, j+1)
 			if next < k {
@@ -168,6 +194,11 @@ func (c *core) backUp(p *peer, m *appendReply) {
 		}
 	}
 	p.sent = max(p.sent, p.next-1)
+	if matches && next > p.match {
+		c.pipelineAfter(p, next-1)
+		p.heartbeatDue = true // Flow control may hold back the entries until another reply arrives.
+		return
+	}
 	p.become(probing, max(next, 1))
 	p.released(l.w.First())
 }

@@ -81,6 +81,15 @@ func (l *raftLog) upToDate(index, term uint64) bool {
 	return term > t || (term == t && index >= l.last())
 }
 
+// firstLacked returns the first index that this log lacks of one ending in (index, term), or 0 if that is
+// unknown. If two logs end in the same term, one is a prefix of the other (5.3).
+func (l *raftLog) firstLacked(index, term uint64) uint64 {
+	if l.last() > 0 && l.lastTerm() != term {
+		return 0
+	}
+	return min(l.last(), index) + 1
+}
+
 // append adds e after the last entry. It returns false if the log is full.
 func (l *raftLog) append(tag smr.Tag, e *window.Encoded) bool {
 	e.Index = l.last() + 1

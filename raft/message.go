@@ -50,6 +50,7 @@ type requestVote struct {
 type voteReply struct {
 	term    uint64 // the voter's current term
 	round   uint64
+	next    uint64 // the voter holds the candidate's log before this index; 0 if that is unknown, and in a pre-vote
 	granted bool
 	pre     bool
 }
@@ -62,6 +63,9 @@ type timeoutNow struct {
 // allWanted is the largest value that the encoding of appendEntries.wanted can hold. It
 // means that any entry may still be needed.
 const allWanted = 1<<48 - 1
+
+// maxNext is the largest value that the encoding of voteReply.next can hold.
+const maxNext = 1<<48 - 1
 
 // maxIndex bounds indexes and terms on the wire, so that sums cannot overflow.
 const maxIndex = 1 << 62

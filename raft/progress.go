@@ -29,8 +29,9 @@ type progress struct {
 	match uint64        // it only grows while the leader sends to the peer, unless nonVoter is set
 	next  uint64        // probing: next index to try; replicate: first unsent entry; snapshot: first entry in memory
 	sent  uint64        // entries up to this index were already sent or precede this term
+	held  uint64        // a vote or a rejection has shown that the peer holds the entries up to here, durable or not
 
-	matchEnd  uint64 // raftLog.end of match at the last reply; the entry may have been released since
+	matchEnd  uint64 // raftLog.end of match at the last reply, or of held; the entry may have been released since
 	announced uint64 // the highest commit index that the peer can learn from the appends sent so far
 
 	replies   uint64   // see smr.ProgressReporter
@@ -47,6 +48,7 @@ type progress struct {
 
 	nonVoter bool // the peer has lost its log; match is used for flow control but not for commits
 
+	down         bool     // the connection went down after the last reply
 	probed       bool     // probing: the append is in flight
 	heartbeatDue bool     // an append must be sent now, even an empty one
 	sentAt       smr.Time // when the last append or vote request was sent
@@ -62,14 +64,16 @@ type peer struct {
 	// Replies to send as soon as the state that they depend on is durable.
 	voteReplyDue  bool   // reply to its RequestVote of the current or an earlier term
 	voteRound     uint64 // the round of that request; valid while voteReplyDue is set
+	voteNext      uint64 // voteReply.next for that request
 	preReplyDue   bool   // reply to its pre-vote request
 	preRound      uint64 // the round of that request; valid while preReplyDue is set
 	preGranted    bool   // the answer to it, decided when it arrived
 	staleReplyDue bool   // reply to its append from an earlier term
 
 	// State of this server's own election or pre-vote round.
-	ask      bool // a vote request must be sent
-	answered bool // the peer has replied or need not be asked; never set together with ask
+	ask      bool   // a vote request must be sent
+	answered bool   // the peer has replied or need not be asked; never set together with ask
+	lacks    uint64 // voteReply.next of the peer's reply; 0 until that arrives
 }
 
 // lead resets the progress for a new leader or a new member. The leader's last entry has index last.
@@ -126,15 +130,16 @@ func (p *progress) wants() uint64 {
 }
 
 // linkChanged handles a connection that went up or down, which may have lost the appends in
-// flight. The leader probes again from match, but not while the connection is down.
+// flight. The leader probes again from match or held, but not while the connection is down.
 func (p *peer) linkChanged(now smr.Time, up bool) {
 	p.link.Reset(now)
+	p.down = !up
 	switch p.state {
 	case replicate:
 		if p.next == p.match+1 {
 			return
 		}
-		p.become(probing, p.match+1)
+		p.become(probing, max(p.match, p.held)+1)
 		p.probed = !up
 	case probing:
 		p.probed = !up

@@ -287,7 +287,7 @@ func (c *core) becomeCandidate(now smr.Time) {
 }
 
 // becomeLeader makes this server the leader. It appends the no-op of the new term, which
-// also serves to probe each peer's log.
+// also serves to probe the logs that the election has not shown to match.
 func (c *core) becomeLeader(now smr.Time) {
 	if c.role != smr.Candidate {
 		panic("raft: a " + c.role.String() + " wins an election")
@@ -301,10 +301,13 @@ func (c *core) becomeLeader(now smr.Time) {
 			c.reached(probe.RaftLeadsShorterLog)
 		}
 		c.peers[i].lead(c.log.last())
-		c.peers[i].repliedAt = now
 	}
 	c.election.Stop()
 	c.regroup(now)
+	for i := range c.peers {
+		c.peers[i].repliedAt = now
+		c.skipProbe(&c.peers[i])
+	}
 	c.event(smr.Elected, now, c.cfg.ID)
 	c.proposeNoop()
 }
@@ -390,7 +393,13 @@ func (c *core) Applied(index uint64) {
 // flight may have been lost.
 func (c *core) Peer(now smr.Time, id smr.NodeID, up bool) {
 	i := c.cfg.Position(id)
-	if i < 0 || i == c.self || c.role != smr.Leader {
+	if i < 0 || i == c.self || c.role == smr.Follower {
+		return
+	}
+	if c.role != smr.Leader {
+		if p := &c.peers[i]; up && !p.answered {
+			p.ask = true
+		}
 		return
 	}
 	if p := &c.peers[i]; p.state == replicate && p.next > p.match+1 {

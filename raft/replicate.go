@@ -110,7 +110,7 @@ func (c *core) sendMissing(now smr.Time, rd *smr.Ready, p *peer, budget int) int
 // sendNew pipelines the entries from p.next onward, as far as flow control and the budget of
 // bytes allow. It returns the rest of the budget.
 func (c *core) sendNew(now smr.Time, rd *smr.Ready, p *peer, budget int) int {
-	if p.state != replicate {
+	if p.state != replicate || p.down {
 		return budget
 	}
 	limit := max(c.cfg.Inflight, p.link.Window())

@@ -10,13 +10,13 @@ import (
 )
 
 // Message format, little-endian. Every message starts with a type, flags and six bytes that
-// only an append uses. Eight-byte fields follow.
+// only an append and a vote reply use. Eight-byte fields follow.
 //
 //	           0    1     2..7  8     16    24         32        40            48
 //	append     1  again wanted  term  seq   prevIndex  prevTerm  commit        entries...
 //	reply      2  rej,nonv 0    term  seq   match      last      conflictTerm  conflictIndex  gaps...
 //	vote       3  pre,xfer 0    term  round lastIndex  lastTerm
-//	voteReply  4  pre,grant 0   term  round
+//	voteReply  4  pre,grant next term round
 //	timeoutNow 5  0        0    term
 //
 // A gap consists of its first and its last index. Package readindex defines the messages for
@@ -101,7 +101,7 @@ func decodeHeader(frame []byte) (typ, flags byte, err error) {
 		return 0, 0, errLength
 	}
 	w := get(frame, 0)
-	if w>>16 != 0 && byte(w) != typeAppend {
+	if w>>16 != 0 && byte(w) != typeAppend && byte(w) != typeVoteReply {
 		return 0, 0, errFields
 	}
 	return byte(w), byte(w >> 8), nil
@@ -206,14 +206,16 @@ func (m *requestVote) decode(flags byte, b []byte) error {
 }
 
 func (m *voteReply) encode(dst []byte) []byte {
-	return put(dst, first(typeVoteReply, flag(m.pre, flagPre)|flag(m.granted, flagGranted)), m.term, m.round)
+	flags := flag(m.pre, flagPre) | flag(m.granted, flagGranted)
+	return put(dst, first(typeVoteReply, flags)|m.next<<16, m.term, m.round)
 }
 
 func (m *voteReply) decode(flags byte, b []byte) error {
 	if len(b) != voteReplySize {
 		return errLength
 	}
-	*m = voteReply{term: get(b, 8), round: get(b, 16), pre: flags&flagPre != 0, granted: flags&flagGranted != 0}
+	*m = voteReply{term: get(b, 8), round: get(b, 16), next: get(b, 0) >> 16,
+		pre: flags&flagPre != 0, granted: flags&flagGranted != 0}
 	validFlags := flags&^(flagPre|flagGranted) == 0
 	validTerm := m.term != 0 || m.pre
 	if !validFlags || !validTerm || !inRange(m.term) {

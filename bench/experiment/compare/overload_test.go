@@ -96,7 +96,7 @@ func TestLimitsOfTheModel(t *testing.T) {
 	type kinds = []finding.CaveatKind
 	nothing := func(*config.Config) {}
 	disk := func(c *config.Config) { c.Storage, c.SyncLatency, c.Groups = config.StorageDisk, time.Millisecond, 4 }
-	cost := func(c *config.Config) { c.Cost = "epyc" }
+	cost := func(c *config.Config) { c.Cost, c.Jitter = "epyc", 0 } // With jitter, batches change the throughput by 5%.
 	fullLinks := func(c *config.Config) { c.Bandwidth, c.Duration = 200_000, time.Second }
 	noBatches := func(c *config.Config) { c.Batch = 1 }
 	for name, test := range map[string]struct {

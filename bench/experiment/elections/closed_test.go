@@ -184,8 +184,7 @@ func TestClosedFormSplitVote(t *testing.T) {
 
 // TestClosedFormUndisputed checks that an uncontested election takes exactly two writes and two
 // network delays in both protocols. Pre-vote adds two delays. All servers know the leader one delay
-// later. The first command then takes one round trip in Multi-Paxos and two in Raft, whose leader
-// waits for the response to its first append.
+// later. The first command then takes one round trip.
 func TestClosedFormUndisputed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("TestEqualSeeds covers concurrent trials")
@@ -203,9 +202,6 @@ func TestClosedFormUndisputed(t *testing.T) {
 				votes, commit := candidate+2*delay+voter, 2*delay
 				if preVote {
 					votes += 2 * delay
-				}
-				if p.Name == raft.Protocol.Name {
-					commit += 2 * delay
 				}
 				undisputed := 0
 				for i, s := range run(t, c, p) {

@@ -34,8 +34,8 @@ func closest(m *topology.Matrix, region, k int) time.Duration {
 	return trips[k-1]
 }
 
-// TestFirstCommitInRegions: the first commit of a new leader is that of the clients beside it, two
-// round trips to its quorum after its election, however long others wait for theirs.
+// TestFirstCommitInRegions: the first commit of a new leader is that of the clients beside it, however long others
+// wait for theirs. They find it within one round trip to its quorum, and the commit takes another.
 func TestFirstCommitInRegions(t *testing.T) {
 	m := topology.Builtin(topology.WAN5)
 	c := wan("raft", topology.WAN5, "us-east-1")
@@ -47,8 +47,8 @@ func TestFirstCommitInRegions(t *testing.T) {
 	e := &r.Elections[0]
 	trips := slices.Delete(slices.Clone(m.RTT[e.Leader-1]), 0, 1) // without the replica that crashed
 	slices.Sort(trips)
-	if got, want := *e.FirstCommit-*e.Elected, 2*int64(trips[2]); got != want {
-		t.Errorf("n%d had its first commit %d ns after its election, want %d", e.Leader, got, want)
+	if got, trip := *e.FirstCommit-*e.Elected, int64(trips[2]); got < trip || got >= 2*trip {
+		t.Errorf("n%d had its first commit %d ns after its election, and a round trip takes %d", e.Leader, got, trip)
 	}
 }
 

@@ -87,7 +87,7 @@ var raftTopics = []Lesson{
 		Name: "raft-figure8", Title: "Figure 8: overwriting an old entry", About: "Why is an entry of an earlier term not committed even when a majority has it?",
 		Args: []string{"--protocol=raft", "--nodes=5", "--pre-vote=false", "--check-quorum=false", "--delay=5ms", "--cold-start", "--duration=225ms",
 			"--clients=2", "--payload=name", "--size=64KiB", "--batch=1",
-			"--fault=clock jump 1s node 1 at 20ms; cut node 1 -> {3,4,5} at 38ms for 50ms; clock jump 1s node 5 at 60ms; isolate node 5 at 71ms for 50ms; clock jump 1s node 1 at 90ms; isolate node 1 at 121ms for 100ms; clock jump 1s node 5 at 185ms"},
+			"--fault=clock jump 1s node 1 at 20ms; cut node 1 -> {3,4,5} at 38ms for 50ms; clock jump 1s node 5 at 60ms; isolate node 5 at 71ms for 50ms; clock jump 1s node 1 at 90ms; slow 6600kB/s node 1 -> {3,4} at 99ms for 22ms; isolate node 1 at 121ms for 100ms; clock jump 1s node 5 at 185ms"},
 		Steps: []Step{
 			{"Term 1", "This run follows Figure 8 of the Raft paper. n1 is the leader of term 1 and appends the command `a1` as entry 2. Its messages reach only n2, so two of the five replicas have the entry.",
 				Moment{Node: 2, Has: "a1"}},
@@ -95,7 +95,7 @@ var raftTopics = []Lesson{
 				Moment{Node: 5, Role: smr.Leader}},
 			{"Term 3", "n1 is elected again, now for term 3. It appends a no-op of term 3 after its existing entries.",
 				Moment{Node: 1, Role: smr.Leader}},
-			{"A majority has the entry", "n1 sends n3 and n4 the first entry that they are missing. Both append `a1` as entry 2.",
+			{"A majority has the entry", "n1 sends n3 and n4 the entries that they are missing. The links are slow, so only the first one has arrived. Both append `a1` as entry 2.",
 				Moment{Node: 3, Has: "a1"}},
 			{"Still not committed", "n1 learns that four of the five replicas have `a1`. It does not commit the entry, because the entry is from term 1 and the current term is 3. n1 would commit it as soon as the no-op of term 3 reached a majority, but n1 is disconnected before that happens.",
 				Moment{Node: 1, From: 3}},
