@@ -98,7 +98,7 @@ func (g *Group) advance() bool {
 	if g.asleep() {
 		g.sleep.refresh()
 	}
-	applied := g.state.applied()
+	applied, led := g.state.applied(), g.rd.Leader == g.id
 	g.stalled = false
 	g.handled = g.admin.received
 	g.snapshot.durable(now, g.durable.Snapshot)
@@ -126,7 +126,8 @@ func (g *Group) advance() bool {
 	if now < g.deadline || !g.timersWait() {
 		g.wake = min(g.wake, g.deadline)
 	}
-	hasRoomAgain := g.stalled && g.state.applied() > applied // for the queued commands
+	elected := !led && g.rd.Leader == g.id
+	hasRoomAgain := g.stalled && (elected || g.state.applied() > applied) // for the queued commands
 	if more || hasRoomAgain || (g.reader != nil && g.reader.resumes()) {
 		g.wake = now
 	}

@@ -51,13 +51,12 @@ func wantHandovers(t *testing.T, r *result.Run, operations ...int) {
 // TestTransferPause counts the round trips between the last acknowledgement from the old leader and the
 // first one from the new leader. It must never take more than five.
 func TestTransferPause(t *testing.T) {
-	want := map[string]float64{"raft": 2.5, "multipaxos": 3.5}
 	forOperators(t, "transfer to node 2 at 501ms", func(t *testing.T, c bench.Config) {
 		r := run(t, c)
 		wantDone(t, &r, 1)
 		wantHandovers(t, &r, 0)
 		op := &r.Operations[0]
-		if trips := float64(*op.Pause) / float64(2*c.Delay); trips != want[r.Protocol] || op.PauseAtLeast || *op.Pause != r.Unavailable {
+		if trips := float64(*op.Pause) / float64(2*c.Delay); trips != 2.5 || op.PauseAtLeast || *op.Pause != r.Unavailable {
 			t.Errorf("clients paused for %v round trips, and the longest gap is %v", trips, time.Duration(r.Unavailable))
 		}
 	})
@@ -250,4 +249,18 @@ func TestBacklogIsNoCostOfCommits(t *testing.T) {
 			t.Errorf("a commit costs %.0f bytes with the learner and %.0f without it", with, without)
 		}
 	})
+}
+
+// The no-ops that put a Multi-Paxos membership in force would occupy this link for 80 ms as separate entries.
+func TestRemovalOnASlowLinkDoesNotPauseClients(t *testing.T) {
+	for _, protocol := range withChanges {
+		c := virtual(protocol)
+		c.Nodes, c.Leader, c.Rate, c.Bandwidth = 5, "1", 400, 400_000
+		c.Duration, c.Faults = 500*time.Millisecond, []string{"remove node 5 at 100ms"}
+		r := run(t, c)
+		wantDone(t, &r, 1)
+		if pause := time.Duration(*r.Operations[0].Pause); pause > 10*time.Millisecond {
+			t.Errorf("%s: the clients paused for %v", protocol, pause)
+		}
+	}
 }

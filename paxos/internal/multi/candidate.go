@@ -23,6 +23,7 @@ type proposal struct {
 type phase1 struct {
 	cursor   uint64 // the lowest slot that the pages of its promise have not covered
 	echo     uint64 // the highest page number that has arrived
+	answered bool   // a page of the promise has arrived, perhaps after the election
 	complete bool   // all pages of the promise, or the pre-vote reply, have arrived
 	ask      bool   // a pre-vote request, or a prepare starting at cursor, must be sent
 }
@@ -218,6 +219,7 @@ func (m *MultiPaxos) collectsPromises() bool {
 // The entries of any other page are still adopted, so that they need not be sent again.
 func (m *MultiPaxos) stepPromise(now smr.Time, pos int, in *message) error {
 	p := &m.peers[pos]
+	p.answered = p.answered || in.ballot == m.proposer.Ballot
 	if !m.collectsPromises() || in.ballot != m.proposer.Ballot || p.complete || !m.promiseDurable() {
 		return nil
 	}

@@ -90,7 +90,11 @@ func describe(frame []byte) string {
 		fmt.Fprintf(&out, " slots %d..%d", m.slot, m.last)
 	}
 	for _, s := range m.spans {
-		fmt.Fprintf(&out, ", %d..%d of %v", s.lo, s.hi, s.ballot)
+		if m.proposesNoops() {
+			fmt.Fprintf(&out, ", slots %d..%d = no-op", s.lo, s.hi)
+		} else {
+			fmt.Fprintf(&out, ", %d..%d of %v", s.lo, s.hi, s.ballot)
+		}
 	}
 	for _, e := range m.entries {
 		fmt.Fprintf(&out, ", slot %d = %s", e.Index, e.DescribeValue())
@@ -123,6 +127,8 @@ func label(frame []byte) string {
 		return "pre-vote: no"
 	case m.typ == msgReject:
 		return fmt.Sprintf("reject, has %v", roles.Ballot(m.other))
+	case m.proposesNoops():
+		return fmt.Sprintf("accept %v no-ops", m.ballot)
 	case m.typ == msgAccept && m.changes:
 		return fmt.Sprintf("accept %v membership", m.ballot)
 	case m.typ == msgAccepted && len(m.spans) > 0:

@@ -21,6 +21,7 @@ type leading struct {
 	confirmed smr.Set  // the voters that have replied in this ballot since the election, and the leader
 	serving   bool     // all inherited slots are chosen, and confirmed has q2 voters
 	change    []byte   // the data of a membership entry that is waiting for a slot; nil if there is none
+	noops     span     // the latest consecutive slots that closeGap has filled; its ballot is 0
 	announced uint64   // the start of the last epoch that the peers were told to be in force
 	transfer  transfer // while it is active, the leader takes no commands
 
@@ -116,6 +117,9 @@ func (m *MultiPaxos) open(s uint64, b roles.Ballot) {
 // Propose implements smr.Core.
 func (m *MultiPaxos) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 	if m.role != smr.Leader {
+		if m.keepsCommands() {
+			return smr.ErrFull
+		}
 		return smr.ErrNotLeader
 	}
 	if len(data) > m.cfg.MaxFrame-smr.Overhead {
@@ -202,7 +206,7 @@ func (m *MultiPaxos) stepAccepted(now smr.Time, pos int, in *message) {
 		m.contacts.Heard(pos, now)
 		m.confirmed.Add(pos)
 	}
-	if p.snapshot || now-p.repliedAt >= m.cfg.ElectionMin {
+	if p.snapshot || m.probes(p) || now-p.repliedAt >= m.cfg.ElectionMin {
 		p.backlog = m.commit
 	}
 	p.repliedAt = now

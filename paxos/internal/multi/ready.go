@@ -35,6 +35,7 @@ func (m *MultiPaxos) Ready(now smr.Time, rd *smr.Ready) {
 		}
 		m.requestSnapshots(rd)
 		rd.Leader = m.leader
+		m.named = m.leader
 		rd.Deadline = m.deadline()
 		if m.reads != nil {
 			m.readyReads(now, rd)

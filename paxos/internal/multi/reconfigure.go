@@ -154,6 +154,10 @@ func (m *MultiPaxos) closeGap() {
 		if !m.proposeOwn(&window.Encoded{}) {
 			return
 		}
+		if m.noops.hi == 0 || m.noops.hi != m.last-1 {
+			m.noops.lo = m.last
+		}
+		m.noops.hi = m.last
 	}
 }
 

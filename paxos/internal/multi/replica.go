@@ -91,6 +91,7 @@ type outputs struct {
 	events []smr.Event // the events since the last Ready, oldest first
 	lost   []smr.Tag   // the proposals to report as lost; each tag is reported once
 	heads  []byte      // the record and message headers of the last Ready
+	named  smr.NodeID  // the leader that the last Ready named
 
 	spanBuf  [maxSpans + flow.MaxGaps]span // scratch space for the spans of the message being built
 	rangeBuf [flow.MaxGaps]flow.Range      // scratch space for noteGaps
@@ -205,6 +206,9 @@ func (m *MultiPaxos) StepParts(now smr.Time, from smr.NodeID, frame, body []byte
 	case msgReject:
 		m.stepReject(now, pos, in)
 	case msgAccept:
+		if in.proposesNoops() {
+			in.expandNoops()
+		}
 		err = m.stepAccept(now, p, in)
 	case msgAccepted:
 		m.stepAccepted(now, pos, in)

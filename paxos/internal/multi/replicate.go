@@ -6,6 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
+	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
@@ -46,7 +47,7 @@ func (m *MultiPaxos) sendAccepts(now smr.Time, rd *smr.Ready) {
 		if i == m.self || p.status == outsider {
 			continue
 		}
-		// A peer that was already down at the election has never replied. The others get slots at once.
+		// A peer that was already down at the election has never replied.
 		silent := now-p.repliedAt >= m.cfg.ElectionMin
 		absent := p.down || (silent && p.replies == 0)
 		if !absent && !p.snapshot && p.status != joining {
@@ -61,6 +62,13 @@ func (m *MultiPaxos) sendAccepts(now smr.Time, rd *smr.Ready) {
 			m.sendAccept(now, rd, p, smr.Heartbeat, nil, nil)
 		}
 	}
+}
+
+// probes reports whether a new leader sends the peer only one accept, and then waits for its reply. A peer that
+// has not answered the prepare may be down. If q2 exceeds q1, however, the acceptors that elected the leader are
+// too few to choose a value, so it does not wait.
+func (m *MultiPaxos) probes(p *peer) bool {
+	return p.replies == 0 && !p.answered && m.inForce().q2 <= m.inForce().q1
 }
 
 // sendInherited proposes the inherited slots by reference if their values do not fit in one
@@ -82,6 +90,9 @@ func (m *MultiPaxos) sendInherited(now smr.Time, rd *smr.Ready, p *peer) {
 func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
 	limit := max(m.cfg.Inflight, p.link.Window())
 	for p.next <= m.last {
+		if m.probes(p) && p.next > m.base+1 {
+			return
+		}
 		if p.next < m.win.First() {
 			p.snapshot = true
 			return
@@ -94,11 +105,29 @@ func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
 		if p.next <= p.backlog {
 			kind = smr.CatchUp
 		}
-		run, next := m.win.Run(p.next, m.last, min(p.link.Chunk(), limit-int(unacked)))
+		room := limit - int(unacked)
+		last := m.last
+		if p.next < m.noops.lo {
+			last = m.noops.lo - 1
+		} else if p.next <= m.noops.hi {
+			m.sendNoops(now, rd, p, kind, room)
+			continue
+		}
+		run, next := m.win.Run(p.next, last, min(p.link.Chunk(), room))
 		p.next = next
 		p.sentEnd = m.win.At(next - 1).X.end
 		m.sendAccept(now, rd, p, kind, nil, run)
 	}
+}
+
+// sendNoops sends the next slots of m.noops as a span, because their entries would delay the commands on a slow
+// link. They take about room bytes of the peer's log at most.
+func (m *MultiPaxos) sendNoops(now smr.Time, rd *smr.Ready, p *peer, kind smr.Kind, room int) {
+	count := min(max(room/window.EncodedSize(0), 1), maxNoops)
+	noops := span{lo: p.next, hi: min(m.noops.hi, p.next+uint64(count)-1)}
+	p.next = noops.hi + 1
+	p.sentEnd = m.endOf(noops.hi)
+	m.sendAccept(now, rd, p, kind, append(m.spanBuf[:0], noops), nil)
 }
 
 // noteGaps records the gaps that an acknowledgement lists. A gap may include slots that the peer

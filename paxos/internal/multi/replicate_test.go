@@ -131,6 +131,24 @@ func TestMessagesFitTheLink(t *testing.T) {
 	}
 }
 
+func TestNewLeaderSendsSlotsToPeersThatAnswered(t *testing.T) {
+	for _, q2 := range []int{2, 3} {
+		s := newSingle(t, func(c *smr.Config) { c.Q1, c.Q2 = 2, q2 })
+		s.expireTimer()
+		s.drain()
+		promise := message{typ: msgPromise, flags: flagFinal, ballot: s.proposer.Ballot, slot: 1}
+		s.step(2, promise)
+		s.propose("a")
+		s.wantMessage("the probe", s.drain(), "n3 accept 1.n1 base 0, sent up to 1", true)
+		s.propose("b")
+		const accept = "n3 accept 1.n1 base 0, sent up to 2"
+		needed := q2 == 3
+		s.wantMessage("before its promise", s.drain(), accept, needed)
+		s.step(3, promise)
+		s.wantMessage("after its promise", s.drain(), accept, !needed)
+	}
+}
+
 // A new leader proposes a large backlog by reference, and sends values only where they are missing.
 func TestInheritedSlotsAreSentByReference(t *testing.T) {
 	s := newSingle(t, nil)

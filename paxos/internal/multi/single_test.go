@@ -140,6 +140,7 @@ func (s *single) elect() roles.Ballot {
 	if s.role != smr.Leader {
 		s.t.Fatalf("%v with the promises of two of three", s.role)
 	}
+	s.step(3, message{typ: msgPromise, flags: flagFinal, ballot: b, slot: s.peers[2].cursor, last: s.peers[2].cursor - 1})
 	s.drain()
 	return b
 }

@@ -104,6 +104,15 @@ func (m *MultiPaxos) successor(higher roles.Ballot) smr.NodeID {
 	return smr.None
 }
 
+// keepsCommands reports whether a replica that is not the leader makes commands wait instead of refusing
+// them. The old leader does so until its driver knows where to redirect them, and the target until its
+// campaign is decided.
+func (m *MultiPaxos) keepsCommands() bool {
+	successorUnnamed := m.named == m.cfg.ID && m.transfer.asked
+	takingOver := m.role == smr.Candidate && m.authority != 0
+	return successorUnnamed || takingOver
+}
+
 // stepTakeOver handles a request to campaign. The request is outdated if this replica has promised
 // a higher ballot since, because it may then support the lease of a later leader.
 func (m *MultiPaxos) stepTakeOver(now smr.Time, in *message) {

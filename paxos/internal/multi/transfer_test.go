@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/smrtest"
+	"github.com/consbench/consbench/paxos/internal/roles"
 )
 
 // timed gives each message a delay of 1 ms. The methods of cluster that deliver messages do not apply.
@@ -34,6 +35,32 @@ func TestTransferRoundTrips(t *testing.T) {
 		if redirected != 4*ms || elected != 5*ms || committed != 7*ms || c.lost != 0 {
 			t.Errorf("redirected after %v, elected after %v, committed after %v, %d lost; want 4ms, 5ms, 7ms and none", redirected, elected, committed, c.lost)
 		}
+	}
+}
+
+func TestTargetKeepsCommandsOnlyDuringItsFirstCampaign(t *testing.T) {
+	c := newCluster(t, 3, 0, fixed, unguarded)
+	c.lose = func(p packet) bool { return p.typ != msgTakeOver }
+	c.transfer(1, 2)
+	c.settle()
+	c.check(c.propose(2) == smr.ErrFull, "the target refused a command")
+	c.run(305 * ms)
+	c.check(c.propose(2) == smr.ErrNotLeader, "the target still keeps commands after its campaign has failed")
+}
+
+func TestOldLeaderRefusesNoCommandBeforeItNamesSuccessor(t *testing.T) {
+	s := newSingle(t, nil)
+	b := s.elect()
+	s.acked(2, message{})
+	if err := s.TransferLeadership(2); err != nil {
+		t.Fatal(err)
+	}
+	s.drain()
+	s.step(2, message{typ: msgPrepare, ballot: roles.Next(b, 2), slot: 1, last: uint64(b)})
+	before := s.Propose(s.now, 1, nil)
+	s.drain()
+	if after := s.Propose(s.now, 1, nil); before != smr.ErrFull || after != smr.ErrNotLeader || s.leader != 2 {
+		t.Errorf("Propose returned %q and then %q, and the leader is %v", before, after, s.leader)
 	}
 }
 

@@ -21,9 +21,10 @@ import (
 //	a span, 24 bytes: lo, hi (both inclusive), ballot
 const (
 	kindMulti = 'm'
-	headSize  = 48 // the size in bytes of a header without its spans
-	spanSize  = 24 // the size in bytes of an encoded span
-	maxSpans  = 16 // the most spans in one message, not counting gaps
+	headSize  = 48   // the size in bytes of a header without its spans
+	spanSize  = 24   // the size in bytes of an encoded span
+	maxSpans  = 16   // the most spans in one message, not counting gaps
+	maxNoops  = 1024 // the most slots in a span of no-ops
 )
 
 // messageType is the type of a Multi-Paxos message.
@@ -64,7 +65,8 @@ const (
 	//   - known: the leader's commit index
 	//   - other: the sequence number of this message
 	//   - wanted: see message.wanted
-	//   - spans: slots in which the leader proposes the same value as the span's ballot did
+	//   - spans: slots in which the leader proposes the same value as the span's ballot did. A single
+	//     span with ballot 0 proposes no-ops instead, and the body is then empty.
 	msgAccept
 
 	// msgAccepted is phase 2b. The slots in (base, slot] and in spans are durably accepted.
@@ -226,11 +228,16 @@ func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
 	if by := roles.Ballot(m.last); namesAuthority && (!roles.Valid(by) || by >= m.ballot) {
 		return codec.Malformed("%v with ballot %v names the invalid authority %v", m.typ, m.ballot, by)
 	}
+	if len(body) == 0 {
+		body = frame[end:]
+	}
 	for i, s := range m.spans {
 		validRange := 0 < s.lo && s.lo <= s.hi && s.hi <= codec.MaxSlot
 		inherited := m.slot < s.lo && s.hi <= m.last && s.ballot < m.ballot
 		fitsType := m.typ != msgAccept || inherited
-		if !validRange || !roles.Valid(s.ballot) || !fitsType {
+		validNoops := m.proposesNoops() && s.hi-s.lo < maxNoops && len(body) == 0
+		validBallot := roles.Valid(s.ballot) || validNoops
+		if !validRange || !validBallot || !fitsType {
 			return codec.Malformed("span %d of %v is invalid: slots %d..%d, ballot %v", i, m.typ, s.lo, s.hi, s.ballot)
 		}
 	}
@@ -243,10 +250,20 @@ func (m *message) parse(frame, body []byte, memory *arena.Arena) error {
 		}
 		previous = g.hi
 	}
-	if len(body) == 0 {
-		body = frame[end:]
-	}
 	return m.parseEntries(body, memory)
+}
+
+// proposesNoops reports whether m is an accept with a span of no-ops.
+func (m *message) proposesNoops() bool {
+	return m.typ == msgAccept && len(m.spans) == 1 && m.spans[0].ballot == 0
+}
+
+// expandNoops replaces the span of no-ops with the entries that it stands for.
+func (m *message) expandNoops() {
+	for s := m.spans[0].lo; s <= m.spans[0].hi; s++ {
+		m.entries = append(m.entries, window.Encoded{Ballot: uint64(m.ballot), Index: s})
+	}
+	m.spans = m.spans[:0]
 }
 
 // drop releases the entries that parse has copied.

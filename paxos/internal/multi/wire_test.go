@@ -153,3 +153,25 @@ func FuzzMultiReplay(f *testing.F) {
 		}
 	})
 }
+
+func TestSpanOfNoops(t *testing.T) {
+	b := roles.NewBallot(5, 2)
+	for name, test := range map[string]struct {
+		typ   messageType
+		spans []span
+		body  []byte
+		valid bool
+	}{
+		"longest":           {msgAccept, []span{{lo: 2, hi: maxNoops + 1}}, nil, true},
+		"too long":          {msgAccept, []span{{lo: 2, hi: maxNoops + 2}}, nil, false},
+		"at the base":       {msgAccept, []span{{lo: 1, hi: 2}}, nil, false},
+		"with another span": {msgAccept, []span{{lo: 2, hi: 2}, {lo: 3, hi: 3}}, nil, false},
+		"with entries":      {msgAccept, []span{{lo: 2, hi: 2}}, encoded(3, b, "x"), false},
+		"in another type":   {msgLearn, []span{{lo: 2, hi: 2}}, nil, false},
+	} {
+		frame := appendMessage(nil, &message{typ: test.typ, ballot: b, slot: 1, last: 2 * maxNoops}, test.spans)
+		if err := new(message).parse(frame, test.body, nil); (err == nil) != test.valid {
+			t.Errorf("%s: got the error %v", name, err)
+		}
+	}
+}
