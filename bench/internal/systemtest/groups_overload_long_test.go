@@ -67,3 +67,17 @@ func TestLongSlownessWithGroups(t *testing.T) {
 		c.judge(above(used, 0.7, 0.5), "commands committed at %.1f%% of the capacity, want more than 70%%", 100*used)
 	})
 }
+
+// TestLongAcknowledgementsFillASlowLink needs a link that mostly carries acknowledgements and heartbeats. If their
+// queue is taken for a longer route, it grows until the groups lose their leaders.
+func TestLongAcknowledgementsFillASlowLink(t *testing.T) {
+	const flags = "groups,30,rate,3k/s,duration,30s,fault,slow 150kB/s node 1 -> node 3 at 1s,fault,crash node 2 at 8s"
+	for _, p := range builtin.WithLeader() {
+		r := runFlags(t, flags+",protocol,"+p.Name)
+		leaderless := r.Faults[1].GroupRecovery.Never
+		median := time.Duration(*r.Latency.Response.P50)
+		if leaderless > 0 || median > 100*time.Millisecond {
+			t.Errorf("%s: %d groups have no leader and the median is %v, want none and about 60ms", p.Name, leaderless, median)
+		}
+	}
+}

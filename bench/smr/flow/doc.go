@@ -63,7 +63,9 @@
 // clocks nor the traffic in the other direction matters. Each report corrects the prediction. The
 // estimate of the capacity grows with what the link has delivered, and falls to the delivery rate only
 // while the queue exceeds the target. A delay that outlasts a pause of the senders counts as part of
-// the route. On a link that is known to have no bandwidth limit, the estimate is unlimited whenever there is no queue.
+// the route, except for the time that the acknowledgements and heartbeats of that pause take. A delay that
+// leaves the senders no room from one pause to the next counts in full. On a link that is known to have no bandwidth
+// limit, the estimate is unlimited whenever there is no queue.
 //
 // # Background traffic
 //

@@ -48,6 +48,10 @@ type Path struct {
 	pausedAt    smr.Time // the start of the last pause; see verify
 	pausedUntil smr.Time // its end
 	verifying   bool     // no frame from after that pause has been echoed
+	sentInPause int      // the bytes of the messages that never wait, such as acknowledgements and heartbeats
+	leastQueued smr.Time // the lowest queueing delay since the last verification
+	mostAwaited smr.Time // the highest delay at which a waiting sender would have continued since then
+	roomAt      smr.Time // when a frame last found a shorter queue than that, outside a pause
 }
 
 // mark describes a numbered frame.
@@ -131,6 +135,7 @@ func (p *Path) Window() int { return scale(p.rate, p.Target(), smr.Time(time.Sec
 // Await records that something waits for room, and returns OpensAt.
 func (p *Path) Await(delay smr.Time) smr.Time {
 	p.limited = true
+	p.mostAwaited = max(p.mostAwaited, delay)
 	return p.OpensAt(delay)
 }
 
@@ -151,6 +156,11 @@ func (p *Path) NextMark(now smr.Time, size int) (number uint16, due bool) {
 
 // Send records a frame. marked says whether it carries the number from NextMark.
 func (p *Path) Send(now smr.Time, size int, marked bool) {
+	if now < p.pausedUntil {
+		p.sentInPause += size
+	} else if p.idleAt-now < p.mostAwaited {
+		p.roomAt = now
+	}
 	p.idleAt = max(p.idleAt, now) + p.Duration(size)
 	m := &p.next
 	if m.bytes == 0 {
@@ -198,7 +208,7 @@ func (p *Path) Echoed(now smr.Time, e Echo) {
 	p.interval.period += max(p.leftAt-start, 0)
 	p.received = e.Received
 	p.adjust(now, queued, m.burst)
-	p.verify(now, &m, queued)
+	p.verify(now, &m, queued, int(sent))
 	if now >= p.checkAt || p.marks.Len() == 0 {
 		p.checkAt = now + p.target/8
 		p.predict()
@@ -245,17 +255,20 @@ func (p *Path) adjust(now, queued smr.Time, burst int) {
 }
 
 // verify distinguishes a queue from a route that has become slower. If the delay stays long, it pauses
-// the senders until the queue has drained. What then remains of the delay belongs to the route.
-func (p *Path) verify(now smr.Time, m *mark, queued smr.Time) {
+// the senders until their data has left the queue. echoed is the number of bytes since the previous echo.
+func (p *Path) verify(now smr.Time, m *mark, queued smr.Time, echoed int) {
 	target := p.Target()
+	p.leastQueued = min(p.leastQueued, queued)
 	if p.verifying && m.sentAt >= p.pausedUntil {
 		p.verifying = false
-		if route := queued - p.Duration(m.burst); route > target/2 {
+		if route := p.routeDelay(queued, echoed); route > target/2 {
 			p.base += route
 			p.leftAt -= route
 			p.rate = max(p.rate, p.long.rate)
 			p.long = longQueue{}
 		}
+		p.leastQueued = smr.Never
+		p.mostAwaited = target
 		return
 	}
 	// The length of a pause rests on the estimate of the capacity, which a slower route makes far too low.
@@ -267,8 +280,25 @@ func (p *Path) verify(now smr.Time, m *mark, queued smr.Time) {
 	if lasting && p.limited && now > p.pausedUntil+targetsBetweenPauses*target {
 		p.verifying = true
 		p.pausedAt = now
+		p.sentInPause = 0
 		p.pausedUntil = max(p.idleAt, now+min(queued, p.timeout)) + target/2
 	}
+}
+
+// routeDelay returns how much of the delay of the first echo after a pause belongs to the route. Its frame may have
+// waited behind everything that was sent since the pause began.
+func (p *Path) routeDelay(queued smr.Time, echoed int) smr.Time {
+	// A slower route can lower the estimate of the capacity until those bytes seem to explain any delay, and the
+	// senders would then wait forever. A delay that they cannot have caused therefore counts in full.
+	excess := p.leastQueued - p.mostAwaited
+	sendersStarve := p.pausedAt-p.roomAt > targetsBetweenPauses/2*p.target
+	if excess > p.Target() || (excess > 0 && sendersStarve) {
+		return p.leastQueued
+	}
+	capacity := max(p.rate, p.long.rate)
+	added := smr.Time(int64(p.sentInPause) * int64(time.Second) / capacity)
+	leftOver := max(added-p.Target()/2, 0) // The pause outlasts the earlier data by that much.
+	return queued - leftOver - p.Duration(echoed)
 }
 
 // predict computes idleAt from the last echo and the frames that were sent after it.
