@@ -75,8 +75,9 @@ type core struct {
 	conflicting bool   // during Replay: the log conflicts with the snapshot, so its later entries are ignored
 	baseline    bool   // a checkpoint is due
 
-	members  members
-	transfer transfer
+	retention retention
+	members   members
+	transfer  transfer
 
 	reads  reads
 	events []smr.Event
@@ -90,6 +91,7 @@ type mark struct{ index, term uint64 }
 // peer is the replication state for one other replica.
 type peer struct {
 	sent   uint64 // the last entry that was sent to it, or that it has missed
+	match  uint64 // leader: the last entry that it has acknowledged in this term
 	behind bool   // it needs a snapshot
 	acked  uint64 // the last entry that this replica acknowledged to it as the leader
 
@@ -167,6 +169,7 @@ func (c *core) Step(now smr.Time, from smr.NodeID, frame []byte) error {
 	}
 	m.From, m.To = uint64(from), uint64(c.cfg.ID)
 	c.noteMissedEntries(now, &c.peers[i], &m)
+	c.noteReplicated(&c.peers[i], &m)
 	c.endLease(now)
 	if c.cfg.Reconfigures && c.intercept(now, &m) {
 		return nil
@@ -215,10 +218,10 @@ func (c *core) Tick(now smr.Time) {
 			return
 		}
 		c.beatAt = now + c.cfg.Heartbeat
-		for i := range c.peers {
-			if c.peers[i].behind { // it may have the snapshot by now; the next append checks that
-				c.node.ReportSnapshot(uint64(c.cfg.Peers[i]), raft.SnapshotFinish)
-			}
+		// A peer may have its snapshot by now, which the next append checks. The library can wait for a snapshot
+		// that the adapter no longer requests, and ignores the report for all other peers.
+		for _, id := range c.cfg.Peers {
+			c.node.ReportSnapshot(uint64(id), raft.SnapshotFinish)
 		}
 		c.node.Tick()
 		c.checkTransfer()

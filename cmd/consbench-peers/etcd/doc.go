@@ -8,6 +8,7 @@
 //   - removed.go keeps former voters from disrupting or blocking elections.
 //   - transfer.go transfers the leadership.
 //   - recovery.go rebuilds the library's log from records and snapshots.
+//   - retention.go decides which applied entries are kept for lagging peers.
 //   - storage.go implements the library's in-memory log.
 //   - wire.go encodes and decodes messages and records.
 //

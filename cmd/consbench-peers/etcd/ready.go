@@ -25,6 +25,7 @@ func (c *core) Ready(now smr.Time, rd *smr.Ready) {
 		c.commitReplayed(rd)
 		return
 	}
+	c.compactIfDue()
 	c.sendResponses(now)
 	if c.mustLeaveJoint() {
 		c.leaveJoint()
@@ -103,6 +104,7 @@ func (c *core) commit(rd *smr.Ready, entries []pb.Entry) {
 		}
 		if e.Index > c.delivered {
 			c.delivered = e.Index
+			c.retention.grown += len(e.Data)
 			rd.Committed = append(rd.Committed, smr.Entry{Index: e.Index, Tag: tag, Sum: checksum(e), Membership: isMembership(e), Data: payload(e)})
 		} else if tag != 0 {
 			c.lost = append(c.lost, tag)
@@ -206,6 +208,9 @@ func (c *core) send(rd *smr.Ready) {
 		}
 		if m.Reject && c.cfg.Reconfigures {
 			c.shareCommit(m)
+		}
+		if m.Type == pb.MsgApp {
+			c.shareReplicated(m)
 		}
 		if isReadIndex(m) {
 			m.Context, m.Entries = m.Entries[0].Data, nil

@@ -110,7 +110,7 @@ func (c *core) Snapshotted(index uint64) {
 	term, _ := c.log.Term(index)
 	c.snapshot, c.baseline = mark{index, term}, true
 	c.members.forgetBefore(index)
-	c.log.compact(min(index, c.node.BasicStatus().Applied), c.cfg.Spare())
+	c.compact()
 }
 
 // Installed passes a peer's snapshot to the library as if the leader had sent it.

@@ -82,13 +82,21 @@ func (s *storage) begin(at mark) {
 	_ = s.ApplySnapshot(pb.Snapshot{Metadata: pb.SnapshotMetadata{Index: at.index, Term: at.term}}) // it is newer than the previous one
 }
 
-// compact discards the entries up to top, except for the last retain bytes of them.
-func (s *storage) compact(top uint64, retain int) {
-	for ; top >= s.first(); top-- {
-		if retain -= len(s.at(top).Data); retain < 0 {
+// tail finds the longest run of entries that ends at top, lies above floor and has at most limit bytes. It returns the
+// index before that run, and its size.
+func (s *storage) tail(floor, top uint64, limit int) (before uint64, size int) {
+	for floor = max(floor, s.first()-1); top > floor; top-- {
+		next := size + len(s.at(top).Data)
+		if next > limit {
 			break
 		}
+		size = next
 	}
+	return top, size
+}
+
+// compact discards the entries up to top.
+func (s *storage) compact(top uint64) {
 	if top >= s.first() {
 		_, _ = s.CreateSnapshot(top, nil, nil) // the library needs a snapshot for MsgSnap, but its data is never sent
 		_ = s.Compact(top)
