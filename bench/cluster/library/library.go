@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -115,6 +116,8 @@ func (c *Cluster) startGroup(ctx context.Context, n *node, e endpoint) (err erro
 	n.serving.Go(func() { g.serve(ctx, reads) })
 	if reads != nil {
 		n.serving.Go(func() { reads.run(ctx) })
+		notice := command.Answer{Status: command.GetsLost, From: uint32(n.id)} // At the first start, no Get is open.
+		g.send(notice.Append(nil))
 	}
 	return nil
 }

@@ -133,6 +133,7 @@ func (n *node) begin(now smr.Time) {
 	n.aim.left = max(n.aim.left, 1) // This read shows whether it serves reads as a follower.
 	if n.life > 1 {
 		n.returned(now)
+		n.reportLostGets()
 	}
 	if c := n.cluster; n.restarted && c.leader == n { // It was away too briefly for the clients to look for another one.
 		c.presume(n)

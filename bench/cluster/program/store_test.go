@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -130,6 +131,10 @@ func (s *store) receive(m storeMessage) {
 		if s.id != "n2" || !ignores {
 			s.values[b.Key] = b.Value
 		}
+	case "restore":
+		for _, key := range slices.Sorted(maps.Keys(s.values)) {
+			s.send(0, m.Src, storeBody{Type: "copy", Key: key, Value: s.values[key]})
+		}
 	case "read", "write", "cas":
 		s.request(m.Src, b)
 	default: // The leader has answered a forwarded request.
@@ -155,6 +160,9 @@ func (s *store) start(m storeMessage) {
 		s.send(0, "consbench", storeBody{Type: "status", Role: "leader", Term: 1})
 	}
 	s.send(0, m.Src, answer)
+	if s.has("restores") && s.id != s.leader() {
+		s.send(0, s.leader(), storeBody{Type: "restore"})
+	}
 }
 
 func (s *store) request(src string, b storeBody) {

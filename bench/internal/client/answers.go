@@ -90,6 +90,8 @@ func (w *Worker) notice(g *group, now smr.Time, a *command.Answer, data []byte) 
 		}
 		w.applyNotice(g, uint16(a.From), unknown)
 		g.suspectLoss(now, g.retries, uint16(a.From), now)
+	case command.GetsLost:
+		g.suspectLostGets(now, uint16(a.From))
 	case command.Deferred:
 		w.deferCommand(g, now, a)
 	case command.Members:

@@ -68,7 +68,8 @@
 //
 //   - If a replica has acknowledged a later command, an earlier one is resent after the longer of 2T and 8R.
 //   - If a replica has reported a loss or become the leader, the commands that it had are resent after 2R (at least
-//     T/32), unless it is still answering earlier ones.
+//     T/32), unless it is still answering earlier ones. A restarted replica reports the loss of the reads that bypass
+//     the log, and in a leaderless protocol that of all commands.
 //   - Both of these timeouts double with each retry.
 //   - A command at a replica that its clients have left is resent once that replica has been silent for T.
 //

@@ -266,3 +266,12 @@ func (g *group) suspectLoss(now smr.Time, r *retries, replica uint16, before smr
 		g.scanAt = now
 	}
 }
+
+// suspectLostGets is [group.suspectLoss] for the Gets that bypass the log.
+func (g *group) suspectLostGets(now smr.Time, replica uint16) {
+	for i := range g.routes {
+		if rt := &g.routes[i]; rt.gets {
+			g.suspectLoss(now, rt.retries, replica, now)
+		}
+	}
+}

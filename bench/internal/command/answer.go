@@ -8,7 +8,7 @@ import (
 
 // Status is the type of a response. Done, Unknown, Value, Refused and Deferred refer to one command. The
 // others are notices about a replica. They apply to everything that the client has sent to it,
-// except for Gets that bypass the log.
+// except for Gets that bypass the log. Only GetsLost applies to those.
 type Status uint8
 
 const (
@@ -21,6 +21,7 @@ const (
 	Refused                 // From cannot serve the Get. Try Node, unless it is 0.
 	Members                 // The membership that follows is in force at Index. If From is a learner in it, From has applied Index.
 	Deferred                // From has rejected only this command, which is a Get if Result is 1. Resend it later.
+	GetsLost                // From has restarted, and has lost the Gets that bypass the log. Resend them.
 )
 
 // Answer is a replica's response to a client.

@@ -234,6 +234,9 @@ func (g *Group) start(now smr.Time) {
 		// A real client would learn of the crash from its connection.
 		g.notify(command.Answer{Status: command.Lost, From: uint32(g.id)})
 	}
+	if g.restarted && g.reader != nil {
+		g.notify(command.Answer{Status: command.GetsLost, From: uint32(g.id)})
+	}
 	if g.admin.reconfigurer != nil {
 		g.startMembers()
 	}

@@ -227,3 +227,21 @@ func TestIntegrationOneCorruptedEntryIsFound(t *testing.T) {
 	c.Evidence = t.TempDir() + "/run"
 	checkCorruptedEntryIsFound(t, c)
 }
+
+// Without a notice of the restart, the clients would wait for much longer than the run drains.
+func TestIntegrationLibraryReadsAreResentAfterARestart(t *testing.T) {
+	p := library()
+	p.ReadModes = []smr.ReadMode{smr.ReadStale}
+	c := configFromFlags(t, strings.Fields("network inproc read-mode stale rate 1000/s warmup 0s duration 500ms "+
+		"election-timeout 30s-60s"))
+	c.Drain = 20 * time.Second
+	c.Protocols = []string{p.Name}
+	c.Faults = []string{"crash node 2 at 100ms for 100ms"}
+	file, err := bench.Run(t.Context(), c, []smr.Protocol{p}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if n := file.Runs[0].Commands; n.Acknowledged != n.Offered {
+		t.Errorf("%d of %d commands were answered", n.Acknowledged, n.Offered)
+	}
+}

@@ -1,6 +1,7 @@
 package systemtest
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -46,5 +47,20 @@ func TestEveryProtocolRestartsInTurn(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The crash is too short for the clients to try another replica, and causes no election.
+func TestReadsAreResentAfterARestart(t *testing.T) {
+	const settings = "rate 300/s leader 1 warmup 0s duration 1s election-timeout 1s-2s"
+	for _, p := range builtin.WithLeader() {
+		for _, reads := range []string{"read-mode stale", "read-mode follower", "read-mode stale groups 3"} {
+			c := configFromFlags(t, strings.Fields(settings+" protocol "+p.Name+" "+reads))
+			c.Faults = []string{"crash node 2 at 200ms for 300ms"}
+			longest := time.Duration(*runReplayable(t.Context(), t, c).Latency.Response.Max)
+			if longest < 200*time.Millisecond || longest > 500*time.Millisecond {
+				t.Errorf("%s, %s: the longest response took %v, want about the 300ms of the crash", p.Name, reads, longest)
+			}
+		}
 	}
 }
