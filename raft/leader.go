@@ -223,7 +223,7 @@ func (c *core) advanceCommit(now smr.Time) uint64 {
 		c.event(smr.Serving, now, c.cfg.ID)
 	}
 	if !c.isVoter(c.self) && c.changeCommitted() {
-		c.resign(now)
+		c.resign()
 	}
 	return n
 }

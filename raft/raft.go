@@ -194,7 +194,7 @@ func (c *core) StepParts(now smr.Time, from smr.NodeID, frame, body []byte) erro
 		if err := m.decode(flags, frame); err != nil {
 			return err
 		}
-		c.handleTimeoutNow(now, &m)
+		c.handleTimeoutNow(now, i, &m)
 		return nil
 	}
 	if readindex.IsMessage(frame) {

@@ -35,7 +35,7 @@ func (c *core) mayChange() bool {
 }
 
 // stable reports whether this server is a serving leader with no membership change in progress.
-func (c *core) stable() bool { return c.mayChange() && !c.members.Joint() }
+func (c *core) stable() bool { return c.mayChange() && !c.members.Joint() && c.isVoter(c.self) }
 
 // Reconfigure implements smr.Reconfigurer. A change of the voters goes through a joint membership
 // (dissertation, 4.3). A change of the learners alone affects no quorum and takes one entry.

@@ -99,14 +99,25 @@ func TestRemovedLeaderHandsOver(t *testing.T) {
 		s.is(s.propose(1), smr.ErrFull)
 
 		s.deliver(except(saying("timeout now")))
-		s.is(s.propose(1), smr.ErrNotLeader)
+		s.is(s.propose(1), smr.ErrFull)
 		s.check(slices.ContainsFunc(s.w.Held(), saying("timeout now")), "n1 does not hand over")
 		s.drop(everything)
 		s.run(50 * ms)
 		s.expectLeader(3, 2)
+		s.is(s.propose(1), smr.ErrNotLeader)
 		s.run(1000 * ms)
 		s.check(s.timeouts[1]+s.timeouts[3]+s.timeouts[4] == 0, "election timeouts: %v", s.timeouts)
 	}
+}
+
+func TestRemovedLeaderStepsDownIfHandoverFails(t *testing.T) {
+	s := newStage(t, 3, 0)
+	s.is(s.reconfigure(1, votersOf(2, 3)), nil)
+	s.runDelivering(290*ms, except(saying("timeout now")))
+	s.expectLeader(1, 1)
+	s.check(!s.core(1).stable(), "the change counts as complete before the handover")
+	s.runDelivering(20*ms, except(saying("timeout now")))
+	s.is(s.propose(1), smr.ErrNotLeader)
 }
 
 // TestLeaderWithUncommittedRemovalMustCampaign is the example in section 4.2.2 of the dissertation.

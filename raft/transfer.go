@@ -35,20 +35,17 @@ func (c *core) Progress(peer smr.NodeID) (acknowledged, replies uint64) {
 	return p.match, p.replies
 }
 
-// resign makes a leader step down whose removal or demotion is committed (dissertation, 4.2.2). It
-// hands over to the most up-to-date voter. The leader has taken no proposals since it appended its
-// removal, so that voter has the whole log.
-func (c *core) resign(now smr.Time) {
+// resign starts a transfer to the most up-to-date voter when the leader's removal or demotion is committed
+// (dissertation, 4.2.2). The leader has taken no proposals since it appended its removal, so that voter has
+// the whole log. If it stepped down now, its clients could reach the voter before TimeoutNow does.
+func (c *core) resign() {
 	best, match := c.self, uint64(0)
 	for i := range c.peers {
 		if c.isVoter(i) && c.matchOf(i) > match {
 			best, match = i, c.matchOf(i)
 		}
 	}
-	if best != c.self {
-		c.handover = handover{to: c.peers[best].id, term: c.term, caughtUp: true}
-	}
-	c.becomeFollower(now, c.term, smr.None)
+	c.handover = handover{to: c.peers[best].id, term: c.term, caughtUp: true}
 }
 
 // advanceHandover sends TimeoutNow once the target can win and no proposal would be lost. It repeats
@@ -80,10 +77,15 @@ func (c *core) timeoutNowAt() smr.Time {
 	return smr.Never
 }
 
-// tickHandover gives up a transfer that has taken too long. A leader then accepts proposals again.
+// tickHandover gives up a transfer that has taken too long. A leader then accepts proposals again, or
+// steps down if it is no longer a voter.
 func (c *core) tickHandover(now smr.Time) {
-	if h := &c.handover; h.endAt != 0 && now >= h.endAt {
-		*h = handover{}
+	if h := &c.handover; h.endAt == 0 || now < h.endAt {
+		return
+	}
+	c.handover = handover{}
+	if c.role == smr.Leader && !c.isVoter(c.self) {
+		c.becomeFollower(now, c.term, smr.None)
 	}
 }
 
@@ -116,7 +118,7 @@ func (c *core) keepsCommands() bool {
 
 // handleTimeoutNow starts an election at once and without a pre-vote. Only the leader of the current
 // term can ask for that, because no other leader has given up its lease.
-func (c *core) handleTimeoutNow(now smr.Time, m *timeoutNow) {
+func (c *core) handleTimeoutNow(now smr.Time, from int, m *timeoutNow) {
 	if m.term != c.term || c.role == smr.Leader {
 		return
 	}
@@ -125,6 +127,8 @@ func (c *core) handleTimeoutNow(now smr.Time, m *timeoutNow) {
 	}
 	c.becomeCandidate(now)
 	c.inherits = c.term
+	old := &c.peers[from] // The request makes it redirect its clients, even if it is no longer a voter.
+	old.ask, old.answered = true, false
 }
 
 // takingOver reports whether this server is a candidate in the election that TimeoutNow started.

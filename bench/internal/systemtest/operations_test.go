@@ -62,6 +62,20 @@ func TestTransferPause(t *testing.T) {
 	})
 }
 
+// The clients have no delay, so an early redirect would reach the successor before the request to take over.
+func TestRemovedLeaderPausesClientsLikeATransfer(t *testing.T) {
+	for _, protocol := range withChanges {
+		c := virtual(protocol)
+		c.Nodes, c.Leader, c.Rate, c.Delay, c.Jitter = 5, "1", 1000, 10*time.Millisecond, 0
+		c.Duration, c.Faults = 500*time.Millisecond, []string{"remove leader at 100ms"}
+		r := run(t, c)
+		wantDone(t, &r, 1)
+		if trips := float64(*r.Operations[0].Pause) / float64(2*c.Delay); trips > 2.75 {
+			t.Errorf("%s: the clients paused for %.2f round trips", protocol, trips)
+		}
+	}
+}
+
 func TestGrowAndShrinkWithoutElection(t *testing.T) {
 	const grow = "add node 2 at 100ms; add node 3 at 200ms; add node 4 at 300ms; add node 5 at 400ms; "
 	for name, shrink := range map[string]struct {
