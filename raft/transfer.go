@@ -41,7 +41,9 @@ func (c *core) Progress(peer smr.NodeID) (acknowledged, replies uint64) {
 func (c *core) resign() {
 	best, match := c.self, uint64(0)
 	for i := range c.peers {
-		if c.isVoter(i) && c.matchOf(i) > match {
+		nearer := c.peers[i].link.ShortestTrip() < c.peers[best].link.ShortestTrip()
+		better := c.matchOf(i) > match || (c.matchOf(i) == match && nearer)
+		if c.isVoter(i) && better {
 			best, match = i, c.matchOf(i)
 		}
 	}

@@ -25,6 +25,16 @@ func TestHandoverPausesClientsForTwoRoundTrips(t *testing.T) {
 	}
 }
 
+func TestRemovedLeaderHandsOverToTheNearestVoter(t *testing.T) {
+	const flags = " --topology 'a b 60ms; a c 20ms; b c 70ms' --rate 200/s -d 1s --fault 'remove leader at 100ms'"
+	for _, name := range builtin.Names(builtin.WithLeader()) {
+		run, _ := runWithReport(t, "-p "+name+flags)
+		if len(run.Elections) != 1 || run.Elections[0].Leader != 3 {
+			t.Errorf("%s: want one handover to n3, got %+v", name, run.Elections)
+		}
+	}
+}
+
 // With one follower left, a command needs at most one request and one reply.
 func TestNewLeaderSendsNoCommandsToTheDeadOne(t *testing.T) {
 	const flags = " --leader 1 --rate 500/s --batch 1 -d 2s --election-timeout 1s-1200ms --fault 'crash leader at 0s'"
