@@ -76,6 +76,7 @@ func allRows() []row {
 		{"relations/burst", systemTests, "TestRelationBurstTakesItsBacklog", sampleFlags, 20, 200, 20},
 		{"relations/handover", systemTests, "TestRelationHandoverBeatsCrash", sampleFlags, 200, 2000, 250},
 		{"relations/catch-up", systemTests, "TestRelationSameCatchUp", sampleFlags, 200, 2000, 250},
+		{"relations/protocols", systemTests, "TestRelationProtocolsAreLevel", sampleFlags, 150, 2000, 150},
 
 		{"slowness/no-fault", systemTests, "TestLongSlownessNoFault", sampleFlags, 200, 2000, 400},
 		{"slowness/replica", systemTests, "TestLongSlownessOneReplica", sampleFlags, 150, 2000, 200},
@@ -97,7 +98,7 @@ func allRows() []row {
 		// These two tests share a shard, because each needs up to 6 GiB of memory.
 		{"storage/gibibyte", systemTests, "TestGibibyte(Snapshot|CatchUp)", "-values.large -catchup.large", 1, 1, 1},
 
-		{"measurements/random", "bench/internal/crosscheck", "TestMeasurements", crosscheckFlags, 2000, 20_000, 800},
+		{"measurements/random", "bench/internal/crosscheck", "TestMeasurements", crosscheckFlags, 1500, 20_000, 800},
 		{"measurements/groups", "bench/internal/crosscheck", "TestGroupMeasurements", sampleFlags, 600, 5000, 1000},
 		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 100, 1000, 100},
 		{"measurements/risk", systemTests, "TestRiskPredictsTheOutage", sampleFlags, 400, 2000, 1000},

@@ -71,8 +71,8 @@ func runTraced(ctx context.Context, t *testing.T, cfg bench.Config, trace client
 // transientStart is when the fault or burst of a case begins.
 const transientStart = time.Second
 
-// drawTransient adds a fault to the case, or returns a burst.
-func (c *flowCase) drawTransient(capacity float64) recovery.Transient {
+// drawTransient adds a fault that begins at the given time to the case, or returns a burst.
+func (c *flowCase) drawTransient(capacity float64, at time.Duration) recovery.Transient {
 	length := c.millis(50, 2000)
 	t := recovery.Transient{Length: smr.Time(length)}
 	target := oneOf(c, "leader", "leader", "follower", "majority", "all")
@@ -103,7 +103,7 @@ func (c *flowCase) drawTransient(capacity float64) recovery.Transient {
 		extra := c.millis(10, 400)
 		fault, t.Length = fmt.Sprintf("disk slow %v %s", extra, target), smr.Time(length+extra)
 	}
-	c.Faults = []string{fmt.Sprintf("%s at %v for %v", fault, transientStart, length)}
+	c.Faults = append(c.Faults, fmt.Sprintf("%s at %v for %v", fault, at, length))
 	return t
 }
 
@@ -119,7 +119,7 @@ func TestFlowRecovery(t *testing.T) {
 			ElectionMax: smr.Time(c.ElectionMax), RoundTrips: c.protocol.EntryCost().RoundTrips,
 			Owners: c.protocol.OwnedSlots || c.protocol.PartialOrder != nil,
 		}
-		transient := c.drawTransient(capacity)
+		transient := c.drawTransient(capacity, transientStart)
 		// Split votes move the deadline. The run is then repeated with a later end.
 		for tail := cluster.Limit(transient, cluster.Election()) + 2*recovery.Hold; ; tail *= 2 {
 			m := recovery.NewMonitor(cluster, transient)

@@ -16,6 +16,7 @@ func TestLongSamples(t *testing.T) {
 	t.Run("TestRelationBurstTakesItsBacklog", TestRelationBurstTakesItsBacklog)
 	t.Run("TestRelationHandoverBeatsCrash", TestRelationHandoverBeatsCrash)
 	t.Run("TestRelationSameCatchUp", TestRelationSameCatchUp)
+	t.Run("TestRelationProtocolsAreLevel", TestRelationProtocolsAreLevel)
 	t.Run("TestFlowOverload", TestFlowOverload)
 	t.Run("TestFlowOverloadWithACrash", TestFlowOverloadWithACrash)
 	t.Run("TestFlowOverloadWithCompetingProposers", TestFlowOverloadWithCompetingProposers)
