@@ -15,6 +15,7 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/proctree"
 )
 
 // These tests run clusters across real packets. Only lower bounds on times are checked, because a busy machine cannot
@@ -112,7 +113,7 @@ func TestPacketsEndWithTheCommand(t *testing.T) {
 		command.Stderr = new(bytes.Buffer) // Wait then also waits for all processes that have inherited the pipe.
 		must(t, command.Start())
 		began := time.Now()
-		for !slices.ContainsFunc(child.Children(command.Process.Pid), hasDevice) && time.Since(began) < time.Minute {
+		for !slices.ContainsFunc(proctree.Children(command.Process.Pid), hasDevice) && time.Since(began) < time.Minute {
 			time.Sleep(20 * time.Millisecond)
 		}
 		must(t, command.Process.Signal(signal))

@@ -2,6 +2,11 @@
 # etcd 3.5 or later, through its HTTP gateway, which encodes keys and values in base64.
 lists:
   cluster: "{name}=http://{peer.advertised}"
+# These variables would make a member use other files, addresses or settings than those of its run.
+unset: [
+  ETCD_*_FILE, ETCD_*_DIR, ETCD_LOG_OUTPUT*, ETCD_*LOG_ROTATION*, ETCD_LISTEN_*, ETCD_*AUTO_TLS, ETCD_*CLIENT_CERT_AUTH,
+  ETCD_INITIAL_CLUSTER*, ETCD_FORCE_NEW_CLUSTER, ETCD_DISCOVERY*, ETCD_PROXY*, ETCD_NAME, ETCD_*ADVERTISE_*_URLS,
+  ETCD_ELECTION_TIMEOUT, ETCD_HEARTBEAT_INTERVAL, ETCD_PRE_VOTE, ETCD_LOG_LEVEL]
 start: >
   etcd --name {name} --data-dir {dir} --initial-cluster {cluster}
   --listen-client-urls http://{client} --advertise-client-urls http://{client}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/support/textfile"
 	"github.com/consbench/consbench/bench/workload"
@@ -151,6 +152,7 @@ func (n *node) fail(err error) {
 	c := n.cluster
 	starved := n.silent > checks || n.unread > checks || n.process.wasKilled()
 	n.process.kill() // That completes its stderr.
+	n.logExit()
 	text := err.Error()
 	if c.opts.Maelstrom {
 		text = fmt.Sprintf("(node_id %s) %s", n.name, text)
@@ -166,7 +168,7 @@ func (n *node) fail(err error) {
 	if advice != "" {
 		text += "\n" + advice
 	}
-	var failure error = &NodeError{Node: n.id, Text: text, ExitStatus: n.process.cmd.ProcessState.ExitCode(), Starved: starved}
+	var failure error = &NodeError{Node: n.id, Text: text, ExitStatus: n.process.Exit().ExitStatus(), Starved: starved}
 	if hasExited := !n.process.wasKilled(); hasExited || starved {
 		failure = c.disks.Blame(n.id, failure)
 	}
@@ -175,13 +177,7 @@ func (n *node) fail(err error) {
 
 // wasKilled reports whether SIGKILL has ended the process.
 func (p *process) wasKilled() bool {
-	select {
-	case <-p.exited:
-		status, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus)
-		return ok && status.Signal() == syscall.SIGKILL
-	default:
-		return false
-	}
+	return async.IsClosed(p.Exited()) && p.Exit().Signal() == syscall.SIGKILL
 }
 
 // The exit statuses of a shell that cannot start a command.
@@ -192,7 +188,7 @@ func (n *node) advice(err error) string {
 	_, program := child.ShellScript(n.command())
 	info, statErr := os.Stat(program)
 	isFile := statErr == nil && info.Mode().IsRegular()
-	switch status := n.process.cmd.ProcessState.ExitCode(); {
+	switch status := n.process.Exit().ExitStatus(); {
 	case status == statusNotFound && isFile && !strings.Contains(program, "/"):
 		return fmt.Sprintf("The shell does not search the current directory; write ./%s instead of %[1]s.", program)
 	case status == statusNotFound && program == "/bin/sh": // The gate starts a revision's command in a further shell.
@@ -215,7 +211,7 @@ const usualHeartbeats = 10
 // timerAdvice names the timer flags if the node may have exited because of their values, or returns "".
 func (n *node) timerAdvice() string {
 	c := n.cluster
-	exitedAtStart := c.probing && n.life == 1 && n.process.cmd.ProcessState.ExitCode() > 0
+	exitedAtStart := c.probing && n.life == 1 && n.process.Exit().ExitStatus() > 0
 	if !exitedAtStart || c.opts.Maelstrom || c.opts.Simulated {
 		return ""
 	}

@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/internal/replica"
@@ -96,8 +96,8 @@ func (n *node) open() {
 	port, err := c.network.Open(n.id, n.waker)
 	err = cmp.Or(err, os.MkdirAll(n.dir, 0o700), n.describeAgain())
 	if err == nil {
-		start := func(cmd *exec.Cmd) (<-chan struct{}, error) { return c.disks.Start(n.id, cmd) }
-		n.process, err = c.opts.Pool.get(n.command(), n.stderr, start)
+		start := func(spec processes.Spec) (*processes.Owner, error) { return c.disks.Start(n.id, spec) }
+		n.process, err = c.opts.Pool.get(n.spec(), n.stderr, start)
 	}
 	n.port = port
 	if err != nil {
@@ -106,7 +106,7 @@ func (n *node) open() {
 	if err != nil || c.opts.Simulated {
 		return
 	}
-	c.callers.SetProcess(n.id, n.process.cmd.Process.Pid)
+	c.callers.SetProcess(n.id, n.process.PID())
 	if n.server != nil {
 		n.openSession()
 	} else {
@@ -147,6 +147,7 @@ func (n *node) crash() {
 		return
 	}
 	n.confirmTerm(c.Now())
+	c.failedShutdown = cmp.Or(c.failedShutdown, n.process.ShutdownWarning(n.id))
 	if c.Uses(Reuse) && c.Err() == nil {
 		c.opts.Pool.put(n.process)
 	} else {

@@ -134,14 +134,14 @@ func (s *pipes) read(p *process, c *Cluster, loop netsim.Waker) {
 		size := s.output.add(c.Now(), p.lines.Bytes())
 		for loop.Wake(); size > maxQueued; size = s.output.size() {
 			select {
-			case <-p.exited:
+			case <-p.Exited():
 				s.close(p.whyClosed(), loop)
 				return
 			case <-time.After(time.Millisecond):
 			}
 		}
 	}
-	p.awaitShutdown()
+	p.AwaitShutdown()
 	s.close(p.whyClosed(), loop)
 }
 
@@ -157,7 +157,7 @@ func (s *pipes) write(p *process, c *Cluster, loop netsim.Waker) {
 	var lines []byte
 	for waits := &c.writing; ; {
 		select {
-		case <-p.exited:
+		case <-p.Exited():
 			return
 		case <-s.flush:
 		}

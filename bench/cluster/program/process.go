@@ -7,61 +7,54 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
-	"sync"
-	"sync/atomic"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// process is one running instance of the command, in its own process group.
+// process is one running instance of a node's commands, and its standard streams.
 type process struct {
-	cmd           *exec.Cmd
+	*processes.Owner
 	stdin, stdout *os.File
 	lines         *bufio.Scanner // of stdout
-	lifeline      *os.File       // see [tie]
 	stderr        tail
 	stderrPipe    *stderrPipe
-	killed        sync.Once
-	terminating   atomic.Bool     // it has been asked to shut down
-	exited        <-chan struct{} // closed when cmd.ProcessState is set
 }
 
 // maxLine is the longest line that a node may print, in bytes.
 const maxLine = 16 << 20
 
-// A starter starts a command like [child.Start].
-type starter func(*exec.Cmd) (exited <-chan struct{}, err error)
+// A starter starts a node like [processes.Start].
+type starter func(processes.Spec) (*processes.Owner, error)
 
-// startProcess starts a shell command, and copies its stderr to log.
-func startProcess(command string, log io.Writer, start starter) (*process, error) {
+// inShell returns the words that run a prelude, and then a long-lived shell command.
+func inShell(prelude, command string) []string {
 	script, _ := child.ShellScript(command)
-	p := &process{cmd: exec.Command("/bin/sh", "-c", script)}
-	var stdin, stdout, stderr, lifeline *os.File // the ends that the process gets
+	return []string{"/bin/sh", "-c", prelude + script}
+}
+
+// startProcess starts a node with pipes as its streams, and copies its stderr to log.
+func startProcess(spec processes.Spec, log io.Writer, start starter) (*process, error) {
+	p := new(process)
+	var stdin, stdout, stderr *os.File // the ends that the process gets
 	var logged *os.File
-	var errs [4]error
+	var errs [3]error
 	stdin, p.stdin, errs[0] = os.Pipe()
 	p.stdout, stdout, errs[1] = os.Pipe()
-	lifeline, p.lifeline, errs[2] = os.Pipe()
-	logged, stderr, errs[3] = os.Pipe()
-	defer closeAll(stdin, stdout, stderr, lifeline)
-	p.cmd.Stdin, p.cmd.Stdout, p.cmd.ExtraFiles = stdin, stdout, []*os.File{lifeline}
-	p.cmd.Stderr = stderr
+	logged, stderr, errs[2] = os.Pipe()
+	defer closeAll(stdin, stdout, stderr)
+	spec.Stdin, spec.Stdout, spec.Stderr = stdin, stdout, stderr
 	err := cmp.Or(errs[:]...)
 	if err == nil {
-		p.exited, err = start(p.cmd)
+		p.Owner, err = start(spec)
 	}
 	if err != nil {
-		closeAll(p.stdin, p.stdout, p.lifeline, logged)
+		closeAll(p.stdin, p.stdout, logged)
 		return nil, err
 	}
 	p.stderrPipe = copyStderr(logged, io.MultiWriter(&p.stderr, log))
-	if err := tie(lifeline, p.cmd.Process.Pid); err != nil {
-		p.kill()
-		return nil, err
-	}
 	p.lines = bufio.NewScanner(p.stdout)
 	p.lines.Buffer(make([]byte, 16<<10), maxLine)
 	return p, nil
@@ -73,20 +66,11 @@ func closeAll(files ...*os.File) {
 	}
 }
 
-// kill ends the process group, and waits for the process.
+// kill ends all processes, and closes their streams.
 func (p *process) kill() {
-	p.killed.Do(func() { _ = child.KillGroup(p.cmd.Process) }) // Its ID may be reused afterwards.
-	<-p.exited
+	p.Kill()
 	p.stderrPipe.close()
-	closeAll(p.stdin, p.stdout, p.lifeline)
-}
-
-// awaitShutdown waits for the whole process group if that has been asked to shut down.
-func (p *process) awaitShutdown() {
-	if p.terminating.Load() {
-		<-p.exited
-		child.AwaitGroup(p.cmd.Process)
-	}
+	closeAll(p.stdin, p.stdout)
 }
 
 // whyClosed explains why stdout has no more lines.
@@ -95,8 +79,8 @@ func (p *process) whyClosed() error {
 		return fmt.Errorf("printed a line of more than %v", workload.Size(maxLine))
 	}
 	select {
-	case <-p.exited:
-		return fmt.Errorf("ended by itself (%v)", p.cmd.ProcessState)
+	case <-p.Exited():
+		return fmt.Errorf("ended by itself (%v)", p.Exit())
 	case <-time.After(2 * time.Second):
 		return errors.New("closed its stdout")
 	}
@@ -110,7 +94,7 @@ type Pool chan *process
 func NewPool() Pool { return make(Pool, 256) }
 
 // get returns an idle process or a new one. Only a process that will not be reused copies its stderr to log.
-func (pool Pool) get(command string, log io.Writer, start starter) (*process, error) {
+func (pool Pool) get(spec processes.Spec, log io.Writer, start starter) (*process, error) {
 	if pool != nil {
 		log = io.Discard
 	}
@@ -118,7 +102,7 @@ func (pool Pool) get(command string, log io.Writer, start starter) (*process, er
 	case p := <-pool:
 		return p, nil
 	default:
-		return startProcess(command, log, start)
+		return startProcess(spec, log, start)
 	}
 }
 

@@ -1,14 +1,9 @@
 package program
 
 import (
-	"fmt"
-	"syscall"
-
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/async"
-	"github.com/consbench/consbench/bench/support/child"
 )
 
 // Terminate implements [cluster.Terminator]. The node keeps getting requests, as it would from real clients.
@@ -23,8 +18,7 @@ func (c *Cluster) Terminate(id smr.NodeID) {
 		c.record("%v gets SIGTERM", id)
 		n.confirmTerm(c.Now())
 		n.recordUsage()
-		n.process.terminating.Store(true)
-		_ = child.TerminateGroup(n.process.cmd.Process) // The reader notices a process that has exited.
+		n.process.Terminate()
 	})
 }
 
@@ -35,7 +29,7 @@ func (c *Cluster) Terminating(id smr.NodeID) (terminating bool) {
 }
 
 // terminating reports whether the current incarnation has been asked to shut down.
-func (n *node) terminating() bool { return n.process != nil && n.process.terminating.Load() }
+func (n *node) terminating() bool { return n.process != nil && n.process.Terminated() }
 
 // chooseVersion is called before each start. A node that is added during an upgrade needs no upgrade of its own.
 func (n *node) chooseVersion() {
@@ -50,7 +44,6 @@ func (n *node) exited(why error) error {
 	switch {
 	case n.terminating():
 		n.shutDown = len(n.unrouted) == 0
-		n.noteFailedShutdown()
 	case n.leaving:
 		n.earlyExit = why.Error() + n.process.stderr.describe("output")
 		n.retire()
@@ -60,19 +53,6 @@ func (n *node) exited(why error) error {
 		return why
 	}
 	return nil
-}
-
-// noteFailedShutdown keeps the first exit status that is neither a success nor the usual result of SIGTERM.
-func (n *node) noteFailedShutdown() {
-	const terminated = 128 + int(syscall.SIGTERM) // as shells and the JVM report it
-	c := n.cluster
-	if c.failedShutdown != "" || !async.IsClosed(n.process.exited) {
-		return
-	}
-	if status := n.process.cmd.ProcessState.ExitCode(); status > 0 && status != terminated {
-		const format = "%v exited with status %d after SIGTERM, so its shutdown may not have been orderly"
-		c.failedShutdown = fmt.Sprintf(format, n.id, status)
-	}
 }
 
 // answers reports whether the node has finished its start. A learner may be unable to serve requests.

@@ -6,18 +6,20 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/proctree"
 )
 
 // RunningNodes returns the processes of each node that is running, or nil if /proc does not show them. It
 // takes every child of this process for a node. Wrappers are left out: a wrapper is a process that has passed
 // its standard input on to a child.
 func RunningNodes() (nodes [][]Running) {
-	for _, leader := range child.Children(os.Getpid()) {
+	for _, leader := range proctree.Children(os.Getpid()) {
 		if inputOf(leader) == os.DevNull { // It asks a server for its status.
 			continue
 		}
-		pids, _ := child.Tree(leader)
+		pids := slices.DeleteFunc(child.Tree(leader), processes.IsReaper)
 		var node []Running
 		for _, pid := range slices.DeleteFunc(pids, isWrapper) {
 			process, err := describe(pid)
@@ -42,7 +44,7 @@ func inputOf(pid int) string {
 func isWrapper(pid int) bool {
 	own := inputOf(pid)
 	sharesInput := func(other int) bool { return inputOf(other) == own }
-	return strings.HasPrefix(own, "pipe:") && slices.ContainsFunc(child.Children(pid), sharesInput)
+	return strings.HasPrefix(own, "pipe:") && slices.ContainsFunc(proctree.Children(pid), sharesInput)
 }
 
 // describe reads the files of a process that proc_pid(5) describes.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,12 +14,14 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // servers is the state of a cluster of described servers (--server). They do not speak the node protocol, so the
@@ -233,34 +236,46 @@ func (c *Cluster) lastOutput(f *described.Failure) string {
 	return (&tail{text: []byte(c.nodes[f.Node-1].stderr.LastLines(tailLines))}).describe("output")
 }
 
-// command returns the shell command that starts the next incarnation of the node.
+// command returns the shell command of a program.
 func (n *node) command() string {
-	if n.server == nil && n.upgraded {
+	if n.upgraded {
 		return n.cluster.opts.UpgradeTo
 	}
+	return n.cluster.opts.Replica.Protocol.Command
+}
+
+// spec says how to start the latest incarnation of the node.
+func (n *node) spec() processes.Spec {
 	if n.server == nil {
-		return n.cluster.opts.Replica.Protocol.Command
+		return processes.Spec{Commands: [][]string{inShell("", n.command())}, Simulated: n.cluster.opts.Simulated}
 	}
-	processes := n.server.Start
+	commands := n.server.Start
 	if n.life > 1 && !n.entering {
-		processes = n.server.Restart
+		commands = n.server.Restart
 	}
-	script := "exec >&2; cd " + child.Quote(n.server.Description.Dir()) + " || exit\n"
-	if len(processes) == 1 {
-		only, _ := child.ShellScript(processes[0])
-		return script + only
+	d := n.server.Description
+	prelude := "exec >&2; cd " + child.Quote(d.Dir()) + " || exit\n"
+	spec := processes.Spec{Commands: lists.Map(commands, func(c string) []string { return inShell(prelude, c) })}
+	spec.Env, _ = d.Environment()
+	return spec
+}
+
+// logExit adds to the output of a node that has ended which of its commands did so first, if it has several.
+func (n *node) logExit() {
+	if len(n.spec().Commands) == 1 {
+		return
 	}
-	// The shell leads the process group, and exits as soon as any of the processes does.
-	script += "trap 'exit 1' USR1\n"
-	for i, process := range processes {
-		script += fmt.Sprintf("{ (%s\n); echo \"[consbench: process %d exited with status $?]\"; kill -s USR1 $$; } &\n", process, i+1)
+	exit := n.process.Exit()
+	how := fmt.Sprint("exited with status ", exit.ExitStatus())
+	if exit.Signaled() {
+		how = fmt.Sprintf("ended (%v)", exit)
 	}
-	return script + "wait"
+	fmt.Fprintf(io.MultiWriter(&n.process.stderr, n.stderr), "[consbench: process %d %s]\n", exit.Command+1, how)
 }
 
 // serverAdvice returns the likely fix for a server that has exited, or "".
 func (n *node) serverAdvice() string {
-	switch n.process.cmd.ProcessState.ExitCode() {
+	switch n.process.Exit().ExitStatus() {
 	case 0:
 		return "A server must stay in the foreground."
 	case statusNotFound, statusNotExecutable:
@@ -292,6 +307,15 @@ func (c *Cluster) reportServers(o *cluster.Outcome) {
 	o.Setup = append(o.Setup, strings.Join(setup, "; "))
 	if choseTimers := c.opts.Replica.Core.ElectionMin != defaultElectionMin; choseTimers && !s.UsesTimers && !c.opts.Explore {
 		o.Warn(result.WarnTimers, "--election-timeout did not reach the servers, because "+s.Path+" does not use {election_ms}")
+	}
+	for _, d := range []*described.Description{s.Description, c.opts.NewDescription} {
+		if d == nil {
+			continue
+		}
+		if _, removed := d.Environment(); len(removed) > 0 {
+			o.Warn(result.WarnEnvironment, "the servers did not get "+strings.Join(removed, ", ")+
+				" from the environment, because of the key unset in "+d.Path)
+		}
 	}
 	if s.Advertises && !c.Uses(Proxy) { // A search learns from this that its cases can have link faults.
 		o.Extensions = append(o.Extensions, string(Proxy))

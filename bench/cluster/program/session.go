@@ -56,10 +56,10 @@ func (n *node) openSession() {
 	process, pipes := n.process, new(pipes)
 	n.session, n.pipes = s, pipes
 	pipes.running.Go(func() {
-		<-process.exited
-		process.awaitShutdown()
+		<-process.Exited()
+		process.AwaitShutdown()
 		cancel()
-		pipes.close(fmt.Errorf("ended by itself (%v)", process.cmd.ProcessState), n.waker)
+		pipes.close(fmt.Errorf("ended by itself (%v)", process.Exit()), n.waker)
 	})
 	if n.formsCluster() {
 		s.joined.Store(true) // Otherwise the cluster does not start.

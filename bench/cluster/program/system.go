@@ -3,14 +3,12 @@ package program
 import (
 	"errors"
 	"slices"
-	"syscall"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
-	"github.com/consbench/consbench/bench/support/child"
 )
 
 // Replicas implements [cluster.System].
@@ -136,7 +134,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			n.confirmTerm(c.Now())
 			n.hasPauseFault = true
 			n.suspect()
-			n.setPaused(true, child.Pause)
+			n.setPaused(true)
 		case cluster.LinkFailure:
 			c.impaired++
 			c.nodes[f.To-1].suspect()
@@ -164,7 +162,7 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 			n.hasPauseFault = false
 			n.terms.since = c.Now()
 			n.returned(c.Now())
-			n.setPaused(false, child.Resume)
+			n.setPaused(false)
 		case cluster.LinkFailure:
 			c.impaired--
 			c.nodes[f.To-1].suspect()
@@ -181,10 +179,14 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 }
 
 // setPaused pauses or resumes a node that is up. A simulated node needs no signal.
-func (n *node) setPaused(paused bool, signal syscall.Signal) {
+func (n *node) setPaused(paused bool) {
 	n.paused = paused && n.process != nil
-	if n.pipes != nil {
-		_ = child.SignalGroup(n.process.cmd.Process, signal) // The reader reports a process that has exited.
+	switch {
+	case n.pipes == nil:
+	case paused:
+		n.process.Pause()
+	default:
+		n.process.Resume()
 	}
 	n.waker.Wake()
 }

@@ -2,13 +2,14 @@ package program
 
 import (
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/cluster/internal/usage"
 )
 
 // recordUsage keeps the usage of an incarnation that is about to crash or to shut down.
 func (n *node) recordUsage() {
 	if c := n.cluster; n.process != nil && !c.opts.Simulated && !n.terminating() {
-		c.crashed.Add(n.process.cmd.Process.Pid)
+		c.crashed.Add(n.process.Owner)
 	}
 }
 
@@ -20,17 +21,17 @@ func (c *Cluster) nodeUsage() *cluster.NodeUsage {
 		return nil
 	}
 	var meter usage.Meter
-	var running []int
+	var running []*processes.Owner
 	c.do(func() {
 		meter = c.crashed
 		for _, n := range c.nodes {
 			if n.process != nil && !n.terminating() {
-				running = append(running, n.process.cmd.Process.Pid)
+				running = append(running, n.process.Owner)
 			}
 		}
 	})
-	for _, pid := range running { // This is outside the event loop, so that it delays no message.
-		meter.Add(pid)
+	for _, owner := range running { // This is outside the event loop, so that it delays no message.
+		meter.Add(owner)
 	}
 	return meter.Total()
 }

@@ -6,10 +6,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/cluster/internal/usage"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/child"
 )
+
+func startShell(command string) (*process, error) {
+	return startProcess(processes.Spec{Commands: [][]string{inShell("", command)}}, io.Discard, processes.Start)
+}
 
 // TestUsageIncludesChildren runs a shell that holds 8 MB and has used CPU time behind several wrappers.
 func TestUsageIncludesChildren(t *testing.T) {
@@ -25,6 +29,9 @@ func TestUsageIncludesChildren(t *testing.T) {
 		{"itself", `eval "$BURN; $WORK"`, 50 * time.Millisecond, size},
 		{"child", `sh -c "$BURN; $WORK"; true`, 50 * time.Millisecond, size},
 		{"orphan", `(sh -c "$BURN; $WORK" &); read line`, 50 * time.Millisecond, size},
+		{"orphan in another session", `(setsid sh -c "$BURN; $WORK" &); read line`, 50 * time.Millisecond, size},
+		{"orphan that has exited", `pid=$(sh -c "$BURN" & echo $!); while kill -0 $pid; do sleep 0.01; done; echo; read line`,
+			40 * time.Millisecond, 1},
 		{"child that has exited", `sh -c "$BURN"; echo ready; read line`, 40 * time.Millisecond, 1},
 		{"child in another group", `setsid sh -c "$BURN; $WORK"; true`, 50 * time.Millisecond, size},
 	} {
@@ -32,7 +39,7 @@ func TestUsageIncludesChildren(t *testing.T) {
 			if _, err := exec.LookPath("setsid"); err != nil {
 				t.Skip(err)
 			}
-			p, err := startProcess("sh -c 'exec 4<&0; "+c.script+"'", io.Discard, child.Start)
+			p, err := startShell("sh -c 'exec 4<&0; " + c.script + "'")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -41,7 +48,7 @@ func TestUsageIncludesChildren(t *testing.T) {
 			if !p.lines.Scan() {
 				t.Fatal(p.whyClosed())
 			}
-			usage, err := usage.Read(p.cmd.Process.Pid)
+			usage, err := usage.Read(p.Owner)
 			if err != nil || usage.CPU < smr.Time(c.cpu) || usage.PeakRSS < c.rss {
 				t.Errorf("got %+v and %v, want at least %v and %d bytes", usage, err, c.cpu, c.rss)
 			}
@@ -50,7 +57,7 @@ func TestUsageIncludesChildren(t *testing.T) {
 }
 
 func TestUsageSurvivesCrash(t *testing.T) {
-	p, err := startProcess("sh -c 'echo ready; read line'", io.Discard, child.Start)
+	p, err := startShell("sh -c 'echo ready; read line'")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,13 +18,21 @@ type ports struct{ local, remote int }
 // processIDs holds the process ID of node i+1, or 0 while it is down. It is safe for concurrent use.
 type processIDs []atomic.Int64
 
-// owners returns the node of each socket that the nodes have open. If tree is set, it includes their
-// child processes, which takes longer.
+// owners returns the node of each socket that the nodes have open. It looks at the children of each node's reaper,
+// which are its commands. If tree is set, it includes all descendants, which takes longer.
 func (p processIDs) owners(tree bool) map[inode]smr.NodeID {
 	owners := map[inode]smr.NodeID{}
 	for i := range p {
-		if pid := p[i].Load(); pid != 0 {
-			for _, socket := range socketsOf(int(pid), tree) {
+		root := int(p[i].Load())
+		if root == 0 {
+			continue
+		}
+		pids := []int{root}
+		if !tree {
+			pids = children(root)
+		}
+		for _, pid := range pids {
+			for _, socket := range socketsOf(pid, tree) {
 				owners[socket] = smr.NodeID(i + 1)
 			}
 		}
@@ -58,7 +66,7 @@ func (c *Callers) caller(from, to netip.AddrPort) smr.NodeID {
 // ownSockets returns the sockets of this process, and of its children that are not nodes.
 func (c *Callers) ownSockets() []inode {
 	sockets := socketsOf(os.Getpid(), false)
-	for _, pid := range children() {
+	for _, pid := range children(os.Getpid()) {
 		isNode := false
 		for i := range c.pids {
 			isNode = isNode || c.pids[i].Load() == int64(pid)

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/proctree"
 )
 
 // SocketsVisible reports whether this system shows which process owns a socket.
@@ -101,7 +102,7 @@ func hexPort(address string) int {
 func socketsOf(leader int, tree bool) (sockets []inode) {
 	pids := []int{leader}
 	if tree {
-		pids, _ = child.Tree(leader)
+		pids = child.Tree(leader)
 	}
 	for _, pid := range pids {
 		dir := fmt.Sprintf("/proc/%d/fd/", pid)
@@ -116,4 +117,4 @@ func socketsOf(leader int, tree bool) (sockets []inode) {
 	return sockets
 }
 
-func children() []int { return child.Children(os.Getpid()) }
+func children(pid int) []int { return proctree.Children(pid) }

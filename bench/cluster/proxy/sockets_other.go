@@ -16,4 +16,4 @@ func tcpSockets() iter.Seq2[inode, ports] { return func(func(inode, ports) bool)
 
 func socketsOf(int, bool) []inode { return nil }
 
-func children() []int { return nil }
+func children(int) []int { return nil }

@@ -30,7 +30,7 @@ type Servers interface {
 type startedServers interface {
 	cluster.Terminator
 	Disks() *disks.Set
-	DiskWarning() string
+	Report(*cluster.Outcome)
 	Usage() *cluster.NodeUsage
 }
 

@@ -270,18 +270,9 @@ func appendLines(list []string, text string) []string {
 	return list
 }
 
-// confinedServers are [Servers] that do not inherit the whole environment.
-type confinedServers interface {
-	// EnvironmentWarning names the variables that were removed. It is empty if there are none.
-	EnvironmentWarning() string
-}
-
 // conclude verifies the data, removes it and checks the health of the cluster, as far as the run
 // got. It returns what it could verify. All writers must have stopped.
 func (c *Cluster) conclude(o *cluster.Outcome) *proof {
-	if servers, ok := c.opts.Servers.(confinedServers); ok {
-		o.Warn(result.WarnEnvironment, servers.EnvironmentWarning())
-	}
 	p := &proof{Err: errors.New("the preflight failed")}
 	if c.safety.before == nil {
 		return p

@@ -380,8 +380,8 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Warn(result.WarnExternalCluster, (*err).Error())
 	}
 	o.Warn(result.WarnExternalCluster, c.memberWarnings()...)
-	if started, ok := c.opts.Servers.(startedServers); ok && started.DiskWarning() != "" {
-		o.Warn(result.WarnOther, started.DiskWarning())
+	if started, ok := c.opts.Servers.(startedServers); ok {
+		started.Report(o)
 	}
 	c.faultResults(o)
 	c.outcome = o

@@ -33,6 +33,7 @@ type request struct {
 	method string      // only for HTTP
 	header http.Header // only for HTTP
 	dir    string      // only for a command
+	env    []string    // only for a command
 }
 
 // errNotSent is wrapped by the error of a request that cannot have reached the server.
@@ -70,6 +71,7 @@ func (r *request) run(ctx context.Context, o Operands) (*reply, error) {
 	var stdout, stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", r.words[0].fill(o))
 	cmd.Dir, cmd.Stdout, cmd.Stderr = r.dir, &stdout, &stderr
+	cmd.Env = r.env
 	cmd.Cancel = func() error { return child.KillGroup(cmd.Process) }
 	cmd.WaitDelay = time.Second // A child may keep the output open.
 	exited, err := child.Start(cmd)

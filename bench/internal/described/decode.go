@@ -23,7 +23,7 @@ var format = strictyaml.Format{
 // The keys of the file. examples/servers/server.schema.json has them too.
 var (
 	topKeys = []string{
-		"ports", "peer-ports", "lists", "files", "start", "join", "restart",
+		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations",
 	}
 	listKeys    = []string{"each", "of", "separator"}
@@ -125,6 +125,7 @@ func (d *decoder) decode() {
 	if n := top["files"]; n != nil {
 		d.Fields(n, "files", nil, d.addFile)
 	}
+	d.items(top["unset"], "unset", d.addUnset)
 	var operations map[string]*yaml.Node
 	if n := top["operations"]; n != nil {
 		operations = d.fields(n, "operations", operationKeys)
@@ -194,6 +195,17 @@ func (d *decoder) addFile(name string, n *yaml.Node, path string) {
 		d.At(n, path, "the file is written to {dir}, so give only a name, such as server.conf")
 	}
 	d.server.Files[name] = d.fixed(n, path, verbatim)
+}
+
+var variablePattern = regexp.MustCompile(`^[\w*]+$`)
+
+func (d *decoder) addUnset(n *yaml.Node, path string) {
+	pattern := d.scalar(n, path)
+	if pattern != "" && !variablePattern.MatchString(pattern) {
+		d.At(n, path, "%q is not the name of a variable, or a pattern such as ETCD_*_DIR; put several in a list",
+			strictyaml.Clip(pattern))
+	}
+	d.unset = append(d.unset, pattern)
 }
 
 // decodeCommands chooses the commands of the node. ofAdded is the value of operations.start, or nil.
@@ -307,6 +319,7 @@ func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, section 
 	case r.protocol == byCommand:
 		add(n, path, d.scalar(n, path), inShell)
 		r.dir = d.Dir()
+		r.env, _ = d.Environment()
 		return
 	case r.protocol == byRedis && n.Kind == yaml.SequenceNode:
 		d.items(n, path, func(n *yaml.Node, path string) { add(n, path, d.scalar(n, path), verbatim) })

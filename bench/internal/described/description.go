@@ -15,12 +15,14 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/strictyaml"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -41,6 +43,7 @@ type Description struct {
 	JoinsInTurn   bool // a node may start only when the previous one listens
 
 	operations map[string]bool // the keys in the section of that name, and learner if the list of members has it
+	unset      []string        // patterns for the names of variables
 	text       []byte
 }
 
@@ -89,6 +92,11 @@ func (d *Description) CheckUpgrade(next *Description) error {
 
 // Dir returns the directory in which the commands of the description run.
 func (d *Description) Dir() string { return filepath.Dir(d.Path) }
+
+// Environment returns the environment of the description's commands, and the names of the variables that it removes.
+func (d *Description) Environment() (env, removed []string) {
+	return child.Environment(os.Environ(), d.unset)
+}
 
 // Layout is what consbench has chosen for one cluster.
 type Layout struct {

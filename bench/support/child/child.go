@@ -14,13 +14,16 @@ import (
 // Start starts cmd in its own process group, so that signals from the terminal reach only this process.
 // On Linux, the kernel kills the child when this process ends. The caller must not call cmd.Wait: the
 // returned channel is closed when that has returned, and cmd.ProcessState then has the outcome.
-func Start(cmd *exec.Cmd) (<-chan struct{}, error) { return StartFrom(cmd, nil) }
-
-// StartFrom is like [Start], but first calls prepare, unless it is nil, on the thread that starts the child. prepare
-// may give that thread attributes for the child to inherit, because no other goroutine will run on it.
-func StartFrom(cmd *exec.Cmd, prepare func() error) (<-chan struct{}, error) {
+func Start(cmd *exec.Cmd) (<-chan struct{}, error) {
 	cmd.SysProcAttr = OwnGroup()
 	killWithParent(cmd.SysProcAttr)
+	return StartFrom(cmd, nil)
+}
+
+// StartFrom is like [Start], but leaves cmd.SysProcAttr to the caller. It first calls prepare, unless that is nil, on the
+// thread that starts the child. prepare may give that thread attributes for the child to inherit, because no other
+// goroutine will run on it.
+func StartFrom(cmd *exec.Cmd, prepare func() error) (<-chan struct{}, error) {
 	started, exited := make(chan error), make(chan struct{})
 	go func() {
 		// Linux sends the parent-death signal when the thread that started a process ends, even if
@@ -51,9 +54,6 @@ func Output(cmd *exec.Cmd) ([]byte, error) {
 
 // KillGroup kills the process group that p leads.
 func KillGroup(p *os.Process) error { return SignalGroup(p, syscall.SIGKILL) }
-
-// TerminateGroup asks the process group that p leads to shut down.
-func TerminateGroup(p *os.Process) error { return SignalGroup(p, syscall.SIGTERM) }
 
 // AwaitGroup returns when the rest of the group has ended, after its leader p. A wrapper script that gets SIGTERM
 // exits before its server does.

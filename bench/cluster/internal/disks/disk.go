@@ -3,11 +3,11 @@ package disks
 import (
 	"cmp"
 	"fmt"
-	"os/exec"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/netsim/park"
@@ -53,7 +53,7 @@ type call struct {
 	proceed func()
 }
 
-func (d *disk) start(cmd *exec.Cmd) (exited <-chan struct{}, err error) {
+func (d *disk) start(spec processes.Spec) (*processes.Owner, error) {
 	d.comparing.Wait()
 	d.releasing.Lock()
 	defer d.releasing.Unlock()
@@ -63,7 +63,7 @@ func (d *disk) start(cmd *exec.Cmd) (exited <-chan struct{}, err error) {
 	if d.isStalled() {
 		d.takeCopy(nil, false)
 	}
-	g, exited, err := startGroup(cmd, d)
+	g, err := startGroup(spec, d)
 	if err != nil {
 		d.dropTracker()
 		return nil, err
@@ -74,7 +74,7 @@ func (d *disk) start(cmd *exec.Cmd) (exited <-chan struct{}, err error) {
 	d.releaser = park.New(d.set.clock, park.Options{Precise: true, Yields: -1}) // Go's timers can be 1 ms late.
 	go g.serve()
 	go d.releaseAll(g, d.releaser)
-	return exited, nil
+	return g.owner, nil
 }
 
 // suspend lets a sync of g proceed after its delay, and not during a stall.
@@ -231,12 +231,9 @@ func (d *disk) killed() {
 		return
 	}
 	releaser.Wake()
-	err := g.close()
+	g.close()
 	if loss != nil {
-		if err == nil {
-			err = d.restore(loss, creating)
-		}
-		loss.uncopied = err
+		loss.uncopied = d.restore(loss, creating)
 		d.set.recordLoss(loss)
 	}
 	d.dropCopy()

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -17,9 +16,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
@@ -69,10 +68,6 @@ func perform(step string, log *os.File) {
 	case "synchronous devices":
 		_, _ = unix.Open("/dev/null", unix.O_WRONLY|unix.O_DSYNC, 0)
 		_, _ = unix.Open("/dev/stdout", unix.O_WRONLY|unix.O_SYNC, 0)
-	case "process group":
-		touch := exec.Command("touch", "other")
-		touch.SysProcAttr = child.OwnGroup()
-		_ = touch.Run()
 	case "rename":
 		_ = os.Rename("log", "renamed")
 	default:
@@ -83,12 +78,11 @@ func perform(step string, log *os.File) {
 // testNode is a node of a Set with one disk.
 type testNode struct {
 	*Set
-	t      *testing.T
-	dir    string
-	cmd    *exec.Cmd
-	exited <-chan struct{}
-	input  io.Writer
-	done   *bufio.Scanner
+	t     *testing.T
+	dir   string
+	owner *processes.Owner
+	input io.Writer
+	done  *bufio.Scanner
 }
 
 var stall = cluster.Fault{Kind: cluster.DiskFailure, Node: 1, Disk: wal.Fault{Kind: wal.Stall}}
@@ -112,18 +106,22 @@ func (n *testNode) must(err error) {
 	}
 }
 
-// start starts the node in a directory, as the child of a shell.
+// start starts the node in a directory, as the child of a shell and in a session of its own.
 func (n *testNode) start(dir string) {
 	program, err := os.Executable()
 	n.must(err)
-	n.cmd = exec.Command("/bin/sh", "-c", `"$0"; :`, program)
-	n.cmd.Dir, n.cmd.Env = dir, append(os.Environ(), nodeEnv+"=1")
-	n.input, err = n.cmd.StdinPipe()
+	stdin, input, err := os.Pipe()
 	n.must(err)
-	output, err := n.cmd.StdoutPipe()
+	defer stdin.Close()
+	output, stdout, err := os.Pipe()
 	n.must(err)
-	n.done = bufio.NewScanner(output)
-	n.exited, err = n.Start(1, n.cmd)
+	defer stdout.Close()
+	n.t.Cleanup(func() { n.must(errors.Join(input.Close(), output.Close())) })
+	n.input, n.done = input, bufio.NewScanner(output)
+	n.owner, err = n.Start(1, processes.Spec{
+		Commands: [][]string{{"/bin/sh", "-c", `setsid "$0"; :`, program}},
+		Dir:      dir, Env: append(os.Environ(), nodeEnv+"=1"), Stdin: stdin, Stdout: stdout,
+	})
 	n.must(err)
 }
 
@@ -155,13 +153,12 @@ func (n *testNode) beginSync(step string) {
 }
 
 func (n *testNode) kill(powerLoss bool) {
-	if n.cmd != nil {
+	if n.owner != nil {
 		n.Crashing(cluster.Fault{Kind: cluster.ReplicaCrash, Node: 1, PowerLoss: powerLoss}, 0)
-		_ = child.KillGroup(n.cmd.Process)
-		<-n.exited
+		n.owner.Kill()
 		n.Killed(1)
 		n.Wait()
-		n.cmd = nil
+		n.owner = nil
 	}
 }
 
@@ -229,7 +226,7 @@ func TestIntegrationPowerLossKeepsWhatWasSynced(t *testing.T) {
 }
 
 func TestIntegrationUnseenDurabilityIsRefused(t *testing.T) {
-	for _, step := range []string{"O_SYNC", "O_DSYNC", "RWF_DSYNC", "process group"} {
+	for _, step := range []string{"O_SYNC", "O_DSYNC", "RWF_DSYNC"} {
 		n := newTestNode(t, nil)
 		n.start(n.dir)
 		n.do("a")

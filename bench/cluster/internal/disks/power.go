@@ -41,7 +41,7 @@ func (d *disk) takeCopy(g *group, paused bool) {
 	d.dropCopy()
 	if g != nil {
 		if !paused {
-			defer g.resume()
+			defer g.owner.Resume()
 		}
 		if d.uncopied = g.stop(); d.uncopied != nil {
 			return

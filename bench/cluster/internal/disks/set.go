@@ -2,15 +2,14 @@ package disks
 
 import (
 	"fmt"
-	"os/exec"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/bench/workload"
@@ -71,15 +70,15 @@ func LatencyWarning(control cluster.DiskControl) string {
 	return "--sync-latency had no effect on the servers, because " + available().Error()
 }
 
-// Start starts the process of a node, like [child.Start]. The caller must call [Set.Killed] after it has killed it.
-func (s *Set) Start(id smr.NodeID, cmd *exec.Cmd) (exited <-chan struct{}, err error) {
+// Start starts a node, like [processes.Start]. The caller must call [Set.Killed] after it has killed it.
+func (s *Set) Start(id smr.NodeID, spec processes.Spec) (*processes.Owner, error) {
 	if s == nil {
-		return child.Start(cmd)
+		return processes.Start(spec)
 	}
-	return s.disks[id-1].start(cmd)
+	return s.disks[id-1].start(spec)
 }
 
-// Killed waits for the end of a node's process group, and discards its unsynced writes if it has lost power.
+// Killed discards the unsynced writes of a node that has been killed, if it has lost power.
 func (s *Set) Killed(id smr.NodeID) {
 	if s != nil {
 		s.disks[id-1].killed()

@@ -69,11 +69,6 @@ func (g *group) handle(listener uintptr, n *notification) {
 		}
 	}
 	const unseen = ", which can make data durable without a sync call"
-	if g.disk.set.control.Hold > 0 {
-		if group, err := unix.Getpgid(int(n.thread)); err == nil && group != g.leader {
-			report("has a process outside its process group, which a power loss would not end")
-		}
-	}
 	r := lists.Find(g.rules, func(r rule) bool { return r.number == n.data.number })
 	switch {
 	case r == nil || n.data.arch != nativeArch():

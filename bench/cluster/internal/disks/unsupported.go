@@ -4,24 +4,24 @@ package disks
 
 import (
 	"errors"
-	"os/exec"
 	"sync"
 	"time"
+
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 )
 
 var errPlatform = errors.New("that needs Linux on amd64 or arm64")
 
 // group is never created on this system, because [New] calls available first.
-type group struct{}
+type group struct{ owner *processes.Owner }
 
 func available() error { return errPlatform }
 
-func startGroup(*exec.Cmd, *disk) (*group, <-chan struct{}, error) { return nil, nil, errPlatform }
+func startGroup(processes.Spec, *disk) (*group, error) { return nil, errPlatform }
 
-func (*group) serve()       {}
-func (*group) stop() error  { return errPlatform }
-func (*group) resume()      {}
-func (*group) close() error { return errPlatform }
+func (*group) serve()      {}
+func (*group) stop() error { return errPlatform }
+func (*group) close()      {}
 
 // tracker is never created either.
 type tracker struct{ used inexactSyncs }

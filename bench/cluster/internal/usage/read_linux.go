@@ -2,6 +2,7 @@ package usage
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -10,27 +11,24 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/child"
 )
 
-// Read returns the usage of the process group that leader leads, and of all its descendants.
-func Read(leader int) (cluster.NodeUsage, error) {
-	var sum cluster.NodeUsage
-	pids, err := child.Tree(leader)
+// Read returns the usage of all processes of a running node. That of its reaper does not count.
+func Read(node *processes.Owner) (sum cluster.NodeUsage, err error) {
+	members := node.Members()
+	sum.CPU, err = childrenTime(node.PID()) // These are the orphans that have exited.
 	if err != nil {
 		return sum, err
 	}
-	for _, pid := range pids {
-		cpu, err := cpuTime(pid)
-		if err != nil && pid == leader {
-			return sum, err
-		}
-		sum.CPU += cpu // Any other process may just have exited, and then counts for its parent.
+	for _, pid := range members {
+		cpu, _ := cpuTime(pid) // It may just have exited, and then counts for its parent.
+		sum.CPU += cpu
 		sum.PeakRSS += peakRSS(pid)
 	}
-	if sum.PeakRSS == 0 {
-		return sum, fmt.Errorf("/proc/%d/status has no peak resident set size", leader)
+	if sum.CPU == 0 || sum.PeakRSS == 0 {
+		return sum, errors.New("the system reports no usage for the processes of the node")
 	}
 	return sum, nil
 }
@@ -48,6 +46,12 @@ func cpuTime(pid int) (smr.Time, error) {
 	if err := unix.ClockGettime(clock, &own); err != nil {
 		return 0, os.NewSyscallError("clock_gettime", err)
 	}
+	ofChildren, err := childrenTime(pid)
+	return smr.Time(own.Nano()) + ofChildren, err
+}
+
+// childrenTime returns the user and system time of the children that a process has waited for.
+func childrenTime(pid int) (smr.Time, error) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return 0, err
@@ -61,7 +65,7 @@ func cpuTime(pid int) (smr.Time, error) {
 	if _, err := fmt.Sscan(strings.Join(fields, " "), &user, &system); err != nil {
 		return 0, fmt.Errorf("/proc/%d/stat: %w", pid, err)
 	}
-	return smr.Time(own.Nano()) + smr.Time(user+system)*clockTick, nil
+	return smr.Time(user+system) * clockTick, nil
 }
 
 // peakRSS returns the peak resident set size of a process in bytes, or 0 if it has exited.

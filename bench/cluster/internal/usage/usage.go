@@ -1,7 +1,10 @@
 // Package usage measures the CPU time and the memory of the processes that a run has started as its nodes.
 package usage
 
-import "github.com/consbench/consbench/bench/cluster"
+import (
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
+)
 
 // Meter adds up the resources that the processes of the nodes have used.
 type Meter struct {
@@ -9,9 +12,9 @@ type Meter struct {
 	incomplete bool // the operating system did not report the usage of some node
 }
 
-// Add adds the usage of the running incarnation of a node, whose first process has the given ID.
-func (m *Meter) Add(pid int) {
-	usage, err := Read(pid)
+// Add adds the usage of the running incarnation of a node.
+func (m *Meter) Add(node *processes.Owner) {
+	usage, err := Read(node)
 	if err != nil {
 		m.incomplete = true
 	}

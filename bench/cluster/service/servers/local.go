@@ -7,12 +7,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/internal/disks"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/cluster/internal/usage"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/child"
@@ -22,7 +25,7 @@ import (
 // Local is a set of servers that a run started on this machine's loopback interface.
 type Local struct {
 	dir     string
-	guard   *guard // kills all servers and removes dir
+	guard   *guard // removes dir, and kills the servers that have no reaper
 	all     []*server
 	network *Network // nil if the servers connect directly
 	ports   cluster.Reservation
@@ -30,17 +33,14 @@ type Local struct {
 	disks   *disks.Set
 	killed  usage.Meter // the usage of the processes that have been killed
 
-	diskWarning string
+	diskWarning, shutdownWarning string
 }
 
 // server is one server across its restarts.
 type server struct {
 	smr.Server
-	log  *nodelog.Log
-	cmd  *exec.Cmd       // nil while it is down
-	gone <-chan struct{} // closed when cmd has ended
-
-	terminated <-chan struct{} // nil unless it has been asked to shut down; closed when all its processes have ended
+	log   *nodelog.Log
+	owner *processes.Owner // nil while it is down
 }
 
 // Options configure the servers that [Start] starts.
@@ -74,7 +74,7 @@ func Start(command func(smr.ServerConfig) smr.Server, o Options) (*Local, error)
 	return l, nil
 }
 
-// endAll returns a shell command that kills the process groups of all servers and removes their directory. A
+// endAll returns a shell command that kills the process groups in the pid files, and removes their directory. A
 // server that is being killed may still create a file, so a failed removal is repeated.
 func endAll(dir string) string {
 	const script = `for pid in $(cat %[1]s/pid.* 2>/dev/null); do
@@ -143,15 +143,21 @@ func (l *Local) Network() *Network { return l.network }
 // Disks returns the disks of the servers, or nil if the run does not control them.
 func (l *Local) Disks() *disks.Set { return l.disks }
 
-// DiskWarning returns why the servers lack the sync latency of the run, or "".
-func (l *Local) DiskWarning() string { return l.diskWarning }
+// Report adds the warnings about the servers to o.
+func (l *Local) Report(o *cluster.Outcome) {
+	o.Warn(result.WarnOther, l.diskWarning, l.shutdownWarning)
+	if _, removed := child.Environment(os.Environ(), l.all[0].Unset); len(removed) > 0 {
+		o.Warn(result.WarnEnvironment, "the started servers did not get "+strings.Join(removed, ", ")+
+			" from the environment, because consbench chooses their configuration and their files")
+	}
+}
 
 // Usage returns what all processes of the servers have used so far, or nil if that is unknown.
 func (l *Local) Usage() *cluster.NodeUsage {
 	meter := l.killed
 	for _, s := range l.all {
-		if s.cmd != nil && s.terminated == nil {
-			meter.Add(s.cmd.Process.Pid)
+		if s.runs() {
+			meter.Add(s.owner)
 		}
 	}
 	return meter.Total()
@@ -160,35 +166,38 @@ func (l *Local) Usage() *cluster.NodeUsage {
 // Setup returns the description of the servers for reports.
 func (l *Local) Setup() string { return l.all[0].Setup }
 
-// launch starts a server in its own process group. All signals go to that group, because the program may be a
-// script that runs the server as its child.
-func (l *Local) launch(id smr.NodeID) error {
+// runs reports whether the server is up, and has not been asked to shut down.
+func (s *server) runs() bool { return s.owner != nil && !s.owner.Terminated() }
+
+// launch starts a server.
+func (l *Local) launch(id smr.NodeID) (err error) {
 	s := l.all[id-1]
 	s.log.Restarted()
-	cmd := exec.Command(s.Program, s.Args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = l.dir, s.log, s.log
-	cmd.Env, _ = environment(&s.Server, cmd.Environ())
-	cmd.WaitDelay = time.Second // A child of the server may keep its output open.
-	gone, err := l.disks.Start(id, cmd)
+	env, _ := child.Environment(append(os.Environ(), "PWD="+l.dir), s.Unset)
+	s.owner, err = l.disks.Start(id, processes.Spec{
+		Commands: [][]string{append([]string{s.Program}, s.Args...)},
+		Dir:      l.dir, Env: append(env, s.Env...), Stdout: s.log, Stderr: s.log,
+	})
 	if err != nil {
 		return fmt.Errorf("%v: %w", id, err)
 	}
-	s.cmd, s.gone = cmd, gone
 	if l.network != nil {
-		l.network.callers.SetProcess(id, cmd.Process.Pid)
+		l.network.callers.SetProcess(id, s.owner.PID())
 	}
-	return os.WriteFile(l.pidFile(id), fmt.Appendln(nil, cmd.Process.Pid), 0o600)
+	if processes.HasReaper { // The guard must not kill a reaper, which ends the server itself.
+		return nil
+	}
+	return os.WriteFile(l.pidFile(id), fmt.Appendln(nil, s.owner.PID()), 0o600)
 }
 
 func (l *Local) pidFile(id smr.NodeID) string { return filepath.Join(l.dir, fmt.Sprint("pid.", id)) }
 
 // kill kills a server and waits until it has exited.
 func (l *Local) kill(id smr.NodeID) {
-	if s := l.all[id-1]; s.cmd != nil {
-		_ = child.KillGroup(s.cmd.Process) // an error means that it has already exited
-		<-s.gone
+	if s := l.all[id-1]; s.owner != nil {
+		s.owner.Kill()
 		l.disks.Killed(id)
-		s.cmd, s.terminated = nil, nil
+		s.owner = nil
 		_ = os.Remove(l.pidFile(id)) // the PID may be reused
 		if l.network != nil {
 			l.network.callers.SetProcess(id, 0)
@@ -200,8 +209,9 @@ func (l *Local) kill(id smr.NodeID) {
 // Err implements [service.Servers].
 func (l *Local) Err() error {
 	for i, s := range l.all {
-		if s.cmd != nil && s.terminated == nil && async.IsClosed(s.gone) {
-			failure := fmt.Errorf("%s of n%d exited unexpectedly (%v); its last output was:\n%s", s.Program, i+1, s.cmd.ProcessState, s.log.LastLines(5))
+		if s.runs() && async.IsClosed(s.owner.Exited()) {
+			s.owner.Kill() // That completes its log.
+			failure := fmt.Errorf("%s of n%d exited unexpectedly (%v); its last output was:\n%s", s.Program, i+1, s.owner.Exit(), s.log.LastLines(5))
 			return l.disks.Blame(smr.NodeID(i+1), failure)
 		}
 	}
@@ -227,10 +237,13 @@ func (l *Local) Supports(kind cluster.FaultKind) bool {
 // Strike implements [service.Servers].
 func (l *Local) Strike(kind cluster.FaultKind, id smr.NodeID, _ string) error {
 	if kind == cluster.ReplicaPause {
-		return child.SignalGroup(l.all[id-1].cmd.Process, child.Pause)
+		l.all[id-1].owner.Pause()
+		return nil
 	}
-	if s := l.all[id-1]; s.cmd != nil && s.terminated == nil {
-		l.killed.Add(s.cmd.Process.Pid)
+	if s := l.all[id-1]; s.runs() {
+		l.killed.Add(s.owner)
+	} else if s.owner != nil {
+		l.shutdownWarning = cmp.Or(l.shutdownWarning, s.owner.ShutdownWarning(id))
 	}
 	l.kill(id)
 	return nil
@@ -238,31 +251,23 @@ func (l *Local) Strike(kind cluster.FaultKind, id smr.NodeID, _ string) error {
 
 // Terminate implements [cluster.Terminator]. It takes the usage first, because that ends with the process.
 func (l *Local) Terminate(id smr.NodeID) {
-	s := l.all[id-1]
-	if s.cmd == nil {
-		return
+	if s := l.all[id-1]; s.runs() {
+		l.killed.Add(s.owner)
+		s.owner.Terminate()
 	}
-	process, gone, terminated := s.cmd.Process, s.gone, make(chan struct{})
-	l.killed.Add(process.Pid)
-	s.terminated = terminated
-	_ = child.TerminateGroup(process) // an error means that it has just exited
-	go func() {
-		defer close(terminated)
-		<-gone
-		child.AwaitGroup(process)
-	}()
 }
 
 // Terminating implements [cluster.Terminator].
 func (l *Local) Terminating(id smr.NodeID) bool {
-	terminated := l.all[id-1].terminated
-	return terminated != nil && !async.IsClosed(terminated)
+	owner := l.all[id-1].owner
+	return owner != nil && owner.ShuttingDown()
 }
 
 // Restore implements [service.Servers].
 func (l *Local) Restore(kind cluster.FaultKind, id smr.NodeID) error {
 	if kind == cluster.ReplicaPause {
-		return child.SignalGroup(l.all[id-1].cmd.Process, child.Resume)
+		l.all[id-1].owner.Resume()
+		return nil
 	}
 	return l.launch(id)
 }

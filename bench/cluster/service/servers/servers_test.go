@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/child"
 )
@@ -44,8 +45,16 @@ func TestMain(m *testing.M) {
 	if err != nil {
 		panic(err)
 	}
-	fmt.Println(l.dir, l.all[0].cmd.Process.Pid, l.all[1].cmd.Process.Pid)
+	fmt.Println(l.dir, serverPID(l, 0), serverPID(l, 1))
 	select {}
+}
+
+// serverPID returns the process of the server with the given index.
+func serverPID(l *Local, i int) int {
+	if processes.HasReaper {
+		return l.all[i].owner.Members()[0]
+	}
+	return l.all[i].owner.PID()
 }
 
 // hooks keep a file in dir while a server is down.
@@ -106,7 +115,7 @@ func TestIntegrationLocal(t *testing.T) {
 	if port := l.Endpoints()[0]; len(port) != len("127.0.0.1:10000") || port > "127.0.0.1:32767" {
 		t.Errorf("%s may be taken while the server is down", port)
 	}
-	first := l.all[0].cmd.Process.Pid
+	first := serverPID(l, 0)
 	for _, kind := range []cluster.FaultKind{cluster.ReplicaPause, cluster.ReplicaCrash} {
 		if err := l.Strike(kind, 1, ""); err != nil {
 			t.Error(err)
@@ -118,11 +127,11 @@ func TestIntegrationLocal(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	second := l.all[0].cmd.Process
-	if second.Pid == first || syscall.Kill(first, 0) == nil {
+	second := serverPID(l, 0)
+	if second == first || syscall.Kill(first, 0) == nil {
 		t.Errorf("process %d was not replaced", first)
 	}
-	if err := second.Kill(); err != nil {
+	if err := syscall.Kill(second, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "an end is noticed", func() bool { return l.Err() != nil })
