@@ -12,7 +12,7 @@ import (
 type Guarantees struct {
 	Durability Durability
 	// Failures is the number of the initial voters that can fail, whichever they are, while the others can
-	// still elect a leader and commit. It is [Unknown] without a configuration.
+	// still elect a leader and commit. It is [Unknown] unless the configuration determines the voters and their quorums.
 	Failures int
 	// Regions is like Failures for whole regions. It is [Unknown] without a topology.
 	Regions int
@@ -47,14 +47,21 @@ func GuaranteesOf(c *config.Config) Guarantees {
 	if c.Nodes <= 0 || c.Nodes > smr.MaxNodes {
 		return Guarantees{Failures: Unknown, Regions: Unknown}
 	}
-	q1, q2 := c.Quorums()
-	failures := c.Nodes - max(q1, q2)
-	return Guarantees{
-		Durability: durabilityOf(c),
-		Failures:   failures,
-		Regions:    regionsTolerated(c, failures),
-		Reads:      consistencyOf(c),
+	g := Guarantees{Durability: durabilityOf(c), Failures: Unknown, Regions: Unknown, Reads: consistencyOf(c)}
+	if knowsQuorums(c) {
+		q1, q2 := c.Quorums()
+		g.Failures = c.Nodes - max(q1, q2)
+		g.Regions = regionsTolerated(c, g.Failures)
 	}
+	return g
+}
+
+// knowsQuorums reports whether all nodes of c are known to be the voters of one cluster with the quorums of c.
+func knowsQuorums(c *config.Config) bool {
+	const mostNATSReplicas = 5 // of a stream
+	isExistingCluster := c.Elsewhere() && c.Start == ""
+	hasNonVoters := c.Start == "nats" && c.Nodes > mostNATSReplicas
+	return !c.RunsProgram() && !isExistingCluster && !hasNonVoters
 }
 
 func durabilityOf(c *config.Config) Durability {
