@@ -43,9 +43,14 @@ func TestIntegrationDescribedEtcd(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	foreignLog := filepath.Join(t.TempDir(), "wal")
+	t.Setenv("ETCD_WAL_DIR", foreignLog)
 	r := runServers(t, "servers/etcd.yaml", "--delay=5ms", "--rate=50/s", "-d=6s", "--warmup=0s", "--size=1KiB",
 		"--election-timeout=500ms-1s", "--heartbeat=50ms", "--fault=crash leader at 500ms until healed")
 	wantFailover(t, r)
+	if _, err := os.Stat(foreignLog); err == nil || !r.Warned(result.WarnEnvironment) {
+		t.Errorf("the run must remove ETCD_WAL_DIR and say so; its warnings are %q", r.Warnings)
+	}
 	skipsCAS := func(o result.Omission) bool { return o.Check == result.CheckCompareAndSet }
 	if r.Lag == nil || r.Warned(result.WarnUnreplicated) || slices.ContainsFunc(r.Verdict.Omissions, skipsCAS) {
 		t.Errorf("the run has the lag %v, the warnings %q and the omissions %v", r.Lag, r.Warnings, r.Verdict.Omissions)

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"errors"
+
 	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/replica"
@@ -128,6 +130,9 @@ type FaultEffects struct {
 	Ineffective []Ineffective
 	Unhealed    []string // describes the faults from which a replica did not return
 }
+
+// ErrSurvivor is wrapped by the error of a run in which a server that it had started answered during a crash or a pause.
+var ErrSurvivor = errors.New("the fault did not reach the server, and the run has no verdict")
 
 // Ineffective is a fault that was injected without an error but had no effect on a replica.
 type Ineffective struct {

@@ -26,9 +26,23 @@ type ReplicaStatus struct {
 
 	// Reported is when the replica was asked for View. It is 0 if View is at most a few milliseconds old.
 	Reported smr.Time
+	Contact  Contact // of a replica that is neither down nor paused
+
+	// Renumbered is set once positions in the log have fallen, so that View.Applied no longer shows who is behind.
+	Renumbered bool
 
 	Standstill measure.Standstill // the longest stall of its process, if it has its own
 }
+
+// Contact says whether a replica that must be asked for its status still answers.
+type Contact uint8
+
+// The states of contact. Except with Reporting, the View is old or empty, and Live may be false for that reason alone.
+const (
+	Reporting  Contact = iota
+	MissedOnce         // its previous status still counts
+	Silent             // its previous status is too old
+)
 
 // Leader returns the live leader with the highest term, or None. For a leaderless protocol it
 // returns the replica that most recently had its own value chosen, or else the live replica with

@@ -238,7 +238,7 @@ func (r *rejoin) poll(o *Operator, s *state) (smr.Time, error) {
 		return 0, fmt.Errorf("%v cannot read its log", r.id)
 	}
 	stoppedReporting := op.Restart.Upgraded && s.ready && s.answers(r.id) && s.mostApplied() == 0
-	op.LagUnknown = r.lagUnknown || stoppedReporting
+	op.LagUnknown = r.lagUnknown || stoppedReporting || s.replicas[r.id-1].Renumbered
 	if op.LagUnknown {
 		op.CatchUp = nil
 	} else if op.CatchUp == nil || !op.CatchUp.Complete {

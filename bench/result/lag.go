@@ -25,9 +25,11 @@ type LagFigures struct {
 	End    *int64 `json:"end_ns"` // the same in the last sample
 	AtRisk int64  `json:"at_risk_ns"`
 
-	// These mark a lower bound, because the replica was already behind when the measured period began.
-	MaxAtLeast bool `json:"max_at_least,omitempty"`
-	EndAtLeast bool `json:"end_at_least,omitempty"`
+	// These mark a lower bound, because a replica was already behind when the measured period began, or because a
+	// voter was not observed for some time; see [WarnLagUnknown].
+	MaxAtLeast    bool `json:"max_at_least,omitempty"`
+	EndAtLeast    bool `json:"end_at_least,omitempty"`
+	AtRiskAtLeast bool `json:"at_risk_at_least,omitempty"`
 }
 
 // ReplicaLag holds the figures of one replica while it was a member.
@@ -42,7 +44,7 @@ type ReplicaLag struct {
 	// Slipped is its highest lag as a voter in service that was neither current nor recovering, while others made progress.
 	Slipped int64 `json:"slipped_ns,omitempty"`
 
-	Series []*int64 `json:"series_ns"`        // its highest lag in each interval; null if it was not a running member
+	Series []*int64 `json:"series_ns"`        // its highest lag in each interval; null unless it was an observed running member
 	Growth *Growth  `json:"growth,omitempty"` // nil unless it is a voter that keeps falling behind
 }
 

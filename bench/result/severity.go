@@ -50,6 +50,8 @@ var severities = map[WarningCode]Severity{
 	WarnNodeErrors:      SeverityQualifies,
 	WarnUnreplicated:    SeverityQualifies,
 	WarnGuessedLeader:   SeverityQualifies,
+	WarnSameVersion:     SeverityQualifies,
+	WarnLagUnknown:      SeverityQualifies,
 	WarnTermFell:        SeverityQualifies,
 	WarnReadsRefused:    SeverityQualifies,
 	WarnPacing:          SeverityQualifies,

@@ -52,6 +52,8 @@ const (
 	WarnNodeErrors      WarningCode = "node_errors"      // the nodes of --exec answered requests with errors
 	WarnUnreplicated    WarningCode = "unreplicated"     // the nodes acknowledged writes without waiting for each other
 	WarnGuessedLeader   WarningCode = "guessed_leader"   // a fault chose its target by a leader that was only guessed
+	WarnSameVersion     WarningCode = "same_version"     // an upgrade restarted nodes with their old commands and files
+	WarnLagUnknown      WarningCode = "lag_unknown"      // the replication lag was not observed for a part of the run
 	WarnTermFell        WarningCode = "term_fell"        // a node of --exec reported a lower term than before
 	WarnReadsRefused    WarningCode = "reads_refused"    // a follower that used to serve reads refused the final ones
 	WarnGroupLoad       WarningCode = "group_load"       // some groups got less load than the settings suggest

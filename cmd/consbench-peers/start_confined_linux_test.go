@@ -15,7 +15,7 @@ import (
 	"github.com/consbench/consbench/cmd"
 )
 
-// A wrapper is a script on the PATH that runs a server as its child, and records the arguments and the process IDs.
+// A wrapper is a script on the PATH that runs a server in a new session, and records the arguments and the process IDs.
 type wrapper struct{ dir string }
 
 func wrap(t *testing.T, program string) wrapper {
@@ -24,7 +24,7 @@ func wrap(t *testing.T, program string) wrapper {
 	server, err := exec.LookPath(program)
 	must(t, err)
 	w := wrapper{t.TempDir()}
-	script := fmt.Sprintf("#!/bin/sh\necho \"$@\" >>'%[1]s/args'\n'%[2]s' \"$@\" &\necho $! >>'%[1]s/pids'\nwait\n", w.dir, server)
+	script := fmt.Sprintf("#!/bin/sh\necho \"$@\" >>'%[1]s/args'\nsetsid '%[2]s' \"$@\" &\necho $! >>'%[1]s/pids'\nwait\n", w.dir, server)
 	must(t, os.WriteFile(filepath.Join(w.dir, program), []byte(script), 0o700))
 	t.Setenv("PATH", w.dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 	return w
@@ -155,5 +155,28 @@ func TestStartIsolatedFollower(t *testing.T) {
 	r := measured(t, arguments("run --start etcd:3 --rate 50/s -d 12s", "--fault=isolate follower at 1s for 6s")...)[0]
 	if outage := time.Duration(r.Unavailable); outage >= time.Second || !strings.HasSuffix(r.Setup[0], "s, pre-vote") {
 		t.Errorf("the cluster was down for %v, with the setup %q", outage, r.Setup)
+	}
+}
+
+// TestStartSurvivor takes the place of a container engine, and starts the server that the program on the PATH asks for.
+func TestStartSurvivor(t *testing.T) {
+	withServers(t)
+	needProgram(t, "etcd")
+	dir := t.TempDir()
+	order := filepath.Join(dir, "order")
+	daemon := exec.Command("sh", "-c", `until [ -s "$0" ]; do sleep 0.02; done; exec etcd $(cat "$0")`, order)
+	ended, err := child.Start(daemon)
+	must(t, err)
+	defer func() {
+		_ = child.KillGroup(daemon.Process) // It may have exited when the run removed its files.
+		<-ended
+	}()
+	script := "#!/bin/sh\necho \"$@\" >'" + order + "'\nexec sleep 600\n"
+	must(t, os.WriteFile(filepath.Join(dir, "etcd"), []byte(script), 0o700))
+	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
+	var out bytes.Buffer
+	args := arguments("run --start etcd:1 --rate 20/s --warmup 0s -d 1m", "--dir="+dir, "--fault=pause node 1 at 0s for 50s")
+	if status := cmd.Main(protocols(), args, &out, &out); status != 1 || !strings.Contains(out.String(), "n1 still answered") {
+		t.Errorf("got the status %d:\n%s", status, &out)
 	}
 }

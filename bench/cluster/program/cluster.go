@@ -119,8 +119,10 @@ type Cluster struct {
 
 	hadFault atomic.Bool
 
-	upgrading      bool   // some node has been upgraded
-	failedShutdown string // describes the first one
+	upgrading      bool     // some node has been upgraded
+	unchanged      []string // the described servers whose upgrade has changed neither a command nor a file
+	renumbered     bool     // see [cluster.ReplicaStatus.Renumbered]
+	failedShutdown string   // describes the first one
 
 	// The load of the router in the measured period.
 	reading, writing, blocked waits
@@ -179,7 +181,7 @@ func (c *Cluster) startNodes() {
 		for i, n := range c.nodes {
 			c.driver.Set(i, n)
 		}
-		c.servers.starting.Go(c.formCluster)
+		c.servers.background.Go(c.formCluster)
 		return
 	}
 	for _, n := range c.nodes {

@@ -26,12 +26,13 @@
 //	progress.go  how far the nodes have applied
 //	watchdog.go  detecting nodes that hang or flood
 //	wire.go      the format of the lines
-//	process.go   starting and ending processes, and the pool of reusable ones
+//	process.go   the streams of processes, and the pool of reusable ones
 //	pipes.go     moving lines to and from a process
 //	transport.go nodes that open their own connections, directly or through package proxy
 //	sockets.go   finding the node that owns a connection
 //	servers.go   starting described servers
 //	session.go   the requests to a described server, and polling its status
+//	survival.go  checking that a crashed or paused server does not answer
 //	restart.go   orderly shutdowns and upgrades
 //	members.go   the membership changes and transfers of described servers
 //	replication.go noticing writes that were not replicated

@@ -18,6 +18,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -32,6 +33,7 @@ func serveHTTP(name, listen, advertised string, traits []string) {
 	peers := strings.Split(advertised, ",")
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: peers[1]})
 	var mu sync.Mutex
+	var polls atomic.Int32
 	values, writes := map[string][]byte{}, 0
 	keepAcrossRestarts(values, &mu, traits)
 	log.Fatal(http.ListenAndServe(listen, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -39,7 +41,14 @@ func serveHTTP(name, listen, advertised string, traits []string) {
 		case r.URL.Path == "/copy":
 			return
 		case r.URL.Path == "/status":
-			fmt.Fprintf(w, `{"leader": "n2", "self": %q, "term": 1, "applied": 5}`, name)
+			applied, isLate := 5, polls.Add(1) > 10
+			if has("mute") && isLate && name == "n3" {
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}
+			if has("recounts") {
+				applied = 1
+			}
+			fmt.Fprintf(w, `{"leader": "n2", "self": %q, "term": 1, "applied": %d}`, name, applied)
 			return
 		case name != "n2" && !has("alone"):
 			forward.ServeHTTP(w, r)
@@ -88,6 +97,11 @@ func keepAcrossRestarts(values map[string][]byte, mu *sync.Mutex, traits []strin
 	}
 	terminated := make(chan os.Signal, 1)
 	signal.Notify(terminated, syscall.SIGTERM)
+	start := "first"
+	if _, err := os.Stat(path); err == nil {
+		start = "again"
+	}
+	os.WriteFile(path+".opened", []byte(start), 0o600)
 	go func() {
 		<-terminated
 		time.Sleep(50 * time.Millisecond) // A wrapper script has exited by then.

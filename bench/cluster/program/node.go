@@ -46,6 +46,9 @@ type node struct {
 	upgraded  bool // it runs the new version, or will from its next start
 	tenure
 
+	furthest   uint64 // the most that any incarnation has applied
+	endSilence func() // see [node.expectSilence]; nil before the first fault
+
 	syncs *synctime.Stream // nil until the first latency is drawn
 
 	line, input, output []byte    // buffers
@@ -77,6 +80,7 @@ type incarnation struct {
 	rejected    bool     // it has rejected a request, and the clients do not know yet
 	applied     uint64   // the count in its last progress message
 	reportedAt  smr.Time // when a described server was asked for that count
+	ledWriteAt  smr.Time // when it first acknowledged a write as the leader, or 0
 	polledTerm  uint64   // that a described server has last reported
 
 	reportsStatus   bool // it has declared [Status]
@@ -89,6 +93,7 @@ type incarnation struct {
 func (n *node) open() {
 	c := n.cluster
 	n.life++
+	n.allowAnswers()
 	n.chooseVersion()
 	n.stepAt.Store(int64(c.Now()))
 	n.stderr.Restarted()

@@ -36,8 +36,11 @@ func TestMain(m *testing.M) {
 	case len(os.Args) > 1 && os.Args[1] == "http":
 		serveHTTP(os.Args[2], os.Args[3], os.Args[4], os.Args[5:])
 	case len(os.Args) > 1 && os.Args[1] == "run":
-		_, err := run(os.Args[2], "duration=1h")
-		fmt.Println(err)
+		r, err := run(os.Args[2], append([]string{"duration=1h"}, os.Args[3:]...)...)
+		if err != nil || !r.Verdict.Correct {
+			fmt.Println(r, err)
+			os.Exit(1)
+		}
 	default:
 		goleak.VerifyTestMain(testdir.Tests{M: m})
 	}

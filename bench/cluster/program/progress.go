@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -34,8 +35,27 @@ func (n *node) setProgress(m *message) error {
 	case n.initialized && !n.reportsProgress:
 		return fmt.Errorf("a progress message, but its init_ok did not list the extension %q", Progress)
 	}
-	n.applied = applied
+	n.setApplied(applied)
 	return nil
+}
+
+// setApplied records a position in the log, and notices if it cannot be compared with the earlier ones. A position may
+// be lower after a restart, but only while the node applies its log again, which a leader does before it serves writes.
+func (n *node) setApplied(applied uint64) {
+	hasReplayed := n.ledWriteAt != 0 && n.ledWriteAt < n.reportedAt
+	if applied < n.applied || hasReplayed && applied < n.furthest {
+		n.cluster.renumbered = true
+	}
+	n.applied = applied
+	n.furthest = max(n.furthest, applied)
+}
+
+// contact says whether a described server that runs still tells its status. A program reports without being asked.
+func (n *node) contact() cluster.Contact {
+	if n.session != nil && !n.paused && n.cluster.Now() > n.session.freshUntil {
+		return cluster.Silent
+	}
+	return cluster.Reporting
 }
 
 // reportedApplied returns the number of entries that the node has applied, or 0 unless all nodes report theirs.

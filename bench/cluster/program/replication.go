@@ -41,6 +41,9 @@ func shortestTrip(o *Options) smr.Time {
 
 // timeWrite is called for each write that took effect.
 func (c *Cluster) timeWrite(r *request) {
+	if n := r.to; n.ledWriteAt == 0 && n.status.Role == smr.Leader {
+		n.ledWriteAt = r.Return
+	}
 	if !c.opts.Measured.Has(r.Call) {
 		return
 	}

@@ -1,6 +1,9 @@
 package program
 
 import (
+	"fmt"
+	"strings"
+
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -69,7 +72,14 @@ func (c *Cluster) reportRestarts(o *cluster.Outcome) {
 	if c.failedShutdown != "" {
 		o.Warn(result.WarnOther, c.failedShutdown)
 	}
-	if c.upgrading {
+	switch {
+	case len(c.unchanged) > 0:
+		const format = "the upgrade may have changed nothing: %s restarted with the same commands and files as before; " +
+			"put the new version into the key restart of %s or, if it has none, into start and join"
+		o.Warn(result.WarnSameVersion, fmt.Sprintf(format, strings.Join(c.unchanged, ", "), c.opts.UpgradeTo))
+	case c.upgrading && c.opts.UpgradeTo == c.opts.Replica.Protocol.Command:
+		o.Warn(result.WarnSameVersion, "the upgrade may have changed nothing: --upgrade-to is the same command as --exec")
+	case c.upgrading:
 		o.Setup = append(o.Setup, "the restarts upgraded the nodes to "+c.opts.UpgradeTo)
 	}
 }

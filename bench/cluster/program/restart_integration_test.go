@@ -9,6 +9,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -25,8 +26,11 @@ var upgradeSettings = []string{"fault=restart all in turn at 300ms", "duration=6
 
 func TestIntegrationUpgrade(t *testing.T) {
 	old, _ := version(t, "")
-	_, next := version(t, "")
+	_, next := version(t, "newer")
 	r := runServers(t, old, "CORRECT", append(upgradeSettings, "upgrade-to="+next)...)
+	if r.Warned(result.WarnSameVersion) {
+		t.Errorf("the command has changed, but the warnings are %q", r.Warnings)
+	}
 	var order []uint32
 	for _, op := range r.Operations {
 		if op.Restart != nil && op.Restart.Upgraded && !op.Restart.Killed {
@@ -88,5 +92,27 @@ func TestIntegrationProgramIsRestartedAndUpgraded(t *testing.T) {
 	_, err = run(node(traits), append(settings, "upgrade-to="+node(traits+" dies"))...)
 	if err == nil || !strings.Contains(err.Error(), "exit status 7") {
 		t.Errorf("got the error %v, want the exit of the new version", err)
+	}
+}
+
+func TestIntegrationUpgradeKeepsOldRestart(t *testing.T) {
+	next, _ := config.DescriptionOf(describe(t, "", "start:", "start: ./missing\nrestart:"))
+	r := runServers(t, describe(t, ""), "CORRECT", "fault=restart node 3 at 0s", "duration=1s", "upgrade-to="+next)
+	wantText(t, finding.Assess(new(config.Defaults()), r), "same_version", "n3 restarted with the same commands and files")
+}
+
+func TestIntegrationOneOfSeveralProcessesFailsToShutDown(t *testing.T) {
+	servers := describe(t, "", "start: SERVER", "start:\n- SERVER\n- trap 'exit 7' TERM; sleep 600 & wait")
+	r := runServers(t, servers, "CORRECT", "fault=restart node 3 at 0s", "duration=1s")
+	wantText(t, r.Warnings, "n3 exited with status 7 after SIGTERM")
+}
+
+// The leader returns with all its values, but counts its position from the start again, as Redis does.
+func TestIntegrationPositionsBeginAgain(t *testing.T) {
+	servers := describe(t, "file={dir}/values", "start:", "restart: SERVER recounts\nstart:")
+	r := runServers(t, servers, "CORRECT", "fault=restart leader at 200ms", "duration=3s")
+	wantText(t, r.Warnings, "positions can no longer be compared")
+	if op := r.Operations[0]; r.Lag.End != nil || r.Lag.Recoveries != nil || op.Status != result.OperationDone {
+		t.Errorf("got the lag %+v and the operation %+v", r.Lag, op)
 	}
 }

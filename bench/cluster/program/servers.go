@@ -29,11 +29,11 @@ import (
 type servers struct {
 	*described.Description
 
-	starting  sync.WaitGroup
-	lifetime  context.Context // ends with the cluster
-	stop      context.CancelFunc
-	startable atomic.Int32 // the nodes up to this ID may start
-	tried     atomic.Bool  // they have formed a cluster, and each request has worked
+	background sync.WaitGroup  // for the start, and the checks of faults
+	lifetime   context.Context // ends with the cluster
+	stop       context.CancelFunc
+	startable  atomic.Int32 // the nodes up to this ID may start
+	tried      atomic.Bool  // they have formed a cluster, and each request has worked
 
 	onlyLeaderReads bool // the followers refused the reads of the trial; valid once tried is set
 
@@ -167,7 +167,14 @@ func (n *node) describeAgain() error {
 	if n.server == nil || n.server.Description == d && !n.entering {
 		return nil
 	}
-	return n.describe(d)
+	old := n.server
+	if err := n.describe(d); err != nil {
+		return err
+	}
+	if !n.entering && n.server.Repeats(old) {
+		c.unchanged = append(c.unchanged, n.id.String())
+	}
+	return nil
 }
 
 // declareDescribed takes the extensions from the description, and checks them against the run.

@@ -75,6 +75,7 @@ func TestIntegrationBadServers(t *testing.T) {
 		{"start: SERVER", "start: SERVER\njoin: echo cannot join; exit 3", "delay=25ms",
 			"n2 ended by itself (exit status 3)\nIts output ends with:\n| cannot join"},
 		{"start: SERVER", second, "nodes=3", "| [consbench: process 2 exited with status 7]"},
+		{"start:", "unset: A=1\nstart:", "nodes=1", "is not the name of a variable"},
 		{"SERVER", "'true'", "nodes=1", "must stay in the foreground"},
 		{"SERVER", "./missing", "nodes=1", "Install the program"},
 		{"status:", "#", "fault=crash leader at 0s", "does not say how to find the leader"},
@@ -88,4 +89,20 @@ func TestIntegrationBadServers(t *testing.T) {
 			t.Errorf("with %q and %s: got the error %v, want %q", c.with, c.setting, err, c.want)
 		}
 	}
+}
+
+func TestIntegrationSilentFollower(t *testing.T) {
+	r := runServers(t, describe(t, "mute"), "CORRECT", "duration=3s")
+	if !r.Lag.MaxAtLeast || !r.Lag.AtRiskAtLeast {
+		t.Errorf("got %+v, want lower bounds", r.Lag.LagFigures)
+	}
+	wantText(t, r.Warnings, "n3 did not tell its status")
+}
+
+func TestIntegrationVariablesAreRemoved(t *testing.T) {
+	t.Setenv("MOCK_WAL_DIR", "elsewhere")
+	t.Setenv("MOCK_QUOTA", "1")
+	const test = `test "$MOCK_WAL_DIR$MOCK_QUOTA" = 1`
+	servers := describe(t, "", "start:", "unset: MOCK_*_DIR\nsetup:\n  command: "+test+"\nstart: "+test+" &&")
+	wantText(t, runServers(t, servers, "CORRECT").Warnings, "did not get MOCK_WAL_DIR from")
 }

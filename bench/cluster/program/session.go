@@ -22,9 +22,10 @@ type session struct {
 	// After a restart, these are set in turn.
 	listens, joined atomic.Bool
 
-	polling  bool
-	polledAt smr.Time
-	polled   chan poll // has room for the result of the poll in progress
+	polling    bool
+	polledAt   smr.Time
+	freshUntil smr.Time  // after that, more than one poll has been missed
+	polled     chan poll // has room for the result of the poll in progress
 
 	// While it leads, the server may also be asked for its members and for a step of an operation.
 	listing, operating bool
@@ -44,6 +45,9 @@ const (
 	maxConnections = 1024
 
 	pollLimit = 2 * time.Second
+
+	// pollGrace is how late the status of a busy server may be before the previous one counts as old.
+	pollGrace = smr.Time(500 * time.Millisecond)
 )
 
 // openSession begins the session of a process that has just started.
@@ -251,7 +255,11 @@ func (n *node) polled(p poll) {
 		return
 	}
 	if !p.failed {
-		n.applied, n.reportedAt, n.polledTerm = p.Applied, n.session.polledAt, p.Term
+		n.reportedAt, n.polledTerm = n.session.polledAt, p.Term
+		n.setApplied(p.Applied)
+		interval, _ := c.pollIntervals()
+		took := c.Now() - n.reportedAt
+		n.session.freshUntil = c.Now() + 2*(interval+took) + pollGrace
 		n.entering = false
 	}
 	isOutdated := c.leader != nil && c.leader != n && c.leader.status.Role == smr.Leader && p.Term < c.leader.polledTerm

@@ -25,7 +25,7 @@ func (c *Cluster) Replicas() (all []cluster.ReplicaStatus) {
 			}
 			all = append(all, cluster.ReplicaStatus{
 				ID: n.id, Up: up, Live: up && !n.paused, Starting: up && !n.answers(), Stopping: n.terminating(),
-				Opaque: true, View: view, Reported: n.reportedAt,
+				Opaque: true, View: view, Reported: n.reportedAt, Contact: n.contact(), Renumbered: c.renumbered,
 			})
 		}
 	})
@@ -129,6 +129,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			n.recordUsage()
 			c.disks.Crashing(f, c.Now())
 			n.crash()
+			n.expectSilence("crash")
 			c.replaceCrashed(n)
 		case cluster.ReplicaPause:
 			n.confirmTerm(c.Now())
@@ -185,7 +186,9 @@ func (n *node) setPaused(paused bool) {
 	case n.pipes == nil:
 	case paused:
 		n.process.Pause()
+		n.expectSilence("pause")
 	default:
+		n.allowAnswers()
 		n.process.Resume()
 	}
 	n.waker.Wake()
@@ -235,7 +238,7 @@ func (c *Cluster) Close() error {
 func (c *Cluster) end() {
 	if c.servers != nil {
 		c.servers.stop()
-		c.servers.starting.Wait()
+		c.servers.background.Wait()
 	}
 	c.do(func() {
 		c.closeTransport()

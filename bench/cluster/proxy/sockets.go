@@ -18,8 +18,8 @@ type ports struct{ local, remote int }
 // processIDs holds the process ID of node i+1, or 0 while it is down. It is safe for concurrent use.
 type processIDs []atomic.Int64
 
-// owners returns the node of each socket that the nodes have open. It looks at the children of each node's reaper,
-// which are its commands. If tree is set, it includes all descendants, which takes longer.
+// owners returns the node of each socket that the nodes have open. It looks at each node's reaper and its children,
+// which are the commands. If tree is set, it includes all descendants, which takes longer.
 func (p processIDs) owners(tree bool) map[inode]smr.NodeID {
 	owners := map[inode]smr.NodeID{}
 	for i := range p {
@@ -29,7 +29,7 @@ func (p processIDs) owners(tree bool) map[inode]smr.NodeID {
 		}
 		pids := []int{root}
 		if !tree {
-			pids = children(root)
+			pids = append(pids, children(root)...)
 		}
 		for _, pid := range pids {
 			for _, socket := range socketsOf(pid, tree) {

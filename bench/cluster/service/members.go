@@ -177,6 +177,7 @@ type member struct {
 	asked    smr.Time // when the request for this status began
 	answered smr.Time // when the latest request with a response began; 0 if there was none
 	silent   smr.Time // when the latest request without a response ended; 0 if there was none
+	missed   int      // the requests without a response since the last response
 	leading  smr.Time // when it was first seen as the leader of Term; valid only if Leader is set
 }
 
@@ -234,6 +235,7 @@ func (m *membership) update(i int, status smr.Member, asked, now smr.Time) {
 	}
 	if one.asked = asked; status.Err != nil {
 		one.Member, one.silent = smr.Member{ID: one.ID, Name: one.Name, Version: one.Version, NonVoter: one.NonVoter, Err: status.Err}, now
+		one.missed++
 		return
 	}
 	status.Name = cmp.Or(m.roster.members[i].name, status.Name, one.Name)
@@ -241,6 +243,7 @@ func (m *membership) update(i int, status smr.Member, asked, now smr.Time) {
 		one.leading = max(now, 1)
 	}
 	one.Member, one.answered = status, asked
+	one.missed = 0
 	m.sawLeader = m.sawLeader || status.Leader
 }
 
@@ -284,6 +287,7 @@ func (m *membership) fromSurvey(listed []smr.Member, err error, asked, now smr.T
 		case m.direct[i]:
 		case err != nil:
 			one.Err, one.Leader = err, false
+			one.missed++
 		case at < 0:
 			m.update(i, smr.Member{Err: errors.New("the cluster no longer lists it")}, asked, now)
 		default:
@@ -375,6 +379,12 @@ func (c *Cluster) Replicas() []cluster.ReplicaStatus {
 		r.View.Term, r.View.Applied, r.View.Last, r.View.Commit = m.Term, m.Applied, m.Applied, m.Applied
 		r.View.Members.Membership = roles
 		r.Reported, r.Starting = m.answered, r.Up && m.answered < c.restored[id]
+		switch shouldAnswer := r.Up && !r.Starting && !c.isDown(cluster.ReplicaPause, id); {
+		case shouldAnswer && m.missed == 1:
+			r.Contact = cluster.MissedOnce
+		case shouldAnswer && m.missed > 1:
+			r.Contact = cluster.Silent
+		}
 		if servers, started := c.opts.Servers.(startedServers); started {
 			r.Stopping = servers.Terminating(id)
 		}

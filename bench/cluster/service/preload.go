@@ -66,11 +66,14 @@ func (c *Cluster) fail(err error) { c.fatal.CompareAndSwap(nil, &err) }
 // unusable returns an error if the run cannot continue: a server that was started for it has
 // exited, the cluster refuses the workload, or nothing has succeeded since the start.
 func (c *Cluster) unusable() error {
+	if c.opts.Safety.Starting {
+		c.findSurvivor()
+	}
+	if err := c.fatal.Load(); err != nil { // A survivor also explains why its successor has exited.
+		return *err
+	}
 	if err := c.opts.Servers.Err(); err != nil {
 		return err
-	}
-	if err := c.fatal.Load(); err != nil {
-		return *err
 	}
 	if c.written.acknowledged() > 0 || c.Now()-c.checkedAt < startLimit {
 		return nil

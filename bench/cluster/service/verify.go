@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -25,7 +26,8 @@ type span struct{ called, began smr.Time } // before and after the call of Serve
 // verifyEffect checks that a fault that is about to end was visible from outside. A command can
 // succeed without doing anything, or act on another server.
 func (c *Cluster) verifyEffect(k downKey, s span) {
-	if c.opts.Safety.Starting { // the signals for servers that were started for the run cannot miss
+	if c.opts.Safety.Starting {
+		c.findSurvivor()
 		return
 	}
 	m, now, names := c.members.list()[k.id-1], c.Now(), faultNames[k.kind]
@@ -44,6 +46,15 @@ func (c *Cluster) verifyEffect(k downKey, s span) {
 		})
 	case !observable || now-max(worked, s.began) < shortestSilence || k.kind == cluster.ReplicaCrash && worked > s.began:
 		c.unverified[k] = true
+	}
+}
+
+// findSurvivor ends the run if a server that was started for it has told its status during a crash or a pause.
+func (c *Cluster) findSurvivor() {
+	for k, s := range c.down {
+		if c.members.list()[k.id-1].answered > s.began+smr.Time(processes.SignalDelay) {
+			c.fail(processes.Survived(k.id, faultNames[k.kind].noun))
+		}
 	}
 }
 

@@ -2,7 +2,9 @@ package collect
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/fault"
@@ -24,6 +26,27 @@ func (r *Run) addLag(run *result.Run) {
 	run.Lag = r.lags.Result()
 	for _, recovery := range lists.Pointers(run.Lag.Recoveries) {
 		recovery.Stateless = recovery.Snapshot && !r.Config.KeyValue()
+	}
+}
+
+// warnOfUnknownLag says why the figures of lag are lower bounds, if a voter was not observed.
+func (r *Run) warnOfUnknownLag(run *result.Run) {
+	if r.lags == nil {
+		return
+	}
+	const bounds = "lag.max and at_risk may be too low, because "
+	seconds := func(t int64) float64 { return time.Duration(t).Seconds() }
+	if silences := r.lags.Silences(); len(silences) > 0 {
+		longest := slices.MaxFunc(silences, func(a, b result.LagSpan) int { return cmp.Compare(a.Length(), b.Length()) })
+		text := fmt.Sprintf("n%d did not tell its status from %.1fs to %.1fs", longest.Node, seconds(longest.From), seconds(longest.Until))
+		if len(silences) > 1 {
+			text += fmt.Sprintf(" (the longest of %d such times)", len(silences))
+		}
+		run.Warn(result.WarnLagUnknown, bounds+text)
+	}
+	if from, happened := r.lags.Renumbered(); happened {
+		const format = "the lag is unknown from %.1fs on: a node's position in the log fell, so positions can no longer be compared"
+		run.Warn(result.WarnLagUnknown, bounds+fmt.Sprintf(format, seconds(int64(from))))
 	}
 }
 

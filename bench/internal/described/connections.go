@@ -27,7 +27,8 @@ type request struct {
 	protocol string
 	words    []template           // the path and the body, the arguments for Redis, or the shell command
 	finds    map[string]selectors // by their keys in the file
-	base64   bool                 // the value that it reads is encoded
+	isRead   bool
+	base64   bool // the value that it reads is encoded
 
 	pool   *pool       // nil for a command
 	method string      // only for HTTP
@@ -129,6 +130,13 @@ func (p *pool) take() (conn connection) {
 		conn, p.idle = p.idle[last], p.idle[:last]
 	}
 	return conn
+}
+
+// close closes the idle connections.
+func (p *pool) close() {
+	for conn := p.take(); conn != nil; conn = p.take() {
+		conn.Close()
+	}
 }
 
 func (p *pool) put(conn connection) {

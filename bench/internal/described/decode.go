@@ -270,6 +270,7 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 		return r
 	}
 	r.protocol = given[0]
+	r.isRead = section == "read"
 	d.decodeMessage(r, keys, path, operands)
 	for _, name := range operands {
 		if name != memberID && !r.uses(name) {

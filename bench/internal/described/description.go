@@ -9,6 +9,7 @@
 //	server.go       what the replies of a server mean
 //	operations.go   the steps of membership changes and transfers, and the list of members
 //	trial.go        waiting for the cluster, and trying each request before the load
+//	survival.go     asking a server that should be down
 package described
 
 import (
@@ -18,6 +19,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/strictyaml"
@@ -88,6 +90,20 @@ func (d *Description) CheckUpgrade(next *Description) error {
 		}
 	}
 	return nil
+}
+
+// Repeats reports whether a restart of s runs the same commands with the same files as old, which has another
+// description. Commands that name a file in the directory of their description differ if those directories do.
+func (s *Server) Repeats(old *Server) bool {
+	sameCommands := slices.Equal(s.Restart, old.Restart) || slices.Equal(s.Restart, old.Start)
+	namesOtherFile := func(word string) bool {
+		word = strings.Trim(word, `"';`)
+		now, err := os.Stat(filepath.Join(s.Description.Dir(), word))
+		before, _ := os.Stat(filepath.Join(old.Description.Dir(), word))
+		return word != "" && err == nil && !os.SameFile(now, before)
+	}
+	words := strings.Fields(strings.Join(s.Restart, " "))
+	return sameCommands && maps.Equal(s.Files, old.Files) && !slices.ContainsFunc(words, namesOtherFile)
 }
 
 // Dir returns the directory in which the commands of the description run.

@@ -37,9 +37,7 @@ func (s *Server) poolFor(protocol, address string) *pool {
 // Disconnect closes the idle connections.
 func (s *Server) Disconnect() {
 	for _, p := range s.pools {
-		for conn := p.take(); conn != nil; conn = p.take() {
-			conn.Close()
-		}
+		p.close()
 	}
 }
 
@@ -105,7 +103,7 @@ func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
 	value, succeeded := r.success(a.reply)
 	// Without a selector for success, any reply may look like one, so the other selectors come first.
 	isCertain := succeeded && !a.reply.empty && (r.finds["ok"] != nil || r.finds["value"] != nil)
-	absentByDefault := r == s.read && r.finds["absent"] == nil && a.reply.empty
+	absentByDefault := r.isRead && r.finds["absent"] == nil && a.reply.empty
 	switch {
 	case isCertain:
 		a.Outcome, a.Value = Done, value

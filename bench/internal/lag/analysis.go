@@ -44,6 +44,9 @@ type state struct {
 	running   bool // it is a live member
 	inService bool // it is running, has its log, and no fault blocks it
 	current   bool
+
+	unobserved  bool // it is running, but its lag is unknown, so it counts neither as current nor as behind
+	unexplained bool // that is because it is silent without a known reason
 }
 
 // Analysis holds the condition of the replicas over time.
@@ -56,6 +59,9 @@ type Analysis struct {
 	frontier curve // the most that any replica had applied
 	quorum   curve // the most that a replication quorum had applied
 
+	comparable int         // see [Analysis.comparableSamples]
+	hindrances []hindrance // by replica, as of the last sample that was assessed
+
 	states []state      // in the order of log.statuses
 	atRisk []bool       // by sample
 	waits  []smr.NodeID // by sample: the replica for whose catch-up commits had to wait, or None
@@ -65,6 +71,8 @@ type Analysis struct {
 func Analyze(l *Log, o Options) *Analysis {
 	a := &Analysis{log: l, options: o, states: make([]state, len(l.statuses))}
 	a.drawCurves()
+	a.comparable = a.comparableSamples()
+	a.hindrances = slices.Repeat([]hindrance{{-smr.Never, -smr.Never}}, l.nodes)
 	a.resolution = a.typicalInterval()
 	a.allowance = o.Allowance + a.resolution
 	for k := range l.times {
@@ -126,18 +134,20 @@ func (a *Analysis) assess(k int) {
 	frontier, quorum := a.frontier[:k+1], a.quorum[:k+1]
 	states := a.statesOf(k)
 
-	var voters, current, upToDate, lagging int
+	var voters, current, unobserved, upToDate, lagging int
 	nearest := -1 // the lagging voter that has applied most
-	hasLeader := false
+	hasLeader, electing := false, a.isElecting(k, faults)
 	for i, s := range a.log.sample(k) {
 		own := &states[i]
-		// A restarted replica applies its log again. That is not lag, but the replica is not current until it is done.
-		own.lag, own.atLeast = frontier.ahead(s.at, own.furthest)
-		replaying, _ := quorum.ahead(s.at, s.applied)
-		trailing, _ := quorum.ahead(s.at, own.furthest)
 		own.running = s.live && s.member
 		own.inService = own.running && !s.lostLog && !faults.Blocked.Has(i)
-		own.current = own.inService && replaying <= allowance && !faults.Slow.Has(i)
+		at := a.observe(k, i, faults, electing)
+		// A restarted replica applies its log again. That is not lag, but the replica is not current until it is done.
+		own.lag, own.atLeast = frontier.ahead(at, own.furthest)
+		replaying, _ := quorum.ahead(at, s.applied)
+		trailing, _ := quorum.ahead(at, own.furthest)
+		isSeen := !s.silent && !own.unobserved
+		own.current = isSeen && own.inService && replaying <= allowance && !faults.Slow.Has(i)
 		if !s.voter {
 			continue
 		}
@@ -148,6 +158,8 @@ func (a *Analysis) assess(k int) {
 		}
 		switch {
 		case !own.inService:
+		case own.unobserved:
+			unobserved++
 		case trailing <= allowance:
 			upToDate++
 		default:
@@ -158,9 +170,9 @@ func (a *Analysis) assess(k int) {
 		}
 	}
 	q1, q2 := a.options.Quorums(voters)
-	a.atRisk = append(a.atRisk, current-1 < max(q1, q2))
+	a.atRisk = append(a.atRisk, current+unobserved-1 < max(q1, q2))
 
-	needsLagging := upToDate < q2 && upToDate+lagging >= q2
+	needsLagging := upToDate+unobserved < q2 && upToDate+lagging >= q2
 	stalled := k+1 == len(a.frontier) || a.frontier[k+1].entries == a.frontier[k].entries
 	waitsFor := smr.None
 	if hasLeader && needsLagging && stalled {

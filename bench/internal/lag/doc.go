@@ -7,6 +7,12 @@
 // On full links, all followers learn of each commit late, although they hold the entries. Their lag is then high, but
 // a failure would cost no more time than usual.
 //
+// # Replicas that are not observed
+//
+// A replica whose report is old is never current. If a fault, a start or an election after a failure explains its
+// silence, it counts as not current. Otherwise it is unobserved, as are all replicas once their positions have been
+// renumbered. The figures assume the best about an unobserved replica, and are marked as lower bounds.
+//
 // # Replicas that keep falling behind
 //
 // The test looks at the last span in which a voter was in service but not current. That span must last until the end

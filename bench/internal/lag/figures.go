@@ -41,6 +41,7 @@ func (a *Analysis) Result() *result.Lag {
 
 // During returns the figures of some ascending spans of time.
 func (a *Analysis) During(spans []measure.Gap) (f result.LagFigures) {
+	incomplete := false
 	for _, span := range spans {
 		first, end := a.firstAt(span.From), a.firstAt(span.To)
 		for k := max(first-1, 0); k < end; k++ {
@@ -50,25 +51,29 @@ func (a *Analysis) During(spans []measure.Gap) (f result.LagFigures) {
 		}
 		for k := first; k < end; k++ {
 			f.End, f.EndAtLeast = nil, false
+			missesVoter := a.isIncomplete(k)
+			incomplete = incomplete || missesVoter
+			f.AtRiskAtLeast = f.AtRiskAtLeast || missesVoter && !a.atRisk[k]
 			worst := a.worstVoter(k)
 			if worst == nil {
 				continue
 			}
 			lag := int64(worst.lag)
-			f.End, f.EndAtLeast = &lag, worst.atLeast
+			f.End, f.EndAtLeast = &lag, worst.atLeast || missesVoter
 			if f.Max == nil || lag > *f.Max {
 				f.Max, f.MaxAtLeast = f.End, worst.atLeast
 			}
 		}
 	}
+	f.MaxAtLeast = f.MaxAtLeast || incomplete
 	return f
 }
 
-// worstVoter returns the running voter with the highest lag in sample k, or nil if none is running.
+// worstVoter returns the running voter with the highest lag in sample k, or nil if none was observed.
 func (a *Analysis) worstVoter(k int) (worst *state) {
 	for i, s := range a.log.sample(k) {
 		own := &a.statesOf(k)[i]
-		if s.voter && own.running && (worst == nil || own.lag > worst.lag) {
+		if s.voter && own.running && !own.unobserved && (worst == nil || own.lag > worst.lag) {
 			worst = own
 		}
 	}
@@ -100,6 +105,7 @@ func (a *Analysis) spans(shortest smr.Time, holds func(k int) (smr.NodeID, bool)
 func (a *Analysis) replica(node int, step smr.Time) (r result.ReplicaLag, wasMember bool) {
 	r.Node = uint32(node + 1)
 	r.Series = make([]*int64, max(1, (a.options.Length+step-1)/step))
+	incomplete := false
 	for k, now := range a.log.times {
 		s, own := a.log.sample(k)[node], a.statesOf(k)[node]
 		r.End = nil
@@ -107,6 +113,10 @@ func (a *Analysis) replica(node int, step smr.Time) (r result.ReplicaLag, wasMem
 			continue
 		}
 		wasMember, r.Learner = true, s.learner
+		if own.unobserved {
+			incomplete = true
+			continue
+		}
 		if !own.current {
 			r.NotCurrent += int64(a.end(k) - a.start(k))
 		}
@@ -121,5 +131,6 @@ func (a *Analysis) replica(node int, step smr.Time) (r result.ReplicaLag, wasMem
 			*point = r.End
 		}
 	}
+	r.MaxAtLeast = r.MaxAtLeast || incomplete
 	return r, wasMember
 }

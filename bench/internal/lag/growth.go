@@ -123,7 +123,7 @@ func (a *Analysis) finalDelay(node, earliest int) (first int) {
 		now, own := a.log.times[k], a.statesOf(k)[node]
 		hadSnapshot = first != none && (hadSnapshot || a.installed(node, k))
 		switch {
-		case !own.inService || !a.log.sample(k)[node].voter:
+		case !own.inService || own.unobserved || !a.log.sample(k)[node].voter:
 			first = none
 		case !own.current:
 			first, lastBehind = min(first, k), now

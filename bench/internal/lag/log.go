@@ -20,7 +20,7 @@ const (
 type status struct {
 	at       smr.Time // when the replica reported it
 	applied  uint64
-	installs uint64
+	installs uint32
 
 	member, learner bool
 	voter           bool // in a joint membership, only the new voters count, because the old ones were able to commit it
@@ -28,6 +28,10 @@ type status struct {
 	live            bool // it is running, and neither paused nor shutting down
 	lostLog         bool
 	leads           bool
+
+	starting   bool
+	silent     bool // its report is too old to show that it is current
+	renumbered bool
 }
 
 // Log holds samples of the progress of all replicas. Its times are relative to the start of the measured period.
@@ -64,11 +68,18 @@ func (l *Log) Add(now, origin smr.Time, replicas []cluster.ReplicaStatus) {
 	leader := cluster.Leader(replicas, l.routing)
 	for i := range replicas {
 		r := &replicas[i]
-		l.statuses = append(l.statuses, status{
-			at: cmp.Or(r.Reported, origin+now) - origin, applied: r.View.Applied, installs: r.View.Installs,
+		runs := r.Live || r.Contact != cluster.Reporting
+		s := status{
+			at: cmp.Or(r.Reported, origin+now) - origin, applied: r.View.Applied, installs: uint32(r.View.Installs),
 			member: members.Contains(r.ID), voter: members.Voters.Has(i), learner: members.Learners.Has(i),
-			up: r.Up, live: r.Live && !r.Stopping, lostLog: r.NonVoter, leads: r.ID == leader,
-		})
+			up: r.Up, live: runs && !r.Stopping, lostLog: r.NonVoter, leads: r.ID == leader,
+			starting: r.Starting, silent: r.Contact == cluster.Silent, renumbered: r.Renumbered,
+		}
+		if viewIsEmpty := runs && !r.Live; viewIsEmpty && len(l.times) > 0 {
+			previous := l.sample(len(l.times) - 1)[i]
+			s.at, s.applied = previous.at, previous.applied
+		}
+		l.statuses = append(l.statuses, s)
 	}
 	l.times = append(l.times, now)
 	l.next = (now/l.interval + 1) * l.interval // A late sample must not delay the following ones.

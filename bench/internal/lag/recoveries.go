@@ -12,6 +12,10 @@ func (a *Analysis) recoveries(node int) (all []result.LagRecovery) {
 	for k := 1; k < len(a.log.times); k++ {
 		before, s := a.log.sample(k - 1)[node], a.log.sample(k)[node]
 		own := a.statesOf(k)[node]
+		if own.unobserved {
+			open = nil
+			continue
+		}
 		cause, at := a.recoveryAt(node, k, healings)
 		// The end of some fault must not cut the figure of a restart short.
 		continues := open != nil && open.Cause != result.AfterHealing && cause == result.AfterHealing
@@ -42,7 +46,7 @@ func (a *Analysis) slipped(node int, recoveries []result.LagRecovery) (highest s
 		}
 		recovering := len(recoveries) > 0 && recoveries[0].At <= now
 		own := a.statesOf(k)[node]
-		isBehind := a.log.sample(k)[node].voter && own.inService && !own.current
+		isBehind := a.log.sample(k)[node].voter && own.inService && !own.current && !own.unobserved
 		// In an outage, the lag of a replica that lacks only the last commit grows too.
 		if progress := a.frontier[k].entries > a.frontier[k-1].entries; isBehind && progress && !recovering {
 			highest = max(highest, own.lag)

@@ -29,6 +29,7 @@ const (
 // kinds lists the findings in the order of their harm to users. A cause follows its effect.
 var kinds = []kind{
 	{result.FindingNoCommands, noCommands, func(f Finding) string { return nothingSent + ", because " + f.Detail }},
+	{result.WarnSameVersion, promoted(result.WarnSameVersion), detail},
 	{result.WarnUnreplicated, promoted(result.WarnUnreplicated), detail},
 	{result.WarnGuessedLeader, promoted(result.WarnGuessedLeader), detail},
 	{result.FindingErrors, errorAnswers, detail},

@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
 )
@@ -185,6 +186,6 @@ func Survived(id smr.NodeID, fault string) error {
 	if !HasReaper {
 		advice += " On this system, it must also stay in its process group, which timeout and setsid leave."
 	}
-	return fmt.Errorf("%v still answered during its %s, so the fault did not reach the server, and the run has no verdict\n"+
-		"%s The servers of this run may still be running, because consbench cannot stop them", id, fault, advice)
+	advice += "\nThe servers of this run may still be running, because consbench cannot stop them."
+	return fmt.Errorf("%v still answered during its %s, so %w\n%s", id, fault, cluster.ErrSurvivor, advice)
 }

@@ -34,6 +34,9 @@ func (s *session) attempt(ctx context.Context, c *Case) *attempt {
 	a := &attempt{c: c, evidence: filepath.Join(s.dir, fmt.Sprint(s.attempts.Add(1)))}
 	a.run, a.err = s.execute(ctx, c, bench.Options{EvidenceDir: a.evidence, Explore: &a.seen})
 	a.judge()
+	if errors.Is(a.err, cluster.ErrSurvivor) { // No case can test such servers, and each would leave more of them running.
+		s.abort(a.err)
+	}
 	if ctx.Err() != nil {
 		a.outcome = result.OutcomeInterrupted
 	}

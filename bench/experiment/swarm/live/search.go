@@ -68,7 +68,8 @@ type Search struct {
 type session struct {
 	*Search
 	execute  func(context.Context, *Case, bench.Options) (*result.Run, error)
-	dir      string // holds the evidence of the attempts
+	abort    context.CancelCauseFunc // ends the search with an error
+	dir      string                  // holds the evidence of the attempts
 	attempts atomic.Int64
 	began    time.Time
 	jobs     int // the cases that may run at once now; see [session.adapt]
@@ -92,6 +93,8 @@ func (s *session) run(ctx context.Context) (*result.LiveSearch, error) {
 		return nil, err
 	}
 	defer remove()
+	ctx, s.abort = context.WithCancelCause(ctx)
+	defer s.abort(nil)
 	s.dir, s.began = dir, time.Now()
 	s.summary = result.LiveSearch{Protocol: s.Protocol.Name, Faults: map[string]uint64{}}
 	s.summary.Jobs = parallel.NewLimiter(s.Jobs).Workers(parallel.Unmeasured)

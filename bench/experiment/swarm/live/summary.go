@@ -22,7 +22,9 @@ func (s *session) count(a *attempt) {
 }
 
 // searchWarnings are the warnings of a run that matter to a search. The others concern the figures.
-var searchWarnings = []result.WarningCode{result.WarnTermFell, result.WarnReadsRefused, result.WarnEnvironment}
+var searchWarnings = []result.WarningCode{
+	result.WarnTermFell, result.WarnReadsRefused, result.WarnEnvironment, result.WarnSameVersion,
+}
 
 // countWork adds what an attempt exercised, and its warnings, to the summary.
 func (s *session) countWork(a *attempt) {

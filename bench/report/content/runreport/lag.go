@@ -37,11 +37,18 @@ func atRisk(r *result.Run) doc.Facts {
 	if !lagIsNotable(r) || r.Lag.AtRisk == 0 {
 		return nil
 	}
-	text := doc.Duration(float64(r.Lag.AtRisk)) + ": the time in which one more failure would have left no quorum of current "
+	text := timeAtRisk(r.Lag) + ": the time in which one more failure would have left no quorum of current "
 	if r.Groups != nil {
 		return doc.Labeled("At risk", text+"nodes; a node that is behind in some groups can still be current in others")
 	}
+	if r.Protocol == smr.ExecName {
+		return doc.Labeled("At risk", text+"replicas, if a quorum is a majority")
+	}
 	return doc.Labeled("At risk", text+"replicas")
+}
+
+func timeAtRisk(l *result.Lag) string {
+	return doc.Bound(doc.Duration(float64(l.AtRisk)), l.AtRiskAtLeast)
 }
 
 // butAtRisk returns a clause for a cluster that kept responding, or "" if it was never at risk.
@@ -49,7 +56,7 @@ func butAtRisk(r *result.Run) string {
 	if r.Lag == nil || r.Lag.AtRisk == 0 {
 		return ""
 	}
-	return ", but had no current replica to spare for " + doc.Duration(float64(r.Lag.AtRisk))
+	return ", but had no current replica to spare for " + timeAtRisk(r.Lag)
 }
 
 // recoveryEvents names the causes of recoveries.

@@ -1,0 +1,32 @@
+package program
+
+import (
+	"context"
+
+	"github.com/consbench/consbench/bench/cluster/internal/processes"
+	"github.com/consbench/consbench/bench/support/async"
+)
+
+// expectSilence ends the run if a described server answers before the next call of [node.allowAnswers]. fault names
+// what has just been done to it.
+func (n *node) expectSilence(fault string) {
+	c, server := n.cluster, n.server
+	if server == nil {
+		return
+	}
+	n.allowAnswers()
+	ctx, cancel := context.WithCancel(c.servers.lifetime)
+	n.endSilence = cancel
+	c.servers.background.Go(func() {
+		if async.Sleep(ctx, processes.SignalDelay) && server.AwaitSuccess(ctx) {
+			c.refuse("%w", processes.Survived(n.id, fault))
+		}
+	})
+}
+
+// allowAnswers must be called before the node is started or resumed.
+func (n *node) allowAnswers() {
+	if n.endSilence != nil {
+		n.endSilence()
+	}
+}
