@@ -140,7 +140,8 @@ func (n *node) begin(now smr.Time) {
 		n.returned(now)
 		n.reportLostGets()
 	}
-	if c := n.cluster; n.restarted && c.leader == n { // It was away too briefly for the clients to look for another one.
+	// The clients have had no time to look for another leader, or no other server was running.
+	if c := n.cluster; c.leader == n && (n.restarted || n.server != nil) {
 		c.presume(n)
 	}
 }

@@ -116,3 +116,14 @@ func TestIntegrationPositionsBeginAgain(t *testing.T) {
 		t.Errorf("got the lag %+v and the operation %+v", r.Lag, op)
 	}
 }
+
+func TestIntegrationOnlyServerLeadsAfterItsCrash(t *testing.T) {
+	server := describe(t, "alone async", "status:", "#", "{peer.advertised}", "{peer},{peer}")
+	r, err := run(server, "nodes=1", "rate=100/s", "duration=3s", "fault=crash node 1 at 0s for 10ms; restart node 1 at 100ms")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if op := r.Operations[0]; op.Status != result.OperationDone {
+		t.Errorf("got the operation %+v", op)
+	}
+}
