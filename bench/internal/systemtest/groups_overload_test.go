@@ -50,11 +50,14 @@ func TestFlowOverloadWithGroupsAndFaults(t *testing.T) {
 		c.setGroupOverload(9 * time.Second)
 		capacity := c.rawCapacity()
 		slowAll := fmt.Sprintf("slow %dB/s all at 1s", c.Bandwidth/2)
+		transient := oneOf(c, "pause all", "crash all", "isolate node 1", "loss 20% all") + " at 1s for 1s"
+		slowdown := 2 + c.IntN(20)
+		slowNode := fmt.Sprintf("slow %dB/s node 2 at 1s", c.Bandwidth/int64(slowdown))
 		c.Faults = oneOf(c,
 			[]string{"crash node 1 at 1s"},
 			[]string{"crash node 1 at 500ms for 1s", "crash node 2 at 1700ms"}, // Node 1 is still catching up.
-			[]string{oneOf(c, "pause all", "crash all", "isolate node 1", "loss 20% all") + " at 1s for 1s"},
-			[]string{fmt.Sprintf("slow %dB/s node 2 at 1s", c.Bandwidth/int64(2+c.IntN(20)))},
+			[]string{transient},
+			[]string{slowNode},
 			[]string{oneOf(c, "delay 100ms node 2", "delay 30ms all", "disk slow 50ms node 2") + " at 1s"},
 			[]string{slowAll},
 		)
@@ -62,6 +65,10 @@ func TestFlowOverloadWithGroupsAndFaults(t *testing.T) {
 			capacity /= 2
 		}
 		r := runReplayable(c.Context(), c.T, c.Config)
+		// Each client has one open command and uses all groups, so a slow leader's groups set the pace for the others.
+		if slowGroups := r.Groups.Leaders[1].End; c.Faults[0] == slowNode && slowGroups > 0 {
+			capacity *= min(1, float64(c.Groups)/float64(slowGroups*slowdown))
+		}
 		used := finalRate(r, c.Duration) / capacity
 		c.judge(above(used, 0.6, 0.3), "at the end, commands committed at %.1f%% of the capacity, want more than 60%%", 100*used)
 		led := 0
