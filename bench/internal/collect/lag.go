@@ -34,7 +34,7 @@ func (r *Run) warnOfUnknownLag(run *result.Run) {
 	if r.lags == nil {
 		return
 	}
-	const bounds = "lag.max and at_risk may be too low, because "
+	const bounds = "the lag and the time at risk may be higher than reported, because "
 	seconds := func(t int64) float64 { return time.Duration(t).Seconds() }
 	if silences := r.lags.Silences(); len(silences) > 0 {
 		longest := slices.MaxFunc(silences, func(a, b result.LagSpan) int { return cmp.Compare(a.Length(), b.Length()) })
@@ -45,7 +45,7 @@ func (r *Run) warnOfUnknownLag(run *result.Run) {
 		run.Warn(result.WarnLagUnknown, bounds+text)
 	}
 	if from, happened := r.lags.Renumbered(); happened {
-		const format = "the lag is unknown from %.1fs on: a node's position in the log fell, so positions can no longer be compared"
+		const format = "a node's position in the log fell; from %.1fs on, positions can no longer be compared"
 		run.Warn(result.WarnLagUnknown, bounds+fmt.Sprintf(format, seconds(int64(from))))
 	}
 }

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
@@ -50,6 +51,7 @@ const (
 	ClosedLoop                             // the sides weight their regions differently
 	UnfinishedFailovers                    // no new leader acknowledged a command in N of the side's Of failovers
 	LowerBounds                            // the sides have figures that are only lower bounds
+	LagBounds                              // like LowerBounds, for the figures of lag
 	FewSeeds                               // a random simulation has too few seeds for verdicts
 	FewPairs                               // a live comparison needs at least N pairs for a verdict on a large difference
 	FewSamples                             // the runs are too short for a percentile
@@ -141,9 +143,12 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 			out = append(out, Caveat{Kind: UnfinishedFailovers, Sides: []int{i}, N: never, Of: c.Sides[i].Failovers()})
 		}
 	}
-	sides(LowerBounds, func(_ int, s *result.Side) bool {
-		return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return len(s.AtLeast) > 0 })
-	})
+	for _, kind := range []CaveatKind{LowerBounds, LagBounds} {
+		hasKind := func(metric string) bool { return boundCaveat(metric) == kind }
+		sides(kind, func(_ int, s *result.Side) bool {
+			return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return slices.ContainsFunc(s.AtLeast, hasKind) })
+		})
+	}
 	add(OwnLoads, haveOwnLoads(configs))
 	add(FewSeeds, cell(func(l *result.Line) bool { return l.Lacks == result.LacksSeeds }))
 	needed := 0
@@ -215,4 +220,12 @@ func ThriftyMatters(c *config.Config, protocols ...string) bool {
 // has reports whether a run of s has a value for a metric.
 func has(s *result.Side, metric string) bool {
 	return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { _, known := s.Values[metric]; return known })
+}
+
+// boundCaveat returns the caveat that explains why a metric of a run or a period is a lower bound.
+func boundCaveat(metric string) CaveatKind {
+	if strings.Contains(metric, "lag.") || strings.Contains(metric, "at_risk") {
+		return LagBounds
+	}
+	return LowerBounds
 }

@@ -425,7 +425,9 @@ func (f *Sweep) keyLines(exact bool, group string) [][]*result.Line {
 // addCaveats adds the caveats of the comparison of one group. Without verdicts, only the model and routing matter.
 func (f *Sweep) addCaveats(c *result.Comparison, judged bool) {
 	for _, caveat := range Compare(c).Caveats {
-		limitsVerdicts := slices.Contains([]CaveatKind{Disturbed, StaleReads, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds}, caveat.Kind)
+		limitsVerdicts := slices.Contains([]CaveatKind{
+			Disturbed, StaleReads, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds, LagBounds,
+		}, caveat.Kind)
 		relevant := caveat.Kind.LimitsModel() || caveat.Kind.AboutRouting() || judged && limitsVerdicts
 		at := slices.IndexFunc(f.Caveats, func(c Caveat) bool { return c.Kind == caveat.Kind })
 		switch {

@@ -44,6 +44,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.ClosedLoop:           "In a closed loop, faster regions send more of the commands, and clients send in step. Use --rate to compare at equal load.",
 	finding.UnfinishedFailovers:  "In {n} of {all} failovers of {sides}, no new leader acknowledged a command.",
 	finding.LowerBounds:          "A command, outage or failover of {sides} did not finish. A lower bound (>) can be worse, but never better or the same.",
+	finding.LagBounds:            "A replica of {sides} was not always observed, or was already behind at the start, so its lag is a lower bound (>).",
 	finding.FewSeeds:             fmt.Sprintf("A verdict needs %d seeds: see --pairs, or --repeat of run.", stat.MinPairs),
 	finding.FewPairs:             "A verdict needs about {rounded} pairs or more; raise --pairs.",
 	finding.FewSamples:           "Percentiles with few samples need a longer --duration.",
