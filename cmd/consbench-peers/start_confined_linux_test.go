@@ -158,8 +158,14 @@ func TestStartIsolatedFollower(t *testing.T) {
 	}
 }
 
-// TestStartSurvivor takes the place of a container engine, and starts the server that the program on the PATH asks for.
 func TestStartSurvivor(t *testing.T) {
+	for _, fault := range []string{"pause", "restart"} {
+		t.Run(fault, func(t *testing.T) { testSurvivor(t, fault) })
+	}
+}
+
+// testSurvivor takes the place of a container engine, and starts the server that the program on the PATH asks for.
+func testSurvivor(t *testing.T, fault string) {
 	withServers(t)
 	needProgram(t, "etcd")
 	dir := t.TempDir()
@@ -175,7 +181,7 @@ func TestStartSurvivor(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(dir, "etcd"), []byte(script), 0o700))
 	t.Setenv("PATH", dir+string(os.PathListSeparator)+os.Getenv("PATH"))
 	var out bytes.Buffer
-	args := arguments("run --start etcd:1 --rate 20/s --warmup 0s -d 1m", "--dir="+dir, "--fault=pause node 1 at 0s for 50s")
+	args := arguments("run --start etcd:1 --rate 20/s --warmup 0s -d 1m", "--dir="+dir, "--fault="+fault+" node 1 at 0s")
 	if status := cmd.Main(protocols(), args, &out, &out); status != 1 || !strings.Contains(out.String(), "n1 still answered") {
 		t.Errorf("got the status %d:\n%s", status, &out)
 	}

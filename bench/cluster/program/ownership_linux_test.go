@@ -159,7 +159,9 @@ func TestIntegrationFaultsReachAllProcesses(t *testing.T) {
 
 // The test takes the place of a container engine, and starts the server that the node's command asks for.
 func TestIntegrationSurvivorEndsTheRun(t *testing.T) {
-	for _, c := range []struct{ fault, status string }{{"crash", "status:"}, {"pause", "status:"}, {"crash", "#"}} {
+	for _, c := range []struct{ fault, status string }{
+		{"crash", "status:"}, {"pause", "status:"}, {"restart", "status:"}, {"crash", "#"},
+	} {
 		order := filepath.Join(t.TempDir(), "order")
 		daemon := exec.Command("sh", "-c", `until [ -s "$0" ]; do sleep 0.02; done; . "$0"`, order)
 		ended, err := child.Start(daemon)
@@ -168,7 +170,7 @@ func TestIntegrationSurvivorEndsTheRun(t *testing.T) {
 		}
 		start := "start: test {id} = 3 || SERVER; echo \"SERVER\" >" + order + "; sleep 600"
 		servers := describe(t, "", "start: SERVER", start, "status:", c.status)
-		_, err = run(servers, "rate=50/s", "duration=1m", "fault="+c.fault+" node 3 at 0s for 50s")
+		_, err = run(servers, "rate=50/s", "duration=1m", "fault="+c.fault+" node 3 at 0s")
 		if !errors.Is(err, cluster.ErrSurvivor) || !strings.Contains(err.Error(), "n3 still answered during its "+c.fault) {
 			t.Errorf("%+v: got the error %v", c, err)
 		}

@@ -63,6 +63,9 @@ func (n *node) openSession() {
 		<-process.Exited()
 		process.AwaitShutdown()
 		cancel()
+		if process.Terminated() {
+			n.verifyShutdown()
+		}
 		pipes.close(fmt.Errorf("ended by itself (%v)", process.Exit()), n.waker)
 	})
 	if n.formsCluster() {

@@ -30,3 +30,14 @@ func (n *node) allowAnswers() {
 		n.endSilence()
 	}
 }
+
+// verifyShutdown ends the run if a server answers although all its processes have ended. Its successor starts at once,
+// so this check must finish first. It takes time only if something still listens.
+func (n *node) verifyShutdown() {
+	c := n.cluster
+	ctx, cancel := context.WithTimeout(c.servers.lifetime, pollLimit)
+	defer cancel()
+	if n.server.Listens(ctx) && n.server.AwaitSuccess(ctx) {
+		c.refuse("%w", processes.Survived(n.id, "restart"))
+	}
+}

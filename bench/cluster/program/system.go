@@ -129,7 +129,11 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			n.recordUsage()
 			c.disks.Crashing(f, c.Now())
 			n.crash()
-			n.expectSilence("crash")
+			if f.PowerLoss {
+				n.expectSilence("power loss")
+			} else {
+				n.expectSilence("crash")
+			}
 			c.replaceCrashed(n)
 		case cluster.ReplicaPause:
 			n.confirmTerm(c.Now())

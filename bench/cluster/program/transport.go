@@ -37,7 +37,8 @@ func (c *Cluster) dialAdvertised() string {
 }
 
 // keepOpen is the advice for connections whose caller is unknown.
-const keepOpen = "the node's process or one of its children must open each connection, and keep it open until it is answered"
+const keepOpen = "the node's process or one of its children must open each connection, and keep it open until it is answered, " +
+	"which rules out a server behind docker run or systemctl"
 
 // openTransport chooses the addresses of the nodes and starts the proxy. Every run in real time needs them,
 // because init offers them before the nodes declare their extensions.

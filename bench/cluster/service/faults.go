@@ -30,6 +30,7 @@ type Servers interface {
 type startedServers interface {
 	cluster.Terminator
 	Disks() *disks.Set
+	Listens(smr.NodeID) bool
 	Report(*cluster.Outcome)
 	Usage() *cluster.NodeUsage
 }

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -26,7 +27,14 @@ type span struct{ called, began smr.Time } // before and after the call of Serve
 // verifyEffect checks that a fault that is about to end was visible from outside. A command can
 // succeed without doing anything, or act on another server.
 func (c *Cluster) verifyEffect(k downKey, s span) {
-	if c.opts.Safety.Starting {
+	if servers, started := c.opts.Servers.(startedServers); started {
+		if k.kind == cluster.ReplicaCrash && servers.Listens(k.id) { // An orderly restart leaves no time for a poll.
+			ctx, cancel := context.WithTimeout(c.ctx, memberLimit)
+			defer cancel()
+			if c.opts.Service.Members(ctx)[k.id-1].Err == nil {
+				c.fail(processes.Survived(k.id, "restart"))
+			}
+		}
 		c.findSurvivor()
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"syscall"
 	"time"
+	"unsafe"
 
 	"github.com/consbench/consbench/bench/support/proctree"
 )
@@ -63,6 +64,7 @@ func run() error {
 		return os.NewSyscallError("prctl", errno)
 	}
 	started := request.start()
+	setName()
 	for _, stream := range []*os.File{os.Stdin, os.Stdout, os.Stderr} {
 		stream.Close() // consbench must notice when the node closes it.
 	}
@@ -88,6 +90,12 @@ func run() error {
 			return nil
 		}
 	}
+}
+
+// setName makes ps and top show [Name]. They would otherwise name the process after /proc/self/exe.
+func setName() {
+	name := []byte(Name + "\x00")
+	_, _, _ = syscall.Syscall(syscall.SYS_PRCTL, syscall.PR_SET_NAME, uintptr(unsafe.Pointer(&name[0])), 0)
 }
 
 // start starts the commands in a new process group. A single command leads that group. Of several, none does, so that

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -135,6 +136,13 @@ func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) erro
 // Endpoints returns the servers' client endpoints.
 func (l *Local) Endpoints() []string {
 	return lists.Map(l.all, func(s *server) string { return s.Endpoint })
+}
+
+// Listens reports whether the client port of a server accepts a connection.
+func (l *Local) Listens(id smr.NodeID) bool {
+	const limit = 100 * time.Millisecond // Unix refuses at once, but Windows would try for seconds.
+	conn, err := net.DialTimeout("tcp", l.ports.Addresses[id-1], limit)
+	return err == nil && conn.Close() == nil
 }
 
 // Network returns the network between the servers, or nil if they connect directly.
