@@ -101,6 +101,7 @@ var purposes = map[string][]purpose{
 
 	"independent-clients": {has("response.p50>=10ms")},
 	"packet-longer-route": {has("response.p50>=120ms"), answersAll},
+	"group-growing-route": {has("response.p99>=100ms")},
 	"group-longer-route":  {has("response.p50>=40ms")},
 	"group-bad-link":      {hasFault, answersAll},
 	"group-long-absence":  {dropsMessages, answersAll},

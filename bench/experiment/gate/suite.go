@@ -117,6 +117,11 @@ var featureWorkloads = []Workload{
 		Name:  "group-longer-route",
 		flags: "--groups 8 --size 4KiB --bandwidth 20Mbit/s --clients 128 --duration 3s --fault delay 20ms all at 200ms",
 	},
+	{ // The route lengthens again before flow control has recovered its estimate of the capacity.
+		Name: "group-growing-route",
+		flags: "--groups 8 --size 4KiB --bandwidth 20Mbit/s --clients 128 --duration 3s " +
+			"--fault delay 40ms node 1 -> {2,3} at 200ms; delay 80ms node 1 -> {2,3} at 280ms",
+	},
 	{
 		Name: "group-bad-link", faults: smr.Duplicates | smr.Reorders,
 		flags: "--groups 8 --size 2KiB --rate 1200/s --duration 1s --fault duplicate 10% all at 100ms; reorder 10% all at 100ms",
