@@ -31,13 +31,16 @@ const (
 // confirmWithSeeds repeats the bounds of a simulated search at full length, and then with a batch of seeds. It tests the
 // result on a batch of fresh seeds. If that misses the objective, those seeds join the others, and the search continues.
 // It returns nil if the runs are not random or no value meets the objective.
-func (r *runner) confirmWithSeeds(ctx context.Context, curve int, s *search) (fresh *result.FreshRuns, err error) {
+func (b *boundSearch) confirmWithSeeds(ctx context.Context) (fresh *result.FreshRuns, err error) {
+	r, curve, s := b.runner, b.curve, b.search
 	if err := r.repeatInFull(ctx, curve, s); err != nil {
 		return nil, err
 	}
 	bounds := s.bounds()
 	if !r.isRandom(curve, bounds.best) && !r.isRandom(curve, bounds.above) {
-		return nil, nil
+		s.meets = func(v Value) (bool, error) { return b.meetsInFull(ctx, v, r.o.Repeat) }
+		s.markStale(func(v Value) bool { return r.point(curve, v.Text).Overload != "" })
+		return nil, s.narrow()
 	}
 	affordable := int(batchBudget / r.workAt(curve, cmp.Or(bounds.best, bounds.above)))
 	batch := max(r.o.Repeat, fewestSeeds, min(mostSeeds, affordable))
@@ -45,7 +48,7 @@ func (r *runner) confirmWithSeeds(ctx context.Context, curve int, s *search) (fr
 	mayEndEarly := affordable == 0 && r.o.Repeat == 1 && len(r.o.Base.Faults) == 0
 	for test := 1; test <= freshTests; test++ {
 		seeds := test * batch
-		if err := r.narrowWith(ctx, curve, s, seeds); err != nil {
+		if err := b.narrowWith(ctx, seeds); err != nil {
 			return nil, err
 		}
 		best := s.bounds().best
@@ -67,10 +70,10 @@ func (r *runner) confirmWithSeeds(ctx context.Context, curve int, s *search) (fr
 }
 
 // narrowWith continues a search until its bounds have the given number of seeds.
-func (r *runner) narrowWith(ctx context.Context, curve int, s *search, seeds int) error {
-	s.meets = func(v Value) (bool, error) { return r.meets(ctx, curve, v, seeds) }
-	s.markStale(func(Value) bool { return true })
-	return s.narrow()
+func (b *boundSearch) narrowWith(ctx context.Context, seeds int) error {
+	b.search.meets = func(v Value) (bool, error) { return b.meetsInFull(ctx, v, seeds) }
+	b.search.markStale(func(Value) bool { return true })
+	return b.search.narrow()
 }
 
 // isRandom reports whether a value was tried, and its runs depend on their seed.

@@ -37,6 +37,7 @@
 // margin for random arrivals is wide in a run with few commands: 8% for 1,500 of them. In simulation,
 // an extra run, called a probe, follows a steady run that may hide overload within that margin. The
 // probe has the same rate, constant arrivals and no faults. The sample is overloaded if either run is.
+// In a search, the probe has 1% more load, so that the answer leaves capacity to drain a backlog.
 //
 // A replica is fully busy long before it is overloaded. Commands that arrive one at a time each
 // need their own messages, but commands that arrive while the leader is busy are batched and cost
@@ -65,8 +66,12 @@
 // continues.
 //
 // A random simulation instead repeats its bounds with a batch of seeds, and then tests its result on
-// seeds that had no part in choosing it (see confirm.go). Last, any simulation repeats its answer in
-// one much longer run, and searches again if that fails (see planner.go).
+// seeds that had no part in choosing it (see confirm.go).
+//
+// Any simulation confirms both bounds in much longer runs (see find_confirm.go), whose length the
+// planner chooses (see planner.go). If only overload made the upper bound a miss, a long run and a
+// long probe can withdraw that verdict. The answer must hold in a long run in which neither the
+// backlog nor a limited lag keeps growing (see growth.go). Otherwise the search continues below it.
 //
 // # Capacity
 //

@@ -146,7 +146,8 @@ func (r *runner) extend(ctx context.Context, curve int, v Value, runs int, short
 	}
 	r.mu.Unlock()
 	err := r.each(ctx, runs-first, func(rep int) error {
-		return r.one(ctx, job{result.SweepPlace{Curve: curve}, first + rep, short, short > 0}, v, at)
+		_, err := r.one(ctx, job{result.SweepPlace{Curve: curve}, first + rep, short, short > 0}, v, at)
+		return err
 	})
 	if err != nil {
 		return err

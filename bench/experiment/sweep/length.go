@@ -35,9 +35,16 @@ func roundUp(seconds float64, longest time.Duration) time.Duration {
 // stretchable reports whether a longer run of cfg would answer the same question. That is not so if
 // the run follows a schedule, or if the objective limits a count, which grows with the duration.
 func stretchable(cfg *bench.Config, objective []stat.Threshold) bool {
-	return len(objective) > 0 && !cfg.LoadVaries() && len(cfg.Faults) == 0 && len(cfg.Propose) == 0 &&
-		!slices.ContainsFunc(objective, func(t stat.Threshold) bool { return t.Metric.Unit == measure.Count && t.Limit > 0 })
+	return len(objective) > 0 && !hasFixedLoad(cfg) && len(cfg.Faults) == 0 && !limitsCount(objective)
 }
+
+// limitsCount reports whether an objective sets a limit other than 0 on a count.
+func limitsCount(objective []stat.Threshold) bool {
+	return slices.ContainsFunc(objective, func(t stat.Threshold) bool { return t.Metric.Unit == measure.Count && t.Limit > 0 })
+}
+
+// hasFixedLoad reports whether the load of cfg follows a schedule, which a longer run cannot continue.
+func hasFixedLoad(cfg *bench.Config) bool { return cfg.LoadVaries() || len(cfg.Propose) > 0 }
 
 // preciseDuration returns the duration of a simulated run in a search for a rate, such that the
 // arrivals are close to the rate that was asked for.

@@ -18,6 +18,10 @@ const (
 	confirmShare            = 0.8
 	leastFactor, mostFactor = 3, 50
 
+	// The long run of a miss takes missShare of the work so far, up to mostMissFactor. It is shorter than that of an
+	// answer, because a search can need several, and because the long run of the answer tests their outcome.
+	missShare, mostMissFactor = 0.2, 10
+
 	// suggestedFactor limits the duration to try, because the user then waits for a whole search of such runs.
 	suggestedFactor = 10
 
@@ -46,6 +50,12 @@ func workOf(run *result.Run, cfg *bench.Config) float64 {
 // record adds a run to the work of the search.
 func (p *planner) record(run *result.Run, cfg *bench.Config) {
 	p.spent.Add(int64(workOf(run, cfg)))
+}
+
+// missFactor returns the factor by which the run that repeats a miss is longer than one that takes the given work.
+func (p *planner) missFactor(perRun float64) float64 {
+	affordable := missShare * float64(p.spent.Load()) / perRun
+	return max(leastFactor, min(affordable, mostMissFactor))
 }
 
 // confirmable is a simulated search that has ended.

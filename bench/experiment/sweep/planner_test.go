@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/experiment/sweep"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -47,15 +48,17 @@ func (m *slowModel) search(t *testing.T, objective string, change func(*sweep.Op
 	return &s.Curves[0], err
 }
 
-func TestSearchConfirmsItsAnswer(t *testing.T) {
-	after := func(onset, then float64) func(float64) float64 {
-		return func(seconds float64) float64 {
-			if seconds > onset {
-				return then
-			}
-			return 9000
+// after returns a limit of 9,000/s that changes in runs that are longer than onset seconds.
+func after(onset, then float64) func(float64) float64 {
+	return func(seconds float64) float64 {
+		if seconds > onset {
+			return then
 		}
+		return 9000
 	}
+}
+
+func TestSearchConfirmsItsAnswer(t *testing.T) {
 	for name, c := range map[string]struct {
 		limit         func(float64) float64
 		fixedDuration bool
@@ -96,21 +99,42 @@ func TestSearchConfirmsItsAnswer(t *testing.T) {
 	}
 }
 
+// TestLongRunOnlyForTheSameQuestion has long runs that miss the limit on the p99 at any rate. That says nothing about
+// the original duration if the objective also limits a total, or if a fault affects only a part of the run.
 func TestLongRunOnlyForTheSameQuestion(t *testing.T) {
+	alsoLimit := func(text string) func(*sweep.Options) {
+		limit, _ := stat.ParseLimit(text)
+		return func(o *sweep.Options) { o.Objective = append(o.Objective, limit) }
+	}
 	for name, c := range map[string]struct {
-		objective string
-		change    func(*sweep.Options)
-		want      int
+		change           func(*sweep.Options)
+		isRun, isRefuted bool
 	}{
-		"percentile": {"p99<10ms", func(*sweep.Options) {}, 1},
-		"count":      {"late<=10", func(*sweep.Options) {}, 0},
-		"sum":        {"downtime<=1s", func(*sweep.Options) {}, 0},
-		"live":       {"p99<10ms", func(o *sweep.Options) { o.Base.Network = bench.NetworkTCP }, 0},
+		"percentile":      {func(*sweep.Options) {}, true, true},
+		"permanent fault": {withFault("delay 1ms node 3 at 0s"), true, true},
+		"later fault":     {withFault("delay 1ms node 3 at 1s"), true, false},
+		"crash":           {withFault("crash leader at 0s"), true, false},
+		"count":           {alsoLimit("late<=10"), true, false},
+		"sum":             {alsoLimit("downtime<=1s"), true, false},
+		"live":            {func(o *sweep.Options) { o.Base.Network = bench.NetworkTCP }, false, false},
 	} {
-		m := slowModel{limit: func(float64) float64 { return 9000 }}
-		curve, err := m.search(t, c.objective, c.change)
-		if err != nil || curve.Found.Value == "" || m.longRuns != c.want {
-			t.Errorf("%s: found %+v with %d long runs, want %d; error: %v", name, curve.Found, m.longRuns, c.want, err)
+		m := slowModel{limit: after(8, 0)}
+		curve, err := m.search(t, "p99<10ms", c.change)
+		isRefuted := curve.Found.Value == "" || curve.Found.IsUnconfirmed()
+		if err != nil || isRefuted != c.isRefuted || (m.longRuns > 0) != c.isRun {
+			t.Errorf("%s: found %+v with %d long runs; error: %v", name, curve.Found, m.longRuns, err)
+		}
+	}
+}
+
+// withFault adds a fault to the runs of a search.
+func withFault(fault string) func(*sweep.Options) {
+	return func(o *sweep.Options) {
+		configAt := o.Curves[0].Config
+		o.Curves[0].Config = func(v sweep.Value) (bench.Config, error) {
+			cfg, err := configAt(v)
+			cfg.Faults = []string{fault}
+			return cfg, err
 		}
 	}
 }

@@ -12,22 +12,30 @@ import (
 
 // A probe is an extra simulation that shows whether a rate is sustainable, if a steady run leaves that open.
 
-// needsProbe reports whether a good run leaves open whether its rate is sustainable.
-func (r *runner) needsProbe(run *result.Run, cfg *bench.Config) bool {
+// probeHeadroom is the share by which the probe of a search exceeds the rate that it tests. Even a decisive run
+// tolerates a growth of 0.5%, and a cluster without spare capacity never drains the backlog of a burst or an outage.
+const probeHeadroom = 0.01
+
+// needsProbe reports whether a good run leaves open whether its rate is sustainable. The long runs of a search always
+// do, because only a probe tests the headroom.
+func (r *runner) needsProbe(run *result.Run, cfg *bench.Config, rep int) bool {
 	hasOneRate := cfg.Rate > 0 && !cfg.LoadVaries()
-	isOpen := overload.Evidence(run, cfg) == "" && !overload.Decisive(run, cfg)
+	isOpen := overload.Evidence(run, cfg) == "" && (rep >= longRep || !overload.Decisive(run, cfg))
 	return r.virtual && hasOneRate && isOpen && (len(r.o.Objective) > 0 || overload.Suspected(run, cfg))
 }
 
 // probeFor returns the configuration of a decisive run at the rate of cfg: it has constant
-// arrivals and no faults. run is a result of cfg.
-func (r *runner) probeFor(run *result.Run, cfg bench.Config) bench.Config {
+// arrivals and no faults. run is the result of repetition rep of cfg.
+func (r *runner) probeFor(run *result.Run, cfg bench.Config, rep int) bench.Config {
 	asked := cfg.Duration
 	cfg.Arrival, cfg.Faults, cfg.Propose = workload.ArrivalConstant, nil, nil
-	commands := max(overload.DecisiveCommands/10, min(overload.DecisiveCommands, affordable(&cfg)))
-	cfg.Duration = roundUp(max(overload.Settling(run).Seconds(), commands/cfg.Rate), longestSimulated)
+	cfg.Duration = roundUp(max(overload.Settling(run).Seconds(), overload.DecisiveCommands/cfg.Rate), longestSimulated)
 	if len(r.o.Objective) > 0 { // Mixed sizes and background work call for more.
 		cfg.Duration = max(cfg.Duration, min(asked, steadyLoad{&cfg, cfg.Rate}.need(r.boundAccuracy()).Duration))
+		cfg.Rate *= 1 + probeHeadroom
+	}
+	if rep == missRep { // A probe of the usual length may have caused the miss.
+		cfg.Duration = max(cfg.Duration, asked)
 	}
 	return cfg
 }
@@ -38,7 +46,7 @@ func (r *runner) probeOverload(ctx context.Context, of subject, s *result.SweepS
 		s.Overload = evidence
 		return nil
 	}
-	c := r.probeFor(run, *cfg)
+	c := r.probeFor(run, *cfg, s.Pair)
 	probe, err := r.execute(ctx, of, c)
 	if err != nil {
 		return err
@@ -46,10 +54,14 @@ func (r *runner) probeOverload(ctx context.Context, of subject, s *result.SweepS
 	switch probe.Outcome() {
 	case result.OutcomeCorrect:
 		s.Overload = overload.Evidence(probe, &c)
+		if s.Overload != "" && c.Rate > cfg.Rate {
+			s.Overload += fmt.Sprintf(" in a test with %g%% more load", 100*probeHeadroom)
+		}
 		r.saveProbe(of.name, s)
 	case result.OutcomeIncorrect:
 		*s = sampleOf(probe, &c, s.Pair)
-		s.Detail += fmt.Sprintf(" (in the test for overload, which runs with --arrival constant --duration %s and no faults)", workload.FormatDuration(c.Duration))
+		s.Detail += fmt.Sprintf(" (in the test for overload, which runs with --arrival constant --rate %g/s --duration %s and no faults)",
+			c.Rate, workload.FormatDuration(c.Duration))
 	default:
 		s.Overload = "with constant arrivals, " + probe.Reason()
 	}
@@ -66,10 +78,10 @@ func (r *runner) saveProbe(point string, s *result.SweepSample) {
 }
 
 // earlierProbe returns the saved result of a probe, if rep is a run that a search added. A probe has neither
-// random arrivals nor faults, so these runs need none of their own.
+// random arrivals nor faults, so these runs need none of their own, unless they repeat a miss.
 func (r *runner) earlierProbe(point string, rep int) (evidence string, known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	evidence, known = r.probed[point]
-	return evidence, known && len(r.o.Objective) > 0 && rep >= r.o.Repeat
+	return evidence, known && len(r.o.Objective) > 0 && rep >= r.o.Repeat && rep != missRep
 }

@@ -77,7 +77,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 	r.pilots = map[result.SweepPlace]*pilot{}
 	r.work = map[string]float64{}
 	r.planners, r.shortest = make([]planner, len(o.Curves)), make([]time.Duration, len(o.Curves))
-	r.probed = map[string]string{}
+	r.probed, r.sustained = map[string]string{}, map[string]bool{}
 	r.capacities = map[string]func() (*result.Capacity, error){}
 	r.limiter = parallel.NewLimiter(r.workers())
 	for _, a := range o.Over {
@@ -152,6 +152,8 @@ type runner struct {
 	// The work of the first run of each point, and what its probe found, by the name of the point.
 	work   map[string]float64
 	probed map[string]string
+	// sustained has the names of the points whose verdict of overload a long run has disproved.
+	sustained map[string]bool
 
 	// capacities holds the search of --clients max for each point, by its name. Each searches only once.
 	capacities map[string]func() (*result.Capacity, error)
@@ -223,7 +225,8 @@ func (r *runner) sweep(ctx context.Context) error {
 func (r *runner) all(ctx context.Context, jobs []job) error {
 	return r.each(ctx, len(jobs), func(k int) error {
 		j := jobs[k]
-		return r.one(ctx, j, r.o.Over[0].Values[j.Point], func() *result.SweepPoint { return r.file.Point(j.SweepPlace) })
+		_, err := r.one(ctx, j, r.o.Over[0].Values[j.Point], func() *result.SweepPoint { return r.file.Point(j.SweepPlace) })
+		return err
 	})
 }
 
@@ -302,11 +305,11 @@ func (r *runner) name(curve int, v Value) string {
 	return name + " " + r.o.Over[0].Setting + "=" + v.Text
 }
 
-// one executes one run of a point. An error stops the sweep.
-func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.SweepPoint) error {
+// one executes one run of a point, and returns it unless it failed. An error stops the sweep.
+func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.SweepPoint) (*result.Run, error) {
 	curve, rep := j.Curve, j.rep
 	if ctx.Err() != nil {
-		return bench.ErrInterrupted
+		return nil, bench.ErrInterrupted
 	}
 	name := r.name(curve, v)
 	cfg, err := r.o.Curves[curve].Config(v)
@@ -327,7 +330,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	}
 	switch {
 	case errors.Is(err, bench.ErrInterrupted) || ctx.Err() != nil:
-		return bench.ErrInterrupted
+		return nil, bench.ErrInterrupted
 	case err != nil:
 		s.Sample = result.Sample{Pair: rep, Seed: cfg.Seed, Status: result.Failed, Detail: err.Error()}
 		if _, incorrect := errors.AsType[*IncorrectProbe](err); incorrect {
@@ -343,6 +346,9 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	r.mu.Lock()
 	if r.file.Environment.Go != "" && errors.Is(err, cluster.ErrUnhealthy) { // The problem appeared after an earlier run.
 		s.Unhealthy = err.Error()
+	}
+	if r.sustained[name] && rep < longRep && !s.Stalled {
+		s.Overload = ""
 	}
 	p := point()
 	if p.Short { // The short run stayed until now, so that an interrupted search can report it.
@@ -368,7 +374,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	r.done++
 	r.mu.Unlock()
 	r.report(name)
-	return nil
+	return run, nil
 }
 
 // saturate applies the search of --clients max to the configuration of a point. All runs of the point share one search.
@@ -438,7 +444,7 @@ func (r *runner) sample(ctx context.Context, of subject, cfg *bench.Config, j jo
 	}
 	s := sampleOf(run, cfg, j.rep)
 	addRegional(&s.Sample, run, &r.o)
-	if s.Status == result.Good && r.needsProbe(run, cfg) {
+	if s.Status == result.Good && r.needsProbe(run, cfg, j.rep) {
 		err = r.probeOverload(ctx, of, &s, run, cfg)
 	}
 	return s, run, err

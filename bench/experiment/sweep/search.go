@@ -179,10 +179,7 @@ func (s *search) markStale(isStale func(Value) bool) {
 }
 
 // refute records that a value has missed the objective after all.
-func (s *search) refute(v Value) {
-	i := slices.IndexFunc(s.tried, func(t try) bool { return t.v == v })
-	s.tried[i] = try{v: v, refuted: true}
-}
+func (s *search) refute(v Value) { s.record(try{v: v, refuted: true}) }
 
 // thinOut forgets values below the upper bound until each lies at least thinning times as far from it as the next one.
 // If they all have to be tried again, the search then moves down in growing steps.
@@ -209,14 +206,18 @@ func (s *search) try(v Value) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	i, found := slices.BinarySearchFunc(s.tried, v.Number, func(t try, n float64) int { return cmp.Compare(t.v.Number, n) })
-	now := try{v: v, met: met, low: !met && s.low != nil && s.low(v), transient: !met && s.transient != nil && s.transient(v)}
+	s.record(try{v: v, met: met, low: !met && s.low != nil && s.low(v), transient: !met && s.transient != nil && s.transient(v)})
+	return met, nil
+}
+
+// record stores the outcome of a value in the place of any earlier one.
+func (s *search) record(now try) {
+	i, found := slices.BinarySearchFunc(s.tried, now, func(a, b try) int { return cmp.Compare(a.v.Number, b.v.Number) })
 	if found {
 		s.tried[i] = now
 	} else {
 		s.tried = slices.Insert(s.tried, i, now)
 	}
-	return met, nil
 }
 
 // bounds are the lowest value that fails, those that are too low left out, and the highest

@@ -13,12 +13,12 @@ import (
 )
 
 // searchModel searches a model in which the p99 of a run is 1ms up to its limit, and 11ms above it. It also returns
-// the number of commands in all runs, except for the long ones that repeat an answer.
+// the number of commands in all runs, except for the long ones that repeat an answer, and their probes.
 func searchModel(ctx context.Context, t *testing.T, limit func(*bench.Config) float64) (_ *result.SweepCurve, commands float64) {
 	o := rateSearch(t, "1k..2M", "p99<10ms", func(*bench.Config) {})
 	o.ChooseWarmup = true
 	o.Run = func(_ context.Context, cfg bench.Config, _ bench.Progress) (*result.File, error) {
-		if cfg.Duration <= o.Base.Duration {
+		if cfg.Seed < o.Base.Seed+sweep.MaxRuns {
 			commands += cfg.Rate * (cfg.Warmup + cfg.Duration).Seconds()
 		}
 		f, p99 := fake(1e9, &cfg), time.Millisecond
