@@ -56,6 +56,7 @@ type searchOutcome int
 
 const (
 	answerHolds   searchOutcome = iota
+	answerIsLow                 // it held, but was more than 10% below a value that held too
 	answerIsClose               // it missed, but a value that is 5% lower met the objective
 	answerIsWrong
 	answerIsUncertain
@@ -63,7 +64,7 @@ const (
 )
 
 func (o searchOutcome) String() string {
-	return [...]string{"holds", "close", "wrong", "uncertain", "no answer"}[o]
+	return [...]string{"holds", "too low", "close", "wrong", "uncertain", "no answer"}[o]
 }
 
 // runLonger runs cfg for ten times its duration, with a seed that no search has used.
@@ -80,26 +81,39 @@ func runLonger(t *testing.T, cfg config.Config) *result.Run {
 	return &file.Runs[0]
 }
 
-// checkBound tests a limit on longer runs of cfg. lower reduces the setting that was searched by 5%.
-func checkBound(t *testing.T, cfg config.Config, objective string, lower func(*config.Config)) searchOutcome {
+// scaling multiplies the setting that was searched.
+type scaling func(cfg *config.Config, factor float64)
+
+func scaleRate(cfg *config.Config, factor float64) { cfg.Rate *= factor }
+func scaleLoss(cfg *config.Config, factor float64) { cfg.Loss *= factor }
+
+// checkBound tests a limit on longer runs of cfg. If a higher value missed that limit in the search, it also tests
+// whether the answer is too low.
+func checkBound(t *testing.T, cfg config.Config, objective string, scale scaling, hasMiss bool) searchOutcome {
 	t.Helper()
 	limit, err := stat.ParseLimit(objective)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, outcome := range []searchOutcome{answerHolds, answerIsClose} {
-		run := runLonger(t, cfg)
+	holdsAt := func(factor float64) bool {
+		scaled := cfg
+		scale(&scaled, factor)
+		run := runLonger(t, scaled)
 		figure, known := values.Of(run, limit.Metric.Name)
-		t.Logf("for %s, a run of %v has %v and is %s", objective, 10*cfg.Duration, time.Duration(figure.Value), run.State)
-		if known && figure.Meets(limit) && run.State == result.StateSteady {
-			return outcome
-		}
-		lower(&cfg)
+		t.Logf("for %s, a run of %v at %.0f%% of the answer has %v and is %s",
+			objective, 10*cfg.Duration, 100*factor, time.Duration(figure.Value), run.State)
+		return known && figure.Meets(limit) && run.State == result.StateSteady
+	}
+	switch holds := holdsAt(1); {
+	case holds && hasMiss && holdsAt(1/0.9):
+		return answerIsLow
+	case holds:
+		return answerHolds
+	case holdsAt(0.95):
+		return answerIsClose
 	}
 	return answerIsWrong
 }
-
-func lowerRate(cfg *config.Config) { cfg.Rate *= 0.95 }
 
 // search runs a command, and returns the result that it saves.
 func search[T any](t *testing.T, command string) *T {
@@ -111,10 +125,25 @@ func search[T any](t *testing.T, command string) *T {
 
 func checkFindMax(t *testing.T, c *drawnCluster) searchOutcome {
 	objective := fmt.Sprintf("%s<=%v", c.oneOf("p50", "p99", "p99"), c.response*time.Duration(2+c.IntN(8)))
-	axis, lower := "rate=50..10k", lowerRate
 	if !strings.Contains(c.flags, "--loss") && c.IntN(2) == 0 {
-		axis, lower = "loss=0.01%..20% --rate 300/s", func(cfg *config.Config) { cfg.Loss *= 0.95 }
+		return checkSweep(t, c, "loss=0.01%..20% --rate 300/s", objective, scaleLoss)
 	}
+	return checkSweep(t, c, "rate=50..10k", objective, scaleRate)
+}
+
+// checkWithFault draws objectives that a longer run does not make easier: the fault lasts, or the limit is loose.
+func checkWithFault(t *testing.T, c *drawnCluster) searchOutcome {
+	faults := [][2]string{
+		{"--leader 1 --fault 'slow 500kB/s node 3 at 1s'", "lag.max<=2s"},
+		{"--leader 1 --fault 'slow 1MB/s node 3 at 0s'", "lag.max<=1s"},
+		{"--fault 'slow 700kB/s all at 1s'", "p50<=1s"},
+		{"--fault 'crash leader at 2s for 2s' -d 15s", "p50<=5s"},
+	}
+	drawn := faults[c.IntN(len(faults))]
+	return checkSweep(t, c, "rate=50..10k "+drawn[0], drawn[1], scaleRate)
+}
+
+func checkSweep(t *testing.T, c *drawnCluster, axis, objective string, scale scaling) searchOutcome {
 	curve := search[result.Sweep](t, fmt.Sprintf("sweep --over %s --find-max '%s' %s", axis, objective, c.flags+timers)).Curves[0]
 	t.Logf("found %+v", *curve.Found)
 	switch found := curve.Found; {
@@ -123,7 +152,8 @@ func checkFindMax(t *testing.T, c *drawnCluster) searchOutcome {
 	case found.Uncertain != nil, found.Fresh != nil && !found.Fresh.Holds:
 		return answerIsUncertain
 	}
-	return checkBound(t, configOf(t, new(curve.PointAt(curve.Found.Value).Side())), objective, lower)
+	cfg := configOf(t, new(curve.PointAt(curve.Found.Value).Side()))
+	return checkBound(t, cfg, objective, scale, curve.Found.Above != "")
 }
 
 func checkPeak(t *testing.T, c *drawnCluster) searchOutcome {
@@ -137,6 +167,10 @@ func checkPeak(t *testing.T, c *drawnCluster) searchOutcome {
 	t.Logf("a longer run has %.0f/s", longer)
 	if math.Abs(peak.Throughput/longer-1) > 0.1 {
 		return answerIsWrong
+	}
+	cfg.Clients *= 2
+	if peak.Throughput < 0.9*runLonger(t, cfg).Throughput {
+		return answerIsLow
 	}
 	return answerHolds
 }
@@ -159,17 +193,20 @@ func checkMaxLoad(t *testing.T, c *drawnCluster) searchOutcome {
 	file := search[result.File](t, fmt.Sprintf("run %s --rate %g/s --duration 100ms", strings.Join(settings, " "), load.Rate))
 	cfg := configOf(t, &result.Side{Config: file.Config})
 	cfg.Duration = time.Duration(load.Duration)
-	return checkBound(t, cfg, fmt.Sprintf("p99<=%v", time.Duration(load.Limit)), lowerRate)
+	return checkBound(t, cfg, fmt.Sprintf("p99<=%v", time.Duration(load.Limit)), scaleRate, load.Found && load.Voter == nil)
 }
 
 // TestLongSearchesHold checks that the answer of --find-max, --clients max or advise holds on a fresh seed in a run ten
 // times as long as its probes, unless it is marked as uncertain. A peak holds if it is within 10%. Replay a seed with
 // -sample.first SEED -sample.seeds 1.
 func TestLongSearchesHold(t *testing.T) {
-	checks := []func(*testing.T, *drawnCluster) searchOutcome{checkMaxLoad, checkPeak, checkFindMax, checkPeak, checkFindMax}
+	checks := []func(*testing.T, *drawnCluster) searchOutcome{
+		checkMaxLoad, checkPeak, checkFindMax, checkWithFault, checkFindMax, checkWithFault,
+	}
 	// An answer is by definition close to its limit, so a few must miss that by chance.
 	holds := sample.Share{Name: "an answer without a mark holds", Limit: 0.15}
 	isClose := sample.Share{Name: "an answer without a mark is at most 5% too high", Limit: 0.05}
+	isHigh := sample.Share{Name: "an answer without a mark is at most 10% too low", Limit: 0.2}
 	certain := sample.Share{Name: "an answer is not marked as uncertain", Limit: 0.2}
 	answered := sample.Share{Name: "a search has an answer", Limit: 0.2}
 	count := func(s *sample.Share, missed bool) {
@@ -186,12 +223,13 @@ func TestLongSearchesHold(t *testing.T) {
 			count(&answered, outcome == noAnswer)
 			count(&certain, outcome == answerIsUncertain)
 			if outcome <= answerIsWrong {
-				count(&holds, outcome != answerHolds)
+				count(&holds, outcome > answerIsLow)
+				count(&isHigh, outcome == answerIsLow)
 				count(&isClose, outcome == answerIsWrong)
 			}
 		})
 	}
-	for _, s := range []sample.Share{holds, isClose, certain, answered} {
+	for _, s := range []sample.Share{holds, isClose, isHigh, certain, answered} {
 		sample.Judge(t, s)
 	}
 }
@@ -210,7 +248,7 @@ func TestLongLimitOfLossHoldsInLongRuns(t *testing.T) {
 	}
 	if found.Uncertain != nil {
 		checkOutput(t, words("report saved.json"), "Further runs did not confirm", "UNCERTAIN", "use -d")
-	} else if checkBound(t, cfg, "p99<=300ms", func(cfg *config.Config) { cfg.Loss *= 0.95 }) == answerIsWrong {
+	} else if checkBound(t, cfg, "p99<=300ms", scaleLoss, false) == answerIsWrong {
 		t.Error("the answer does not hold, and has no mark")
 	}
 }
