@@ -60,7 +60,8 @@ func (r *runner) probeOverload(ctx context.Context, of subject, s *result.SweepS
 		r.saveProbe(of.name, s)
 	case result.OutcomeIncorrect:
 		*s = sampleOf(probe, &c, s.Pair)
-		s.Detail += fmt.Sprintf(" (in the test for overload, which runs with --arrival constant --rate %g/s --duration %s and no faults)",
+		s.Detail += fmt.Sprintf(" (in the test for overload, which runs with "+
+			"--arrival constant --rate %.10g/s --duration %s and no faults)",
 			c.Rate, workload.FormatDuration(c.Duration))
 	default:
 		s.Overload = "with constant arrivals, " + probe.Reason()
