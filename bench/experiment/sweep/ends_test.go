@@ -39,6 +39,10 @@ func TestSearchConfirmsBothEnds(t *testing.T) {
 		"backlog of late commands": {"p99<=1h", inLongRuns(func(run *result.Run, i int) {
 			run.Commands.Late, run.Series[i].Longest = run.Commands.Offered, new(int64(2*time.Second))
 		})},
+		"backlog that leaves the checks undecided": {"p99<=1h", inLongRuns(func(run *result.Run, _ int) {
+			run.Verdict.Correct = false
+			run.State, run.StateEvidence = result.StateOverloaded, "too few responses"
+		})},
 		"growing lag": {"lag.max<=1h", inLongRuns(func(run *result.Run, i int) {
 			replica := &run.Lag.Replicas[0]
 			replica.Series = append(replica.Series, slowGrowth(i))

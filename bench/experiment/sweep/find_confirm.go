@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -124,6 +125,9 @@ func (b *boundSearch) runLong(ctx context.Context, v Value, duration time.Durati
 	case p.Incorrect > 0:
 		b.refute(v, long)
 		return long, &result.OutcomeError{Outcome: result.OutcomeIncorrect, Reason: p.Samples[0].Detail}
+	case p.Undecided > 0 && overload.Evidence(run, configOf(p)) != "": // The backlog was too large to drain after the run.
+		long.isGrowing = true
+		return long, nil
 	case p.Good == 0:
 		return long, errNoFigures
 	}
