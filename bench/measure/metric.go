@@ -139,7 +139,9 @@ func (m Metric) IsShare() bool {
 //	6  counts a command that a fault interrupts in the period of that fault; package values decides this too
 //	7  gives faults that begin together the same unavailability, which package values decides too, and
 //	   leaves the drain out of commands/sync
-const Definitions = 7
+//	8  ranks unanswered commands, and those of an unfinished outage, above all others, which package
+//	   values decides too
+const Definitions = 8
 
 // Corrected reports whether the definition of a metric has changed since the given version of
 // [Definitions].

@@ -26,6 +26,7 @@ type response struct {
 	Halvings   uint8 // the entry was kept with a probability of 1 in 2^Halvings
 	Unanswered bool  // Time is how long the commands had waited when the client gave up
 	Get        bool  // the commands are reads
+	RanksLast  bool  // they are unanswered, or waited in an outage that had not ended; see [CommandTimes.Ranked]
 }
 
 func (r *response) weight() float64 { return float64(uint64(r.Count) << r.Halvings) }
@@ -65,7 +66,7 @@ func (l *ResponseLog) Answered(now, due smr.Time, n int, get bool) {
 
 // GaveUp records a command that was due at due and has no acknowledgement at now.
 func (l *ResponseLog) GaveUp(now, due smr.Time, get bool) {
-	l.add(response{Due: due, Time: max(now-due, 0), Count: 1, Unanswered: true, Get: get})
+	l.add(response{Due: due, Time: max(now-due, 0), Count: 1, Unanswered: true, RanksLast: true, Get: get})
 }
 
 func (l *ResponseLog) add(r response) {
@@ -175,13 +176,23 @@ func NewResponses(start smr.Time, workers ...*ResponseLog) *Responses {
 	return r
 }
 
+// RankLast makes the selected commands that were still waiting at end rank above all others.
+func (r *Responses) RankLast(selected Commands, end smr.Time) {
+	for _, e := range lists.Pointers(r.all[r.firstDue(end-r.slowest):]) {
+		if selected.has(e) && e.Due+e.Time >= end {
+			e.RanksLast = true
+		}
+	}
+}
+
 // Window summarises the response times of the commands in a window of time.
 type Window struct {
 	Count      uint64   // the commands on which the figures rest
 	Sampled    bool     // they are a random sample, so Max is a lower bound
-	Unanswered uint64   // the part of Count that counts with the time it had waited
+	Unanswered uint64   // the part of Count that has no response
+	RankedLast uint64   // the part of Count that ranks above all others, including Unanswered
 	P99        smr.Time // nearest rank; valid only if Count is [Enough]
-	P99AtLeast bool     // an unanswered command may raise P99
+	P99AtLeast bool     // P99 is one of the commands that rank last
 	Max        smr.Time
 	End        smr.Time // when the last of the commands was answered or given up
 }
@@ -205,6 +216,7 @@ func (r *Responses) firstDue(t smr.Time) int {
 // window summarises the chosen commands among those that were due in [from, to).
 func (r *Responses) window(from, to smr.Time, chosen func(*response) bool) (w Window) {
 	var in []response
+	var longestKnown smr.Time
 	total := 0.0
 	for i := r.firstDue(from); i < len(r.all) && r.all[i].Due < to; i++ {
 		e := &r.all[i]
@@ -217,16 +229,40 @@ func (r *Responses) window(from, to smr.Time, chosen func(*response) bool) (w Wi
 		if e.Unanswered {
 			w.Unanswered += uint64(e.Count)
 		}
+		if e.RanksLast {
+			w.RankedLast += uint64(e.Count)
+		} else {
+			longestKnown = max(longestKnown, e.Time)
+		}
 	}
-	slices.SortFunc(in, func(a, b response) int { return cmp.Compare(a.Time, b.Time) })
+	slices.SortFunc(in, byRank)
 	rank := math.Ceil(total * 99 / 100)
 	for _, e := range in {
 		if rank > 0 {
-			w.P99, rank = e.Time, rank-e.weight()
+			w.P99, w.P99AtLeast = e.countedTime(longestKnown), e.RanksLast
+			rank -= e.weight()
 		}
-		w.P99AtLeast = w.P99AtLeast || e.Unanswered && e.Time <= w.P99
 	}
 	return w
+}
+
+// byRank orders entries by their response times, with those that rank last at the end.
+func byRank(a, b response) int {
+	switch {
+	case a.RanksLast == b.RanksLast:
+		return cmp.Compare(a.Time, b.Time)
+	case a.RanksLast:
+		return 1
+	}
+	return -1
+}
+
+// countedTime returns the time with which r counts, given the longest time of the commands that do not rank last.
+func (r *response) countedTime(longestKnown smr.Time) smr.Time {
+	if r.RanksLast {
+		return max(r.Time, longestKnown)
+	}
+	return r.Time
 }
 
 // Bytes returns the memory of the entries. l may be nil.

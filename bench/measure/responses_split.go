@@ -89,31 +89,51 @@ const (
 	OnlyWrites
 )
 
+func (c Commands) has(e *response) bool { return c == AllCommands || e.Get == (c == OnlyReads) }
+
 // Basis describes the samples behind a histogram that [Responses.Record] has filled.
 type Basis struct {
-	Count        uint64   // the commands that the log kept
-	Sampled      bool     // they are a random sample, and the histogram counts each for all that it represents
-	Unanswered   uint64   // the part of Count that counts with the time it had waited
-	ShortestWait smr.Time // the least that one of those had waited, or Never
+	Count   uint64 // the commands that the log kept
+	Sampled bool   // they are a random sample, and the histogram counts each for all that it represents
+	Last    Last   // the part of Count that ranks last
 }
 
-// Record replaces the contents of h with the times of the selected commands that were due in one of the spans.
-func (r *Responses) Record(h *Histogram, selected Commands, spans ...Gap) Basis {
+// Record replaces the contents of h with the times of the selected commands that were due in one of the spans. They
+// rank as in [CommandTimes.Ranked].
+func (r *Responses) Record(h *Histogram, selected Commands, spans ...Gap) (b Basis) {
 	h.Reset()
-	b := Basis{ShortestWait: smr.Never}
+	var last []*response
 	for _, span := range spans {
-		for _, e := range r.all[r.firstDue(span.From):r.firstDue(span.To)] {
-			if selected != AllCommands && e.Get != (selected == OnlyReads) {
+		for i, end := r.firstDue(span.From), r.firstDue(span.To); i < end; i++ {
+			e := &r.all[i]
+			if !selected.has(e) {
 				continue
 			}
-			h.RecordN(e.Time, int(e.weight()))
 			b.Count += uint64(e.Count)
 			b.Sampled = b.Sampled || e.Halvings > 0
-			if e.Unanswered {
-				b.Unanswered += uint64(e.Count)
-				b.ShortestWait = min(b.ShortestWait, e.Time)
+			if e.RanksLast {
+				last = append(last, e)
+			} else {
+				h.RecordN(e.Time, int(e.weight()))
 			}
 		}
+	}
+	if last == nil {
+		return b
+	}
+	known, longestKnown := h.Count(), h.Max()
+	b.Last.Shortest = smr.Never
+	for _, e := range last {
+		h.RecordN(e.countedTime(longestKnown), int(e.weight()))
+		b.Last.Shortest = min(b.Last.Shortest, e.countedTime(longestKnown))
+		if e.Unanswered {
+			b.Last.Unanswered += uint64(e.Count)
+		}
+	}
+	b.Last.Count = h.Count() - known
+	if b.Sampled { // The sampling rate varies, so the share in the histogram decides.
+		share := float64(b.Last.Count) / float64(h.Count())
+		b.Last.Count = uint64(math.Ceil(share * float64(b.Count)))
 	}
 	return b
 }
@@ -170,7 +190,7 @@ func (r *Responses) Slots(width smr.Time, selected Commands) (slots []Slot) {
 		due = due[:0]
 		rank := 0.0
 		for ; next < len(r.all) && r.all[next].Due < from+width; next++ {
-			if e := r.all[next]; selected == AllCommands || e.Get == (selected == OnlyReads) {
+			if e := r.all[next]; selected.has(&e) {
 				due = append(due, e)
 				rank += float64(e.weight() / 2)
 			}

@@ -21,7 +21,7 @@ func TestSplitAssignsByDueTimeAndAcknowledgement(t *testing.T) {
 	}
 	h := NewHistogram()
 	b := r.Record(h, OnlyWrites, Gap{0, 100}, Gap{200, 300})
-	if want := (Basis{Count: 6, Unanswered: 1, ShortestWait: 150}); b != want || h.Min() != 50 || h.Max() != 150 {
+	if want := (Basis{Count: 6, Last: Last{Count: 1, Unanswered: 1, Shortest: 150}}); b != want || h.Min() != 50 || h.Max() != 150 {
 		t.Errorf("Record = %+v with times from %d to %d", b, h.Min(), h.Max())
 	}
 }

@@ -31,8 +31,8 @@ func TestResponseWindows(t *testing.T) {
 		{r.Within(0, 100), Window{Count: 990, P99: 10, Max: 10, End: 20}},
 		{r.Within(0, 1000), Window{Count: 1000, P99: 10, Max: 250, End: 400}},
 		{r.Overlapping(100, 200), Window{Count: 10, P99: 250, Max: 250, End: 400}},
-		{r.Overlapping(500, 501), Window{Count: 1, Unanswered: 1, P99: 600, P99AtLeast: true, Max: 600, End: 900}},
-		{r.Overlapping(0, 1000), Window{Count: 1001, Unanswered: 1, P99: 40, Max: 600, End: 900}},
+		{r.Overlapping(500, 501), Window{Count: 1, Unanswered: 1, RankedLast: 1, P99: 600, P99AtLeast: true, Max: 600, End: 900}},
+		{r.Overlapping(0, 1000), Window{Count: 1001, Unanswered: 1, RankedLast: 1, P99: 40, Max: 600, End: 900}},
 	} {
 		if c.got != c.want {
 			t.Errorf("window %d is %+v, want %+v", i, c.got, c.want)

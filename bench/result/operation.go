@@ -76,10 +76,11 @@ type Window struct {
 	Until int64  `json:"until_ns"`
 	Count uint64 `json:"count"`  // the commands on which the figures rest
 	P99   *int64 `json:"p99_ns"` // null if Count is below 1000
-	Max   *int64 `json:"max_ns"` // null if Count is 0; a lower bound if Sampled or Unanswered is set
+	Max   *int64 `json:"max_ns"` // null if Count is 0; a lower bound if Sampled, Unanswered or RankedLast is set
 
 	Sampled    bool   `json:"sampled,omitempty"`      // the commands are a random sample of those in the window
-	Unanswered uint64 `json:"unanswered,omitempty"`   // the part of Count that counts with the time it had waited
+	Unanswered uint64 `json:"unanswered,omitempty"`   // the part of Count that was never answered
+	RankedLast uint64 `json:"ranked_last,omitempty"`  // as in [Latency]
 	P99AtLeast bool   `json:"p99_at_least,omitempty"` // unanswered commands make P99 a lower bound
 }
 

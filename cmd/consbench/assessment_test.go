@@ -71,6 +71,19 @@ func TestDowntimeAndAvailability(t *testing.T) {
 	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "in a closed loop; use --rate")
 }
 
+// The commands after the crash are answered only because the cluster is healed at the end of the run.
+func TestUnfinishedOutageRanksLast(t *testing.T) {
+	const run = "run --rate 200/s --fault 'crash majority at 4s' --threshold "
+	for _, missed := range []string{"max<=4s", "mean<=4s", "p90<=4s", "service.max<=4s", "max@after<=4s"} {
+		runLine(t, 99, run+missed, "found >")
+	}
+	runLine(t, 0, run+"p50<=3ms", "of the commands were still unanswered when the run ended in an outage", "use availability")
+
+	const stale = "--read-mode stale --read-ratio 50% --leader 1 --fault 'crash node 3 at 3s' --fault 'isolate node 1 at 4s'"
+	runLine(t, 0, "run --rate 200/s --threshold 'read.max<=1s' "+stale)
+	runLine(t, 99, "run --rate 200/s --threshold 'write.max<=4s' "+stale)
+}
+
 func TestFewSamplesMatterOnlyIfAskedFor(t *testing.T) {
 	const run = "run --rate 100/s -d 1s"
 	lacks(t, runLine(t, 0, run), "WARNING")

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 )
 
 func runServers(t *testing.T, exec, verdict string, settings ...string) *result.Run {
@@ -51,6 +52,11 @@ func TestIntegrationServerErrorsAreCounted(t *testing.T) {
 	r := runServers(t, describe(t, "locks"), "CORRECT", "read-ratio=0%")
 	if c := r.Commands; c.Errors == 0 || c.Errors != c.Offered-c.Acknowledged {
 		t.Errorf("%+v, want an error for each command that was not acknowledged", c)
+	}
+	// The errors are quicker than the responses, but must neither lower a figure nor turn all into lower bounds.
+	shortest, _ := values.Of(r, "response.min")
+	if longest, _ := values.Of(r, "response.max"); shortest.AtLeast || !longest.AtLeast {
+		t.Errorf("the response times range from %+v to %+v, of which only the latter is a lower bound", shortest, longest)
 	}
 	wantText(t, r.Warnings, `with an unknown outcome (the first for a write`, `"HTTP 200 Error: locked"`)
 	r = runServers(t, describe(t, "locks", "start:", "refused: locked\nstart:"), "CORRECT",

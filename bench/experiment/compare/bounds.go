@@ -2,6 +2,7 @@ package compare
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -32,6 +33,7 @@ func numbers(figures []values.Figure) []float64 {
 func Redefined(s *result.Sample, definitions int, metric string) bool {
 	counts := result.Commands{Offered: uint64(s.Values["offered"]), Acknowledged: uint64(s.Values["acknowledged"])}
 	run := result.Run{Commands: counts, Faults: make([]result.Fault, s.Faults), PerCommit: result.PerCommit{CatchUp: s.Values["catch_up/commit"]}}
+	run.UnavailableAtLeast = slices.ContainsFunc(s.AtLeast, func(name string) bool { return strings.HasSuffix(name, "unavailable") })
 	if _, hasGroups := s.Values["groups.messages"]; hasGroups {
 		run.Groups = new(result.Groups) // A sample does not record the worker loops.
 		run.Regions = make([]result.Region, len(s.Regions))

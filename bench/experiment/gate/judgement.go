@@ -42,7 +42,7 @@ type judgement struct {
 	metric     measure.Metric
 	old, now   []float64 // of the seeds for which both sides have a value; see also addUnpaired
 	bounds     [2]int    // the lower bounds among those, by side
-	unanswered bool      // a latency includes commands that were never answered
+	unanswered bool      // a latency includes commands whose time is unknown
 	lost       int       // how many more seeds have a value on the old side
 	change     stat.Difference
 
@@ -150,7 +150,7 @@ func (j *judgement) store(c *check) {
 	c.new = &values.Figure{Value: now, AtLeast: j.bounds[1] > 0}
 	c.note = c.valueNote()
 	if j.unanswered {
-		c.note = "unanswered commands count with the time that they had waited"
+		c.note = "commands without a known time rank above all others"
 	}
 	c.change = change(math.Abs(before), math.Abs(before)+now-before) // heap.growth can be negative.
 	if len(j.now) > len(j.old) {

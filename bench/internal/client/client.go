@@ -226,7 +226,7 @@ func NewWorker(o Options, p Parts) *Worker {
 	}
 	if o.Sizes != nil {
 		w.Recent = false // Otherwise the timing of the responses would decide the IDs, and so the sizes, of the arrivals.
-		w.ledger.BySize = o.newSizeLedgers(p.Histogram)
+		w.ledger.BySize = o.newTimesBySize(p.Histogram)
 	}
 	if o.Mix.HasReads() {
 		w.kinds = newKinds(p.Histogram)

@@ -109,8 +109,8 @@ func TestAClosedLoopSendsTheNextWhenItHasItsAnswer(t *testing.T) {
 		t.Fatalf("the next is %+v", next)
 	}
 	l := b.Ledger(10_000)
-	if l.Issued != 4 || l.Acknowledged != 1 || l.Unknown != 3 || l.Response.Max() != 30 || l.Service.Max() != 25 {
-		t.Fatalf("%+v, response %v, service %v", l, l.Response.Max(), l.Service.Max())
+	if l.Issued != 4 || l.Acknowledged != 1 || l.Unknown != 3 || l.Response.Observed().Max() != 30 || l.Service.Observed().Max() != 25 {
+		t.Fatalf("%+v, response %v, service %v", l, l.Response.Observed().Max(), l.Service.Observed().Max())
 	}
 }
 
@@ -136,8 +136,8 @@ func TestAClientWaitsForItsWorker(t *testing.T) {
 	b.Control.Stop(100) // so that no unanswered commands are left
 	b.turn(100)
 	l := b.Ledger(10_000)
-	if l.Acknowledged != 8 || l.Response.Max() != 70 || l.Response.Mean() != (30+70)/2 || l.Service.Mean() != (4*30+3*70+60)/8. {
-		t.Fatalf("%d acknowledged, response %v (mean %v), service mean %v", l.Acknowledged, l.Response.Max(), l.Response.Mean(), l.Service.Mean())
+	if l.Acknowledged != 8 || l.Response.Observed().Max() != 70 || l.Response.Observed().Mean() != (30+70)/2 || l.Service.Observed().Mean() != (4*30+3*70+60)/8. {
+		t.Fatalf("%d acknowledged, response %v (mean %v), service mean %v", l.Acknowledged, l.Response.Observed().Max(), l.Response.Observed().Mean(), l.Service.Observed().Mean())
 	}
 }
 
@@ -203,8 +203,8 @@ func TestAnOpenLoopDoesNotWaitForAnswers(t *testing.T) {
 	l := b.Ledger(1000)
 	// Answered at 800: intended at 0, 100, 200, 300. Sent at 800: 400 to 700. Then 800 and
 	// 900 have not found a client. The unanswered ones have waited until 1450.
-	if l.Acknowledged != 4 || l.Response.Max() != 1050 || l.Response.Min() != 500 || l.ShortestResponse != 550 || l.TimedOut != 2 || l.Issued != 10 {
-		t.Fatalf("%+v, response %v to %v", l, l.Response.Min(), l.Response.Max())
+	if l.Acknowledged != 4 || l.Response.Observed().Max() != 1050 || l.Response.Observed().Min() != 500 || l.Response.Unanswered.Min() != 550 || l.TimedOut != 2 || l.Issued != 10 {
+		t.Fatalf("%+v, response %v to %v", l, l.Response.Observed().Min(), l.Response.Observed().Max())
 	}
 }
 
@@ -489,7 +489,7 @@ func TestLateAnswersCountInLatencyNotInGoodput(t *testing.T) {
 	b.Control.Stop(1001)
 	b.turn(1001)
 	l := b.Ledger(10_000)
-	if l.Late != 1 || l.Throughput != 1 || l.Goodput != 0 || l.Response.Count() != 1 || l.Superfluous != 1 {
+	if l.Late != 1 || l.Throughput != 1 || l.Goodput != 0 || l.Response.Observed().Count() != 1 || l.Superfluous != 1 {
 		t.Fatalf("%+v", l)
 	}
 }
@@ -504,8 +504,8 @@ func TestAnAnswerIsNoOlderThanItIs(t *testing.T) {
 	b.done(b.expect(1, 1)[0])
 	b.now = 30
 	b.Turn(20)
-	if l := b.Ledger(10_000); l.Response.Max() != 30 {
-		t.Fatalf("answered after %d, want 30", l.Response.Max())
+	if l := b.Ledger(10_000); l.Response.Observed().Max() != 30 {
+		t.Fatalf("answered after %d, want 30", l.Response.Observed().Max())
 	}
 }
 
@@ -540,7 +540,7 @@ func TestInFlightIsWhatServiceTimeCounts(t *testing.T) {
 	}
 	b.turn(40)
 	l := b.Ledger(10)
-	if got, want := l.InFlight.Mean(100)*100, l.Service.Mean()*float64(l.Service.Count()); got != want || want != 75 {
+	if got, want := l.InFlight.Mean(100)*100, l.Service.Observed().Mean()*float64(l.Service.Observed().Count()); got != want || want != 75 {
 		t.Fatalf("in flight for %g altogether, served for %g, want 75", got, want)
 	}
 }

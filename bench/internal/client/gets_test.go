@@ -98,7 +98,7 @@ func TestGetsAndWritesShareTheWindow(t *testing.T) {
 		if s := r.Sessions; len(s) != 1 || s[0].Next != next[command.Write] || s[0].Acked.Len() != r.Kinds.Write.Acknowledged {
 			t.Errorf("inflight %d: the session is %+v after %d writes", inflight, s, next[command.Write])
 		}
-		if k := r.Kinds; k.Read.Issued != next[command.Get] || k.Read.Response.Count() != k.Read.Issued || k.Write.Response.Count() != next[command.Write] {
+		if k := r.Kinds; k.Read.Issued != next[command.Get] || k.Read.Response.Observed().Count() != k.Read.Issued || k.Write.Response.Observed().Count() != next[command.Write] {
 			t.Errorf("inflight %d: the kinds are %+v after %v", inflight, k, next)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// GroupStats describes the measured commands of one of several consensus groups. As in a [Ledger], an
+// GroupStats describes the measured commands of one of several consensus groups. An
 // unanswered command counts with the time that it had waited.
 type GroupStats struct {
 	Commands, Unanswered uint64

@@ -15,22 +15,18 @@ type Kind struct {
 	Issued, Acknowledged uint64
 	Throughput, Goodput  uint64
 
-	Response, Service *measure.Histogram
+	Response, Service measure.CommandTimes
 	Gaps              *measure.Availability // as seen by requests of this kind alone
 
-	Shortest     smr.Time // like Record.Shortest
-	ShortestWait smr.Time // like Waits.ShortestResponse
+	Shortest smr.Time // like Record.Shortest
 }
 
 // newKinds returns empty statistics. histogram may be nil, as in [Parts].
 func newKinds(histogram func() *measure.Histogram) *Kinds {
-	if histogram == nil {
-		histogram = measure.NewHistogram
-	}
 	kind := func() Kind {
 		return Kind{
-			Response: histogram(), Service: histogram(), Gaps: measure.NewAvailability(),
-			Shortest: smr.Never, ShortestWait: smr.Never,
+			Response: measure.NewCommandTimes(histogram), Service: measure.NewCommandTimes(histogram),
+			Gaps: measure.NewAvailability(), Shortest: smr.Never,
 		}
 	}
 	return &Kinds{kind(), kind()}
@@ -68,11 +64,9 @@ func (k *Kinds) giveUp(get bool, now, intended, sent smr.Time) {
 		return
 	}
 	kind := k.of(get)
-	wait := max(now-intended, 0)
-	kind.Response.Record(wait)
-	kind.ShortestWait = min(kind.ShortestWait, wait)
+	kind.Response.Unanswered.Record(max(now-intended, 0))
 	if sent != smr.Never {
-		kind.Service.Record(max(now-sent, 0))
+		kind.Service.Unanswered.Record(max(now-sent, 0))
 	}
 }
 

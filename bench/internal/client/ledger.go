@@ -14,19 +14,19 @@ import (
 // shifted by the shortest response time, which is when the first responses can arrive. In a
 // workload with Gets, reads and writes each have their own shift. With several groups, so has each node.
 //
-// Response holds every issued command, and Service every command that was sent. A command
-// that was never acknowledged counts with the time that it had waited.
+// Response holds every issued command, and Service every command that was sent.
 type Ledger struct {
 	Counts
-	Waits
+
+	OldestDue smr.Time // the earliest intended send time of a command that was never acknowledged, or Never
 
 	Terms    []FirstCommit // in the order of time
 	InFlight measure.InFlight
 
-	Response, Service *measure.Histogram
+	Response, Service measure.CommandTimes
 	Lateness          *measure.Histogram // the load generator's delay in sending an arrival that had a free client, or in ending a pause
 
-	BySize []SizeLedger // for each class of Options.Sizes; nil unless there are several
+	BySize []measure.CommandTimes // the response times of the writes in each class of Options.Sizes; nil unless there are several
 
 	Log *measure.ResponseLog // the samples of Response; nil unless Options.Divided is set, and not merged by Add
 }
@@ -46,31 +46,19 @@ type Counts struct {
 	Superfluous uint64 // duplicate responses
 }
 
-// Waits describes the commands of a [Ledger] that were never acknowledged. Each field is Never
-// if there is no such command.
-type Waits struct {
-	ShortestResponse smr.Time // the least that one of them contributed to Response
-	ShortestService  smr.Time // the least that one of them contributed to Service
-	OldestDue        smr.Time // the earliest intended send time
-}
-
 // Unanswered returns the number of commands that were never acknowledged.
 func (c *Counts) Unanswered() uint64 { return c.Refused + c.TimedOut + c.Unknown }
 
 // giveUp records the wait of a command that has no acknowledgement at now and will not get one.
 // sent is Never if the command was never sent.
 func (l *Ledger) giveUp(get bool, now, intended, sent smr.Time) {
-	wait := max(now-intended, 0)
-	l.Response.Record(wait)
+	l.Response.Unanswered.Record(max(now-intended, 0))
 	if l.Log != nil {
 		l.Log.GaveUp(now, intended, get)
 	}
-	l.ShortestResponse = min(l.ShortestResponse, wait)
 	l.OldestDue = min(l.OldestDue, intended)
 	if sent != smr.Never {
-		wait = max(now-sent, 0)
-		l.Service.Record(wait)
-		l.ShortestService = min(l.ShortestService, wait)
+		l.Service.Unanswered.Record(max(now-sent, 0))
 	}
 }
 
@@ -88,10 +76,13 @@ func newLedger(histogram func() *measure.Histogram) Ledger {
 		histogram = measure.NewHistogram
 	}
 	return Ledger{
-		Waits:    Waits{smr.Never, smr.Never, smr.Never},
-		Response: histogram(), Service: histogram(), Lateness: histogram(),
+		OldestDue: smr.Never, Lateness: histogram(),
+		Response: measure.NewCommandTimes(histogram), Service: measure.NewCommandTimes(histogram),
 	}
 }
+
+// isDrained reports whether a response at now may be due to the healing of the faults at the end of the measured period.
+func (w *Worker) isDrained(now smr.Time) bool { return w.Divided > 0 && now >= w.Measured.To() }
 
 // keepDetails makes the worker record what is needed to measure single periods and operations.
 func (w *Worker) keepDetails() {
@@ -128,15 +119,13 @@ func (l *Ledger) Add(m *Ledger) {
 	l.Throughput += m.Throughput
 	l.Goodput += m.Goodput
 	l.Superfluous += m.Superfluous
-	l.ShortestResponse = min(l.ShortestResponse, m.ShortestResponse)
-	l.ShortestService = min(l.ShortestService, m.ShortestService)
 	l.OldestDue = min(l.OldestDue, m.OldestDue)
 	l.Terms = append(l.Terms, m.Terms...)
 	l.Response.Merge(m.Response)
 	l.Service.Merge(m.Service)
 	l.Lateness.Merge(m.Lateness)
 	for i := range l.BySize {
-		l.BySize[i].add(&m.BySize[i])
+		l.BySize[i].Merge(m.BySize[i])
 	}
 }
 

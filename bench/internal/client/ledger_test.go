@@ -22,11 +22,11 @@ func TestUnansweredCommandsCountWithTheirWait(t *testing.T) {
 	b.Control.Halt(5000)
 	b.turn(6000)
 	l := b.Ledger(400)
-	if l.Issued != 4 || l.Unanswered() != 3 || l.Waits != (Waits{ShortestResponse: 150, ShortestService: 150, OldestDue: 100}) {
-		t.Errorf("%+v, %+v", l.Counts, l.Waits)
+	if l.Issued != 4 || l.Unanswered() != 3 || l.Response.Unanswered.Min() != 150 || l.OldestDue != 100 {
+		t.Errorf("%+v, %+v", l.Counts, l.OldestDue)
 	}
-	if l.Response.Count() != 4 || l.Response.Mean() != (100+150+700+600)/4.0 || l.Service.Count() != 3 || l.Service.Mean() != (100+150+650)/3.0 {
-		t.Errorf("%d response times with mean %v, %d service times with mean %v", l.Response.Count(), l.Response.Mean(), l.Service.Count(), l.Service.Mean())
+	if l.Response.Observed().Count() != 4 || l.Response.Observed().Mean() != (100+150+700+600)/4.0 || l.Service.Observed().Count() != 3 || l.Service.Observed().Mean() != (100+150+650)/3.0 {
+		t.Errorf("%d response times with mean %v, %d service times with mean %v", l.Response.Observed().Count(), l.Response.Observed().Mean(), l.Service.Observed().Count(), l.Service.Observed().Mean())
 	}
 }
 
@@ -39,7 +39,7 @@ func TestCountsAddUpWhenThePeriodIsShortened(t *testing.T) {
 	b.Control.Stop(50)
 	b.done(b.expect(1, 2)[0])
 	b.turn(60)
-	if l := b.Ledger(50); l.Issued != l.Acknowledged+l.Unanswered() || l.Response.Count() != l.Issued {
-		t.Errorf("%+v with %d response times", l.Counts, l.Response.Count())
+	if l := b.Ledger(50); l.Issued != l.Acknowledged+l.Unanswered() || l.Response.Observed().Count() != l.Issued {
+		t.Errorf("%+v with %d response times", l.Counts, l.Response.Observed().Count())
 	}
 }

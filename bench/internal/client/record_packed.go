@@ -16,14 +16,14 @@ func (r *Record) Append(dst []byte) []byte {
 	dst = packed.AppendList(dst, r.ByHand)
 	l := &r.Ledger
 	dst = packed.Append(dst, &l.Counts)
-	dst = packed.Append(dst, &l.Waits)
+	dst = packed.Append(dst, l.OldestDue)
 	dst = packed.AppendList(dst, l.Terms)
 	dst = l.InFlight.Append(dst)
-	for _, h := range l.histograms() {
-		dst = packed.AppendList(dst, (*h).AppendSparse(nil))
-	}
-	for i := range l.BySize {
-		dst = l.BySize[i].append(dst)
+	dst = l.Response.Append(dst)
+	dst = l.Service.Append(dst)
+	dst = packed.AppendList(dst, l.Lateness.AppendSparse(nil))
+	for _, times := range l.BySize {
+		dst = times.Append(dst)
 	}
 	if l.Log != nil {
 		dst = l.Log.Append(dst)
@@ -81,38 +81,26 @@ func (r *Record) readGroups(in *packed.Reader, o *Options) {
 	}
 }
 
-func (l *Ledger) histograms() [3]**measure.Histogram {
-	return [...]**measure.Histogram{&l.Response, &l.Service, &l.Lateness}
-}
-
 func (k *Kind) append(dst []byte) []byte {
 	dst = packed.Append(dst, [...]uint64{k.Issued, k.Acknowledged, k.Throughput, k.Goodput})
 	dst = packed.Append(dst, k.Shortest)
-	dst = packed.Append(dst, k.ShortestWait)
-	dst = packed.AppendList(dst, k.Response.AppendSparse(nil))
-	dst = packed.AppendList(dst, k.Service.AppendSparse(nil))
+	dst = k.Response.Append(dst)
+	dst = k.Service.Append(dst)
 	return k.Gaps.Append(dst)
 }
 
-func (k *Kind) read(in *packed.Reader) error {
+func (k *Kind) read(in *packed.Reader) {
 	var counts [4]uint64
 	in.Read(&counts)
 	in.Read(&k.Shortest)
-	in.Read(&k.ShortestWait)
 	k.Issued = counts[0]
 	k.Acknowledged = counts[1]
 	k.Throughput = counts[2]
 	k.Goodput = counts[3]
 	in.Refuse(k.Acknowledged > k.Issued || k.Goodput > k.Throughput)
-	k.Response = measure.NewHistogram()
-	k.Service = measure.NewHistogram()
-	for _, h := range []*measure.Histogram{k.Response, k.Service} {
-		if err := h.MergeSparse(packed.List[byte](in, nil)); err != nil {
-			return err
-		}
-	}
+	k.Response = measure.ReadCommandTimes(in)
+	k.Service = measure.ReadCommandTimes(in)
 	k.Gaps = measure.ReadAvailability(in)
-	return nil
 }
 
 // ReadRecord decodes the output of Append for a worker with options o. It returns an error
@@ -134,20 +122,18 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 	in.Refuse(len(r.Sessions) != ungrouped)
 	l := &r.Ledger
 	in.Read(&l.Counts)
-	in.Read(&l.Waits)
+	in.Read(&l.OldestDue)
 	l.Terms = packed.List[FirstCommit](in, nil)
 	l.InFlight = measure.ReadInFlight(in)
-	for _, h := range l.histograms() {
-		*h = measure.NewHistogram()
-		if err := (*h).MergeSparse(packed.List[byte](in, nil)); err != nil {
-			return bad(err)
-		}
+	l.Response = measure.ReadCommandTimes(in)
+	l.Service = measure.ReadCommandTimes(in)
+	l.Lateness = measure.NewHistogram()
+	if err := l.Lateness.MergeSparse(packed.List[byte](in, nil)); err != nil {
+		return bad(err)
 	}
-	l.BySize = o.newSizeLedgers(nil)
+	l.BySize = o.newTimesBySize(measure.NewLazyHistogram)
 	for i := range l.BySize {
-		if err := l.BySize[i].read(in); err != nil {
-			return bad(err)
-		}
+		l.BySize[i] = measure.ReadCommandTimes(in)
 	}
 	if o.Divided > 0 {
 		l.Log = measure.ReadResponseLog(in)
@@ -157,11 +143,8 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 	r.Gaps = measure.ReadAvailability(in)
 	if o.Mix.HasReads() {
 		r.Kinds = new(Kinds)
-		for _, k := range []*Kind{&r.Kinds.Read, &r.Kinds.Write} {
-			if err := k.read(in); err != nil {
-				return bad(err)
-			}
-		}
+		r.Kinds.Read.read(in)
+		r.Kinds.Write.read(in)
 		in.Read(&r.Values)
 		in.Read(&r.Wrong)
 		in.Refuse(r.Wrong.Count > r.Values)

@@ -52,16 +52,16 @@ func TestARecordTravels(t *testing.T) {
 		}
 		for i := range b.Sizes {
 			sent, read := r.Ledger.BySize[i], got.Ledger.BySize[i]
-			sameWaits := sent.Unanswered == read.Unanswered && sent.ShortestWait == read.ShortestWait
-			if !sameWaits || sent.Response.Count() == 0 || sent.Response.Encode() != read.Response.Encode() {
+			sameWaits := sent.Unanswered.Encode() == read.Unanswered.Encode()
+			if !sameWaits || sent.Observed().Count() == 0 || sent.Observed().Encode() != read.Observed().Encode() {
 				t.Errorf("seed %d: size %d: %+v has become %+v", seed, i, sent, read)
 			}
 		}
 		for _, p := range [][2]any{
 			{r.Sessions, got.Sessions}, {r.ByHand, got.ByHand}, {r.Shortest, got.Shortest}, {r.ID(3), got.ID(3)},
-			{r.Ended, got.Ended}, {r.Ledger.Waits, got.Ledger.Waits},
+			{r.Ended, got.Ended}, {r.Ledger.OldestDue, got.Ledger.OldestDue},
 			{r.Ledger.Counts, got.Ledger.Counts}, {r.Ledger.Terms, got.Ledger.Terms}, {r.Ledger.InFlight, got.Ledger.InFlight},
-			{r.Ledger.Response.Encode(), got.Ledger.Response.Encode()}, {r.Ledger.Service.Mean(), got.Ledger.Service.Mean()},
+			{r.Ledger.Response.Observed().Encode(), got.Ledger.Response.Observed().Encode()}, {r.Ledger.Service.Observed().Mean(), got.Ledger.Service.Observed().Mean()},
 			{r.History.Sample, got.History.Sample}, {r.History.Operations, got.History.Operations},
 			{measure.NewOutages(measure.Gap{To: 10_000}, r.Gaps), measure.NewOutages(measure.Gap{To: 10_000}, got.Gaps)},
 		} {
@@ -91,8 +91,8 @@ func TestKindsSurviveEncoding(t *testing.T) {
 		t.Errorf("%+v with %d values and %+v", k, got.Values, got.Wrong)
 	}
 	summary := func(k Kind) []any {
-		more := []any{k.Response.Encode(), k.Service.Encode(), measure.NewOutages(measure.Gap{To: 200}, k.Gaps)}
-		k.Response, k.Service, k.Gaps = nil, nil, nil
+		more := []any{k.Response.Observed().Encode(), k.Service.Observed().Encode(), measure.NewOutages(measure.Gap{To: 200}, k.Gaps)}
+		k.Response, k.Service, k.Gaps = measure.CommandTimes{}, measure.CommandTimes{}, nil
 		return append(more, k)
 	}
 	for _, get := range []bool{true, false} {
@@ -111,7 +111,7 @@ func FuzzRecord(f *testing.F) {
 	r.History.Add(Operation{Session: 1, Key: 2, ID: 3, Call: 4, Return: 5})
 	r.Gaps.Asking(1, true)
 	r.Gaps.Acknowledged(9)
-	r.Ledger.Response.Record(7)
+	r.Ledger.Response.Answered.Record(7)
 	f.Add(r.Append(nil), false)
 	r.Kinds, r.Values, r.Wrong = newKinds(nil), 2, WrongValues{Count: 1, Key: 2}
 	r.Kinds.Read.Gaps.Asking(1, true)

@@ -2,7 +2,6 @@ package client
 
 import (
 	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/packed"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -34,25 +33,14 @@ func (o *Options) InitialSize(group int, key uint32) int {
 // MeanSize returns the mean payload size in bytes.
 func (o *Options) MeanSize() float64 { return o.Sizes.MeanOr(o.Size) }
 
-// SizeLedger is the part of a [Ledger] for the writes in one class of Options.Sizes.
-type SizeLedger struct {
-	Response     *measure.Histogram
-	Unanswered   uint64
-	ShortestWait smr.Time // like Waits.ShortestResponse
-}
-
-// newSizeLedgers returns an empty ledger for each class of sizes, or nil unless there are several. histogram may be
+// newTimesBySize returns empty times for each class of sizes, or nil unless there are several. histogram may be
 // nil, as in [Parts].
-func (o *Options) newSizeLedgers(histogram func() *measure.Histogram) []SizeLedger {
+func (o *Options) newTimesBySize(histogram func() *measure.Histogram) (all []measure.CommandTimes) {
 	if len(o.Sizes) < 2 {
 		return nil
 	}
-	if histogram == nil {
-		histogram = measure.NewHistogram
-	}
-	all := make([]SizeLedger, len(o.Sizes))
-	for i := range all {
-		all[i] = SizeLedger{Response: histogram(), ShortestWait: smr.Never}
+	for range o.Sizes {
+		all = append(all, measure.NewCommandTimes(histogram))
 	}
 	return all
 }
@@ -64,13 +52,12 @@ func (w *Worker) recordBySize(id uint64, o *slot, now smr.Time, answered bool) {
 		return
 	}
 	_, class := w.Sizes.Draw(w.Seed, id)
-	l := &w.ledger.BySize[class]
-	wait := max(now-o.intended, 0)
-	l.Response.Record(wait)
-	if !answered {
-		l.Unanswered++
-		l.ShortestWait = min(l.ShortestWait, wait)
+	times := w.ledger.BySize[class]
+	h := times.Unanswered
+	if answered {
+		h = times.Acknowledged(w.isDrained(now))
 	}
+	h.Record(max(now-o.intended, 0))
 }
 
 // unservedBySize counts a measured arrival that never found a session. It has no ID, so the time at which it was due
@@ -85,24 +72,4 @@ func (w *Worker) unservedBySize(get bool, now, intended smr.Time) {
 		o.op = w.operation(id)
 	}
 	w.recordBySize(id, &o, now, false)
-}
-
-func (l *SizeLedger) add(m *SizeLedger) {
-	l.Response.Merge(m.Response)
-	l.Unanswered += m.Unanswered
-	l.ShortestWait = min(l.ShortestWait, m.ShortestWait)
-}
-
-func (l *SizeLedger) append(dst []byte) []byte {
-	dst = packed.Append(dst, l.Unanswered)
-	dst = packed.Append(dst, l.ShortestWait)
-	return packed.AppendList(dst, l.Response.AppendSparse(nil))
-}
-
-func (l *SizeLedger) read(in *packed.Reader) error {
-	in.Read(&l.Unanswered)
-	in.Read(&l.ShortestWait)
-	err := l.Response.MergeSparse(packed.List[byte](in, nil))
-	in.Refuse(l.Unanswered > l.Response.Count())
-	return err
 }

@@ -106,11 +106,12 @@ func (w *Worker) count(g *group, now smr.Time) {
 			}
 		}
 	}
+	drained := w.isDrained(now)
 	if r.measured {
 		w.ledger.Acknowledged += n
 		w.ledger.Late += late
-		w.ledger.Response.RecordSince(now, due)
-		w.ledger.Service.RecordN(now-r.first, int(n))
+		w.ledger.Response.Acknowledged(drained).RecordSince(now, due)
+		w.ledger.Service.Acknowledged(drained).RecordN(now-r.first, int(n))
 		if w.ledger.Log != nil {
 			for _, d := range due {
 				w.ledger.Log.Answered(now, d.Start, d.N, r.get)
@@ -127,8 +128,8 @@ func (w *Worker) count(g *group, now smr.Time) {
 		kind.Goodput += goodput
 		if r.measured {
 			kind.Acknowledged += n
-			kind.Response.RecordSince(now, due)
-			kind.Service.RecordN(now-r.first, int(n))
+			kind.Response.Acknowledged(drained).RecordSince(now, due)
+			kind.Service.Acknowledged(drained).RecordN(now-r.first, int(n))
 		}
 	}
 	if w.agenda != nil {

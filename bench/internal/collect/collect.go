@@ -62,9 +62,10 @@ type Run struct {
 	SyncFloor []time.Duration // times of a bare write and sync in that directory, before and after the run
 	Copying   float64         // the copy-only upper bound in commands/s; 0 if it was not measured
 
-	inFlight float64 // commands, mean over the measured period
-	regions  []result.Region
-	lags     *lag.Analysis // nil if the lag is unknown
+	inFlight   float64 // commands, mean over the measured period
+	regions    []result.Region
+	unfinished unfinishedOutages
+	lags       *lag.Analysis // nil if the lag is unknown
 
 	generators []cluster.GeneratorStatus // the load generators in other processes
 	load       []result.Generator
@@ -74,7 +75,9 @@ type Run struct {
 // Result computes the result. It consumes the clients' ledgers, so it can be called only once.
 func (r *Run) Result(verdict result.Verdict) *result.Run {
 	length := r.To - r.From
-	ledger, outages := r.ledger(), r.outages(length)
+	outages := r.outages(length)
+	r.unfinished = r.findUnfinished(outages)
+	ledger := r.ledger()
 	totals := r.After.Totals
 	totals.Sub(&r.Before.Totals)
 	run := &result.Run{
@@ -88,7 +91,9 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 			TimedOut: ledger.TimedOut, Unknown: ledger.Unknown,
 			Late: ledger.Late, Retried: ledger.Retried, Duplicates: totals.Duplicates,
 		},
-		Latency:     result.Latencies{Response: response(&ledger), Service: service(&ledger)},
+		Latency: result.Latencies{
+			Response: ranked(ledger.Response, r.unfinished.any()), Service: ranked(ledger.Service, r.unfinished.any()),
+		},
 		Series:      r.intervals(length, &ledger),
 		Faults:      r.faultRecords(outages),
 		Operations:  slices.Clone(r.Operations),
@@ -200,20 +205,17 @@ func (r *Run) ledger() client.Ledger {
 	return sum
 }
 
-// response is the distribution of the response times of all commands in l.
-func response(l *client.Ledger) result.Latency {
-	return withUnanswered(latency(l.Response), l.Unanswered(), l.ShortestResponse)
+// ranked summarizes times. unfinishedOutage says that the commands of the drain had waited in an outage that had not ended.
+func ranked(times measure.CommandTimes, unfinishedOutage bool) result.Latency {
+	h, last := times.Ranked(unfinishedOutage)
+	return withLast(latency(h), last)
 }
 
-// service is the distribution of the service times of the commands in l that were sent.
-func service(l *client.Ledger) result.Latency {
-	return withUnanswered(latency(l.Service), l.Unanswered()-l.TimedOut, l.ShortestService)
-}
-
-// withUnanswered notes that n samples of l are waits of at least shortest that did not end.
-func withUnanswered(l result.Latency, n uint64, shortest smr.Time) result.Latency {
-	if n > 0 {
-		l.Unanswered, l.ShortestWait = n, new(int64(shortest))
+// withLast notes which samples of l rank above all others.
+func withLast(l result.Latency, last measure.Last) result.Latency {
+	if last.Count > 0 {
+		l.RankedLast, l.Unanswered = last.Count, last.Unanswered
+		l.ShortestWait = new(int64(last.Shortest))
 	}
 	return l
 }
@@ -264,7 +266,7 @@ func (r *Run) intervals(length smr.Time, l *client.Ledger) []result.Interval {
 	}
 	if n := l.Unanswered(); n > 0 && len(out) > 0 {
 		last, wait := &out[len(out)-1], int64(max(r.To-l.OldestDue, 0))
-		gaveUp := r.Hidden.Has(result.AspectInternals) && wait > int64(l.Response.Max()) // its client had stopped waiting
+		gaveUp := r.Hidden.Has(result.AspectInternals) && wait > int64(l.Response.Observed().Max()) // its client had stopped waiting
 		if last.Unanswered = n; !gaveUp && (last.Longest == nil || *last.Longest < wait) {
 			last.Longest = &wait
 		}

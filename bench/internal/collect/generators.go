@@ -16,7 +16,7 @@ func (r *Run) generator(worker int, record *client.Record, l *client.Ledger) res
 	r.late = append(r.late, r.lateness("load generator "+g.Address, l.Lateness))
 	return result.Generator{
 		Address: g.Address, Machine: g.Machine, Clients: record.Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
-		Response: response(l), Clock: int64(record.Unsure), Busy: g.Busy,
+		Response: ranked(l.Response, r.unfinished.any()), Clock: int64(record.Unsure), Busy: g.Busy,
 	}
 }
 

@@ -207,7 +207,8 @@ func (m *impact) before(i int) *result.Window {
 }
 
 func stored(from, until smr.Time, w measure.Window) *result.Window {
-	out := &result.Window{From: int64(from), Until: int64(until), Count: w.Count, Sampled: w.Sampled, Unanswered: w.Unanswered}
+	out := &result.Window{From: int64(from), Until: int64(until), Count: w.Count, Sampled: w.Sampled}
+	out.Unanswered, out.RankedLast = w.Unanswered, w.RankedLast
 	if w.Count > 0 {
 		out.Max = new(int64(w.Max))
 	}

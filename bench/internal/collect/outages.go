@@ -106,7 +106,7 @@ func (r *Run) startedNormally(first smr.Time) bool {
 // if it is no longer than twice the shortest response time, or than another gap since the latest fault.
 func (r *Run) endedByHealing(o *measure.Outages, last measure.Gap, shortest smr.Time) bool {
 	faults := r.injected()
-	if !slices.ContainsFunc(faults, func(f *inject.Applied) bool { return f.Until >= r.To-r.From }) {
+	if !r.endsWithFault() {
 		return false
 	}
 	ordinary := 2 * shortest
@@ -114,6 +114,36 @@ func (r *Run) endedByHealing(o *measure.Outages, last measure.Gap, shortest smr.
 		ordinary = max(ordinary, o.During(latest, last.From))
 	}
 	return last.Length() > ordinary
+}
+
+// endsWithFault reports whether a fault was in force at the end of the period.
+func (r *Run) endsWithFault() bool {
+	return slices.ContainsFunc(r.injected(), func(f *inject.Applied) bool { return f.Until >= r.To-r.From })
+}
+
+// unfinishedOutages says which commands were still in an outage when the faults were healed at the end of the period.
+// Their responses in the drain do not show how long the outage would have lasted.
+type unfinishedOutages struct{ reads, writes bool }
+
+func (u unfinishedOutages) any() bool { return u.reads || u.writes }
+
+// findUnfinished returns the unfinished outages, given the gaps of all commands.
+func (r *Run) findUnfinished(all *measure.Outages) unfinishedOutages {
+	if !r.endsWithFault() {
+		return unfinishedOutages{}
+	}
+	isUnfinished := func(o *measure.Outages) bool { return o != nil && o.Unfinished(0, smr.Never) }
+	records := r.Clients.Records()
+	_, ofWrites := r.writeOutage()
+	var ofReads *measure.Outages
+	if hasKinds(records) {
+		ofReads = r.outagesOfKind(records, readsOf, r.readProbe())
+		ofWrites = r.outagesOfKind(records, writesOf, r.Outcome.Probe)
+	}
+	return unfinishedOutages{
+		reads:  isUnfinished(all) || isUnfinished(ofReads),
+		writes: isUnfinished(all) || isUnfinished(ofWrites),
+	}
 }
 
 // faultSince reports whether a fault began at t or later.

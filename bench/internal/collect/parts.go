@@ -14,17 +14,17 @@ const mostOverlap = 0.02
 // the parts cannot add up to that mean.
 func (r *Run) parts(run *result.Run, l *client.Ledger) *result.Parts {
 	measuredByReplicas := r.Outcome.Recorded != nil && run.Covers(result.AspectInternals) && !run.Opaque
-	if !measuredByReplicas || l.Unanswered() > 0 { // The time of an unanswered command belongs to an unknown part.
+	if !measuredByReplicas || run.Latency.Response.Incomplete() { // The rest of such a time belongs to an unknown part.
 		return nil
 	}
 	p := &result.Parts{Of: "response", Retried: l.Retried > 0, QueueInRest: r.Config.Processes || len(run.Machines) > 0}
-	response, service := l.Response, l.Service
+	response, service := l.Response.Observed(), l.Service.Observed()
 	if run.Reads != nil && r.Config.ReadMode.OutsideLog() {
 		p.Of = "write"
 		response, service = measure.NewLazyHistogram(), measure.NewLazyHistogram()
 		for _, w := range r.Clients.Records() {
-			response.Merge(w.Kinds.Write.Response)
-			service.Merge(w.Kinds.Write.Service)
+			response.Merge(w.Kinds.Write.Response.Observed())
+			service.Merge(w.Kinds.Write.Service.Observed())
 		}
 	}
 	if response.Count() == 0 || !run.Latency.Response.Resolves(response.Mean()) {

@@ -199,7 +199,7 @@ func (d *divider) latency(times *measure.Responses, selected measure.Commands, d
 	if basis.Count == 0 {
 		return nil
 	}
-	l := withUnanswered(latencyOfSample(d.histogram, basis.Count), basis.Unanswered, basis.ShortestWait)
+	l := withLast(latencyOfSample(d.histogram, basis.Count), basis.Last)
 	l.Sampled = basis.Sampled
 	return &l
 }

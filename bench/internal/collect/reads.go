@@ -14,18 +14,12 @@ import (
 // workload has reads. It returns the outages of each kind that has separate results.
 func (r *Run) readsAndWrites(run *result.Run) (ofReads, ofWrites *measure.Outages) {
 	records := r.Clients.Records()
-	if len(records) == 0 || records[0].Kinds == nil {
+	if !hasKinds(records) {
 		return nil, nil
 	}
-	// A probe writes, unless the workload only reads.
-	readProbe, writeProbe := r.Outcome.Probe, r.Outcome.Probe
-	if r.Config.Operations().HasWrites() {
-		readProbe = nil
-	}
-	reads := func(w *client.Record) *client.Kind { return &w.Kinds.Read }
-	run.Reads, run.Latency.Read, ofReads = r.kind(records, reads, readProbe)
+	run.Reads, run.Latency.Read, ofReads = r.kind(records, readsOf, r.readProbe(), r.unfinished.reads)
 	for i := range run.Regions {
-		run.Regions[i].Reads, run.Regions[i].Read, _ = r.kind(records[i:i+1], reads, nil)
+		run.Regions[i].Reads, run.Regions[i].Read, _ = r.kind(records[i:i+1], readsOf, nil, r.unfinished.reads)
 	}
 	if s := r.Clients.StaleReads(); s != nil {
 		run.Staleness = &result.Staleness{Stale: s.Stale, Age: latency(s.Age), AtLeast: s.AtLeast, Sampled: s.Sampled}
@@ -33,12 +27,27 @@ func (r *Run) readsAndWrites(run *result.Run) (ofReads, ofWrites *measure.Outage
 	if !r.Config.Operations().HasWrites() {
 		return ofReads, nil
 	}
-	writes := func(w *client.Record) *client.Kind { return &w.Kinds.Write }
-	run.Writes, run.Latency.Write, ofWrites = r.kind(records, writes, writeProbe)
+	run.Writes, run.Latency.Write, ofWrites = r.kind(records, writesOf, r.Outcome.Probe, r.unfinished.writes)
 	for i := range run.Regions {
-		run.Regions[i].Writes, run.Regions[i].Write, _ = r.kind(records[i:i+1], writes, nil)
+		run.Regions[i].Writes, run.Regions[i].Write, _ = r.kind(records[i:i+1], writesOf, nil, r.unfinished.writes)
 	}
 	return ofReads, ofWrites
+}
+
+func hasKinds(records []*client.Record) bool { return len(records) > 0 && records[0].Kinds != nil }
+
+// A kindSelector chooses the reads or the writes of a worker.
+type kindSelector func(*client.Record) *client.Kind
+
+func readsOf(w *client.Record) *client.Kind  { return &w.Kinds.Read }
+func writesOf(w *client.Record) *client.Kind { return &w.Kinds.Write }
+
+// readProbe returns the probe if it reads, which it does only if the workload has no writes.
+func (r *Run) readProbe() *measure.Availability {
+	if r.Config.Operations().HasWrites() {
+		return nil
+	}
+	return r.Outcome.Probe
 }
 
 // writeOutage returns the outage of the writes in a workload whose reads have no separate results, and their gaps.
@@ -62,13 +71,28 @@ func (r *Run) writeOutage() (*result.WriteOutage, *measure.Outages) {
 	}, outages
 }
 
-// kind returns the results, the response times and the outages of one kind of operation, over the
-// given workers. If probe is not nil, its acknowledgements end outages too.
-func (r *Run) kind(workers []*client.Record, of func(*client.Record) *client.Kind, probe *measure.Availability) (*result.Kind, *result.Latency, *measure.Outages) {
+// outagesOfKind returns the gaps of one kind of operation, over the given workers. If probe is not nil, its
+// acknowledgements end gaps too.
+func (r *Run) outagesOfKind(workers []*client.Record, of kindSelector, probe *measure.Availability) *measure.Outages {
 	length := r.To - r.From
-	sum := client.Kind{Response: measure.NewHistogram()}
 	seen := observation{shortest: smr.Never, ended: length}
-	wait := smr.Never // no unanswered operation of this kind has waited less
+	for _, w := range workers {
+		seen.gaps = append(seen.gaps, of(w).Gaps)
+		seen.ended = max(seen.ended, w.Ended-r.From)
+		seen.shortest = min(seen.shortest, of(w).Shortest)
+	}
+	if probe != nil {
+		seen.gaps = append(seen.gaps, probe)
+	}
+	return r.outagesIn(seen, length)
+}
+
+// kind returns the results, the response times and the [Run.outagesOfKind] of one kind of operation.
+func (r *Run) kind(
+	workers []*client.Record, of kindSelector, probe *measure.Availability, unfinishedOutage bool,
+) (*result.Kind, *result.Latency, *measure.Outages) {
+	length := r.To - r.From
+	sum := client.Kind{Response: measure.NewCommandTimes(nil)}
 	for _, w := range workers {
 		k := of(w)
 		sum.Issued += k.Issued
@@ -76,13 +100,8 @@ func (r *Run) kind(workers []*client.Record, of func(*client.Record) *client.Kin
 		sum.Throughput += k.Throughput
 		sum.Goodput += k.Goodput
 		sum.Response.Merge(k.Response)
-		seen.gaps, seen.ended = append(seen.gaps, k.Gaps), max(seen.ended, w.Ended-r.From)
-		seen.shortest, wait = min(seen.shortest, k.Shortest), min(wait, k.ShortestWait)
 	}
-	if probe != nil {
-		seen.gaps = append(seen.gaps, probe)
-	}
-	outages := r.outagesIn(seen, length)
+	outages := r.outagesOfKind(workers, of, probe)
 	ops := &result.Kind{
 		Offered: sum.Issued, Acknowledged: sum.Acknowledged,
 		Unavailable: int64(outages.Longest()), UnavailableAtLeast: outages.Unfinished(0, smr.Never),
@@ -93,7 +112,7 @@ func (r *Run) kind(workers []*client.Record, of func(*client.Record) *client.Kin
 	if seconds := time.Duration(length).Seconds(); seconds > 0 {
 		ops.Throughput, ops.Goodput = float64(sum.Throughput)/seconds, float64(sum.Goodput)/seconds
 	}
-	return ops, new(withUnanswered(latency(sum.Response), sum.Issued-sum.Acknowledged, wait)), outages
+	return ops, new(ranked(sum.Response, unfinishedOutage)), outages
 }
 
 // blockedLonger reports whether all closed-loop clients of the workers were blocked for longer than

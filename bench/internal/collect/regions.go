@@ -11,7 +11,7 @@ func (r *Run) region(worker int, l *client.Ledger) result.Region {
 	m, at, records := r.Config.World(), r.Config.ClientPlaces()[worker], r.Clients.Records()[worker:worker+1]
 	out := result.Region{
 		Name: m.Regions[at], Clients: records[0].Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
-		Response: response(l), Service: service(l),
+		Response: ranked(l.Response, r.unfinished.any()), Service: ranked(l.Service, r.unfinished.any()),
 	}
 	roundTrip := func(to smr.NodeID) int64 { return int64(r.Config.ClientTrip(m, at, m.Of(to))) }
 	if r.Leader != smr.None {

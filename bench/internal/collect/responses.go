@@ -11,5 +11,12 @@ func (r *Run) responses() *measure.Responses {
 		}
 		logs = append(logs, w.Ledger.Log)
 	}
-	return measure.NewResponses(r.From, logs...)
+	all := measure.NewResponses(r.From, logs...)
+	if r.unfinished.reads {
+		all.RankLast(measure.OnlyReads, r.To-r.From)
+	}
+	if r.unfinished.writes {
+		all.RankLast(measure.OnlyWrites, r.To-r.From)
+	}
+	return all
 }

@@ -64,7 +64,7 @@ func (r *Run) fewBatches(run *result.Run, l *client.Ledger) string {
 // fewRounds compares the throughput of a closed loop with the rate that Little's law gives, which
 // does not depend on where the period ends. Whole rounds explain a difference of up to one round.
 func (r *Run) fewRounds(run *result.Run, l *client.Ledger) string {
-	round := l.Service.Mean()
+	round := l.Service.Observed().Mean()
 	if round == 0 || r.inFlight == 0 || l.Unanswered() > 0 || float64(run.Measured)/round > 1/throughputTolerance {
 		return ""
 	}

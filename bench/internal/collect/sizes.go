@@ -12,10 +12,10 @@ func (r *Run) sizes(l *client.Ledger) (all []result.SizeClass) {
 		return nil
 	}
 	classes := r.Config.SizeMix()
-	for i, part := range l.BySize {
+	for i, times := range l.BySize {
 		all = append(all, result.SizeClass{
 			Min: classes[i].Min, Max: classes[i].Max, Share: float64(classes[i].Weight) / workload.TotalWeight,
-			Response: withUnanswered(latency(part.Response), part.Unanswered, part.ShortestWait),
+			Response: ranked(times, r.unfinished.writes),
 		})
 	}
 	return all

@@ -149,7 +149,8 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		warn(result.WarnReplicaStopped, "n%d stopped, and no scheduled fault explains it: %s", s.Node, s.Why)
 	}
 	if n := l.Unanswered(); n > 0 {
-		warn(result.WarnUnanswered, "%s of %s commands were never acknowledged: they count with the time that they had waited, so the latencies that they affect are lower bounds",
+		warn(result.WarnUnanswered, "%s of %s commands were never acknowledged: they rank above all others, "+
+			"so the mean, the maximum and any percentile among them are lower bounds",
 			workload.Count(n), workload.Count(l.Issued))
 	}
 	if n := run.Commands.Acknowledged; n > 0 && run.Latency.Response.Count < tooFew {

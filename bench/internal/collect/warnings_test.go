@@ -48,7 +48,7 @@ func TestForeign(t *testing.T) {
 // TestHeldUp: who did not run is named, if it was long or explains an outage.
 // TestLimits: who reads the figures hears which load generator was the limit, and why.
 func TestLimits(t *testing.T) {
-	l := client.Ledger{Response: measure.NewHistogram(), Lateness: measure.NewHistogram()}
+	l := client.Ledger{Response: measure.NewCommandTimes(nil), Lateness: measure.NewHistogram()}
 	l.Lateness.RecordN(5*smr.Time(time.Millisecond), 10_000)
 	r := Run{Config: new(config.Config), generators: []cluster.GeneratorStatus{{Address: "l1:7100", Busy: .97}}}
 	record := &client.Record{Clients: 3, Unsure: smr.Time(20 * time.Millisecond)}

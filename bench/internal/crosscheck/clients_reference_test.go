@@ -3,6 +3,7 @@ package crosscheck
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // This file recomputes the figures of the clients from the definitions in docs/metrics.md. It must
@@ -89,19 +90,57 @@ func (r *recording) offered() []command {
 // stoppedWaiting returns when the client of c stopped waiting for it.
 func (r *recording) stoppedWaiting(c command) int64 { return min(c.answered, c.abandoned, r.end) }
 
-// latencies returns the response and service times of the offered commands. An unanswered command
-// counts with the time that it had waited.
-func (r *recording) latencies(offered []command) figures {
+// endsInOutage reports whether a fault was in force at the end of the period, and an outage of all commands or of one
+// of the given kinds was unfinished. true stands for the reads.
+func (r *recording) endsInOutage(kinds ...bool) bool {
+	inForce := func(f fault) bool { return f.to >= r.period || f.action == "clock jump" }
+	ofKind := func(gets bool) bool { return r.hasReads && r.only(gets).unavailable().mustBeBound }
+	return slices.ContainsFunc(r.faults, inForce) && (r.unavailable().mustBeBound || slices.ContainsFunc(kinds, ofKind))
+}
+
+// ranksLast reports whether c was unanswered, or waited in an unfinished outage.
+func (r *recording) ranksLast(c command, endsInOutage bool) bool {
+	return c.answered == never || endsInOutage && c.answered >= r.period
+}
+
+// summarizeRanked is like summarize, but the unfinished samples rank above all others.
+func (all figures) summarizeRanked(prefix string, samples []sample) {
+	var longest int64
+	for _, s := range samples {
+		if !s.unfinished {
+			longest = max(longest, s.value)
+		}
+	}
+	raised := false
+	for i, s := range samples {
+		if s.unfinished && s.value < longest {
+			samples[i].value, raised = longest, true
+		}
+	}
+	all.summarize(prefix, samples, latencyQuantiles, histogramPrecision)
+	for name, f := range all {
+		if strings.HasPrefix(name, prefix+".") {
+			f.mayBeBound = f.mustBeBound // The ranks are exact.
+			if raised && name == prefix+".mean" {
+				f.tolerance = histogramPrecision
+			}
+			all[name] = f
+		}
+	}
+}
+
+// latencies returns the response and service times of the offered commands.
+func (r *recording) latencies(offered []command, endsInOutage bool) figures {
 	var response, service []sample
 	for _, c := range offered {
-		response = append(response, sample{r.stoppedWaiting(c) - c.due, c.answered == never})
+		response = append(response, sample{r.stoppedWaiting(c) - c.due, r.ranksLast(c, endsInOutage)})
 		if c.sent != never {
-			service = append(service, sample{r.stoppedWaiting(c) - c.sent, c.answered == never})
+			service = append(service, sample{r.stoppedWaiting(c) - c.sent, r.ranksLast(c, endsInOutage)})
 		}
 	}
 	all := figures{}
-	all.summarize("response", response, latencyQuantiles, histogramPrecision)
-	all.summarize("service", service, latencyQuantiles, histogramPrecision)
+	all.summarizeRanked("response", response)
+	all.summarizeRanked("service", service)
 	return all
 }
 

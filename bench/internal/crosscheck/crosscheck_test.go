@@ -152,7 +152,7 @@ func check(t *testing.T, flags []string, withCommands bool, changes ...func(*con
 	if err == nil {
 		c.compare(c.counts())
 		c.compare(c.rates())
-		c.compare(c.latencies(c.offered()))
+		c.compare(c.latencies(c.offered(), c.endsInOutage(true, false)))
 		c.compare(figures{"unavailable": c.unavailable(), "availability": c.availability()})
 		c.checkDowntime()
 		c.compare(c.kindFigures())

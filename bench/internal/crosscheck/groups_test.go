@@ -72,7 +72,7 @@ func TestGroupMeasurements(t *testing.T) {
 			}
 			c := &checker{recording: r, seen: map[string]bool{}}
 			c.compare(c.counts())
-			c.compare(c.latencies(c.offered()))
+			c.compare(c.latencies(c.offered(), c.endsInOutage(true, false)))
 			c.compare(figures{"unavailable": c.unavailable()})
 			kinds := c.kindFigures()
 			for name, f := range kinds {

@@ -32,7 +32,7 @@ func (r *recording) kindFigures() figures {
 			gap.mustBeBound, gap.mayBeBound = true, true
 		}
 		own["unavailable"] = gap
-		for name, f := range part.latencies(part.offered()) {
+		for name, f := range part.latencies(part.offered(), r.endsInOutage(gets)) {
 			if statistic, ok := strings.CutPrefix(name, "response."); ok {
 				own[statistic] = f
 			}

@@ -249,12 +249,13 @@ func (r *recording) membership(s schedule) membership {
 func (r *recording) periodFigures(pieces []piece, belongs membership) figures {
 	in := func(t int64) bool { return slices.ContainsFunc(pieces, func(p piece) bool { return p.has(t) }) }
 	due := slices.DeleteFunc(r.offered(), func(c command) bool { return !belongs(span{c.due, r.stoppedWaiting(c)}, pieces) })
+	endsInOutage := map[bool]bool{true: r.endsInOutage(true), false: r.endsInOutage(false)}
 	acknowledged, samples := 0, map[string][]sample{}
 	for _, c := range due {
 		if c.answered != never {
 			acknowledged++
 		}
-		s := sample{r.stoppedWaiting(c) - c.due, c.answered == never}
+		s := sample{r.stoppedWaiting(c) - c.due, r.ranksLast(c, endsInOutage[c.get])}
 		samples["response"] = append(samples["response"], s)
 		if c.get {
 			samples["read"] = append(samples["read"], s)
@@ -264,7 +265,7 @@ func (r *recording) periodFigures(pieces []piece, belongs membership) figures {
 	}
 	all := figures{"offered": exactly(len(due)), "acknowledged": exactly(acknowledged)}
 	for _, latency := range []string{"response", "read", "write"} {
-		all.summarize(latency, samples[latency], latencyQuantiles, histogramPrecision)
+		all.summarizeRanked(latency, samples[latency])
 	}
 
 	shifts := map[bool]map[int]int64{true: r.only(true).shifts(), false: r.only(false).shifts()}

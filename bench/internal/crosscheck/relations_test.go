@@ -139,7 +139,8 @@ func (c *checker) checkTotalOutage() {
 }
 
 // checkDeletedResponse checks that no reported latency is worse than it would have been with one
-// response fewer. It tries the slowest response and a random one.
+// response fewer. It tries the slowest response and a random one. A lower bound may fall, because the commands that
+// rank last count with at least the slowest response.
 func (c *checker) checkDeletedResponse() {
 	offered := c.offered()
 	var answered []int
@@ -157,10 +158,11 @@ func (c *checker) checkDeletedResponse() {
 	for _, i := range []int{slowest, answered[rand.New(rand.NewPCG(c.cfg.Seed, 0)).IntN(len(answered))]} {
 		fewer := slices.Clone(offered)
 		fewer[i].answered = never
-		worse := c.latencies(fewer)
+		worse := c.latencies(fewer, c.endsInOutage(true, false))
 		for _, name := range slices.Sorted(maps.Keys(worse)) {
 			f := worse[name]
-			if got, known := values.OfRun(c.run, name); known && (!f.known || got > f.value*(1+f.tolerance)) {
+			mayFall := f.mustBeBound && !strings.HasSuffix(name, ".max")
+			if got, known := values.OfRun(c.run, name); known && (!f.known || !mayFall && got > f.value*(1+f.tolerance)) {
 				c.errorf("deleting the response at %s improves %s from %.10g to %.10g", ns(offered[i].answered), name, got, f.value)
 			}
 		}

@@ -50,7 +50,7 @@ func (c *checker) checkSizes() {
 		}
 		c.saw(weightedSizes, true)
 		isOther := func(k command) bool { return k.size < class.Min || k.size > class.Max }
-		reference := c.latencies(slices.DeleteFunc(slices.Clone(writes), isOther))
+		reference := c.latencies(slices.DeleteFunc(slices.Clone(writes), isOther), c.endsInOutage(false))
 		for _, statistic := range []string{"min", "p50", "p99", "max", "mean"} {
 			f, known := values.OfLatency(got, statistic)
 			want := reference["response."+statistic]

@@ -96,9 +96,9 @@ func TestUnansweredCommandsCountInLatency(t *testing.T) {
 		if service.Count != c.Offered-c.TimedOut || service.Unanswered != c.Unknown+c.Refused {
 			t.Errorf("%+v: %d service times, %d of them unanswered", c, service.Count, service.Unanswered)
 		}
-		// The last command was due at the end of the period and waited for the whole drain.
-		if wait := time.Duration(*response.ShortestWait); wait < time.Second || wait > time.Second+5*time.Millisecond {
-			t.Errorf("the shortest wait is %v", wait)
+		// The last command waited only for the drain, but ranks above the responses at its end, which took longer.
+		if wait := time.Duration(*response.ShortestWait); wait < 1750*time.Millisecond || wait > 2*time.Second {
+			t.Errorf("the unanswered commands count with %v or more", wait)
 		}
 		if !response.AtLeast(float64(*response.P50)) || response.AtLeast(float64(*response.Min)) || !hasWarning(&r, "never acknowledged") {
 			t.Errorf("p50 %d and min %d, with the warnings %q", *response.P50, *response.Min, r.Warnings)

@@ -128,8 +128,11 @@ func intervals(o *output, d *Document) ([]interval, error) {
 					d.Name, identity(r), workload.Count(n), l.kind)
 			}
 			bound := ""
-			if n := l.latency.Unanswered; n > 0 {
+			if n := max(l.latency.Unanswered, l.latency.RankedLast); n > 0 {
 				bound = fmt.Sprintf("%s %s latencies are lower bounds, because the commands were never answered", workload.Count(n), l.kind)
+				if n > l.latency.Unanswered {
+					bound += " or waited in an unfinished outage"
+				}
 				o.note("%s: %s: %s", d.Name, identity(r), bound)
 			}
 			out = append(out, interval{about, bound, h})

@@ -104,7 +104,9 @@ type file struct {
 		Latency                               struct {
 			Response struct {
 				P99          *int64
+				Count        uint64
 				Unanswered   uint64
+				RankedLast   uint64 `json:"ranked_last"`
 				ShortestWait *int64 `json:"shortest_wait"`
 			}
 		} `json:"latency_ns"`
@@ -190,12 +192,13 @@ func (e *Entry) fill(f *file) error {
 			case r.Throughput < 0 || r.Unavailable < 0 || r.Latency.Response.P99 != nil && *r.Latency.Response.P99 < 0:
 				return fmt.Errorf("runs[%d]: a measurement is negative", i)
 			}
-			response := result.Latency{Unanswered: r.Latency.Response.Unanswered, ShortestWait: r.Latency.Response.ShortestWait}
-			p99 := r.Latency.Response.P99
+			l := &r.Latency.Response
+			response := result.Latency{Count: l.Count, Unanswered: l.Unanswered, RankedLast: l.RankedLast, ShortestWait: l.ShortestWait}
+			p99 := l.P99
 			e.Runs = append(e.Runs, Head{
 				Protocol: r.Protocol, Network: r.Network, Nodes: r.Nodes, Seed: r.Seed, Fingerprint: r.Fingerprint,
 				Throughput: r.Throughput, P99: p99, Unavailable: r.Unavailable,
-				P99AtLeast: p99 != nil && response.AtLeast(float64(*p99)), UnavailableAtLeast: r.UnavailableAtLeast,
+				P99AtLeast: p99 != nil && response.QuantileAtLeast(.99, float64(*p99)), UnavailableAtLeast: r.UnavailableAtLeast,
 				Verdict: (&result.Run{Error: r.Error, Interrupted: r.Interrupted, Aborted: r.Aborted, Health: r.Health, Verdict: r.Verdict}).OutcomeWord(),
 			})
 		}

@@ -1,6 +1,7 @@
 package values
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -28,6 +29,10 @@ const interruptedCommands = 6
 // unavailability.
 const sharedFaultGaps = 7
 
+// rankedLast is the first version of [measure.Definitions] in which the unanswered commands, and those of an unfinished
+// outage, rank above all others.
+const rankedLast = 8
+
 // Redefined reports whether a metric of r, which was recorded with the given version of
 // [measure.Definitions], has another meaning than it has today. Such a value must not be compared
 // with a current one.
@@ -41,6 +46,9 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 	if definitions < sharedFaultGaps && strings.HasPrefix(metric, "election.unavailable") && HasSimultaneousFaults(r) {
 		return true
 	}
+	if definitions < rankedLast && isTimeOfCommands(metric) && hasUnknownTimes(r) {
+		return true
+	}
 	latency := strings.HasPrefix(metric, "response.") || strings.HasPrefix(metric, "service.")
 	if latency && definitions == answeredOnly && r.Commands.Acknowledged == r.Commands.Offered {
 		definitions++ // no command was left out, so the next version gives the same value
@@ -49,6 +57,27 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 		definitions = max(definitions, missedAsCatchUp) // the earlier versions give the same value
 	}
 	return measure.Corrected(metric, definitions)
+}
+
+// isTimeOfCommands reports whether a metric summarizes the times for which clients waited for their commands.
+func isTimeOfCommands(metric string) bool {
+	metric, _ = measure.SplitRegion(metric)
+	family, _, _ := strings.Cut(metric, ".")
+	switch family {
+	case "response", "service", "read", "write":
+		return measure.Lookup(metric).Statistic != 0
+	}
+	return strings.HasPrefix(metric, "operation.p99") || metric == "operation.max_during" || metric == "groups.slowest"
+}
+
+// hasUnknownTimes reports whether r has unanswered commands, or faults and an outage that had not ended.
+func hasUnknownTimes(r *result.Run) bool {
+	isUnfinished := func(metric string) bool {
+		f, _ := Of(r, metric)
+		return f.AtLeast
+	}
+	endsInOutage := slices.ContainsFunc([]string{"unavailable", "read.unavailable", "write.unavailable"}, isUnfinished)
+	return r.Commands.Acknowledged < r.Commands.Offered || len(r.Faults) > 0 && endsInOutage
 }
 
 // mayHaveLagged reports whether a replica of r may have had to catch up.

@@ -131,7 +131,9 @@ func TestRedefined(t *testing.T) {
 		{faulty, 5, "response.p99@before", true},
 		{faulty, 5, "throughput@before", false},
 		{faulty, 5, "response.p99", false},
-		{unanswered, 5, "response.p99@phase1", false},
+		{answered, 5, "response.p99@phase1", false},
+		{unanswered, 7, "response.p99@phase1", true},
+		{unanswered, 7, "write.throughput", false},
 		{groups, 4, "unavailable", false},
 		{regions, 3, "unavailable", false},
 		{both, 4, "unavailable", true},
@@ -157,5 +159,18 @@ func TestOutageOfAFailoverTimedAfterItsFault(t *testing.T) {
 	}
 	if got := OfFailovers(r, "election.unavailable"); len(got) != 1 || got[0].Value != 7 {
 		t.Errorf("outages %+v, want one of 7", got)
+	}
+}
+
+// One of 1,903 commands got a quick error, and counts with the longest response time.
+func TestPercentilesBelowUnansweredCommandsAreOrdinary(t *testing.T) {
+	longest := new(int64(190e6))
+	l := &result.Latency{Count: 1903, Unanswered: 1, RankedLast: 1, ShortestWait: longest, P99: longest, Max: longest}
+	for rankedLast, want := range map[uint64]bool{1: false, 19: false, 20: true} {
+		l.RankedLast = rankedLast
+		p99, _ := OfLatency(l, "p99")
+		if highest, _ := OfLatency(l, "max"); p99.AtLeast != want || !highest.AtLeast {
+			t.Errorf("if %d commands rank last, p99 is %+v and the maximum %+v", rankedLast, p99, highest)
+		}
 	}
 }

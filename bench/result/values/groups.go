@@ -19,7 +19,7 @@ func addGroups(m map[string]ofRun) {
 		if r.Groups == nil {
 			return Figure{}, false
 		}
-		return Figure{Value: r.Groups.Slowest.Mean, AtLeast: r.Latency.Response.Unanswered > 0}, r.Groups.Slowest.Offered > 0
+		return Figure{Value: r.Groups.Slowest.Mean, AtLeast: r.Latency.Response.Incomplete()}, r.Groups.Slowest.Offered > 0
 	}
 }
 

@@ -27,7 +27,7 @@ var ofOperations = map[string]ofOperation{
 			return Figure{}, false
 		}
 		v, known := orUnknown(o.During.Max)
-		return Figure{Value: v, AtLeast: o.During.Sampled || o.During.Unanswered > 0}, known
+		return Figure{Value: v, AtLeast: o.During.Sampled || o.During.Unanswered+o.During.RankedLast > 0}, known
 	},
 }
 

@@ -393,9 +393,13 @@ func OfLatency(l *result.Latency, statistic string) (f Figure, known bool) {
 	if !known || !l.Resolves(f.Value) || l.Sampled && statistic == "min" {
 		return Figure{}, false
 	}
-	f.AtLeast = l.AtLeast(f.Value) || l.Unanswered > 0 && (statistic == "mean" || statistic == "max")
-	if l.Sampled && statistic == "max" { // The sample may lack the longest time.
-		f.AtLeast = true
+	switch {
+	case statistic == "max":
+		f.AtLeast = l.Incomplete() || l.Sampled // A sample may lack the longest time.
+	case statistic == "mean":
+		f.AtLeast = l.Incomplete()
+	case l.Incomplete():
+		f.AtLeast = l.QuantileAtLeast(measure.Lookup("response."+statistic).Quantile, f.Value)
 	}
 	return f, true
 }

@@ -73,7 +73,38 @@ func expectations(file *result.File) []doc.Block {
 		f.Tone = max(f.Tone, doc.Doubt)
 		f.Items = append(f.Items, "uncertain, because "+doc.And(lists.Unique(uncertain)))
 	}
+	for _, x := range lists.Pointers(list) {
+		if note := leftOutOf(x, runs); note != "" && !slices.Contains(f.Items, note) {
+			f.Items = append(f.Items, note)
+		}
+	}
 	return []doc.Block{doc.Facts{f}, t}
+}
+
+// leftOutOf says what the figure of an expectation does not show, or returns "".
+func leftOutOf(x *result.Expectation, runs []namedRun) string {
+	r := runOf(x, runs)
+	if r == nil {
+		return ""
+	}
+	unknown := max(r.Latency.Response.RankedLast, r.Latency.Response.Unanswered)
+	if !x.Met || !measure.Lookup(x.Metric).IsLatency() || unknown == 0 {
+		return ""
+	}
+	share := wording.Share(float64(unknown) / float64(r.Latency.Response.Count))
+	commands := share + " of the commands"
+	if len(runs) > 1 {
+		commands += " of " + r.name
+	}
+	if unknown > r.Latency.Response.Unanswered {
+		return commands + " were still unanswered when the run ended in an outage; to limit those too, use availability or downtime"
+	}
+	return commands + " were never answered; to limit those too, use availability"
+}
+
+// runOf returns the run that x refers to, or nil.
+func runOf(x *result.Expectation, runs []namedRun) *namedRun {
+	return lists.Find(runs, func(r namedRun) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
 }
 
 // unjudged reports whether the run that x refers to did not pass its correctness checks.
@@ -125,7 +156,7 @@ func missed(files []RunFile) doc.Facts {
 
 // doubtsAbout returns the reasons why the run of an expectation cannot support the figure that it judged.
 func doubtsAbout(x *result.Expectation, runs []namedRun) (reasons []string) {
-	r := lists.Find(runs, func(r namedRun) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
+	r := runOf(x, runs)
 	if r == nil {
 		return nil
 	}

@@ -32,8 +32,8 @@ func groupTables(r *result.Run) []doc.Block {
 	add := func(name string, value doc.Cell) { t.AddKnown(doc.Words(name), []doc.Cell{value}) }
 	if s := g.Slowest; s.Offered > 0 {
 		name := fmt.Sprintf("slowest group (number %d): ", s.Group)
-		add(name+"mean response", doc.Cell{Value: s.Mean, Unit: doc.Nanoseconds, AtLeast: s.Unanswered > 0})
-		add(name+"longest response", doc.Cell{Value: float64(s.Max), Unit: doc.Nanoseconds, AtLeast: s.Unanswered > 0})
+		add(name+"mean response", doc.Cell{Value: s.Mean, Unit: doc.Nanoseconds, AtLeast: r.Latency.Response.Incomplete()})
+		add(name+"longest response", doc.Cell{Value: float64(s.Max), Unit: doc.Nanoseconds, AtLeast: r.Latency.Response.Incomplete()})
 		add(name+"share of commands", doc.Words(doc.Number(100*float64(s.Offered)/float64(max(r.Commands.Offered, 1)))+"%"))
 	}
 	for _, row := range []struct{ metric, name string }{
@@ -60,7 +60,7 @@ func slowestGroup(r *result.Run) doc.Facts {
 		return nil
 	}
 	s := r.Groups.Slowest
-	format := func(ns float64) string { return doc.Bound(doc.Duration(ns), s.Unanswered > 0) }
+	format := func(ns float64) string { return doc.Bound(doc.Duration(ns), r.Latency.Response.Incomplete()) }
 	return doc.Labeled("Groups", "slowest group: mean response "+format(s.Mean), "longest "+format(float64(s.Max)))
 }
 

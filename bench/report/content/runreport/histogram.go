@@ -112,8 +112,8 @@ func histogramFigure(runs []namedRun) doc.Block {
 		X:       doc.Axis{Title: strings.ToLower(kind.name), Unit: doc.Nanoseconds, Scale: doc.Log},
 		Panels:  []doc.Panel{p},
 	}
-	if slices.ContainsFunc(slices.Concat(distributions...), func(l *result.Latency) bool { return l.Unanswered > 0 }) {
-		f.Caption += " Unanswered commands count with the time that they had waited, which is a lower bound."
+	if slices.ContainsFunc(slices.Concat(distributions...), func(l *result.Latency) bool { return l.Incomplete() }) {
+		f.Caption += " The times of unanswered commands, and of those in an unfinished outage, are lower bounds."
 	}
 	f.Values, _ = histogram(kind, maxBars, runs).(*doc.Table)
 	return f

@@ -247,8 +247,8 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	if l := r.Latency.Read; l != nil && l.Min != nil && *l.Min == 0 && r.Network == config.NetworkSim && c.Cost == "" && l.Unanswered == 0 {
 		out = append(out, doc.Note("a latency of 0 means that the clients are next to the replica; work takes no time in a simulation without --cost"))
 	}
-	if n := r.Latency.Response.Unanswered; n > 0 {
-		out = append(out, doc.Note("> marks a lower bound: "+unanswered(n)))
+	if l := &r.Latency.Response; l.Incomplete() {
+		out = append(out, doc.Note("> marks a lower bound: "+unknownTimes(l)))
 	}
 	if c.Rate == 0 && delayedClients(c, r) {
 		out = append(out, doc.Note("closed-loop clients send nothing during an outage, so the quantiles understate the delay that an outage causes; use --rate to keep sending"))
@@ -264,12 +264,20 @@ func delayedClients(c *config.Config, r *result.Run) bool {
 	return len(r.Operations) > 0 || partialOutages(r) || slices.ContainsFunc(finding.Assess(c, r), delays)
 }
 
-// unanswered explains how n unanswered commands enter a latency distribution.
-func unanswered(n uint64) string {
-	if n == 1 {
-		return "1 unanswered command counts with the time that it had waited"
+// unknownTimes explains how the commands whose time is unknown enter l.
+func unknownTimes(l *result.Latency) string {
+	unanswered := doc.Plural(int(l.Unanswered), "unanswered command")
+	if l.RankedLast == 0 { // The file has older definitions.
+		return "the latencies include " + unanswered + ", each with the time that it had waited"
 	}
-	return doc.Count(n) + " unanswered commands count with the time that they had waited"
+	var kinds []string
+	if l.Unanswered > 0 {
+		kinds = append(kinds, unanswered)
+	}
+	if waiting := l.RankedLast - l.Unanswered; waiting > 0 {
+		kinds = append(kinds, doc.Plural(int(waiting), "command")+" that waited in the unfinished outage")
+	}
+	return "the highest ranks go to " + doc.And(kinds)
 }
 
 // serviceDiffers reports whether service times differ visibly from response times. They are never

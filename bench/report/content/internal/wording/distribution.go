@@ -35,25 +35,25 @@ func (d *Distribution) quantile(q float64) float64 {
 // figure returns quantile q, which may be a lower bound.
 func (d *Distribution) figure(q float64) values.Figure {
 	v := d.quantile(q)
-	return values.Figure{Value: v, AtLeast: d.Latency.AtLeast(v)}
+	return values.Figure{Value: v, AtLeast: d.Latency.QuantileAtLeast(q, v)}
 }
 
 // known reports whether there are enough samples for quantile q.
 func (d *Distribution) known(q float64) bool { return measure.Enough(uint64(d.TotalCount()), q) }
 
 // boundsCaption returns the sentence that says from which latency the curves are lower bounds, or ""
-// if every command was answered.
+// if there are none.
 func boundsCaption(all []Distribution) string {
 	from := math.Inf(1)
 	for i := range all {
-		if l := all[i].Latency; l.Unanswered > 0 && l.ShortestWait != nil {
+		if l := all[i].Latency; l.Incomplete() && l.ShortestWait != nil {
 			from = min(from, float64(*l.ShortestWait))
 		}
 	}
 	if math.IsInf(from, 1) {
 		return ""
 	}
-	return " Latencies from " + doc.Duration(from) + " are lower bounds, because unanswered commands count with the time that they had waited."
+	return " Latencies from " + doc.Duration(from) + " are lower bounds, because some commands were unanswered or waited in an unfinished outage."
 }
 
 // PercentileFigure plots distributions by percentile, as HdrHistogram does. A curve is faint where fewer
