@@ -130,6 +130,9 @@ func (b *both) asked(usual []*draft) (drafts []*draft) {
 // qualify withdraws the verdict of a line that would not mean what it says.
 func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	l := &d.Line
+	if l.Metric == availability {
+		showAvailabilities(l)
+	}
 	allowForBounds(l, d.metric.Better, d.bounded)
 	dependsOnShares := d.metric.Statistic == measure.Percentile || d.metric.Statistic == measure.Mean
 	unranked := ""
@@ -295,6 +298,10 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 		}
 	}
 	d := newDraft(m, all)
+	if m.Name == availability {
+		d.metric.Better = measure.Lower
+		paired = [2][]float64{lists.Map(paired[0], complement), lists.Map(paired[1], complement)}
+	}
 	if m.Concern == measure.Outage {
 		d.OrdinaryGap = lists.MaxOf(b.pairs, func(p [2]*result.Sample) int64 { return max(p[0].OrdinaryGap, p[1].OrdinaryGap) })
 	}
