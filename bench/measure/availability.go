@@ -38,7 +38,7 @@ type quiet struct {
 
 // Availability records the availability of the cluster as one worker saw it. The worker reports
 // whether it has commands in flight and when one is acknowledged, with non-decreasing times. Only
-// the longest quiet intervals and those above [alwaysKept] are stored, so memory use does not grow with the load.
+// the longest quiet intervals and those that may be outages are stored, so memory use does not grow with the load.
 type Availability struct {
 	last   smr.Time // time of the last acknowledgement
 	opened smr.Time // time of the first acknowledgement, or Never
@@ -46,6 +46,9 @@ type Availability struct {
 	since  smr.Time // start of the current waiting span
 	first  Gap      // with more, the completed waiting spans since last
 	more   []Gap
+
+	limit  smr.Time // a longer gap may be an outage; at most alwaysKept
+	shared bool     // there are other workers
 
 	kept    []quiet // in order of time
 	dropped smr.Time
@@ -62,7 +65,22 @@ type Availability struct {
 
 // NewAvailability returns the record of a worker that has no commands in flight.
 func NewAvailability() *Availability {
-	return &Availability{last: -smr.Never, opened: smr.Never, kept: make([]quiet, 0, keptQuiet), lengths: make([]smr.Time, 0, keptQuiet)}
+	return &Availability{
+		last: -smr.Never, opened: smr.Never, limit: alwaysKept,
+		kept: make([]quiet, 0, keptQuiet), lengths: make([]smr.Time, 0, keptQuiet),
+	}
+}
+
+// KeepOutages makes a keep all gaps above a limit, even if that is below [alwaysKept]. shared says that the gaps of other
+// workers will be merged with these.
+func (a *Availability) KeepOutages(limit smr.Time, shared bool) {
+	a.limit, a.shared = min(limit, alwaysKept), shared
+}
+
+// isNeeded reports whether q may be part of an outage. One in which this worker did not wait matters only to the others.
+func (a *Availability) isNeeded(q quiet) bool {
+	waited := q.first.Length() + lists.SumOf(q.more, Gap.Length)
+	return q.Length() > alwaysKept || q.Length() > a.limit && (a.shared || waited > a.limit)
 }
 
 // KeepShortGaps makes a use more memory, so that it drops only gaps that are shorter than a 131,072th of
@@ -84,19 +102,33 @@ func (a *Availability) Asking(now smr.Time, outstanding bool) {
 
 // Acknowledged records that at least one command was acknowledged at now.
 func (a *Availability) Acknowledged(now smr.Time) {
-	if now > 0 && now-max(a.last, 0) > a.dropped {
+	if now > 0 && now-max(a.last, 0) > min(a.dropped, a.limit) {
 		if a.asking {
 			a.span(Gap{max(a.since, a.last), now})
 		}
-		if len(a.kept) == cap(a.kept) {
-			a.makeRoom()
-		}
-		if now-max(a.last, 0) > a.dropped {
-			a.kept = append(a.kept, quiet{Gap{max(a.last, 0), now}, a.first, slices.Clone(a.more)})
-		}
+		a.keep(quiet{Gap{max(a.last, 0), now}, a.first, a.more})
 	}
 	a.opened = min(a.opened, now)
 	a.last, a.first, a.more = now, Gap{}, a.more[:0]
+}
+
+// keep stores a copy of q, unless it is neither needed nor among the longest.
+func (a *Availability) keep(q quiet) {
+	if a.rank(q) > a.dropped && len(a.kept) == cap(a.kept) {
+		a.makeRoom()
+	}
+	if a.rank(q) > a.dropped {
+		q.more = slices.Clone(q.more)
+		a.kept = append(a.kept, q)
+	}
+}
+
+// rank returns the length by which q competes for memory, which is Never if it is needed.
+func (a *Availability) rank(q quiet) smr.Time {
+	if a.isNeeded(q) {
+		return smr.Never
+	}
+	return q.Length()
 }
 
 // Waited returns for how long the worker has been waiting for an acknowledgement at now.
@@ -134,7 +166,7 @@ func (a *Availability) span(g Gap) {
 }
 
 func (a *Availability) makeRoom() {
-	long := lists.Count(a.kept, func(q quiet) bool { return q.Length() > alwaysKept })
+	long := lists.Count(a.kept, a.isNeeded)
 	coversStretch := a.stretch > 0 && a.last-a.kept[0].From >= a.stretch
 	if coversStretch || 2*long >= len(a.kept) {
 		a.settled, a.kept = append(a.settled, a.kept), make([]quiet, 0, keptQuiet)
@@ -155,12 +187,12 @@ func (a *Availability) stored() []quiet {
 func (a *Availability) prune() {
 	a.lengths = a.lengths[:0]
 	for _, q := range a.kept {
-		a.lengths = append(a.lengths, q.Length())
+		a.lengths = append(a.lengths, a.rank(q))
 	}
 	slices.Sort(a.lengths)
 	a.dropped = a.lengths[len(a.lengths)/2]
 	a.kept = slices.DeleteFunc(a.kept, func(q quiet) bool {
-		return q.Length() <= a.dropped && q.Length() < a.lengths[len(a.lengths)-1]
+		return a.rank(q) <= a.dropped && a.rank(q) < a.lengths[len(a.lengths)-1]
 	})
 	if len(a.kept) > cap(a.kept)/2 { // the lengths are equal, so drop any half
 		a.kept = slices.Delete(a.kept, 0, len(a.kept)/2)

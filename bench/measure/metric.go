@@ -140,7 +140,7 @@ func (m Metric) IsShare() bool {
 //	7  gives faults that begin together the same unavailability, which package values decides too, and
 //	   leaves the drain out of commands/sync
 //	8  ranks unanswered commands, and those of an unfinished outage, above all others, which package
-//	   values decides too
+//	   values decides too, and counts every gap above a fixed limit as downtime
 const Definitions = 8
 
 // Corrected reports whether the definition of a metric has changed since the given version of
@@ -149,6 +149,8 @@ func Corrected(name string, since int) bool {
 	name, _ = SplitRegion(name)
 	family, statistic, _ := strings.Cut(name, ".")
 	switch family {
+	case "downtime":
+		return since < 8
 	case "commands/sync":
 		return since < 7
 	case "messages/commit", "wire_bytes/commit", "catch_up/commit":

@@ -35,8 +35,9 @@ var registry = func() []Metric {
 	m = append(m, latencyMetrics()...)
 	m = append(m, define("unavailable", Nanoseconds, Lower, true, LongestGap, Outage, "Longest interval in which clients were waiting but no command was acknowledged, in the measured period. A late response also ends the interval, because it counts towards throughput. An outage that had not ended makes it a lower bound. With several groups, it is the longest such interval of any one group."))
 	m = append(m,
-		define("downtime", Nanoseconds, Lower, true, Other, Detail, "Total length of the outages, including those of reads, "+
-			"of writes or of one group alone. Outages that overlap count once, and ordinary gaps do not count."),
+		define("downtime", Nanoseconds, Lower, true, Other, Detail, "Total length of the gaps between acknowledgements "+
+			"that exceed a limit of about three times the time of one unqueued command, and at least 50ms in a live run. "+
+			"It includes the gaps of reads, of writes or of one group alone. Gaps that overlap count once."),
 		define("availability", Fraction, Higher, true, Other, Detail, "Share of the offered commands that were acknowledged "+
 			"within --timeout. It is unknown in a closed loop, whose clients send nothing during an outage."),
 	)

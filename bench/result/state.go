@@ -5,10 +5,14 @@ type GapKind string
 
 // Kinds of gaps.
 const (
-	GapOrdinary    GapKind = "ordinary"    // the response times or the other gaps of the run explain it
-	GapOutage      GapKind = "outage"      // any outage that is not GapUnscheduled
+	GapOrdinary    GapKind = "ordinary"    // it is no outage, and the only kind that is not downtime
+	GapMinor       GapKind = "minor"       // an outage that does not stand out from the response times or from the other gaps
+	GapOutage      GapKind = "outage"      // any other outage that is not GapUnscheduled
 	GapUnscheduled GapKind = "unscheduled" // a long outage that no fault, operation or cold start explains
 )
+
+// Interrupts reports whether a gap of this kind is an event of its own, whose cause reports look for.
+func (k GapKind) Interrupts() bool { return k != GapOrdinary && k != GapMinor }
 
 // State says whether the cluster served its load in a run or a period. It is empty in older files.
 type State string
@@ -27,4 +31,9 @@ type Downtime struct {
 	Total   int64 `json:"total_ns"`
 	Outages int   `json:"outages"`            // those that overlap count as one
 	AtLeast bool  `json:"at_least,omitempty"` // a gap had not ended
+
+	// A gap counts if it is longer than the limit at its time. These are the lowest and the highest limit of the run.
+	// Files with metric definitions before version 8 lack them.
+	Limit        int64 `json:"limit_ns,omitempty"`
+	HighestLimit int64 `json:"highest_limit_ns,omitempty"`
 }

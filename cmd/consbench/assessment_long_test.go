@@ -16,7 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
-	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sample"
 )
@@ -95,8 +95,81 @@ func TestLongAssessmentsAreConsistent(t *testing.T) {
 			checkAgreement(t, a)
 			checkBlame(t, d, a)
 			checkAdvice(t, d, a)
+			checkDowntime(t, d, a)
+			checkFinalOutage(t, a)
 		})
 	}
+}
+
+// checkDowntime checks that only its length decides whether a gap counts, and that a longer run keeps the outages.
+func checkDowntime(t *testing.T, d drawnRun, a assessed) {
+	for _, g := range a.Gaps {
+		counts := g.Kind != result.GapOrdinary
+		if counts && g.Length() <= a.Downtime.Limit || !counts && g.Length() > a.Downtime.HighestLimit {
+			t.Errorf("the gap %+v has the wrong kind for the downtime %+v", g, *a.Downtime)
+		}
+	}
+	longer := d.run(t, fmt.Sprint(" -d ", 3*a.config.Duration))
+	finished := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind != result.GapOrdinary && g.Until < a.Measured })
+	total := lists.SumOf(outage.Joined(lists.Map(finished, outage.TimeOf)), measure.Gap.Length)
+	if longer.Downtime.Total < int64(total) {
+		t.Errorf("the finished outages last %v, but the longer run has a downtime of %+v", total, *longer.Downtime)
+	}
+	for _, g := range finished {
+		isDismissed := func(other result.Gap) bool {
+			return other.Kind == result.GapOrdinary && other.Of == g.Of && other.From == g.From
+		}
+		if slices.ContainsFunc(longer.Gaps, isDismissed) {
+			t.Errorf("the outage %+v is ordinary in the longer run", g)
+		}
+	}
+}
+
+// checkFinalOutage checks that a run that ends in an outage meets no upper limit on the maximum or the mean.
+func checkFinalOutage(t *testing.T, a assessed) {
+	for _, metric := range []string{"response.max", "response.mean", "service.max", "service.mean"} {
+		if f, _ := values.Of(a.Run, metric); a.Downtime.AtLeast && !f.AtLeast {
+			t.Errorf("the run ends in an outage, but %s is exactly %v", metric, time.Duration(f.Value))
+		}
+	}
+}
+
+// TestLongSlowClustersHaveNoDowntime draws clusters that are distant or slow, but that have no queue and lose nothing.
+// Under their light load, each response time is a gap.
+func TestLongSlowClustersHaveNoDowntime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, seed := range sample.Seeds(30) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Logf("replay with -sample.first %d -sample.seeds 1", seed)
+			rng := rand.New(rand.NewPCG(seed, 3))
+			pick := func(options ...string) string { return options[rng.IntN(len(options))] }
+			protocol := pick("raft", "multipaxos", "paxos", "mencius", "epaxos")
+			d := drawnRun{flags: fmt.Sprintf("run -p %s -d 6s --seed %d --election-timeout 3s-6s", protocol, seed)}
+			d.flags += pick(" --rate 1/s", " --rate 3/s") + " --arrival constant"
+			d.flags += pick(" --delay 0s", " --delay 1ms", " --delay 20ms --jitter 5ms -n 5", " --topology wan5")
+			d.flags += pick("", " --sync-latency 5ms-15ms", " --apply-latency 10ms", " --cost epyc",
+				" --disk-bandwidth 2MB/s --size 16KiB", " --bandwidth 2MB/s --size 16KiB")
+			if protocol == "raft" || protocol == "multipaxos" {
+				groups := " --groups 4"
+				if strings.Contains(d.flags, "--cost") { // Several groups have no cost model.
+					groups = ""
+				}
+				d.flags += pick("", " --like etcd", groups, " --read-ratio 50% --read-mode "+pick("index", "follower"))
+			}
+			if action := pick("", "delay_50ms", "disk_slow_50ms"); action != "" {
+				d.faults = []string{action + "_" + pick("all", "node_1", "node_2") + "_at_2s_for_2s"}
+			}
+			if a := d.run(t, ""); a.Downtime.Total > 0 {
+				t.Errorf("the downtime is %+v, with the gaps %+v", *a.Downtime, a.Gaps)
+			}
+		})
+	}
+}
+
+// The slowest syncs recur, and more often in a longer run.
+func TestLongRecurringGapsAreDowntime(t *testing.T) {
+	const run = "run --like etcd --rate 200/s -d 5m --sync-latency 'p0=1ms p50=2ms p99=10ms p99.9=100ms p100=800ms' "
+	runLine(t, 99, run+"--threshold 'downtime<=1s' --threshold 'downtime>=20s'", "missed 1 of 2 expectations")
 }
 
 // checkAgreement checks that the opening, the bottleneck and the periods have the same outages. An exhausted resource
@@ -106,10 +179,8 @@ func checkAgreement(t *testing.T, a assessed) {
 		return
 	}
 	explains := func(b *result.Bottleneck) bool { return b.Is(result.ResourceOutage) || b != nil && b.Saturated }
-	gaps := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind != result.GapOrdinary })
-	outages := outage.Joined(lists.Map(gaps, func(g result.Gap) measure.Gap {
-		return measure.Gap{From: smr.Time(g.From), To: smr.Time(g.Until)} // Those of reads and of writes may overlap.
-	}))
+	gaps := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind.Interrupts() })
+	outages := outage.Joined(lists.Map(gaps, outage.TimeOf)) // Those of reads and of writes may overlap.
 	outages = lists.Filter(outages, func(g measure.Gap) bool { return int64(g.From+g.Length()/2) < a.Measured })
 	for _, g := range outages {
 		inPeriod := slices.ContainsFunc(a.Periods, func(p result.Period) bool {

@@ -66,9 +66,40 @@ func TestDowntimeAndAvailability(t *testing.T) {
 	const pauses = "run -d 10s --timeout 500ms --election-timeout 2s-4s --fault 'pause all every 2s for 1s' "
 	const open = pauses + "--rate 100/s --arrival constant "
 	runLine(t, 99, open+"--threshold 'unavailable<=1.1s' --threshold 'downtime<=2s' --threshold 'availability>=99.9%'",
-		"missed 2 of 3 expectations", "DOWNTIME 4.00s: the sum of 4 outages; 79.6% of the commands")
+		"missed 2 of 3 expectations", "DOWNTIME 4.00s: the sum of 4 outages, which are the gaps above 7.20ms; 79.6% of the commands")
 	runLine(t, 0, open+"--threshold 'downtime<=4.1s' --threshold 'availability>=79%' --threshold 'availability<=0.81'")
 	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "in a closed loop; use --rate")
+}
+
+// The round trip of the quorum is 2 ms while a leads, and 140 ms once b has crashed.
+func TestDowntimeFollowsTheDelaysInForce(t *testing.T) {
+	const run = "run --topology 'a b 2ms; a far 140ms; b far 140ms' --client-regions a --leader a --rate 20/s --arrival constant " +
+		"--election-timeout 2s-4s --fault 'pause all at 1s for 100ms' --threshold 'downtime>=100ms' --threshold 'downtime<=105ms'"
+	runLine(t, 0, run, "the downtime counts the gaps above 6.00ms")
+	runLine(t, 0, run+" --fault 'crash node 2 at 2s'", "the gaps above 6.00ms to 420ms")
+	runLine(t, 0, run+" --fault 'delay 80ms all at 2s for 300ms; disk slow 90ms all at 3s for 1s'")
+}
+
+func TestBatchesOfAClosedLoopAreNoDowntime(t *testing.T) {
+	const run = "run -d 3s --size 1KiB --clients 256 "
+	for _, limit := range []string{"--bandwidth 10Mbit/s", "--disk-bandwidth 2MB/s", "--apply-latency 200us"} {
+		runLine(t, 0, run+limit+" --threshold 'downtime<=0s'")
+		runLine(t, 0, run+limit+" --threshold 'downtime>=150ms' --fault 'crash leader at 1s'")
+	}
+}
+
+// A run keeps only some thousand of its shorter gaps.
+func TestShortOutagesOfALongRunCount(t *testing.T) {
+	const run = "run --rate 50/s --arrival constant -d 4m --fault 'pause all every 10s for 15ms' "
+	runLine(t, 0, run+"--threshold 'downtime>=345ms' --threshold 'downtime<=400ms'", "the sum of 23 outages")
+}
+
+func TestAvailabilityIsComparedByFailures(t *testing.T) {
+	const load = " --rate 20/s -d 60s --timeout 500ms --fault 'crash leader at 10s for 10s' --metrics availability"
+	compare := "compare raft:election-timeout=150ms-300ms raft:election-timeout=600ms-700ms --pairs 10"
+	mustMatch(t, runLine(t, 0, compare+load), `availability 100% 99\.\d+% worse`)
+	sweep := "sweep --over election-timeout=150ms-300ms,600ms-700ms --repeat 10"
+	lacks(t, runLine(t, 0, sweep+load, "worse"), "same")
 }
 
 // The commands after the crash are answered only because the cluster is healed at the end of the run.

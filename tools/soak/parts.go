@@ -106,7 +106,8 @@ func allRows() []row {
 		{"capacity", "bench/experiment/sweep", "TestCapacityOfDrawnSimulations", sampleFlags, 30, 200, 15},
 		{"peaks", "bench/experiment/sweep", "TestLongPeaksHold", sampleFlags, 25, 200, 8},
 		{"searches", "cmd/consbench", "TestLongSearchesHold", sampleFlags, 12, 100, 8},
-		{"assessment", "cmd/consbench", "TestLongAssessmentsAreConsistent", sampleFlags, 200, 2000, 400},
+		{"assessment", "cmd/consbench", "TestLongAssessmentsAreConsistent", sampleFlags, 200, 2000, 300},
+		{"assessment/downtime", "cmd/consbench", "TestLongSlowClustersHaveNoDowntime", sampleFlags, 100, 2000, 600},
 		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 30, 250, 10},
 	}...)
 }

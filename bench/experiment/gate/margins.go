@@ -97,7 +97,7 @@ func (r *reference) tolerance(m measure.Metric) float64 {
 
 // hasOutage reports whether the runs have an outage. A baseline has only the longest gap of each later seed.
 func (r *reference) hasOutage() bool {
-	if d := r.run.Downtime; d != nil && d.Outages > 0 {
+	if r.run.Downtime != nil && len(outage.Of(r.config, r.run)) > 0 {
 		return true
 	}
 	return mean(r.samples, "unavailable") > float64(outage.Ordinary(r.config, r.run))

@@ -54,6 +54,8 @@ type Options struct {
 	Divided smr.Time
 	// Operations is set if the run has transfers or membership changes. The worker then also keeps short gaps.
 	Operations bool
+	// OutageLimit is the length above which the worker must keep every gap. With 0, it keeps those above 50 ms.
+	OutageLimit smr.Time `json:",omitzero"`
 
 	Groups  command.Groups `json:",omitzero"`
 	PerLoop bool           `json:",omitzero"` // worker i runs on worker loop i, and prefers the groups of that loop
@@ -257,6 +259,11 @@ func NewWorker(o Options, p Parts) *Worker {
 		w.values = make([]uint64, o.Keys)
 		if p.WatchWrites {
 			w.writeGaps = measure.NewAvailability()
+		}
+	}
+	for _, gaps := range append(availabilities(w.Gaps, w.kinds), w.writeGaps) {
+		if gaps != nil && o.OutageLimit > 0 {
+			gaps.KeepOutages(o.OutageLimit, o.Workers > 1)
 		}
 	}
 	return w

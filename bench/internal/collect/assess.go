@@ -18,18 +18,10 @@ import (
 // reads, writes and periods may be nil.
 func (r *Run) assess(run *result.Run, all, reads, writes *measure.Outages, periods *divider) {
 	gaps := slices.Concat(r.classified(run, all, ""), r.classified(run, reads, "reads"), r.classified(run, writes, "writes"))
-	down := timesOf(lists.Filter(gaps, isOutage))
-	if periods != nil { // A pooled period does not show the end of each outage that it has.
-		down = slices.Concat(down, periods.outages)
-	}
-	down = outage.Joined(down)
 	run.Gaps = r.worthStoring(run, gaps)
 
 	if c := &run.Commands; c.Offered > 0 {
-		run.Downtime = &result.Downtime{
-			Total: int64(totalLength(down)), Outages: len(down),
-			AtLeast: slices.ContainsFunc(gaps, func(g result.Gap) bool { return g.AtLeast }),
-		}
+		run.Downtime = r.downtime(gaps)
 		if r.Config.Rate > 0 { // A closed loop sends nothing during an outage.
 			run.Availability = new(float64(c.Acknowledged-c.Late) / float64(c.Offered))
 		}
@@ -39,12 +31,23 @@ func (r *Run) assess(run *result.Run, all, reads, writes *measure.Outages, perio
 	if periods == nil {
 		return
 	}
-	periods.outages = down
+	// A pooled period does not show the end of each outage that it has, so some of those may count as minor.
+	periods.outages = outage.Joined(slices.Concat(timesOf(lists.Filter(gaps, interrupts)), periods.outages))
 	if r.Config.Rate > 0 {
 		periods.backlogs = periods.responses.Waits(periods.unqueued)
 	}
 	for row, members := range periods.pools() {
 		run.Periods[row].State = r.stateOf(&run.Periods[row], periods, members)
+	}
+}
+
+// downtime adds up the gaps that are not ordinary.
+func (r *Run) downtime(gaps []result.Gap) *result.Downtime {
+	down := outage.Joined(timesOf(lists.Filter(gaps, isOutage)))
+	lowest, highest := r.gapLimits.span()
+	return &result.Downtime{
+		Total: int64(totalLength(down)), Outages: len(down), Limit: int64(lowest), HighestLimit: int64(highest),
+		AtLeast: slices.ContainsFunc(gaps, func(g result.Gap) bool { return g.AtLeast }),
 	}
 }
 
@@ -54,7 +57,7 @@ func (r *Run) classified(run *result.Run, o *measure.Outages, of string) []resul
 	if o == nil {
 		return nil
 	}
-	long := min(2*r.shortestResponse(), smr.Time(r.Config.ElectionMax)) // The only response may have waited for an outage.
+	long := min(2*r.shortestResponse(), r.gapLimits.least) // The only response may have waited for an outage.
 	times := outage.Outermost(lists.Filter(o.Gaps(0), func(g measure.Gap) bool { return g.Length() >= long || o.IsUnfinished(g) }))
 	gaps := lists.Map(times, func(g measure.Gap) result.Gap {
 		return result.Gap{From: int64(g.From), Until: int64(g.To), Of: of, AtLeast: o.IsUnfinished(g)}
@@ -62,7 +65,8 @@ func (r *Run) classified(run *result.Run, o *measure.Outages, of string) []resul
 	// Failovers can repeat too, so a gap of an election timeout is usual only if the delays of the run explain it.
 	longestUsual := smr.Time(max(r.Config.ElectionMin, overload.Unqueued(run, r.Config)))
 	usual := outage.Usual(times, r.scheduledTimes(run.Operations))
-	outage.Classify(r.Config, run, gaps, func(g measure.Gap) smr.Time { return min(usual(g), longestUsual) })
+	limit := func(g measure.Gap) smr.Time { return r.gapLimits.of(g, of == "writes") }
+	outage.Classify(r.Config, run, gaps, limit, func(g measure.Gap) smr.Time { return min(usual(g), longestUsual) })
 	return gaps
 }
 
@@ -74,17 +78,16 @@ func (r *Run) shortestResponse() smr.Time {
 	return 0
 }
 
-func isOutage(g result.Gap) bool { return g.Kind != result.GapOrdinary }
+func isOutage(g result.Gap) bool   { return g.Kind != result.GapOrdinary }
+func interrupts(g result.Gap) bool { return g.Kind.Interrupts() }
 
-func timesOf(gaps []result.Gap) []measure.Gap {
-	return lists.Map(gaps, func(g result.Gap) measure.Gap { return measure.Gap{From: smr.Time(g.From), To: smr.Time(g.Until)} })
-}
+func timesOf(gaps []result.Gap) []measure.Gap { return lists.Map(gaps, outage.TimeOf) }
 
 // spareGaps is the number of gaps of all commands, of reads or of writes that a result can have besides one for each
 // fault and operation.
 const spareGaps = 500
 
-// worthStoring returns the outages, the other long gaps, and the longest gap of each fault and operation.
+// worthStoring returns the outages that are not minor, the other long gaps, and the longest gap of each fault and operation.
 func (r *Run) worthStoring(run *result.Run, gaps []result.Gap) (stored []result.Gap) {
 	reported := map[int64]bool{}
 	for _, f := range run.Faults {
@@ -96,7 +99,7 @@ func (r *Run) worthStoring(run *result.Run, gaps []result.Gap) (stored []result.
 		}
 	}
 	long := int64(outage.Shortest(r.Config, r.shortestResponse()))
-	gaps = lists.Filter(gaps, func(g result.Gap) bool { return isOutage(g) || g.Length() >= long || reported[g.Length()] })
+	gaps = lists.Filter(gaps, func(g result.Gap) bool { return interrupts(g) || g.Length() >= long || reported[g.Length()] })
 	most := spareGaps + len(run.Faults) + len(run.Operations)
 	for _, group := range lists.GroupBy(gaps, func(g result.Gap) string { return g.Of }) {
 		kept := group.Values

@@ -65,6 +65,7 @@ type Run struct {
 	inFlight   float64 // commands, mean over the measured period
 	regions    []result.Region
 	unfinished unfinishedOutages
+	gapLimits  *outageLimits
 	lags       *lag.Analysis // nil if the lag is unknown
 
 	generators []cluster.GeneratorStatus // the load generators in other processes
@@ -114,6 +115,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	addRecorded(run, r.Outcome.Recorded)
 	r.addLag(run)
 	ofReads, ofWrites := r.readsAndWrites(run)
+	r.gapLimits = r.newOutageLimits(run)
 	writeOutage, writeGaps := r.writeOutage()
 	run.WriteOutage = writeOutage
 	stalls := cmp.Or(ofWrites, outages) // reads can succeed while nothing is committed

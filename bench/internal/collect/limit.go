@@ -134,7 +134,7 @@ func (r *Run) outageTime(run *result.Run) smr.Time {
 	seen := r.seenBy(r.Clients.Records(), length)
 	seen.together = true
 	gaps := r.classified(run, seen.within(measure.Gap{To: length}), "")
-	scheduled := lists.Filter(gaps, func(g result.Gap) bool { return isOutage(g) && outage.IsScheduled(r.Config, run, g) })
+	scheduled := lists.Filter(gaps, func(g result.Gap) bool { return interrupts(g) && outage.IsScheduled(r.Config, run, g) })
 	return totalLength(timesOf(scheduled))
 }
 

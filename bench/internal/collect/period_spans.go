@@ -121,7 +121,8 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times 
 	}
 	unique = boundaries(unique, length)
 
-	outages := outage.Dividing(gaps, scheduled, outage.Shortest(r.Config, times.shortest))
+	limit := func(g measure.Gap) smr.Time { return r.gapLimits.of(g, r.Config.Operations().HasWrites()) }
+	outages := outage.Dividing(gaps, scheduled, outage.Shortest(r.Config, times.shortest), limit)
 	for _, g := range lists.Pointers(outages) {
 		// An operation can end 1 ns into the next gap; see [impact.extend]. That instant must not become a span.
 		if slices.Contains(scheduled, g.To+1) {

@@ -20,8 +20,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
-	"github.com/consbench/consbench/bench/result/outage"
-	"github.com/consbench/consbench/bench/result/overload"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -191,21 +190,44 @@ func (c *checker) compare(reference figures) {
 	}
 }
 
-// checkDowntime checks the bounds of the downtime that do not depend on which gaps count as outages. A gap that
-// outlasts the election timeout and three round trips always counts, and no time counts twice.
+// checkDowntime checks that the downtime has every gap above the highest stated limit, and none below the lowest.
 func (c *checker) checkDowntime() {
-	got, known := values.OfRun(c.run, "downtime")
-	long := int64(max(c.cfg.ElectionMax, outage.Pause, overload.Unqueued(c.run, &c.cfg)))
-	var certain, until int64
-	for _, g := range c.gaps() {
-		if g.to-g.from > long && g.to > until {
-			certain += g.to - max(g.from, until)
-			until = g.to
+	got := c.run.Downtime
+	if (got != nil) != (len(c.offered()) > 0) {
+		c.errorf("the downtime is %+v, with %d offered commands", got, len(c.offered()))
+	}
+	if got == nil {
+		return
+	}
+	gaps := c.gaps()
+	if c.hasReads {
+		gaps = slices.Concat(gaps, c.only(true).gaps(), c.only(false).gaps())
+	}
+	slices.SortFunc(gaps, func(a, b gap) int { return cmp.Compare(a.from, b.from) })
+	above := func(limit int64) (total int64) {
+		var until int64
+		for _, g := range gaps {
+			if g.length() > limit && g.to > until {
+				total += g.to - max(g.from, until)
+				until = g.to
+			}
 		}
+		return total
 	}
-	if known != (len(c.offered()) > 0) || int64(got) < certain || int64(got) > c.end {
-		c.errorf("the downtime is %s (known: %v), but the long gaps last %s, and the run %s", ns(int64(got)), known, ns(certain), ns(c.end))
+	if least, most := above(got.HighestLimit), above(got.Limit); got.Total < least || got.Total > most {
+		c.errorf("the downtime is %+v, but the gaps above those limits last %s and %s", *got, ns(most), ns(least))
 	}
+}
+
+// exceedsItsLimit reports whether a gap is an outage. The reference does not model the limit, so it takes the word of the
+// result for a gap between the lowest and the highest limit.
+func (r *recording) exceedsItsLimit(g gap) bool {
+	isOrdinary := func(stored result.Gap) bool {
+		ofWrites := stored.Of == "writes" || !r.hasReads || !r.hasWrites
+		return ofWrites && stored.Kind == result.GapOrdinary && stored.From == g.from && stored.Until == g.to
+	}
+	d := r.run.Downtime
+	return d == nil || g.length() > d.HighestLimit || g.length() > d.Limit && !slices.ContainsFunc(r.run.Gaps, isOrdinary)
 }
 
 // checkFaults checks the unavailability that is charged to each fault.

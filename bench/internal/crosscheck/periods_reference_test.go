@@ -76,7 +76,7 @@ func (r *recording) periodOutages(scheduled []int64) (outages []span) {
 		if g.length() < least {
 			break
 		}
-		if isNested(g) {
+		if isNested(g) || !r.exceedsItsLimit(g) {
 			continue
 		}
 		standsOutAt := func(t int64) bool {

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/machine"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 	"github.com/consbench/consbench/netsim"
@@ -104,7 +105,7 @@ func (c Plan) ClientOptions(p *smr.Protocol) client.Options {
 		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SlowSync())) + 2*smr.Time(c.ApplyLatency+c.ExtraWait()),
 		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
 		Burst: c.burst(), Groups: c.GroupLayout(), PerLoop: c.workerPerLoop(),
-		Divided: c.Divided(), Operations: c.hasOperations(),
+		Divided: c.Divided(), Operations: c.hasOperations(), OutageLimit: outage.LeastLimit(c.Config),
 	}
 	if p.Library != nil { // Its loops are not visible, so each group has its own command queues.
 		o.Workers, o.PerLoop, o.Groups.Loops = 1, false, o.Groups.Active

@@ -16,28 +16,26 @@ const (
 	// responses is the number of typical response times that an ordinary gap may last. A batch can wait for the
 	// previous one and then take its own time, and the third is a margin.
 	responses = 3
-	// Pause is the time for which a real machine may stop a run without any fault. Only a simulation can show that a
-	// fault or an operation has caused a shorter outage.
-	Pause = 50 * time.Millisecond
-	// busyPause is the same for a gap that no fault explains, because a busy machine is then the likeliest cause.
+	// busyPause takes the place of [Pause] for a gap that no fault explains, because a busy machine is then the likeliest cause.
 	busyPause = time.Second
 )
 
 // Classify sets the kinds of gaps of r, which must have its periods and its series.
 //
-// A gap is an outage if it ends a period. Otherwise it must be longer than the response times explain, and must stand
-// out from the gaps around it. usual gives the length up to which it does not, or is nil if those gaps are not known.
-func Classify(c *config.Config, r *result.Run, gaps []result.Gap, usual func(measure.Gap) smr.Time) {
+// A gap is ordinary unless it is longer than its limit. All other kinds are downtime, and differ only in how reports
+// describe them. An outage is an event of its own if it ends a period. Otherwise it must be longer than the response times
+// explain, and must stand out from the gaps around it. usual gives the length up to which it does not.
+func Classify(c *config.Config, r *result.Run, gaps []result.Gap, limit, usual func(measure.Gap) smr.Time) {
 	ofResponses, ofAlarm := explainedByResponses(c, r), shortestUnscheduled(c, r)
 	endsPeriod := map[int64]bool{}
 	for _, p := range r.Periods {
 		endsPeriod[p.Until] = p.Outage
 	}
-	isOutage := func(g result.Gap) bool {
+	isEvent := func(g result.Gap) bool {
 		if endsPeriod[g.Until] && g.Length() >= int64(Shortest(c, 0)) {
 			return true
 		}
-		standsOut := usual == nil || smr.Time(g.Length()) > usual(measure.Gap{From: smr.Time(g.From), To: smr.Time(g.Until)})
+		standsOut := smr.Time(g.Length()) > usual(TimeOf(g))
 		if g.Length() <= ofResponses || !standsOut {
 			return false
 		}
@@ -45,8 +43,10 @@ func Classify(c *config.Config, r *result.Run, gaps []result.Gap, usual func(mea
 	}
 	for _, g := range lists.Pointers(gaps) {
 		switch {
-		case !isOutage(*g):
+		case smr.Time(g.Length()) <= limit(TimeOf(*g)):
 			g.Kind = result.GapOrdinary
+		case !isEvent(*g):
+			g.Kind = result.GapMinor
 		case g.Length() > ofAlarm && g.From < r.Measured && !isScheduled(c, r, *g, ofAlarm):
 			g.Kind = result.GapUnscheduled
 		default:
@@ -55,8 +55,13 @@ func Classify(c *config.Config, r *result.Run, gaps []result.Gap, usual func(mea
 	}
 }
 
+// TimeOf returns the start and the end of a stored gap.
+func TimeOf(g result.Gap) measure.Gap {
+	return measure.Gap{From: smr.Time(g.From), To: smr.Time(g.Until)}
+}
+
 // explainedByResponses returns the nanoseconds for which a run can lack acknowledgements only because its commands take
-// time. It follows from the highest median of a period. A gap that outlasts the election timeout is not ordinary.
+// time. It follows from the highest median of a period. A gap that outlasts the election timeout has another cause.
 func explainedByResponses(c *config.Config, r *result.Run) int64 {
 	var median int64
 	consider := func(length int64, latencies ...*result.Latency) {

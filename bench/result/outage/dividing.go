@@ -15,7 +15,7 @@ import (
 const (
 	// certain is long enough to end a period, whatever the election timeout is.
 	certain = smr.Time(100 * time.Millisecond)
-	// A gap that occurs usualRank times under the same conditions is ordinary.
+	// A gap that occurs usualRank times under the same conditions is usual.
 	usualRank = 4
 )
 
@@ -30,12 +30,13 @@ func Shortest(c *config.Config, response smr.Time) smr.Time {
 	return least
 }
 
-// Dividing returns the gaps of at least the given length that are longer than [Usual] allows. The overlapping outages of
-// several groups are joined, so the result is sorted by both ends.
-func Dividing(gaps *measure.Outages, scheduled []smr.Time, least smr.Time) []measure.Gap {
+// Dividing returns the outages of at least the given length that are longer than [Usual] allows. The overlapping
+// outages of several groups are joined, so the result is sorted by both ends.
+func Dividing(gaps *measure.Outages, scheduled []smr.Time, least smr.Time, limit func(measure.Gap) smr.Time) []measure.Gap {
 	candidates := Outermost(gaps.Gaps(least / 2))
 	usual := Usual(candidates, scheduled)
-	return Joined(lists.Filter(candidates, func(g measure.Gap) bool { return g.Length() >= least && g.Length() > usual(g) }))
+	divides := func(g measure.Gap) bool { return g.Length() >= least && g.Length() > max(usual(g), limit(g)) }
+	return Joined(lists.Filter(candidates, divides))
 }
 
 // Usual returns a function that gives the length up to which a gap does not stand out from the others, either in the

@@ -1,7 +1,8 @@
 // Package outage decides which gaps between acknowledgements are outages. A run stores that decision with each gap, and
 // findings, bottlenecks, charts and experiments read it through [Of].
 //
-// [Classify] has the rule. The long outages also end a period; see [Dividing].
+// A gap is an outage if it exceeds a limit, which package collect derives from the time of one unqueued command. [Classify]
+// tells the kinds of outages apart. The long ones also end a period; see [Dividing].
 package outage
 
 import (
@@ -11,8 +12,10 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -23,7 +26,8 @@ const (
 	maxBackoff = 3 * time.Second
 )
 
-// Of returns the outages of a run. It leaves out one of the reads or the writes that only repeats one of all commands.
+// Of returns the outages of a run, apart from the minor ones. It leaves out one of the reads or the writes that only repeats
+// one of all commands.
 func Of(c *config.Config, r *result.Run) []result.Gap {
 	gaps := r.Gaps
 	if r.Downtime == nil { // The file is older than the kinds of gaps.
@@ -31,9 +35,10 @@ func Of(c *config.Config, r *result.Run) []result.Gap {
 		if gaps == nil {
 			gaps = estimatedGaps(r)
 		}
-		Classify(c, r, gaps, nil)
+		unknown := func(measure.Gap) smr.Time { return 0 }
+		Classify(c, r, gaps, unknown, unknown)
 	}
-	outages := lists.Filter(gaps, func(g result.Gap) bool { return g.Kind != result.GapOrdinary })
+	outages := lists.Filter(gaps, func(g result.Gap) bool { return g.Kind.Interrupts() })
 	ordinary := max(explainedByResponses(c, r), int64(Pause))
 	return lists.Filter(outages, func(part result.Gap) bool {
 		return part.Of == "" || !slices.ContainsFunc(outages, func(whole result.Gap) bool {
@@ -56,7 +61,11 @@ func Unscheduled(c *config.Config, r *result.Run) []result.Gap {
 // these lengths, such as comparisons, and cannot attribute a gap below [Pause] to a fault.
 func Ordinary(c *config.Config, r *result.Run) int64 {
 	longest := max(explainedByResponses(c, r), int64(Pause))
-	if r.Downtime != nil && r.Downtime.Outages == 0 {
+	if r.Downtime == nil {
+		return longest
+	}
+	longest = max(longest, r.Downtime.Limit)
+	if !slices.ContainsFunc(r.Gaps, func(g result.Gap) bool { return g.Kind.Interrupts() }) {
 		for _, metric := range []string{"unavailable", "read.unavailable", "write.unavailable"} {
 			gap, _ := values.Of(r, metric)
 			longest = max(longest, int64(gap.Value))

@@ -33,6 +33,10 @@ const sharedFaultGaps = 7
 // outage, rank above all others.
 const rankedLast = 8
 
+// fixedOutageLimit is the first version of [measure.Definitions] in which a gap ends a period only if the delays in force
+// do not explain it.
+const fixedOutageLimit = 8
+
 // Redefined reports whether a metric of r, which was recorded with the given version of
 // [measure.Definitions], has another meaning than it has today. Such a value must not be compared
 // with a current one.
@@ -46,6 +50,9 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 	if definitions < sharedFaultGaps && strings.HasPrefix(metric, "election.unavailable") && HasSimultaneousFaults(r) {
 		return true
 	}
+	if definitions < fixedOutageLimit && dependsOnOutageLimit(r, metric) {
+		return true
+	}
 	if definitions < rankedLast && isTimeOfCommands(metric) && hasUnknownTimes(r) {
 		return true
 	}
@@ -57,6 +64,14 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 		definitions = max(definitions, missedAsCatchUp) // the earlier versions give the same value
 	}
 	return measure.Corrected(metric, definitions)
+}
+
+// dependsOnOutageLimit reports whether a metric of r covers a period, and one of its periods ends with a gap that regions
+// or a slowing fault may explain.
+func dependsOnOutageLimit(r *result.Run, metric string) bool {
+	_, scope := measure.SplitRegion(metric)
+	hasDelays := len(r.Regions) > 0 || slices.ContainsFunc(r.Faults, func(f result.Fault) bool { return f.Amount != "" })
+	return measure.IsPeriod(scope) && hasDelays && slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
 }
 
 // isTimeOfCommands reports whether a metric summarizes the times for which clients waited for their commands.

@@ -87,15 +87,19 @@ func leftOutOf(x *result.Expectation, runs []namedRun) string {
 	if r == nil {
 		return ""
 	}
+	ofRun := ""
+	if len(runs) > 1 {
+		ofRun = " of " + r.name
+	}
+	if x.Metric == "downtime" && r.Downtime != nil && r.Downtime.Limit > 0 {
+		return "the downtime" + ofRun + " counts " + gapsAbove(r.Downtime)
+	}
 	unknown := max(r.Latency.Response.RankedLast, r.Latency.Response.Unanswered)
 	if !x.Met || !measure.Lookup(x.Metric).IsLatency() || unknown == 0 {
 		return ""
 	}
 	share := wording.Share(float64(unknown) / float64(r.Latency.Response.Count))
-	commands := share + " of the commands"
-	if len(runs) > 1 {
-		commands += " of " + r.name
-	}
+	commands := share + " of the commands" + ofRun
 	if unknown > r.Latency.Response.Unanswered {
 		return commands + " were still unanswered when the run ended in an outage; to limit those too, use availability or downtime"
 	}

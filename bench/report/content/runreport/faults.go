@@ -143,10 +143,25 @@ func downtime(r *result.Run) doc.Facts {
 	if r.Groups != nil {
 		text += " of any group"
 	}
+	if r.Downtime.Limit > 0 {
+		text += ", which are " + gapsAbove(r.Downtime)
+	}
+	if median := r.Latency.Response.P50; median != nil && r.State == result.StateOverloaded && *median > r.Downtime.Limit {
+		text += "; commands were queueing, so some may be waits for large batches"
+	}
 	if r.Availability != nil {
 		text += "; " + doc.Fraction.Format(*r.Availability) + " of the commands were answered within --timeout"
 	}
 	return doc.Labeled("Downtime", text)
+}
+
+// gapsAbove says which gaps count as downtime.
+func gapsAbove(d *result.Downtime) string {
+	lowest, highest := doc.Duration(float64(d.Limit)), doc.Duration(float64(d.HighestLimit))
+	if lowest == highest {
+		return "the gaps above " + lowest
+	}
+	return "the gaps above " + lowest + " to " + highest + ", depending on the delays at the time"
 }
 
 // longerWriteOutage returns the outage of the writes, and whether answered reads hide it in the overall figure.
