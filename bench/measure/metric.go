@@ -139,8 +139,9 @@ func (m Metric) IsShare() bool {
 //	6  counts a command that a fault interrupts in the period of that fault; package values decides this too
 //	7  gives faults that begin together the same unavailability, which package values decides too, and
 //	   leaves the drain out of commands/sync
-//	8  ranks unanswered commands, and those of an unfinished outage, above all others, which package
-//	   values decides too, and counts every gap above a fixed limit as downtime
+//	8  counts every gap above a stated limit as downtime; it also ranks unanswered commands, and those of
+//	   an unfinished outage, above all others, and times the reads and writes of a program's default
+//	   load separately, which package values decides too
 const Definitions = 8
 
 // Corrected reports whether the definition of a metric has changed since the given version of

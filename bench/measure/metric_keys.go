@@ -3,8 +3,9 @@ package measure
 import "slices"
 
 // keys are the metrics that a comparison shows by default. They are tested jointly, so adding one
-// makes all verdicts stricter.
+// makes all verdicts stricter. Only the default load of programs and servers has those of reads and writes.
 var keys = []string{
+	"read.p50", "write.p50", "write.unavailable",
 	"throughput", "response.p50", "response.p90", "response.p99", "commit.p50", "unavailable", "election.first_commit", "election.unavailable",
 	"messages/commit", "wire_bytes/commit", "log_bytes/commit", "allocs/commit", "cpu/commit",
 }
@@ -28,7 +29,7 @@ func AfterKeys(reads bool) []string {
 	if reads {
 		return []string{"throughput@after", "read.p50@after", "write.p50@after"}
 	}
-	return []string{"throughput@after", "response.p50@after"}
+	return []string{"throughput@after", "response.p50@after", "read.p50@after", "write.p50@after"}
 }
 
 // IsKey reports whether comparisons show the metric by default, for some workload.

@@ -25,7 +25,7 @@ func (b *both) after(reads bool) (drafts []*draft) {
 		if m.Kind == measure.CommandRate && b.configs[0].Rate > 0 {
 			continue // In an open loop, a larger backlog would count as a higher throughput.
 		}
-		d := b.values(m, func(s, _ *result.Sample) (values.Figure, bool) { return FigureOf(s, name) })
+		d := b.values(m, func(s, other *result.Sample) (values.Figure, bool) { return comparedFigure(s, other, name) })
 		if d.A.Count > 0 && d.B.Count > 0 {
 			drafts = append(drafts, d)
 		}

@@ -16,6 +16,9 @@ func comparedFigure(s, other *result.Sample, metric string) (f values.Figure, kn
 	if statistic, is := strings.CutPrefix(metric, "execution."); is && wanted && !executes {
 		metric = "commit." + statistic
 	}
+	if wanted && separatesKinds(other) && treatsKindsAlike(s) {
+		metric = ofAllCommands(metric)
+	}
 	return FigureOf(s, metric)
 }
 

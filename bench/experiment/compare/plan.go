@@ -78,11 +78,19 @@ func (p *pilot) observe(run *result.Run, s *result.Sample) {
 			p.shortfalls = append(p.shortfalls, (samples+4*math.Sqrt(samples))/max(have-2*math.Sqrt(have), 1))
 		}
 	}
-	need(tailSamples, byKind(&run.Latency.Response, run.Latency.Read, run.Latency.Write))
+	need(tailSamples, keyLatencies(run))
 	for i := range run.Regions {
 		g := &run.Regions[i]
 		need(medianSamples, byKind(&g.Response, g.Read, g.Write))
 	}
+}
+
+// keyLatencies returns the latencies whose tails a comparison shows.
+func keyLatencies(run *result.Run) map[string]*result.Latency {
+	if run.Reads == nil { // The default load of a program has only the medians of reads and writes among its key metrics.
+		return byKind(&run.Latency.Response, nil, nil)
+	}
+	return byKind(&run.Latency.Response, run.Latency.Read, run.Latency.Write)
 }
 
 // byKind returns the latencies of reads and writes, or the response time if the workload has no reads.

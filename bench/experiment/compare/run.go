@@ -252,7 +252,7 @@ func (r *runner) add(i int, s result.Sample, run *result.Run) {
 				AddValue(&s, run, metric)
 			}
 		}
-		r.poolLatencies(i, &run.Latency)
+		r.poolLatencies(i, run)
 	case result.Incorrect:
 		side.Incorrect++
 	case result.Undecided:
@@ -266,8 +266,8 @@ func (r *runner) add(i int, s result.Sample, run *result.Run) {
 }
 
 // poolLatencies adds the latencies of a good run to those of its side.
-func (r *runner) poolLatencies(side int, l *result.Latencies) {
-	for kind, latency := range byKind(&l.Response, l.Read, l.Write) {
+func (r *runner) poolLatencies(side int, run *result.Run) {
+	for kind, latency := range keyLatencies(run) {
 		h, err := hdrhistogram.Decode([]byte(latency.HDR))
 		switch all := r.pooled[pool{side, kind}]; {
 		case latency.Count == 0 || err != nil: // a damaged histogram in a recorded file affects only the plot

@@ -25,14 +25,18 @@ func (l liveLayer) compareLive(
 		return nil
 	}
 	bench.Floors(l.Config.Dir) // measure the hardware now, so that it does not delay the first pair
-	checks, err := l.measureSteady(ctx, g, l.timed(l.trial(old, now, thresholds), budget))
+	trial := l.trial(old, now, thresholds)
+	if !hasLiveThresholds(l.Thresholds) {
+		trial.narrow = func(pair batch) []stat.Threshold { return l.knownLimits(g, thresholds, pair) }
+	}
+	checks, err := l.measureSteady(ctx, g, l.timed(trial, budget))
 	g.add(checks...)
 	return err
 }
 
 // liveThresholds returns the user's thresholds for live runs, or else the default limits.
 func (l liveLayer) liveThresholds(g *ledger, defaults []stat.Threshold) []stat.Threshold {
-	thresholds := l.allowing(g, defaults)
+	thresholds := l.defaultLimits(g, defaults)
 	if hasLiveThresholds(l.Thresholds) {
 		if l.Config.Network != bench.NetworkSim {
 			g.Warnings = append(g.Warnings, replacedLiveLimits(thresholds))
@@ -91,7 +95,8 @@ func LiveMetrics(program bool) []string {
 	if program {
 		limits = mustParse(slices.Concat(programLimits, []string{outageLimit, writeOutageLimit})...)
 	}
-	return lists.Map(limits, func(t stat.Threshold) string { return t.Metric.Name })
+	names := lists.Map(limits, func(t stat.Threshold) string { return t.Metric.Name })
+	return append(names, "read.p50", "write.p50")
 }
 
 // hasLiveThresholds reports whether any of the user's thresholds applies to live runs.

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -102,16 +103,25 @@ func (f *failovers) measure(ctx context.Context, c bench.Config, limit time.Dura
 	c.Warmup = failoverWarmup(c.Seed)
 	c.Duration = f.duration
 	file, err := f.run(ctx, c)
-	for err == nil && file.Runs[0].UnavailableAtLeast && c.Duration < limit {
+	for err == nil && longestOutage(&file.Runs[0]).AtLeast && c.Duration < limit {
 		f.overruns++
 		c.Duration *= 2
 		file, err = f.run(ctx, c)
 	}
 	if err == nil && f.overruns > 1 {
-		outage := time.Duration(file.Runs[0].Unavailable)
+		outage := time.Duration(longestOutage(&file.Runs[0]).Value)
 		f.duration = min(c.Duration, max(f.duration, outage)*3/2)
 	}
 	return file, err
+}
+
+// longestOutage returns the longest gap of all commands or, if answered reads hide a longer one, that of the writes.
+func longestOutage(r *result.Run) values.Figure {
+	all, _ := values.Of(r, "unavailable")
+	if writes, _ := values.Of(r, "write.unavailable"); writes.Value > all.Value && !all.AtLeast {
+		return writes
+	}
+	return all
 }
 
 // failoverTrial returns the trial of a fault, and the runs of the revision and of the working tree that it uses.
@@ -125,7 +135,7 @@ func (p *programGate) failoverTrial(g *ledger, f liveFault) (t Trial, old, now *
 	runNew := func(ctx context.Context, c bench.Config) (*result.File, error) {
 		return now.measure(ctx, c, 4*old.duration) // A lower bound of this size already exceeds the limit.
 	}
-	t = p.trial(runOld, runNew, p.allowing(g, mustParse(outageLimitOf(&p.config))))
+	t = p.trial(runOld, runNew, p.defaultLimits(g, mustParse(outageLimitOf(&p.config))))
 	t.Config = p.config
 	t.Config.Faults = []string{f.fault + " at 100ms"}
 	t.Config.Duration = duration
@@ -150,7 +160,7 @@ func (p *programGate) compareFailovers(ctx context.Context, g *ledger, f liveFau
 	t, old, now := p.failoverTrial(g, f)
 	var checks []*check
 	file, err := t.one(ctx, t.Config, 0)
-	if err == nil && file.Runs[0].UnavailableAtLeast {
+	if err == nil && longestOutage(&file.Runs[0]).AtLeast {
 		return skip("the revision's program did not recover from %q within %v", f.fault, old.duration)
 	}
 	if err == nil {

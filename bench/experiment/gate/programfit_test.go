@@ -38,6 +38,10 @@ func nodeWith(traits ...trait) Program {
 				return nil, err
 			}
 		}
+		r.WriteOutage.Unavailable = r.Unavailable
+		if r.Writes != nil { // A key-value workload has the outage there.
+			r.WriteOutage = nil
+		}
 		return file, nil
 	}
 }
@@ -150,7 +154,7 @@ func gateWith(t *testing.T, old, now Program, flags ...string) (g *result.Gate, 
 
 func TestGateFitsTheNodes(t *testing.T) {
 	const pass, fail, undecided = result.GatePass, result.GateFail, result.GateInconclusive
-	const outage = "unavailable"
+	const outage = "unavailable write.unavailable"
 	usual, tripled := nodeWith(), nodeWith(tripledOutage)
 	direct, slow := nodeWith(ownTransport), nodeWith(slowStart)
 	crash := []string{"fault", "crash leader at 1s", "duration", "5s"}

@@ -32,6 +32,8 @@ var whyUnknown = map[string]string{
 	"node_cpu/op":       unreportedUsage,
 	"node_peak_rss":     unreportedUsage,
 	"lag.max":           "the nodes of both sides must report how far they have applied their logs",
+	"read.p50":          "a run has too few reads; use a longer --duration",
+	"write.p50":         "a run has too few writes; use a longer --duration",
 	"unavailable":       "no command was offered",
 	"write.unavailable": "no write was offered",
 }
@@ -41,6 +43,10 @@ const unreportedUsage = "the operating system did not report the usage of the no
 // lagFloor is the lag below which the default limit ignores changes. Live runs sample the lag every 100ms, so a
 // healthy replica has any lag from 0 to about that, and the ratio of two such figures is noise.
 const lagFloor = 200 * time.Millisecond
+
+// readFloor is the median time of reads below which the default limit ignores changes. A node may answer them from its
+// memory, and their time then shows mostly the pipes and the scheduling of processes.
+const readFloor = 2 * time.Millisecond
 
 // outageLimitOf returns the default limit on the outage of a run.
 func outageLimitOf(c *bench.Config) string {

@@ -117,7 +117,7 @@ func (p *programGate) compareSteady(ctx context.Context, g *ledger, limits []sta
 	hasDefaults := !hasLiveThresholds(p.Thresholds)
 	if hasDefaults {
 		trial.narrow = func(pair batch) []stat.Threshold { return p.knownLimits(g, limits, pair) }
-		trial.floors = map[string]time.Duration{"lag.max": lagFloor}
+		trial.floors = map[string]time.Duration{"lag.max": lagFloor, "read.p50": readFloor}
 	}
 	checks, steadyErr := p.measureSteady(ctx, g, p.timed(trial, share))
 	if errors.As(steadyErr, new(*program.LinksError)) {

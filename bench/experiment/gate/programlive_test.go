@@ -25,6 +25,9 @@ func (n fakeNode) run(ctx context.Context, c bench.Config) (*result.File, error)
 	file, err := failing(n.failed, 0)(ctx, c)
 	r := &file.Runs[0]
 	r.Latency.Response = result.Latency{Count: 1000, P50: new(int64(50e6))}
+	r.Latency.Read = &result.Latency{Count: 375, P50: new(int64(400e3))}
+	r.Latency.Write = &result.Latency{Count: 625, P50: new(int64(51e6))}
+	r.WriteOutage = new(result.WriteOutage)
 	r.Totals.Commits = 1000
 	r.PerCommit.Messages = 4
 	r.NodeUsage = &result.NodeUsage{CPUPerOperation: new(float64(n.cpu)), PeakRSS: n.memory}
@@ -33,6 +36,7 @@ func (n fakeNode) run(ctx context.Context, c bench.Config) (*result.File, error)
 		r.Faults = []result.Fault{{Action: "crash", Role: "leader"}}
 		r.Unavailable = int64(min(n.outage, c.Duration))
 		r.UnavailableAtLeast = n.outage > c.Duration
+		r.WriteOutage = &result.WriteOutage{Unavailable: r.Unavailable, UnavailableAtLeast: r.UnavailableAtLeast}
 	}
 	return file, err
 }
@@ -64,6 +68,7 @@ func TestCrashTimeVariesBetweenPairs(t *testing.T) {
 func TestDefaultLiveGateOfProgram(t *testing.T) {
 	const outage, never = 200 * time.Millisecond, time.Hour
 	usual := fakeNode{outage, 1, 1, 0}
+	outages := []string{"unavailable", "write.unavailable"}
 	for _, c := range []struct {
 		name     string
 		old, now fakeNode
@@ -71,9 +76,9 @@ func TestDefaultLiveGateOfProgram(t *testing.T) {
 		skipped  int
 	}{
 		{"unchanged", usual, usual, nil, 0},
-		{"doubled outage", usual, fakeNode{2 * outage, 1, 1, 0}, []string{"unavailable"}, 1},
-		{"long outages", fakeNode{15 * outage, 1, 1, 0}, fakeNode{30 * outage, 1, 1, 0}, []string{"unavailable"}, 1},
-		{"no longer recovers", usual, fakeNode{never, 1, 1, 0}, []string{"unavailable"}, 1},
+		{"doubled outage", usual, fakeNode{2 * outage, 1, 1, 0}, outages, 1},
+		{"long outages", fakeNode{15 * outage, 1, 1, 0}, fakeNode{30 * outage, 1, 1, 0}, outages, 1},
+		{"no longer recovers", usual, fakeNode{never, 1, 1, 0}, outages, 1},
 		{"never recovered", fakeNode{never, 1, 1, 0}, fakeNode{never, 1, 1, 0}, nil, len(liveFaults)},
 		{"doubled CPU time", usual, fakeNode{outage, 2, 1, 0}, []string{"node_cpu/op"}, 2},
 		{"doubled memory", usual, fakeNode{outage, 1, 2, 0}, []string{"node_peak_rss"}, 2},
@@ -87,6 +92,43 @@ func TestDefaultLiveGateOfProgram(t *testing.T) {
 			metrics := lists.Map(open, func(r result.GateRow) string { return r.Metric })
 			if err != nil || !slices.Equal(metrics, c.fails) || g.Inconclusive > 0 || len(g.Skipped) != c.skipped {
 				t.Errorf("got %+v, skipped %+v, and the error %v", open, g.Skipped, err)
+			}
+		})
+	}
+}
+
+// The median of all commands lies among the writes, and reads are answered throughout a failover.
+func TestLiveGateJudgesReadsAndWritesSeparately(t *testing.T) {
+	slowReads := func(median time.Duration) func(*result.Run) {
+		return func(r *result.Run) { r.Latency.Read.P50 = new(int64(median)) }
+	}
+	for name, c := range map[string]struct {
+		change func(*result.Run)
+		allow  []string
+		fails  []string
+	}{
+		"slower reads":         {change: slowReads(27 * time.Millisecond), fails: []string{"read.p50"}},
+		"reads that stay fast": {change: slowReads(time.Millisecond)},
+		"allowed for reads":    {change: slowReads(3 * time.Millisecond), allow: []string{"read.p50<=+60%"}},
+		"allowed for all":      {change: slowReads(3 * time.Millisecond), allow: []string{"response.p50<=+60%"}},
+		"longer outage of writes": {
+			change: func(r *result.Run) { r.WriteOutage.Unavailable *= 3 }, fails: []string{"write.unavailable"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			node := fakeNode{outage: 200 * time.Millisecond}
+			changed := func(ctx context.Context, cfg bench.Config) (*result.File, error) {
+				file, err := node.run(ctx, cfg)
+				c.change(&file.Runs[0])
+				return file, err
+			}
+			o := programOptions()
+			o.Allow = mustParse(c.allow...)
+			g := newLedger()
+			err := liveLayer{&o}.compareProgramsLive(t.Context(), g, programs{old: node.run, now: changed})
+			open := lists.Filter(g.finish().Rows, func(r result.GateRow) bool { return r.Outcome != stat.Pass.String() })
+			if metrics := lists.Map(open, func(r result.GateRow) string { return r.Metric }); err != nil || !slices.Equal(metrics, c.fails) {
+				t.Errorf("got %+v and the error %v", open, err)
 			}
 		})
 	}

@@ -85,6 +85,7 @@ func TestWaysToAcceptALongerOutage(t *testing.T) {
 	}
 	suite := []*Source{saved("crash"), saved("partition")}
 	usual := fakeNode{outage: 200 * time.Millisecond, cpu: 1, memory: 1}
+	const outages = "unavailable" + "write.unavailable"
 	slower, alsoLarger := usual, usual
 	slower.outage *= 2
 	alsoLarger.outage, alsoLarger.memory = slower.outage, 2
@@ -97,10 +98,10 @@ func TestWaysToAcceptALongerOutage(t *testing.T) {
 	}{
 		"a saved suite":              {now: slower, saved: suite},
 		"its other limits stay":      {now: alsoLarger, saved: suite, fails: "node_peak_rss"},
-		"a part of the suite":        {now: slower, saved: suite[:1], fails: "unavailable", faults: true},
-		"another baseline":           {now: slower, saved: []*Source{saved("mine")}, fails: "unavailable", faults: true},
+		"a part of the suite":        {now: slower, saved: suite[:1], fails: outages, faults: true},
+		"another baseline":           {now: slower, saved: []*Source{saved("mine")}, fails: outages, faults: true},
 		"--allow":                    {now: slower, allow: []string{"unavailable<=+150%"}, faults: true},
-		"--allow is a limit":         {now: slower, allow: []string{"unavailable<=+60%"}, fails: "unavailable", faults: true},
+		"--allow is a limit":         {now: slower, allow: []string{"unavailable<=+60%"}, fails: outages, faults: true},
 		"--allow keeps other limits": {now: alsoLarger, allow: []string{"unavailable<=+150%"}, fails: "node_peak_rss"},
 	} {
 		faults := false

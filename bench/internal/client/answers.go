@@ -147,6 +147,7 @@ func (w *Worker) done(g *group, now smr.Time, from uint16, session uint32, seq, 
 				w.values[o.key-1] = o.op.Do(result, o.expect, id)
 				if w.writeGaps != nil {
 					w.writeEnded(o.op, now, true)
+					w.countAlone(g, now, o.op)
 				}
 			}
 			if w.History.wants(o.key) {
@@ -180,7 +181,7 @@ func (w *Worker) done(g *group, now smr.Time, from uint16, session uint32, seq, 
 func (w *Worker) abandon(g *group, now smr.Time, n int, session uint32, seq uint64) {
 	if o := &g.slots[n]; o.measured {
 		w.ledger.Unknown++
-		w.ledger.giveUp(false, now, o.intended, o.first)
+		w.ledger.giveUp(w.countsAsRead(o.op), now, o.intended, o.first)
 		w.kinds.giveUp(false, now, o.intended, o.first)
 		g.stats.giveUp(now, o.intended)
 	}

@@ -110,7 +110,8 @@ type Parts struct {
 	History  *History // nil without keys
 	Trace    Trace    // nil in a benchmark run
 
-	// WatchWrites records the gaps of the writes alone, if the commands on keys include reads that are not Gets.
+	// WatchWrites records the gaps of the writes alone, and the response times of reads and of writes, if the commands
+	// on keys include reads that are not Gets.
 	WatchWrites bool
 
 	// PhasesFirst applies Options.Phases to the first load, for a run without a measured period.
@@ -259,6 +260,7 @@ func NewWorker(o Options, p Parts) *Worker {
 		w.values = make([]uint64, o.Keys)
 		if p.WatchWrites {
 			w.writeGaps = measure.NewAvailability()
+			w.ledger.ByOperation = &ByOperation{measure.NewCommandTimes(p.Histogram), measure.NewCommandTimes(p.Histogram)}
 		}
 	}
 	for _, gaps := range append(availabilities(w.Gaps, w.kinds), w.writeGaps) {

@@ -28,6 +28,8 @@ type Ledger struct {
 
 	BySize []measure.CommandTimes // the response times of the writes in each class of Options.Sizes; nil unless there are several
 
+	ByOperation *ByOperation // nil unless Parts.WatchWrites applies; remote workers have none
+
 	Log *measure.ResponseLog // the samples of Response; nil unless Options.Divided is set, and not merged by Add
 }
 
@@ -51,10 +53,14 @@ func (c *Counts) Unanswered() uint64 { return c.Refused + c.TimedOut + c.Unknown
 
 // giveUp records the wait of a command that has no acknowledgement at now and will not get one.
 // sent is Never if the command was never sent.
-func (l *Ledger) giveUp(get bool, now, intended, sent smr.Time) {
-	l.Response.Unanswered.Record(max(now-intended, 0))
+func (l *Ledger) giveUp(reads bool, now, intended, sent smr.Time) {
+	wait := max(now-intended, 0)
+	l.Response.Unanswered.Record(wait)
+	if l.ByOperation != nil {
+		l.ByOperation.of(reads).Unanswered.Record(wait)
+	}
 	if l.Log != nil {
-		l.Log.GaveUp(now, intended, get)
+		l.Log.GaveUp(now, intended, reads)
 	}
 	l.OldestDue = min(l.OldestDue, intended)
 	if sent != smr.Never {
@@ -127,6 +133,10 @@ func (l *Ledger) Add(m *Ledger) {
 	for i := range l.BySize {
 		l.BySize[i].Merge(m.BySize[i])
 	}
+	if l.ByOperation != nil {
+		l.ByOperation.Read.Merge(m.ByOperation.Read)
+		l.ByOperation.Write.Merge(m.ByOperation.Write)
+	}
 }
 
 // Ledger returns the final statistics. It counts the commands still in flight, and the
@@ -147,7 +157,7 @@ func (w *Worker) Ledger(until smr.Time) Ledger {
 			if w.kinds != nil {
 				get = w.unservedKind(end, w.next)
 			}
-			l.giveUp(get, end, w.next, smr.Never)
+			l.giveUp(get || w.unservedReads(w.next), end, w.next, smr.Never)
 			w.unservedBySize(get, end, w.next)
 			l.Issued++
 			l.TimedOut++
@@ -169,7 +179,7 @@ func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
 		if o.state == free || !o.measured {
 			continue
 		}
-		l.giveUp(o.op == command.Get, end, o.intended, o.first)
+		l.giveUp(w.countsAsRead(o.op), end, o.intended, o.first)
 		g.stats.giveUp(end, o.intended)
 		w.kinds.giveUp(o.op == command.Get, end, o.intended, o.first)
 		if l.BySize != nil {
@@ -187,7 +197,7 @@ func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
 	}
 	for _, a := range g.queue.Items() {
 		if w.Measured.Has(a.intended) {
-			l.giveUp(a.get, end, a.intended, smr.Never)
+			l.giveUp(a.get || w.unservedReads(a.intended), end, a.intended, smr.Never)
 			w.unservedBySize(a.get, end, a.intended)
 			g.stats.giveUp(end, a.intended)
 			w.kinds.giveUp(a.get, end, a.intended, smr.Never)

@@ -17,6 +17,7 @@ type streak struct {
 	from     uint16          // the replica that responded
 	measured bool
 	get      bool // the responses are Values
+	reads    bool // they answer reads that are not Gets; see [Worker.countAlone]
 }
 
 // continues reports whether a replica's response to the command in o belongs to the streak.
@@ -112,9 +113,12 @@ func (w *Worker) count(g *group, now smr.Time) {
 		w.ledger.Late += late
 		w.ledger.Response.Acknowledged(drained).RecordSince(now, due)
 		w.ledger.Service.Acknowledged(drained).RecordN(now-r.first, int(n))
+		if w.ledger.ByOperation != nil {
+			w.ledger.ByOperation.of(r.reads).Acknowledged(drained).RecordSince(now, due)
+		}
 		if w.ledger.Log != nil {
 			for _, d := range due {
-				w.ledger.Log.Answered(now, d.Start, d.N, r.get)
+				w.ledger.Log.Answered(now, d.Start, d.N, r.get || r.reads)
 			}
 		}
 	}

@@ -115,6 +115,10 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	addRecorded(run, r.Outcome.Recorded)
 	r.addLag(run)
 	ofReads, ofWrites := r.readsAndWrites(run)
+	if times := ledger.ByOperation; times != nil {
+		run.Latency.Read = new(ranked(times.Read, r.unfinished.reads))
+		run.Latency.Write = new(ranked(times.Write, r.unfinished.writes))
+	}
 	r.gapLimits = r.newOutageLimits(run)
 	writeOutage, writeGaps := r.writeOutage()
 	run.WriteOutage = writeOutage

@@ -31,7 +31,8 @@ type divider struct {
 	assigned   *measure.Responses // the same, with each command moved to the span to which it belongs
 	commits    *measure.Responses // moved likewise; nil if the replicas do not record them
 	lags       *lag.Analysis      // nil if the lag is unknown
-	hasReads   bool
+	hasReads   bool               // the workload is a key-value workload with reads
+	separates  bool               // reads and writes have their own latencies, as in any workload with hasReads
 	histogram  *measure.Histogram // reused, so that memory does not grow with the number of periods
 }
 
@@ -42,6 +43,7 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 		return nil
 	}
 	d := &divider{responses: responses, lags: r.lags, hasReads: run.Reads != nil, histogram: measure.NewLazyHistogram()}
+	d.separates = run.Latency.Read != nil
 	d.shortest = r.shortestResponse()
 	d.resolution = liveResolution
 	if r.Config.Network == config.NetworkSim {
@@ -182,12 +184,14 @@ func (d *divider) period(members []int) result.Period {
 		p.Commit = d.latency(d.commits, measure.AllCommands, due)
 	}
 	p.Response = d.latency(d.assigned, measure.AllCommands, due)
+	if d.separates {
+		p.Read = d.latency(d.assigned, measure.OnlyReads, due)
+		p.Write = d.latency(d.assigned, measure.OnlyWrites, due)
+	}
 	if !d.hasReads {
 		p.Steady = d.isSteady(&p, p.Response, measure.AllCommands)
 		return p
 	}
-	p.Read = d.latency(d.assigned, measure.OnlyReads, due)
-	p.Write = d.latency(d.assigned, measure.OnlyWrites, due)
 	writesAreSteady := p.Write == nil || d.isSteady(&p, p.Write, measure.OnlyWrites)
 	p.Steady = writesAreSteady && d.isSteady(&p, p.Read, measure.OnlyReads)
 	return p

@@ -76,10 +76,19 @@ func finalMedians(c *config.Config, r *result.Run) (changes []Finding) {
 
 // latenciesOf names the latencies that describe what the clients of a run saw.
 func latenciesOf(r *result.Run) []string {
-	if r.Reads != nil { // A median over both kinds describes neither.
+	if KindsDiffer(r) {
 		return []string{"read", "write"}
 	}
 	return []string{"response"}
+}
+
+// KindsDiffer reports whether a median over the reads and the writes of a run would describe neither. That is assumed for
+// a key-value workload. The default load of programs and servers has both kinds too, but they may take the same path.
+func KindsDiffer(r *result.Run) bool {
+	const factor = 1.25
+	read, hasReads := values.OfRun(r, "read.p50")
+	write, hasWrites := values.OfRun(r, "write.p50")
+	return r.Reads != nil || hasReads && hasWrites && max(read, write) > factor*min(read, write)
 }
 
 // sinceText names the time from the start of period i to the end of the run.

@@ -37,6 +37,10 @@ const rankedLast = 8
 // do not explain it.
 const fixedOutageLimit = 8
 
+// separateKinds is the first version of [measure.Definitions] in which the default load of programs and servers has the
+// latencies of reads and of writes.
+const separateKinds = 8
+
 // Redefined reports whether a metric of r, which was recorded with the given version of
 // [measure.Definitions], has another meaning than it has today. Such a value must not be compared
 // with a current one.
@@ -51,6 +55,9 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 		return true
 	}
 	if definitions < fixedOutageLimit && dependsOnOutageLimit(r, metric) {
+		return true
+	}
+	if definitions < separateKinds && r.WriteOutage != nil && isTimeOfOneKind(metric) {
 		return true
 	}
 	if definitions < rankedLast && isTimeOfCommands(metric) && hasUnknownTimes(r) {
@@ -83,6 +90,10 @@ func isTimeOfCommands(metric string) bool {
 		return measure.Lookup(metric).Statistic != 0
 	}
 	return strings.HasPrefix(metric, "operation.p99") || metric == "operation.max_during" || metric == "groups.slowest"
+}
+
+func isTimeOfOneKind(metric string) bool {
+	return isTimeOfCommands(metric) && (strings.HasPrefix(metric, "read.") || strings.HasPrefix(metric, "write."))
 }
 
 // hasUnknownTimes reports whether r has unanswered commands, or faults and an outage that had not ended.

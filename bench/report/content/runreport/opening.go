@@ -117,7 +117,7 @@ func figuresOfRun(named namedRun) string {
 		return "No command was acknowledged."
 	}
 	latencies := medianAndTail(r, "response", "Response time was")
-	if r.Reads != nil {
+	if finding.KindsDiffer(r) {
 		latencies = findingOfKinds(r)
 	}
 	var outages string

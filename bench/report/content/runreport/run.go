@@ -225,8 +225,10 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	if r.Latency.Read == nil || r.Latency.Write != nil { // otherwise it would repeat the reads
 		add("response", &r.Latency.Response)
 	}
-	for _, k := range kindsOfRun(r) {
-		add(k.name, k.latency)
+	for _, kind := range []string{"read", "write"} {
+		if l := r.NamedLatency(kind); l != nil && finding.KindsDiffer(r) {
+			add(kind, l)
+		}
 	}
 	if r.Latency.Service.Count > 0 && serviceDiffers(r) {
 		add("service", &r.Latency.Service)
