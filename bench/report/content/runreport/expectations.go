@@ -122,7 +122,12 @@ func Found(x *result.Expectation) string {
 	medianFailover := m.Kind == measure.PerFailover && m.Quantile == 0.5 // one failover is enough
 	needsSamples := m.Statistic == measure.Percentile && !medianFailover
 	_, scope := measure.SplitRegion(x.Metric)
+	isLag := strings.HasPrefix(x.Metric, "lag.") || strings.HasPrefix(x.Metric, "at_risk")
 	switch {
+	case x.Value == nil && isLag && scope != "":
+		return "the lag was not observed, or no such period"
+	case x.Value == nil && isLag:
+		return "the lag was not observed"
 	case x.Value == nil && measure.IsPeriod(scope):
 		return "too few samples, or no such period"
 	case x.Value == nil && strings.HasPrefix(x.Metric, "operation.p99"):

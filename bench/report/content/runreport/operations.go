@@ -36,8 +36,8 @@ func operationBlocks(r *result.Run, periods []result.Period) []doc.Block {
 		out = append(out, doc.Note("the operations were not checked for unresponsive replicas, because this system does not report what its leader has seen acknowledged"))
 	}
 	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.LagUnknown }) {
-		out = append(out, doc.Note("the nodes do not report what they have applied, "+
-			"so the operations waited only until a node answered, and it may still have been behind"))
+		out = append(out, doc.Note("a restarted node did not report a position in the log that could be compared with the others, "+
+			"so its operation waited only until it answered, and it may still have been behind"))
 	}
 	return append(out, slices.Concat(notDone(r), handovers(r), finalMembers(r)))
 }

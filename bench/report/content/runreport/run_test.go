@@ -127,6 +127,7 @@ func TestFound(t *testing.T) {
 		"2.00ms":                      {Metric: "response.p99", Value: &value},
 		"too few samples; run longer": {Metric: "response.p99"},
 		"too few samples, or the protocol has only commit latency": {Metric: "execution.p50"},
+		"the lag was not observed, or no such period":              {Metric: "lag.max@after"},
 		"not measured in this run":                                 {Metric: "election.elected"},
 	} {
 		if got := Found(&x); !strings.HasPrefix(got, want) {
