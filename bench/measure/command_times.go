@@ -92,6 +92,16 @@ func (h *Histogram) mergeRaised(other *Histogram, least smr.Time) {
 	h.over += other.over
 }
 
+// GrownBytes returns the memory of the histograms that t has allocated since it was created.
+func (t CommandTimes) GrownBytes() (bytes int64) {
+	for _, h := range []*Histogram{t.Drained, t.Unanswered} {
+		if h.hdr != nil {
+			bytes += int64(h.hdr.ByteSize())
+		}
+	}
+	return bytes
+}
+
 // Append appends t in its binary form.
 func (t CommandTimes) Append(dst []byte) []byte {
 	for _, h := range t.parts() {

@@ -4,6 +4,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Ledger holds a worker's statistics for the commands whose intended send time is in the
@@ -106,9 +107,13 @@ func (w *Worker) keepDetails() {
 
 // RecordedBytes returns the memory of the statistics that grow during a run.
 func (w *Worker) RecordedBytes() int64 {
-	bytes := w.ledger.Log.Bytes() + w.Gaps.Bytes()
+	l := &w.ledger
+	bytes := l.Log.Bytes() + w.Gaps.Bytes() + l.Response.GrownBytes() + l.Service.GrownBytes()
+	bytes += lists.SumOf(l.BySize, measure.CommandTimes.GrownBytes)
 	if w.kinds != nil {
-		bytes += w.kinds.Read.Gaps.Bytes() + w.kinds.Write.Gaps.Bytes()
+		for _, k := range []*Kind{&w.kinds.Read, &w.kinds.Write} {
+			bytes += k.Gaps.Bytes() + k.Response.GrownBytes() + k.Service.GrownBytes()
+		}
 	}
 	return bytes
 }
