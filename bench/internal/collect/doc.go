@@ -7,8 +7,8 @@
 // A gap is an outage if it is longer than three rounds plus the round trip from the farthest client to its server. Each end
 // of the gap has its own limit, and the higher one applies.
 //
-// A round is the time in which the leader makes the largest command durable on its fastest replication quorum and applies
-// it, without any queue. It includes the delays and the jitter of the links, their bandwidth, the median sync, the cost
+// A round is the time in which the leader makes a command of the mean size durable on its fastest replication quorum and
+// applies it, without any queue. It includes the delays and the jitter of the links, their bandwidth, the median sync, the cost
 // model, and all faults that slow these down. Replicas that are down, cut off or stalled are not in the quorum. A sync counts
 // twice in Paxos, and if it blocks the replica or a database shares the disk, as with --like etcd. The clients of a closed loop send
 // together, so one of its rounds carries all their commands, as far as they fit into an entry and, for the disk, the window.

@@ -149,6 +149,7 @@ type conditions struct {
 	obstacles
 	replicas int              // of the replication quorum
 	world    *topology.Matrix // nil without a topology
+	size     int              // the mean; rare large commands stall the others as rare slow syncs do
 
 	delays     map[fault.Link]smr.Time
 	bandwidths map[fault.Link]int64
@@ -159,6 +160,7 @@ type conditions struct {
 func (r *Run) conditionsAt(t smr.Time) *conditions {
 	c := &conditions{
 		Run: r, obstacles: r.obstaclesAt(t), replicas: measure.VotersAt(r.memberships(), r.From+t).Q2, world: r.Config.World(),
+		size:   max(int(r.Config.MeanSize()), 1),
 		delays: map[fault.Link]smr.Time{}, bandwidths: map[fault.Link]int64{},
 		slowSyncs: map[smr.NodeID]smr.Time{}, slowCPUs: map[smr.NodeID]float64{},
 	}
@@ -203,8 +205,8 @@ func (c *conditions) ordinaryBatch() batch {
 	if cfg.Rate > 0 {
 		return batch{entry: 1, sync: 1}
 	}
-	sent, size := cfg.Clients*cfg.Inflight, max(int(cfg.MeanSize()), 1)
-	return batch{entry: max(min(sent, cfg.Batch, cfg.BatchBytes/size), 1), sync: max(min(sent, cfg.Window/size), 1)}
+	sent := cfg.Clients * cfg.Inflight
+	return batch{entry: max(min(sent, cfg.Batch, cfg.BatchBytes/c.size), 1), sync: max(min(sent, cfg.Window/c.size), 1)}
 }
 
 // servers returns the replicas to which the clients send their commands.
@@ -261,18 +263,18 @@ func (c *conditions) oneWay(link fault.Link) smr.Time {
 	return delay + smr.Time(c.Config.Jitter) + c.delays[link]
 }
 
-// transmission returns how long the largest command takes to enter a link.
+// transmission returns how long a command of the mean size takes to enter a link.
 func (c *conditions) transmission(link fault.Link) smr.Time {
 	return max(c.timeToCarry(c.Config.Bandwidth), c.timeToCarry(c.bandwidths[link]))
 }
 
-// timeToCarry returns the time for the largest command at a bandwidth in bytes per second, where 0 is unlimited.
+// timeToCarry returns the time for a command of the mean size at a bandwidth in bytes per second, where 0 is unlimited.
 func (c *conditions) timeToCarry(bandwidth int64) smr.Time {
 	const headers = 128 // bytes that accompany a single command
 	if bandwidth == 0 {
 		return 0
 	}
-	return smr.Time(int64(c.Config.Size+headers) * int64(time.Second) / bandwidth)
+	return smr.Time(int64(c.size+headers) * int64(time.Second) / bandwidth)
 }
 
 // syncsInTurn reports whether a command waits for the proposer's sync as well as for those of the quorum. It does if syncs
@@ -297,7 +299,7 @@ func (c *conditions) cpuTime(id smr.NodeID, b batch) smr.Time {
 		return 0
 	}
 	n, commands := uint64(len(c.voters)), uint64(b.entry)
-	size := commands * uint64(c.Config.Size)
+	size := commands * uint64(c.size)
 	work := cost.Work{
 		Turns: n, Received: n, ReceivedBytes: size, Sent: n, SentBytes: n * size,
 		Proposed: commands, ProposedBytes: size, Entries: 1, Applied: commands, AppliedBytes: size, Answered: commands,
