@@ -76,7 +76,7 @@ func TestDowntimeFollowsTheDelaysInForce(t *testing.T) {
 	const run = "run --topology 'a b 2ms; a far 140ms; b far 140ms' --client-regions a --leader a --rate 20/s --arrival constant " +
 		"--election-timeout 2s-4s --fault 'pause all at 1s for 100ms' --threshold 'downtime>=100ms' --threshold 'downtime<=105ms'"
 	runLine(t, 0, run, "the downtime counts the gaps above 6.00ms")
-	runLine(t, 0, run+" --fault 'crash node 2 at 2s'", "the gaps above 6.00ms to 420ms")
+	runLine(t, 0, run+" --fault 'crash node 2 at 2s'", "a limit that ranges from 6.00ms to 420ms")
 	runLine(t, 0, run+" --fault 'delay 80ms all at 2s for 300ms; disk slow 90ms all at 3s for 1s'")
 }
 
@@ -109,6 +109,7 @@ func TestUnfinishedOutageRanksLast(t *testing.T) {
 		runLine(t, 99, run+missed, "found >")
 	}
 	runLine(t, 0, run+"p50<=3ms", "of the commands were still unanswered when the run ended in an outage", "use availability")
+	runLine(t, 0, "run --clients 4 -d 1s --fault 'crash majority at 900ms' --threshold p50<=3ms", "to limit that too, use downtime")
 
 	const stale = "--read-mode stale --read-ratio 50% --leader 1 --fault 'crash node 3 at 3s' --fault 'isolate node 1 at 4s'"
 	runLine(t, 0, "run --rate 200/s --threshold 'read.max<=1s' "+stale)

@@ -87,7 +87,7 @@ func timesOf(gaps []result.Gap) []measure.Gap { return lists.Map(gaps, outage.Ti
 // fault and operation.
 const spareGaps = 500
 
-// worthStoring returns the outages that are not minor, the other long gaps, and the longest gap of each fault and operation.
+// worthStoring returns the outages, the other long gaps, and the longest gap of each fault and operation.
 func (r *Run) worthStoring(run *result.Run, gaps []result.Gap) (stored []result.Gap) {
 	reported := map[int64]bool{}
 	for _, f := range run.Faults {
@@ -99,7 +99,7 @@ func (r *Run) worthStoring(run *result.Run, gaps []result.Gap) (stored []result.
 		}
 	}
 	long := int64(outage.Shortest(r.Config, r.shortestResponse()))
-	gaps = lists.Filter(gaps, func(g result.Gap) bool { return interrupts(g) || g.Length() >= long || reported[g.Length()] })
+	gaps = lists.Filter(gaps, func(g result.Gap) bool { return isOutage(g) || g.Length() >= long || reported[g.Length()] })
 	most := spareGaps + len(run.Faults) + len(run.Operations)
 	for _, group := range lists.GroupBy(gaps, func(g result.Gap) string { return g.Of }) {
 		kept := group.Values

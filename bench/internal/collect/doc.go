@@ -19,7 +19,8 @@
 //
 // The settings do not describe all delays of a live run, of a program or of --packets. There, the limit is at least three
 // times the response time in the fastest stretch of the series that has ten responses. That is the highest median of its
-// intervals, or the maximum of one with few responses, and at least the time of the fastest write.
+// intervals, or the maximum of one with few responses, and at least the times of the fastest read and the fastest write.
+// For a gap of the writes alone, it is at most their median.
 //
 // # Outages that end a period
 //

@@ -22,10 +22,11 @@ import (
 // the place of the leader; see "The limit of an outage" in the package documentation.
 type outageLimits struct {
 	*Run
-	run     *result.Run
-	least   smr.Time   // the limit is never lower
-	changes []smr.Time // the ascending times at which the faults in force or the voters change
-	known   map[limitKey]smr.Time
+	run      *result.Run
+	least    smr.Time                       // the limit is never lower
+	observed struct{ all, writes smr.Time } // what [quietResponse] adds to that
+	changes  []smr.Time                     // the ascending times at which the faults in force or the voters change
+	known    map[limitKey]smr.Time
 
 	before, after []smr.NodeID // by interval of the series: the nearest leaders that were seen, or None
 }
@@ -34,6 +35,7 @@ type outageLimits struct {
 type limitKey struct {
 	changes    int        // how many have happened
 	leader     smr.NodeID // None if it is unknown, or if there are several
+	writes     bool       // no reads are waiting
 	anyReplica bool       // clients may wait for a replica that the quorum does not need
 }
 
@@ -42,7 +44,11 @@ func (r *Run) newOutageLimits(run *result.Run) *outageLimits {
 	l := &outageLimits{Run: r, run: run, least: outage.LeastLimit(r.Config), known: map[limitKey]smr.Time{}}
 	isModelled := r.Config.Network == config.NetworkSim && r.Config.Packets == "" && run.Covers(result.AspectInternals)
 	if !isModelled {
-		l.least = max(l.least, outage.Rounds*quietResponse(run))
+		l.observed.all = outage.Rounds * quietResponse(run)
+		l.observed.writes = l.observed.all
+		if w := run.Latency.Write; w != nil && w.P50 != nil { // Slow reads must not hide an outage of the writes.
+			l.observed.writes = min(l.observed.all, outage.Rounds*smr.Time(*w.P50))
+		}
 	}
 	for _, f := range r.injected() {
 		l.changes = append(l.changes, smr.Time(f.Record.At), f.Until, lastEffect(f.Until, f.Action.Fault))
@@ -85,8 +91,10 @@ func quietResponse(run *result.Run) smr.Time {
 	if fastest == math.MaxInt64 {
 		return 0
 	}
-	if w := run.Latency.Write; w != nil && w.Min != nil && w.Count-w.RankedLast >= enough { // Reads may be much faster.
-		fastest = max(fastest, *w.Min)
+	for _, kind := range []*result.Latency{run.Latency.Read, run.Latency.Write} { // The stretch may lack the slower kind.
+		if kind != nil && kind.Count-kind.RankedLast >= enough {
+			fastest = max(fastest, *kind.Min)
+		}
 	}
 	return smr.Time(fastest)
 }
@@ -118,16 +126,21 @@ func (l *outageLimits) of(g measure.Gap, writes bool) smr.Time {
 func (l *outageLimits) at(t smr.Time, writes bool) smr.Time {
 	t = max(min(t, l.To-l.From-1), 0) // The drain has the conditions in which its commands were sent.
 	followersRead := l.Config.ReadMode == smr.ReadFollower && !writes
-	key := limitKey{changes: passed(l.changes, t), anyReplica: followersRead || l.Protocol.Routing() == smr.ToNearest}
+	key := limitKey{changes: passed(l.changes, t), writes: writes}
+	key.anyReplica = followersRead || l.Protocol.Routing() == smr.ToNearest
 	leaders := [2]smr.NodeID{}
 	series := l.run.Series
 	if i := sort.Search(len(series), func(i int) bool { return series[i].T > int64(t) }) - 1; i >= 0 {
 		leaders = [...]smr.NodeID{cmp.Or(l.before[i], l.after[i]), l.after[i]}
 	}
-	limit := l.least
+	least := max(l.least, l.observed.all)
+	if writes {
+		least = max(l.least, l.observed.writes)
+	}
+	var limit smr.Time
 	for _, key.leader = range leaders {
 		if _, exists := l.known[key]; !exists {
-			l.known[key] = l.conditionsAt(t).limit(key)
+			l.known[key] = max(least, l.conditionsAt(t).limit(key))
 		}
 		limit = max(limit, l.known[key])
 	}
@@ -140,7 +153,7 @@ func (l *outageLimits) span() (lowest, highest smr.Time) {
 	for _, limit := range l.known {
 		lowest, highest = min(lowest, limit), max(highest, limit)
 	}
-	return max(lowest, l.least), max(highest, l.least)
+	return lowest, highest
 }
 
 // conditions holds what decides the time of an unqueued command at one time.

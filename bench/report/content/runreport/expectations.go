@@ -92,7 +92,7 @@ func leftOutOf(x *result.Expectation, runs []namedRun) string {
 		ofRun = " of " + r.name
 	}
 	if x.Metric == "downtime" && r.Downtime != nil && r.Downtime.Limit > 0 {
-		return "the downtime" + ofRun + " counts " + gapsAbove(r.Downtime)
+		return "the downtime" + ofRun + " counts " + gapsAbove(r.Run)
 	}
 	unknown := max(r.Latency.Response.RankedLast, r.Latency.Response.Unanswered)
 	if !x.Met || !measure.Lookup(x.Metric).IsLatency() || unknown == 0 {
@@ -100,8 +100,13 @@ func leftOutOf(x *result.Expectation, runs []namedRun) string {
 	}
 	share := wording.Share(float64(unknown) / float64(r.Latency.Response.Count))
 	commands := share + " of the commands" + ofRun
-	if unknown > r.Latency.Response.Unanswered {
+	switch endsInOutage, closedLoop := unknown > r.Latency.Response.Unanswered, r.Availability == nil; {
+	case endsInOutage && closedLoop:
+		return "the clients" + ofRun + " ended in an outage, during which they sent nothing; to limit that too, use downtime"
+	case endsInOutage:
 		return commands + " were still unanswered when the run ended in an outage; to limit those too, use availability or downtime"
+	case closedLoop:
+		return commands + " were never answered; to limit those too, use availability with --rate"
 	}
 	return commands + " were never answered; to limit those too, use availability"
 }

@@ -144,7 +144,7 @@ func downtime(r *result.Run) doc.Facts {
 		text += " of any group"
 	}
 	if r.Downtime.Limit > 0 {
-		text += ", which are " + gapsAbove(r.Downtime)
+		text += ", which are " + gapsAbove(r)
 	}
 	if median := r.Latency.Response.P50; median != nil && r.State == result.StateOverloaded && *median > r.Downtime.Limit {
 		text += "; commands were queueing, so some may be waits for large batches"
@@ -155,13 +155,18 @@ func downtime(r *result.Run) doc.Facts {
 	return doc.Labeled("Downtime", text)
 }
 
-// gapsAbove says which gaps count as downtime.
-func gapsAbove(d *result.Downtime) string {
-	lowest, highest := doc.Duration(float64(d.Limit)), doc.Duration(float64(d.HighestLimit))
-	if lowest == highest {
-		return "the gaps above " + lowest
+// gapsAbove says which gaps of r count as downtime.
+func gapsAbove(r *result.Run) string {
+	lowest, highest := doc.Duration(float64(r.Downtime.Limit)), doc.Duration(float64(r.Downtime.HighestLimit))
+	text := "the gaps above " + lowest
+	if lowest != highest {
+		text = "the gaps above a limit that ranges from " + lowest + " to " + highest + " with the usual response time"
 	}
-	return "the gaps above " + lowest + " to " + highest + ", depending on the delays at the time"
+	isOfOneKind := func(g result.Gap) bool { return g.Of != "" && g.Kind != result.GapOrdinary }
+	if slices.ContainsFunc(r.Gaps, isOfOneKind) {
+		text += ", including those of reads or writes alone"
+	}
+	return text
 }
 
 // longerWriteOutage returns the outage of the writes, and whether answered reads hide it in the overall figure.
