@@ -203,9 +203,9 @@ func TestLongAdviceForSlowDisk(t *testing.T) {
 }
 
 func TestLongAdvisedFailoverUsesTheNetwork(t *testing.T) {
-	a := advise(t, words("-p raft -n 3 --delay 20ms --loss 20% --jitter 1ms --bandwidth 1MB/s")...)
+	a := advise(t, words("-p raft -n 3 --delay 20ms --loss 30% --jitter 1ms --bandwidth 1MB/s")...)
 	lossy := &a.Outages.Settings[a.Timer]
-	if c := lossy.Config; c.Loss != .2 || c.Jitter != 1e6 || c.Bandwidth != 1e6 {
+	if c := lossy.Config; c.Loss != .3 || c.Jitter != 1e6 || c.Bandwidth != 1e6 {
 		t.Errorf("the trials ran with %+v", c)
 	}
 	var lossless result.Elections
