@@ -105,7 +105,7 @@ func allRows() []row {
 		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1, 1},
 		{"capacity", "bench/experiment/sweep", "TestCapacityOfDrawnSimulations", sampleFlags, 30, 200, 15},
 		{"peaks", "bench/experiment/sweep", "TestLongPeaksHold", sampleFlags, 25, 200, 8},
-		{"searches", "cmd/consbench", "TestLongSearchesHold", sampleFlags, 12, 100, 8},
+		{"searches", "cmd/consbench", "TestLongSearchesHold", sampleFlags, 9, 100, 8},
 		{"assessment", "cmd/consbench", "TestLongAssessmentsAreConsistent", sampleFlags, 200, 2000, 300},
 		{"assessment/downtime", "cmd/consbench", "TestLongSlowClustersHaveNoDowntime", sampleFlags, 100, 2000, 600},
 		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 30, 250, 10},
