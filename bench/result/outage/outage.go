@@ -61,11 +61,8 @@ func Unscheduled(c *config.Config, r *result.Run) []result.Gap {
 // these lengths, such as comparisons, and cannot attribute a gap below [Pause] to a fault.
 func Ordinary(c *config.Config, r *result.Run) int64 {
 	longest := max(explainedByResponses(c, r), int64(Pause))
-	if r.Downtime == nil {
-		return longest
-	}
-	longest = max(longest, r.Downtime.Limit)
-	if !slices.ContainsFunc(r.Gaps, func(g result.Gap) bool { return g.Kind.Interrupts() }) {
+	interrupts := func(g result.Gap) bool { return g.Kind.Interrupts() }
+	if r.Downtime != nil && !slices.ContainsFunc(r.Gaps, interrupts) {
 		for _, metric := range []string{"unavailable", "read.unavailable", "write.unavailable"} {
 			gap, _ := values.Of(r, metric)
 			longest = max(longest, int64(gap.Value))
