@@ -19,6 +19,7 @@ import (
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sample"
+	"github.com/consbench/consbench/cmd"
 )
 
 // drawnRun is a simulation in the syntax of [argumentsOf].
@@ -62,13 +63,31 @@ type assessed struct {
 	report string
 }
 
-func (d drawnRun) run(t *testing.T, more string) assessed {
+// command logs and returns the command of d with further flags. It saves its result in run.json.
+func (d drawnRun) command(t *testing.T, more string) string {
 	line := d.flags + more
 	for _, f := range d.faults {
 		line += " --fault " + f
 	}
 	t.Log("consbench", strings.Join(lists.Map(argumentsOf(line), config.Quote), " "))
-	report := printedBy(t, line+" -o run.json")
+	return line + " -o run.json"
+}
+
+// runLonger returns a run of the given duration. It may be UNDECIDED, because a longer overload leaves a backlog that
+// outlasts the drain.
+func (d drawnRun) runLonger(t *testing.T, duration time.Duration) *result.Run {
+	var out strings.Builder
+	status := cmd.Main(protocols(), argumentsOf(d.command(t, fmt.Sprint(" -d ", duration))), &out, &out)
+	r := &savedResult[result.File](t, "run.json").Runs[0]
+	didNotDrain := r.State == result.StateOverloaded && r.Outcome() == result.OutcomeUndecided
+	if status != 0 && !didNotDrain || r.Measured != int64(duration) {
+		t.Fatalf("status %d: %s", status, &out)
+	}
+	return r
+}
+
+func (d drawnRun) run(t *testing.T, more string) assessed {
+	report := printedBy(t, d.command(t, more))
 	file := savedResult[result.File](t, "run.json")
 	c, err := config.Read(file.Config)
 	if err != nil {
@@ -109,7 +128,7 @@ func checkDowntime(t *testing.T, d drawnRun, a assessed) {
 			t.Errorf("the gap %+v has the wrong kind for the downtime %+v", g, *a.Downtime)
 		}
 	}
-	longer := d.run(t, fmt.Sprint(" -d ", 3*a.config.Duration))
+	longer := d.runLonger(t, 3*a.config.Duration)
 	finished := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind != result.GapOrdinary && g.Until < a.Measured })
 	total := lists.SumOf(outage.Joined(lists.Map(finished, outage.TimeOf)), measure.Gap.Length)
 	if longer.Downtime.Total < int64(total) {
@@ -199,7 +218,8 @@ func checkAgreement(t *testing.T, a assessed) {
 	if (inBottleneck || afterFault) && !inOpening {
 		t.Errorf("the opening lacks the outage: %s", a.report)
 	}
-	if a.finding(result.FindingOutage) != nil && a.Downtime.Outages == 0 {
+	// An unfinished gap that has not yet reached its limit only makes the downtime a lower bound.
+	if a.finding(result.FindingOutage) != nil && a.Downtime.Outages == 0 && !a.Downtime.AtLeast {
 		t.Errorf("only the opening has an outage: %s", a.report)
 	}
 }
