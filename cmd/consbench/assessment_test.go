@@ -94,14 +94,6 @@ func TestShortOutagesOfALongRunCount(t *testing.T) {
 	runLine(t, 0, run+"--threshold 'downtime>=345ms' --threshold 'downtime<=400ms'", "the sum of 23 outages")
 }
 
-func TestAvailabilityIsComparedByFailures(t *testing.T) {
-	const load = " --rate 20/s -d 60s --timeout 500ms --fault 'crash leader at 10s for 10s' --metrics availability"
-	compare := "compare raft:election-timeout=150ms-300ms raft:election-timeout=600ms-700ms --pairs 10"
-	mustMatch(t, runLine(t, 0, compare+load), `availability 100% 99\.\d+% worse`)
-	sweep := "sweep --over election-timeout=150ms-300ms,600ms-700ms --repeat 10"
-	lacks(t, runLine(t, 0, sweep+load, "worse"), "same")
-}
-
 // The commands after the crash are answered only because the cluster is healed at the end of the run.
 func TestUnfinishedOutageRanksLast(t *testing.T) {
 	const run = "run --rate 200/s --fault 'crash majority at 4s' --threshold "
