@@ -287,6 +287,9 @@ func (w *Worker) refusedBy(g *group, now smr.Time, rt *route, from, leader uint1
 		// A refused probe has not reached the log, so the next one need not wait. This ends at the
 		// route's own replica, provided that it gets probes.
 		refusedProbe := rt.silent && from == rt.tried
+		if rt.silent && w.members.has(from) {
+			rt.refusers.Add(int(from) - 1)
+		}
 		ownGetsProbes := rt.to != 0 && w.members.Voters.Has(int(rt.to)-1)
 		if refusedProbe && ownGetsProbes {
 			rt.probeAt = now

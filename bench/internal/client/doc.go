@@ -62,6 +62,8 @@
 //     send one command as a probe to each replica in turn.
 //   - The wait for the next probe grows in proportion to the silence, without limit. If a probe is refused, the
 //     next one follows at once.
+//   - Without a leader, no announcement ends the wait. One of the replicas that have refused is therefore probed again
+//     at least every T/4.
 //   - If another replica answers, and their own stays silent for a further R (from T/8 to 8T), the clients move.
 //
 // Overdue commands:

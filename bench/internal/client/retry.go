@@ -158,13 +158,16 @@ func (w *Worker) watchReplica(g *group, now smr.Time, rt *route) {
 		rt.silent = false
 	case now < rt.probeAt:
 		g.scanAt = min(g.scanAt, rt.probeAt)
+		w.askRefuserAgain(g, now, rt)
 	default:
 		if !rt.silent {
 			rt.silent = true
 			rt.tried = rt.to
 			rt.found = 0
+			rt.refusers = smr.Set{}
 		}
-		w.probe(g, now, rt)
+		rt.tried = w.after(g, rt, rt.tried)
+		w.probe(g, now, rt, rt.tried)
 		// The wait has no upper limit, so probes cannot overload a replica, however slow it is.
 		rt.probeAt = now + max(patience, 2*(now-silentSince)/smr.Time(w.members.Voters.Len()))
 	}
@@ -183,19 +186,34 @@ func (w *Worker) failOver(g *group, now smr.Time, rt *route, replica uint16) {
 	})
 }
 
-// probe sends one command of a silent route to the next replica in turn, which may be its own. It
+// askRefuserAgain probes the next of the replicas that have refused a silent route. Such a probe cannot join a queue, so
+// it needs no backoff. Without a leader, nothing else tells the route that the replica has regained its quorum.
+func (w *Worker) askRefuserAgain(g *group, now smr.Time, rt *route) {
+	if !rt.silent || w.Routing.HasLeader() {
+		return
+	}
+	for range g.replicas {
+		rt.askedAgain = rt.askedAgain%uint16(len(g.replicas)) + 1
+		if rt.refusers.Has(int(rt.askedAgain) - 1) {
+			w.probe(g, now, rt, rt.askedAgain)
+			return
+		}
+	}
+}
+
+// probe sends one command of a silent route to a replica, which may be its own. It
 // takes the latest command, so that a response from its own replica to either attempt shows that the
 // other commands are no longer queued there.
-func (w *Worker) probe(g *group, now smr.Time, rt *route) {
+func (w *Worker) probe(g *group, now smr.Time, rt *route, replica uint16) {
 	n := w.latest(g, rt)
 	current := rt.to
 	o := &g.slots[n]
 	before := *o
-	rt.tried = w.after(g, rt, rt.tried)
-	rt.to = rt.tried
+	rt.refusers.Remove(int(replica) - 1)
+	rt.to = replica
 	w.sendSlot(g, n, now)
 	rt.to = current
-	if rt.tried == current {
+	if replica == current {
 		o.repeated = false
 	} else if before.state == sent || before.state == deferred {
 		o.to, o.last, o.state = before.to, before.last, before.state // The command still waits for that attempt.
