@@ -140,10 +140,11 @@ func (r *Run) findUnfinished(all *measure.Outages) unfinishedOutages {
 		ofReads = r.outagesOfKind(records, readsOf, r.readProbe())
 		ofWrites = r.outagesOfKind(records, writesOf, r.Outcome.Probe)
 	}
-	return unfinishedOutages{
-		reads:  isUnfinished(all) || isUnfinished(ofReads),
-		writes: isUnfinished(all) || isUnfinished(ofWrites),
+	ofAll := isUnfinished(all)
+	for worker := range records {
+		ofAll = ofAll || isUnfinished(r.regionOutages(worker))
 	}
+	return unfinishedOutages{reads: ofAll || isUnfinished(ofReads), writes: ofAll || isUnfinished(ofWrites)}
 }
 
 // faultSince reports whether a fault began at t or later.

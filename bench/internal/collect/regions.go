@@ -2,6 +2,7 @@ package collect
 
 import (
 	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -25,9 +26,19 @@ func (r *Run) region(worker int, l *client.Ledger) result.Region {
 		nearest = min(nearest, roundTrip(smr.NodeID(i+1)))
 	}
 	out.ToReplica = &nearest
-	if length := r.To - r.From; l.Issued > 0 {
-		o := r.outagesIn(r.seenBy(records, length), length)
+	if o := r.regionOutages(worker); o != nil {
 		out.Unavailable, out.UnavailableAtLeast = new(int64(o.Longest())), o.Unfinished(0, smr.Never)
 	}
 	return out
+}
+
+// regionOutages returns the gaps that the clients of one worker saw. It returns nil unless they are those of one
+// region and use the nearest replica, because only then can they wait while the other regions are served.
+func (r *Run) regionOutages(worker int) *measure.Outages {
+	records := r.Clients.Records()[worker : worker+1]
+	if r.Config.Topology == "" || r.Protocol.Routing() != smr.ToNearest || records[0].Ledger.Issued == 0 {
+		return nil
+	}
+	length := r.To - r.From
+	return r.outagesIn(r.seenBy(records, length), length)
 }

@@ -90,12 +90,23 @@ func (r *recording) offered() []command {
 // stoppedWaiting returns when the client of c stopped waiting for it.
 func (r *recording) stoppedWaiting(c command) int64 { return min(c.answered, c.abandoned, r.end) }
 
-// endsInOutage reports whether a fault was in force at the end of the period, and an outage of all commands or of one
-// of the given kinds was unfinished. true stands for the reads.
+// endsInOutage reports whether a fault was in force at the end of the period, and an outage of all commands, of one
+// region or of one of the given kinds was unfinished. true stands for the reads.
 func (r *recording) endsInOutage(kinds ...bool) bool {
 	inForce := func(f fault) bool { return f.to >= r.period || f.action == "clock jump" }
 	ofKind := func(gets bool) bool { return r.hasReads && r.only(gets).unavailable().mustBeBound }
-	return slices.ContainsFunc(r.faults, inForce) && (r.unavailable().mustBeBound || slices.ContainsFunc(kinds, ofKind))
+	ofAll := r.unavailable().mustBeBound
+	for worker := range r.run.Regions {
+		ofAll = ofAll || r.run.Nearest && r.ofWorker(worker).unavailable().mustBeBound
+	}
+	return slices.ContainsFunc(r.faults, inForce) && (ofAll || slices.ContainsFunc(kinds, ofKind))
+}
+
+// ofWorker returns the recording without the commands of the other workers.
+func (r *recording) ofWorker(worker int) *recording {
+	part := *r
+	part.commands = slices.DeleteFunc(slices.Clone(r.commands), func(k command) bool { return k.worker != worker })
+	return &part
 }
 
 // ranksLast reports whether c was unanswered, or waited in an unfinished outage.

@@ -166,9 +166,7 @@ func (c *checker) checkProposals() {
 // alone in the run.
 func (c *checker) checkRegionOutages() {
 	for worker, g := range c.run.Regions {
-		part := *c.recording
-		part.commands = slices.DeleteFunc(slices.Clone(c.commands), func(k command) bool { return k.worker != worker })
-		want := part.unavailable()
+		want := c.ofWorker(worker).unavailable()
 		if !c.run.Nearest || !want.known {
 			if g.Unavailable != nil {
 				c.errorf("%s has an outage, but the reference has none", g.Name)

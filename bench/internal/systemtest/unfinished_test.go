@@ -135,3 +135,20 @@ func TestRegionsTakeConstantArrivalsInTurn(t *testing.T) {
 		t.Errorf("%d regions offered %d commands, want 3 and 10", len(r.Regions), r.Commands.Offered)
 	}
 }
+
+// The clients of the paused replica have not failed over when the period ends.
+func TestAnUnfinishedOutageOfOneRegionMakesTheMaximumALowerBound(t *testing.T) {
+	r := runDefaults(t, func(c *bench.Config) {
+		c.Protocols = []string{"epaxos"}
+		c.Topology, c.Nodes, c.ElectionMin, c.ElectionMax = "wan5", 5, 2*time.Second, 4*time.Second
+		c.Delay, c.Jitter = 0, 0
+		c.Rate, c.Duration, c.Faults = 200, 3*time.Second, []string{"pause node 2 at 2s"}
+	})
+	inOutage := func(g result.Region) bool { return g.UnavailableAtLeast }
+	if r.UnavailableAtLeast || !slices.ContainsFunc(r.Regions, inOutage) {
+		t.Fatal("the run does not end in an outage of a region alone")
+	}
+	if !r.Latency.Response.Incomplete() {
+		t.Error("the mean and the maximum are exact")
+	}
+}
