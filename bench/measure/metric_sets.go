@@ -15,6 +15,7 @@ var introduced = [...][]string{
 	2: {"tcp.*"},
 	3: {"lag.*", "at_risk"},
 	4: {"downtime", "availability"},
+	5: {"quorum.recovery"},
 }
 
 // MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set

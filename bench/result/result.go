@@ -344,6 +344,11 @@ type Fault struct {
 	// are hidden have it, and only if the outage ended.
 	Resumed *int64 `json:"resumed_ns,omitempty"`
 
+	// QuorumRecovery is the time from the end of this fault until the next acknowledgement, if that end restored a quorum
+	// while a client was waiting. QuorumRecoveryAtLeast marks it as a lower bound.
+	QuorumRecovery        *int64 `json:"quorum_recovery_ns,omitempty"`
+	QuorumRecoveryAtLeast bool   `json:"quorum_recovery_at_least,omitempty"`
+
 	// SyncsHeld is how long no sync of a target of a power loss had returned before it. The writes of that time were
 	// lost. It is 0 if consbench writes the logs itself, and then discards exactly what was not synced.
 	SyncsHeld int64 `json:"syncs_held_ns,omitempty"`

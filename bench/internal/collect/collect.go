@@ -124,6 +124,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	run.WriteOutage = writeOutage
 	stalls := cmp.Or(ofWrites, outages) // reads can succeed while nothing is committed
 	run.Livelocks = r.livelocks(stalls)
+	r.addQuorumRecoveries(run.Faults, cmp.Or(ofWrites, writeGaps, outages))
 	elections := r.elections(run, ledger.Terms)
 	responses := r.responses()
 	r.operations(run, responses, outages, ofReads, ofWrites)

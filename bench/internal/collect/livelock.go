@@ -122,7 +122,12 @@ func (r *Run) livelock(gap measure.Gap) result.Livelock {
 // hub returns the first replica that could exchange messages with a quorum in the middle of a gap, or None. If writing is
 // set, replicas whose disks are stalled do not count.
 func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
-	inForce := r.obstaclesAt((gap.From + gap.To) / 2)
+	return r.hubAt((gap.From+gap.To)/2, writing)
+}
+
+// hubAt is like [Run.hub] for a time since the start of the measured period.
+func (r *Run) hubAt(at smr.Time, writing bool) smr.NodeID {
+	inForce := r.obstaclesAt(at)
 	if writing {
 		maps.Copy(inForce.down, inForce.stalled)
 	}

@@ -76,7 +76,9 @@ var ofRuns = func() map[string]ofRun {
 		"needless_elections": needless,
 		"operation.not_done": operationsNotDone,
 	}
-	m := map[string]ofRun{"restart.catch_up": restartCatchUp, "unavailable": unavailable, "downtime": downtime}
+	m := map[string]ofRun{
+		"restart.catch_up": restartCatchUp, "quorum.recovery": quorumRecovery, "unavailable": unavailable, "downtime": downtime,
+	}
 	for name, read := range exactly {
 		m[name] = func(r *result.Run) (Figure, bool) { return exact(read(r)) }
 	}
@@ -326,6 +328,18 @@ func restartCatchUp(r *result.Run) (longest Figure, known bool) {
 		longest.AtLeast = longest.AtLeast || c.CatchUpAtLeast
 	}
 	return longest, longest.Value > 0
+}
+
+// quorumRecovery is the longest time that clients still waited after a quorum had returned.
+func quorumRecovery(r *result.Run) (longest Figure, known bool) {
+	for _, f := range r.Faults {
+		if f.QuorumRecovery != nil {
+			known = true
+			longest.Value = max(longest.Value, float64(*f.QuorumRecovery))
+			longest.AtLeast = longest.AtLeast || f.QuorumRecoveryAtLeast
+		}
+	}
+	return longest, known
 }
 
 // Recoveries returns how long restarted replicas read their logs, in nanoseconds, and how many

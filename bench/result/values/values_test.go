@@ -117,6 +117,7 @@ func TestRunsHaveEachMetric(t *testing.T) {
 	r.Groups = &result.Groups{Count: 9, Active: 2, NeedlessElections: 3, Messages: u(), Frames: u(), IdleMessages: u(), IdleBytes: u(), Slowest: result.SlowestGroup{Offered: 1, Mean: float64(u())}}
 	r.Totals.Recoveries[0].CatchUp = 987_654_321
 	r.Faults[0].GroupRecovery = result.Spread{Count: 3, Min: int64(u()), P50: int64(u()), Max: int64(u())}
+	r.Faults[0].QuorumRecovery = p()
 	r.TCP = &result.TCP{Segments: 1013, Retransmitted: 17, Congestion: 0.31, SendBuffer: 0.02}
 	r.Lag = &result.Lag{LagFigures: result.LagFigures{Max: ptr(value()), End: ptr(value()), AtRisk: value()}}
 	r.Heap = &result.Heap{Live: value(), Growth: value(), Operations: 1009}

@@ -64,6 +64,7 @@ var waits = map[string]string{
 	"write.unavailable":         "longest write outage",
 	"election.first_commit":     "median failover time",
 	"election.first_commit.p99": "p99 failover time",
+	"quorum.recovery":           "recovery time after a lost quorum",
 	"lag.max":                   "replication lag",
 	"at_risk":                   "time at risk",
 	"restart.catch_up":          "catch-up time after a restart",

@@ -66,6 +66,9 @@ func faultNotes(r *result.Run) (out []doc.Block) {
 	if text := heldSyncs(r.Faults); text != "" {
 		out = append(out, doc.Note(text))
 	}
+	if f, known := values.Of(r, "quorum.recovery"); known {
+		out = append(out, doc.Note("clients waited for up to "+wording.Time(f)+" after a quorum had returned"))
+	}
 	return append(out, recoveryNotes(r)...)
 }
 

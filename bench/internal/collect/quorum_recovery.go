@@ -1,0 +1,36 @@
+package collect
+
+import (
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// addQuorumRecoveries sets [result.Fault.QuorumRecovery] in the records of the faults. stalls has the gaps of the writes.
+func (r *Run) addQuorumRecoveries(records []result.Fault, stalls *measure.Outages) {
+	for i, f := range r.Faults {
+		if f.Record.Skipped != "" || f.Until >= r.To-r.From {
+			continue
+		}
+		gap, waiting := stalls.At(f.Until)
+		if !waiting || r.hasQuorum(f.Until-1) || !r.hasQuorum(f.Until) {
+			continue
+		}
+		end := r.keepsQuorum(f.Until, gap.To)
+		records[i].QuorumRecovery = new(int64(end - f.Until))
+		records[i].QuorumRecoveryAtLeast = end < gap.To || stalls.IsUnfinished(gap)
+	}
+}
+
+// hasQuorum reports whether enough voters for an election and a commit could communicate and write at a time.
+func (r *Run) hasQuorum(at smr.Time) bool { return r.hubAt(at, true) != smr.None }
+
+// keepsQuorum returns the time of the first fault between from and to that leaves no quorum, or to if there is none.
+func (r *Run) keepsQuorum(from, to smr.Time) smr.Time {
+	for _, f := range r.Faults {
+		if at := smr.Time(f.Record.At); from < at && at < to && !r.hasQuorum(at) {
+			to = at
+		}
+	}
+	return to
+}
