@@ -69,7 +69,7 @@ type Config struct {
 	Clients   int      `json:"clients"`          // closed loop: number of clients; open loop: number of sessions that share the arrivals
 	Rate      float64  `json:"rate"`             // open loop: arrivals per second (the mean over Phases, if any); 0 means a closed loop
 	Phases    []string `json:"phases,omitempty"` // open-loop phases in canonical form; their lengths add up to Duration
-	Arrival   string   `json:"arrival"`          // poisson or constant
+	Arrival   string   `json:"arrival"`          // poisson, constant or recorded
 	Inflight  int      `json:"inflight"`
 	Check     string   `json:"check,omitempty"`      // linearizable or empty; a run with Keys is checked in either case
 	VerifyAll bool     `json:"verify_all,omitempty"` // verify every applied entry in a live run, as a simulation always does

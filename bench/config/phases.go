@@ -30,7 +30,10 @@ func (c *Config) FollowPhases() {
 // OpeningRate returns the arrival rate of the warm-up. With phases or a trace, this is the rate of the first
 // phase or row in which commands arrive.
 func (c *Config) OpeningRate() workload.Rate {
-	if phases := c.Arrivals(); len(phases) > 0 {
+	if c.RateTrace != nil {
+		return c.RateTrace.OpeningRate()
+	}
+	if phases := c.Load(); len(phases) > 0 {
 		return workload.OpeningRate(phases)
 	}
 	return workload.Rate(c.Rate)

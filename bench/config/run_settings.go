@@ -78,7 +78,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "rate-file", Group: "Workload", Key: "workload.rate-file",
-		Help: "open loop: replay a recorded load. The value is a CSV file of rates or of requests, a reply of Prometheus or " +
+		Help: "open loop: replay a recorded load. The value is a CSV file of rates or of requests, an access log, a reply of Prometheus or " +
 			"CloudWatch, or commands per second such as 'every 10s: 100 2500 300'. -d replays only a part",
 		Kind: "file", Example: "every 1s: 100 2500 300", DefaultHelp: "-",
 		Replaces: []string{"clients", "rate", "phase", "duration"},
@@ -426,11 +426,14 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	thinkSetting,
 	{
 		Name: "arrival", Group: "Workload", Key: "workload.arrival",
-		Help: "how an open loop spaces its commands: randomly ('poisson') or evenly ('constant')",
-		Kind: "poisson|constant", Example: "constant", Default: "poisson", Choices: []string{"poisson", "constant"},
-		Field:  func(c *Config) any { return &c.Arrival },
-		Needs:  needsNothing,
-		Except: except(idleTrials),
+		Help: "how an open loop spaces its commands: randomly ('poisson') or evenly ('constant'). " +
+			"'recorded' sends exactly the commands of each step of --rate-file, at random times within that step",
+		Kind: "process", Example: "constant", Default: "poisson", DefaultHelp: "poisson, or recorded for a log of requests",
+		Choices: arrivalProcesses,
+		Derive:  defaultArrival,
+		Field:   func(c *Config) any { return &c.Arrival },
+		Needs:   needsNothing,
+		Except:  except(idleTrials),
 	},
 	{
 		Name: "inflight", Group: "Workload", Key: "workload.inflight",

@@ -110,6 +110,13 @@ func (c *Config) followTrace(isSet IsSet) {
 	c.Rate, _ = c.RateTrace.Rates(0, c.Duration)
 }
 
+// defaultArrival replays a log of requests as it was recorded.
+func defaultArrival(c *Config, _ IsSet) {
+	if c.RateTrace.CountsRequests() {
+		c.Arrival = workload.ArrivalRecorded
+	}
+}
+
 // LoadVaries reports whether phases or a trace change the rate over time.
 func (c *Config) LoadVaries() bool { return len(c.Phases) > 0 || c.RateTrace != nil }
 

@@ -106,12 +106,16 @@ const (
 	maxBatchCommands = 1 << 16
 )
 
+var arrivalProcesses = []string{workload.ArrivalPoisson, workload.ArrivalConstant, workload.ArrivalRecorded}
+
 func (c *Config) validateWorkload(v *validation) {
 	duration := workload.FormatDuration
 	noLoad := c.Clients == 0 && len(c.Propose) == 0
 	v.refuse(noLoad || c.Clients < 0 || c.Clients > maxClients, "clients", "%d is out of range: use 1 to %d", c.Clients, maxClients)
 	v.refuse(c.Rate < 0 || c.Rate > 1e9, "rate", "%g/s is out of range: use 1/s to 1000M/s", c.Rate)
-	v.refuse(c.Arrival != "poisson" && c.Arrival != "constant", "arrival", "%q is not poisson or constant", c.Arrival)
+	v.refuse(!slices.Contains(arrivalProcesses, c.Arrival), "arrival", "%q is not poisson, constant or recorded", c.Arrival)
+	v.refuse(c.Arrival == workload.ArrivalRecorded && c.RateTrace == nil,
+		"arrival", "recorded needs --rate-file; otherwise use poisson or constant")
 	v.refuse(c.Inflight < 1 || c.Inflight > maxInflight, "inflight", "%d is out of range: use 1 to %d", c.Inflight, maxInflight)
 	v.refuse(c.Inflight >= 1 && c.Clients > maxOpenCommands/c.Inflight,
 		"inflight", "%d clients with %d commands in flight each exceed the limit of %d commands", c.Clients, c.Inflight, maxOpenCommands)

@@ -1,6 +1,7 @@
 package loadtrace
 
 import (
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sheet"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // The headings of Locust's history of statistics.
@@ -66,6 +68,34 @@ func isPrometheusCounter(name string, values []sheet.Cell) bool {
 	return counterName.MatchString(name) && !counterOfAmount.MatchString(name) && rarelyFalls && !mayBeGauge
 }
 
+// asCounter reports whether the values of t rise repeatedly, and fall only in rare resets. rate is how much they rise
+// per second.
+func (t *Trace) asCounter() (rate float64, resembles bool) {
+	const (
+		leastRises    = 2
+		risesPerReset = 5
+	)
+	rises, resets := 0, 0
+	var total, largestRise float64
+	for i := 1; i < len(t.rows); i++ {
+		switch before, now := float64(t.rows[i-1].From), float64(t.rows[i].From); {
+		case now > before:
+			rises++
+			total += now - before
+			largestRise = max(largestRise, now-before)
+		case now < before/2 && now < 2*largestRise: // After a reset, a counter has about the rise of one step, or less.
+			resets++
+			total += now
+		case now < before:
+			return 0, false
+		}
+	}
+	if rises < leastRises+risesPerReset*resets {
+		return 0, false
+	}
+	return total / workload.Length(t.rows[:len(t.rows)-1]).Seconds(), true
+}
+
 // isIdleCounter reports whether s is a counter that never changes.
 func (s series) isIdleCounter() bool {
 	differs := func(c sheet.Cell) bool { return c.Text != s.values.cells[0].Text }
@@ -93,7 +123,75 @@ func (c *contents) readCounter(samples []sample, decimal string, r *recording) (
 		samples[i].rate = rise / length.Seconds()
 	}
 	r.Unit, r.gaps = "commands per second, from the increase of a counter", noGaps
-	return samples[:max(len(samples)-1, 0)], nil
+	samples = samples[:max(len(samples)-1, 0)]
+	if !c.isLocust {
+		spreadOverScrapes(samples, r)
+	}
+	return samples, nil
+}
+
+// spreadOverScrapes corrects the rates of a counter whose query has a shorter step than the scrape interval. Prometheus
+// then repeats each value, so that the whole rise between two scrapes appears in one step.
+func spreadOverScrapes(rates []sample, r *recording) {
+	steps := stepsPerScrape(rates)
+	if steps == 0 {
+		return
+	}
+	most := int(math.Ceil(steps))
+	from := 0
+	for i, s := range rates {
+		if s.rate == 0 {
+			continue
+		}
+		// A scrape interval need not be a whole number of steps. A longer time without a rise was partly idle.
+		over := steps
+		if i+1-from > most {
+			from, over = i+1-most, float64(most)
+		}
+		for ; from <= i; from++ {
+			rates[from].rate = rounded(s.rate / over)
+		}
+	}
+	for ; from < len(rates) && len(rates)-from < most; from++ { // The query ended before the next scrape.
+		rates[from].rate = rates[from-1].rate
+	}
+	r.Warnings = lists.Unique(append(r.Warnings, "the counter repeats its values at regular intervals, as it does if the "+
+		"query's step is shorter than the scrape interval, so each rise was spread over that interval"))
+}
+
+// stepsPerScrape returns the usual number of steps between two rises of a counter, or 0 unless that number is regular
+// and clearly above 1.
+func stepsPerScrape(rates []sample) float64 {
+	const (
+		busy         = 10              // With this many requests in a step, chance does not leave the next one empty.
+		leastSteps   = 1.1             // A counter may also have a few idle steps.
+		longestGap   = 5 * time.Minute // Prometheus does not repeat an older value.
+		regularShare = 0.75
+	)
+	var distances []int
+	previous, lowest := -1, math.Inf(1)
+	for i, s := range rates {
+		if s.rate == 0 {
+			continue
+		}
+		if previous >= 0 {
+			distances = append(distances, i-previous)
+		}
+		previous, lowest = i, min(lowest, s.rate)
+	}
+	if len(distances) < 2 {
+		return 0
+	}
+	shortest := slices.Min(distances)
+	usual := lists.Filter(distances, func(n int) bool { return n <= shortest+1 })
+	steps := float64(lists.SumOf(usual, func(n int) int { return n })) / float64(len(usual))
+	step, _ := usualStep(rates)
+	isRegular := float64(len(usual)) >= regularShare*float64(len(distances))
+	mayBeSparse := shortest == 1 && lowest*step.Seconds() < busy
+	if !isRegular || mayBeSparse || steps < leastSteps || time.Duration(shortest)*step > longestGap {
+		return 0
+	}
+	return steps
 }
 
 // withoutStaleCounts removes the rows that a distributed Locust wrote between the reports of its workers. They would

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"strings"
 	"sync"
 
 	"github.com/consbench/consbench/bench/support/fserr"
@@ -54,7 +55,8 @@ func Select(value string, s Selection) (*Trace, *Reading, error) {
 	}
 	info, err := os.Stat(value)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%q: %w; expected a CSV file of times and rates, or a reply of Prometheus or CloudWatch",
+		return nil, nil, fmt.Errorf("%q: %w; expected a CSV file of rates or requests, an access log, "+
+			"or a reply of Prometheus or CloudWatch",
 			value, fserr.Cause(err))
 	}
 	filesMutex.Lock()
@@ -106,10 +108,16 @@ func (t *Trace) IsIn(path string) bool {
 func parseFile(data []byte, column string) (*recording, error) {
 	data = textfile.Decode(data)
 	content := string(bytes.TrimSpace(data))
+	firstLine, _, _ := strings.Cut(content, "\n")
 	parse := parseTable
 	switch {
 	case content == "":
 		return nil, fileStart.Errorf("the file is empty; %s", tableAdvice)
+	case isK6JSON(firstLine):
+		return nil, fileStart.Errorf("this is the JSON output of k6, which consbench cannot read; " +
+			"run k6 with --out csv=results.csv instead")
+	case accessTime.MatchString(firstLine) && content[0] != '{':
+		parse = parseAccessLog
 	case content[0] == '{', bytes.Contains(data, []byte(`"resultType"`)):
 		parse = parseReply
 	case Typed(content):

@@ -207,7 +207,10 @@ func checkParse(t *testing.T, data []byte) {
 // exampleFiles returns the spellings and files of the formats that have none.
 func exampleFiles(t testing.TB) []string {
 	texts := slices.Sorted(maps.Values(spellings))
-	for _, name := range []string{"jmeter-samples.jtl", "k6-samples.csv", "request-rows.csv", "prometheus-idle-counters.json"} {
+	for _, name := range []string{
+		"jmeter-samples.jtl", "k6-samples.csv", "request-rows.csv", "access.log",
+		"prometheus-idle-counters.json", "prometheus-repeated.json",
+	} {
 		data, err := os.ReadFile("testdata/" + name)
 		if err != nil {
 			t.Fatal(err)

@@ -41,6 +41,9 @@ type Reading struct {
 	Start    string        `json:"start,omitempty"`   // the time at which the replay starts, if one was selected
 	Length   time.Duration `json:"length_ns"`         // from that start to the end of the file
 	Warnings []string      `json:"warnings,omitempty"`
+
+	// HiddenBursts is a warning if a log was too long for the resolution of its times, and Step hides bursts.
+	HiddenBursts string `json:"hidden_bursts,omitempty"`
 }
 
 // recording is a whole series. Unlike a [Trace], it may be very long and have gaps.
@@ -52,6 +55,8 @@ type recording struct {
 	mayCount  bool                           // its values were taken for rates, but look like counts
 	mayBeLog  bool                           // its values were taken for rates, but its rows may be requests
 	gaps      gapMeaning
+	counts    bool      // see [Trace.CountsRequests]
+	requests  *arrivals // of a log, whose rows then only serve to select a part
 }
 
 // gapMeaning says what an interval between samples means if it is longer than the usual one.
@@ -71,7 +76,7 @@ type row struct {
 
 // recordingOf returns the recording that has the rows of t.
 func recordingOf(t *Trace) *recording {
-	r := &recording{Reading: Reading{Length: t.Length()}}
+	r := &recording{Reading: Reading{Length: t.Length()}, counts: t.counts}
 	for i, phase := range t.rows {
 		r.rows = append(r.rows, row{sample{rate: float64(phase.From)}, t.ends[i] - phase.For, t.ends[i]})
 	}
@@ -130,6 +135,10 @@ func (r *recording) setRows(samples []sample) error {
 			r.rows[i].rate = r.rows[i-1].rate
 		}
 	}
+	const risesByChance = 10 // The counts of single steps rarely keep rising for more rows than this.
+	if _, mayBeCounter := whole.asCounter(); mayBeCounter && len(whole.rows) > risesByChance {
+		r.mayCount = false // The advice for the counts of single steps would give a wrong load.
+	}
 	r.Warnings = slices.Concat(r.Warnings, whole.Warnings())
 	return nil
 }
@@ -184,8 +193,14 @@ func (r *recording) part(s Selection) (*Trace, *Reading, error) {
 		return nil, nil, errTooLong
 	}
 	rows := r.rows[r.index(from) : r.index(to-1)+1]
-	t := new(Trace)
-	for _, w := range rows {
+	reading := r.Reading
+	replayed := rows
+	if r.requests != nil {
+		replayed, reading.Step = r.requests.rows(from, to)
+		reading.HiddenBursts = r.requests.hiddenBurst(replayed, reading.Step)
+	}
+	t := &Trace{counts: r.counts}
+	for _, w := range replayed {
 		if r.isLongGap(w) {
 			return nil, nil, w.cell.Errorf("there is a gap of %s before the time %s, but the other rows are %s apart; "+
 				"replay another part with --rate-from and -d, or add the missing rows, with 0 if there was no load",
@@ -201,7 +216,6 @@ func (r *recording) part(s Selection) (*Trace, *Reading, error) {
 		}
 		return nil, nil, errorAt(rows[0].cell, err)
 	}
-	reading := r.Reading
 	reading.Length = rest
 	reading.Warnings = slices.Concat(r.Warnings, r.warningsOf(rows, s))
 	if s.From == Peak {

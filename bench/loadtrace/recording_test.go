@@ -2,12 +2,16 @@ package loadtrace
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 func TestSelections(t *testing.T) {
@@ -18,10 +22,9 @@ func TestSelections(t *testing.T) {
 		pods   = `{"warnings":["a store is down"],"data":{"resultType":"matrix","result":[
 			{"metric":{"pod":"a"},"values":[[0,"3"],[1,"2"],[2,"1"]]},{"metric":{"pod":"b"},"values":[[1,"10"],[2,"5"]]}]}}`
 
-		everyThirdSecond = "every 1s: 1; every 2s: 0; every 1s: 1; every 2s: 0; every 1s: 1; every 2s: 0; every 1s: 1; " +
-			"every 2s: 0; every 1s: 1"
-		fiveRequests = "every 1s: 1 0 1; every 3s: 0; every 1s: 1; every 2s: 0; every 1s: 1; every 2s: 0; every 1s: 1"
-		jmeter       = "timeStamp,elapsed,label,responseMessage\n1900000001100,5,a,OK\n" +
+		everyThirdSecond = "requests every 1s: 1 0*2 1 0*2 1 0*2 1 0*2 1"
+		fiveRequests     = "requests every 100ms: 0 1 0*24 1 0*36 1 0*33 1 0*24 1 0*7"
+		jmeter           = "timeStamp,elapsed,label,responseMessage\n1900000001100,5,a,OK\n" +
 			"1900000001000,9,both,Number of samples in transaction : 1\n1900000000000,5,a,OK\n1900000000900,5,b,OK\n" +
 			"1900000000000,9,both,Number of samples in transaction : 2"
 		k6     = "metric_name,timestamp,metric_value\nvus,1,3\ngrpc_req_duration,1,4\ngrpc_req_duration,2,4\ngrpc_req_duration,2,5"
@@ -37,6 +40,13 @@ func TestSelections(t *testing.T) {
 	}
 	named := func(name, values string) string {
 		return strings.Replace(rangeReply(values), "{}", `{"__name__":"`+name+`"}`, 1)
+	}
+	counted := func(counts ...int) string {
+		var values []string
+		for second, count := range counts {
+			values = append(values, fmt.Sprintf(`[%d,"%d"]`, second, count))
+		}
+		return named("hits_total", strings.Join(values, ","))
 	}
 	for _, c := range []struct {
 		file    string // its name in testdata, or its content
@@ -79,28 +89,38 @@ func TestSelections(t *testing.T) {
 
 		{"jmeter-samples.jtl", Selection{}, everyThirdSecond, ""},
 		{"jmeter-samples.jtl", Selection{Column: "sum"}, everyThirdSecond, ""},
-		{jmeter, Selection{}, "every 1s: 2 1", ""},
-		{jmeter, Selection{Column: "a"}, "every 1s: 1 1", ""},
-		{jmeter, Selection{Column: "both"}, "every 1s: 1 1", "the rows are transactions"},
+		{jmeter, Selection{}, "requests every 100ms: 1 0*8 1 0 1 0*8", ""},
+		{jmeter, Selection{Column: "a"}, "requests every 100ms: 1 0*10 1 0*8", ""},
+		{jmeter, Selection{Column: "both"}, "requests every 1s: 1 1", "the rows are transactions"},
 		{jmeter, Selection{Column: "bytes"}, "", `choose from "a", "both", "b"`},
-		{"k6-samples.csv", Selection{}, "every 1s: 2; every 4s: 0; every 1s: 1; every 4s: 0; every 1s: 1", ""},
+		{"k6-samples.csv", Selection{}, "requests every 1s: 2 0*4 1 0*4 1", ""},
 		{k6, Selection{}, "", `choose from "grpc_req_duration" with`},
-		{k6, Selection{Column: "grpc_req_duration"}, "every 1s: 1 2", ""},
+		{k6, Selection{Column: "grpc_req_duration"}, "requests every 1s: 1 2", ""},
 		{"request-rows.csv", Selection{}, fiveRequests, ""},
 		{"request-rows.csv", Selection{Column: "sum"}, fiveRequests, ""},
-		{"10:00:01.5\n10:00:00.2\n10:00:01.1", Selection{}, "every 1s: 1 2", ""},
-		{"ts,path\n7,/a\n7,/b\n8,/a", Selection{}, "every 1s: 2 1", ""},
-		{"day,clock\n2026-01-01,23:59:59\n2026-01-02,00:00:00", Selection{}, "every 1s: 1 1", ""},
+		{"10:00:01.5\n10:00:00.2\n10:00:01.1", Selection{}, "requests every 200ms: 0; every 100ms: 1 0*8 1 0*3 1 0*4", ""},
+		{"ts,path\n7,/a\n7,/b\n8,/a", Selection{}, "requests every 1s: 2 1", ""},
+		{"day,clock\n2026-01-01,23:59:59\n2026-01-02,00:00:00", Selection{}, "requests every 1s: 1 1", ""},
+		{"time,path\n09:30,/a\n09:30,/b\n09:33,/a", Selection{}, "requests every 1m: 2 0*2 1", ""},
+		{"access.log", Selection{}, "requests every 1s: 2 2 2", ""},
+		{"access.log", Selection{From: "08:00:01", Length: 1500 * time.Millisecond, Scale: 3}, "requests every 1s: 6; every 500ms: 3", ""},
+		{"::1 - - [03/Feb/2026:08:00:00 +0100] \"GET /\" 200 5\nrestarted", Selection{}, "", "2:1: this line of the access log"},
+		{"k6-lines.json", Selection{}, "", "JSON output of k6, which consbench cannot read; run k6 with --out csv"},
+		{"empty-rates.csv", Selection{}, "", `1:8: the column of rates, "requests/s", is empty`},
+		{"Time,checkout\n1900000000,\n1900000015,", Selection{}, "", "is empty"},
+		{"Time,cpu,qps\n0,5,\n15,4,", Selection{}, "", "is empty"},
+		{"Time,cpu,qps\n0,5,\n15,4,", Selection{Column: "cpu"}, "every 15s: 5 4", ""},
+		{"ts,path,remark\n7,/a,\n8,/b,", Selection{}, "requests every 1s: 1 1", ""},
 		{"ts,path\n7,/a\n7,/b", Selection{}, "", "in the same second"},
 		{either, Selection{}, "", `use --rate-column count-rows; otherwise choose the rates from "x" with`},
-		{either, Selection{Column: "count-rows"}, "every 1s: 2 1 0 1", ""},
+		{either, Selection{Column: "count-rows"}, "requests every 13ms: 0; every 1ms: 1 0*257 1 0*1061 1 0*2570 1 0*95", ""},
 		{either, Selection{Column: "x", Length: time.Second / 10}, "every 100ms: 5", "count-rows"},
-		{"ts,status,duration_ms\n0,200,4\n0.5,200,5\n1,200,4\n1.5,200,9", Selection{}, "every 1s: 2 2", ""},
+		{"ts,status,duration_ms\n0,200,4\n0.5,200,5\n1,200,4\n1.5,200,9", Selection{}, "requests every 100ms: 1 0*4 1 0*4 1 0*4 1 0*4", ""},
 		{"ts,status,duration_ms\n0,200,4\n1,200,5\n2,200,4", Selection{}, "", "count-rows"},
 		{"ts,status\n0,200\n1,200\n2,200", Selection{}, "every 1s: 200 200 200", "count-rows"},
-		{"arrived_at,tokens\n0,5\n0.4,9\n1.7,5\n1.8,5", Selection{}, "every 1s: 2 2", ""},
+		{"arrived_at,tokens\n0,5\n0.4,9\n1.7,5\n1.8,5", Selection{}, "requests every 100ms: 1 0*3 1 0*12 1 1 0", ""},
 		{"when,status,bytes\nnoon,200,9\nnoon,404,5\nnoon,200,7", Selection{Column: "count-rows"}, "", "found no column with the times"},
-		{"time,status,bytes\n14/Mar/2026:09:30:00,200,9\n14/Mar/2026:09:30:01,404,5", Selection{}, "", `2:1: "14/Mar/2026:09:30:00" is not a time`},
+		{"time,status,bytes\n14Mar2026T093000,200,9\n14Mar2026T093001,404,5", Selection{}, "", `2:1: "14Mar2026T093000" is not a time`},
 		{"request_time,bytes\n0.3,9\n2.1,5\n0.2,7", Selection{Column: "count-rows"}, "", "found no column with the times"},
 		{"t,x,y\n0,1,2\n0,1,2\n1,3,4", Selection{}, "", "count-rows"},
 		{"t,x\n0,1\n0,1\n1,3", Selection{}, "", "count-rows"},
@@ -117,6 +137,12 @@ func TestSelections(t *testing.T) {
 		{"prometheus-idle-counters.json", Selection{Column: "sum"}, "", "counters that do not change"},
 		{named("hits_total", `[0,"700"],[5,"800"],[10,"850"]`), Selection{}, "every 5s: 20 10", ""},
 		{named("hits_total", `[0,"700"],[5,"800"],[10,"50"],[15,"100"]`), Selection{}, "every 5s: 20 10 10", ""},
+		{"prometheus-repeated.json", Selection{}, "every 5s:" + strings.Repeat(" 100", 24), "shorter than the scrape interval"},
+		{counted(0, 0, 150, 300, 300, 450, 600, 600, 750), Selection{}, "every 1s:" + strings.Repeat(" 100", 8), "scrape"},
+		{counted(0, 0, 40, 40, 80, 80, 120, 120, 160, 160, 160, 160, 160, 160, 200), Selection{},
+			"every 1s: 20 20 20 20 20 20 20 20 0 0 0 0 20 20", "scrape"},
+		{counted(0, 1, 1, 2, 4, 4, 5), Selection{}, "every 1s: 1 0 1 2 0 1", ""},
+		{"counter-reset.csv", Selection{Column: "requests", Length: 30 * time.Second}, "every 15s: 151 302", "about 10/s"},
 		{named("open_count", `[0,"700"],[5,"800"],[10,"650"]`), Selection{}, "every 5s: 700 800 650", "--rate-scale 1/5"},
 		{"cloudwatch-idle.json", Selection{}, "every 1m: 100 100; every 3m: 0; every 1m: 100 100", ""},
 		{`{"Datapoints":[{"Timestamp":0,"Sum":60},{"Timestamp":120,"Sum":120},{"Timestamp":300,"Sum":60}]}`, Selection{},
@@ -164,6 +190,51 @@ func TestSelections(t *testing.T) {
 		}
 		if trace.String() != c.want || !strings.Contains(message, c.message) || (c.message == "" && message != "") {
 			t.Errorf("%q with %+v: got %q and %q, want %q and %q", c.file, c.s, trace, message, c.want, c.message)
+		}
+	}
+}
+
+func TestACounterGetsNoAdviceToScaleIt(t *testing.T) {
+	_, reading, err := Select("testdata/counter-reset.csv", Selection{Column: "requests"})
+	if err != nil || len(reading.Warnings) != 1 || !strings.Contains(reading.Warnings[0], "may be a counter") {
+		t.Errorf("got %+v and the error %v", reading, err)
+	}
+}
+
+func TestRatesOfALogAreThoseOfWholeSeconds(t *testing.T) {
+	trace, err := Load("testdata/bursts.csv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	mean, peak := trace.Rates(0, trace.Length())
+	if math.Abs(mean-150) > 1e-6 || peak != 450 || trace.OpeningRate() != 50 {
+		t.Errorf("the mean is %v, the peak %v and the opening rate %v", mean, peak, trace.OpeningRate())
+	}
+}
+
+func TestACoarserStepSaysWhetherItHidesBursts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("counts many requests")
+	}
+	const length = 1000 * time.Second
+	rng := rand.New(rand.NewPCG(1, 2))
+	steady := &arrivals{resolution: time.Microsecond}
+	for at := time.Duration(0); at < length; at += time.Duration(rng.ExpFloat64()*4000) * time.Microsecond {
+		steady.offsets = append(steady.offsets, at)
+	}
+	burst := slices.Repeat([]time.Duration{time.Minute}, 300)
+	bursty := &arrivals{slices.Insert(slices.Clone(steady.offsets), steady.before(time.Minute), burst...), time.Microsecond}
+	for log, want := range map[*arrivals]string{steady: "", bursty: "300 requests within 500us after 1m"} {
+		rows, step := log.rows(0, length)
+		requests := lists.SumOf(rows, func(w row) float64 { return w.rate * (w.to - w.from).Seconds() })
+		if step != 5*time.Millisecond || int(math.Round(requests)) != log.before(length) {
+			t.Errorf("%d rows of %v have %v of %d requests", len(rows), step, requests, log.before(length))
+		}
+		if got := log.hiddenBurst(rows, step); !strings.Contains(got, want) || (got == "") != (want == "") {
+			t.Errorf("got the warning %q, want %q", got, want)
+		}
+		if _, step := log.rows(time.Minute, 2*time.Minute); step != time.Microsecond {
+			t.Errorf("a short part has a step of %v", step)
 		}
 	}
 }

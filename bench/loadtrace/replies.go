@@ -44,6 +44,13 @@ type metricData struct {
 	Timestamps, Values    []json.RawMessage
 }
 
+// isK6JSON reports whether a line is one of those that k6 writes with --out json.
+func isK6JSON(line string) bool {
+	var entry struct{ Type, Metric string }
+	err := json.Unmarshal([]byte(line), &entry)
+	return err == nil && entry.Metric != "" && (entry.Type == "Metric" || entry.Type == "Point")
+}
+
 // parseReply reads a reply of Prometheus or CloudWatch.
 func parseReply(data []byte) (*contents, error) {
 	var r reply

@@ -72,14 +72,14 @@ func (l *requestLog) rowsOf(name string) (rows []int, kind string, err error) {
 	return nil, "", fileStart.Errorf("the file has no rows of %.80q; choose from %s with --rate-column", kind, listNames(others))
 }
 
-// read counts the selected rows in each second.
+// read returns the times of the selected rows, and their number in each second.
 func (l *requestLog) read(name string, separator rune) (*recording, error) {
 	rows, kind, err := l.rowsOf(name)
 	if err != nil {
 		return nil, err
 	}
-	r := &recording{Reading: Reading{Column: kind, Unit: "rows per second, with one request in each row", Step: time.Second}}
-	r.gaps = gapsAreIdle
+	r := &recording{Reading: Reading{Column: kind, Unit: "rows of one request each", Step: time.Second}}
+	r.gaps, r.counts = gapsAreIdle, true
 	if slices.Contains(l.sums, true) {
 		if requests := lists.Filter(rows, func(row int) bool { return !l.sums[row] }); requests != nil {
 			rows = requests
@@ -98,13 +98,23 @@ func (l *requestLog) read(name string, separator rune) (*recording, error) {
 		requests[i] = sample{at: at, cell: &selected.cells[i]}
 	}
 	slices.SortStableFunc(requests, byTime)
+	lacksSeconds := selected.hasClocks() && !hasSeconds.MatchString(selected.cells[0].Text)
+	if lacksSeconds {
+		r.Step = time.Minute
+	}
+	start := requests[0].at.Truncate(r.Step)
+	offsets := lists.Map(requests, func(s sample) time.Duration { return s.at.Sub(start).Truncate(time.Microsecond) })
+	r.requests = &arrivals{offsets: offsets, resolution: resolutionOf(offsets)}
+	if lacksSeconds {
+		r.requests.resolution = time.Minute
+	}
 	var seconds []sample
 	for _, request := range requests {
-		request.at = request.at.Truncate(time.Second)
+		request.at = request.at.Truncate(r.Step)
 		if seconds == nil || byTime(request, seconds[len(seconds)-1]) > 0 {
 			seconds = append(seconds, request)
 		}
-		seconds[len(seconds)-1].rate++
+		seconds[len(seconds)-1].rate += 1 / r.Step.Seconds()
 	}
 	if len(seconds) < 2 {
 		return nil, fileStart.Errorf("all requests are in the same second; for a constant load, use --rate")
@@ -162,6 +172,10 @@ func (c *contents) asLog(name string) (*requestLog, error) {
 				"or as dates such as 2026-03-14 09:30:00, or give a column of offsets the heading time")
 		}
 		return nil, nil
+	}
+	namesOther := name == countRows || (name != "" && c.series != nil)
+	if empty := c.emptyRates; empty != nil && !namesOther {
+		return nil, empty.Errorf("the column of rates, %.80q, is empty; export a time range that has data", empty.Text)
 	}
 	log := &requestLog{times: c.times}
 	if name == countRows || c.series == nil {

@@ -25,7 +25,13 @@ func ParseScale(text string) (float64, error) {
 // scaled multiplies a rate by [Selection.Scale]. It removes the rounding error, so that 1/60 of 6000 is 100.
 func scaled(rate, scale float64) float64 {
 	if scale != 0 && scale != 1 {
-		rate, _ = strconv.ParseFloat(strconv.FormatFloat(rate*scale, 'g', 12, 64), 64)
+		return rounded(rate * scale)
 	}
 	return rate
+}
+
+// rounded removes the rounding error from the result of a few operations.
+func rounded(value float64) float64 {
+	value, _ = strconv.ParseFloat(strconv.FormatFloat(value, 'g', 12, 64), 64)
+	return value
 }

@@ -45,6 +45,8 @@ type contents struct {
 	separator rune
 	unordered bool     // the format does not keep the samples in order of time
 	warnings  []string // that the file itself has
+
+	emptyRates *sheet.Cell // the heading of a column without values that was meant to hold the rates, or nil
 }
 
 // series is a column of values with their times.

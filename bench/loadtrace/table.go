@@ -57,7 +57,23 @@ func parseTable(data []byte) (*contents, error) {
 		return nil, fileStart.Errorf("found no columns of times and rates; %s", tableAdvice)
 	}
 	c.markLocust()
+	c.findEmptyRates(columns)
 	return c, nil
+}
+
+// findEmptyRates notes a column without values that has the heading of a rate, or is the only one beside the times.
+// The rows would otherwise be taken for requests, or another column for the rates.
+func (c *contents) findEmptyRates(columns []column) {
+	if slices.ContainsFunc(c.series, series.isRequestRate) {
+		return
+	}
+	for _, other := range columns {
+		isEmpty := lists.Count(other.cells, isMissing) == len(other.cells)
+		isOnlyOne := len(columns) == 2 && other.heading.Text != ""
+		if isEmpty && (isOnlyOne || series{values: other}.isRequestRate()) {
+			c.emptyRates = &other.heading
+		}
+	}
 }
 
 // isValue reports whether a cell looks like a time or a rate, and not like a label.

@@ -21,7 +21,8 @@ const (
 )
 
 var (
-	hasClock   = regexp.MustCompile(`(^|[ T])\d\d?:\d\d($|\D)`)
+	hasClock   = regexp.MustCompile(`(^|[ T]|/\d{4}:)\d\d?:\d\d($|\D)`)
+	hasSeconds = regexp.MustCompile(`\d:\d\d:\d\d`)
 	dateOnly   = regexp.MustCompile(`^\d+[-/.]\d+[-/.]\d+$`)
 	isoDate    = regexp.MustCompile(`^\d{4}-\d\d-\d\d$`)
 	namedMonth = regexp.MustCompile(`^\pL{3,9} \d\d?,? \d{4}`)
@@ -38,7 +39,7 @@ var (
 	dateLayouts = []string{
 		"", "2006-1-2 ", "2006-1-2T", "2006/1/2 ", "2006.1.2 ", "2.1.2006 ", "2.1.06 ", "1/2/2006 ", "2/1/2006 ",
 		"1/2/06 ", "2/1/06 ", "1-2-2006 ", "2-1-2006 ", "2-Jan-2006 ", "2-Jan-06 ", "2 Jan 2006 ", "Jan 2 2006 ",
-		"2 January 2006 ", "January 2 2006 ",
+		"2 January 2006 ", "January 2 2006 ", "2/Jan/2006:",
 	}
 	clockLayouts = []string{"15:04:05", "15:04", "3:04:05 PM", "3:04 PM"}
 	zoneLayouts  = []string{"", "Z07:00", "Z0700", "Z07", " Z07:00", " Z0700", " MST", " Z0700 MST"}

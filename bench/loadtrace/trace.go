@@ -1,4 +1,4 @@
-// Package loadtrace reads recorded loads: tables of times and rates, logs with one row for each request, and the
+// Package loadtrace reads recorded loads: tables of times and rates, logs with one line for each request, and the
 // replies of Prometheus and CloudWatch.
 package loadtrace
 
@@ -32,7 +32,16 @@ type Trace struct {
 	rows []workload.Phase // each is steady or a pause
 	ends []time.Duration  // of each row
 	text string
+
+	counts bool // see [Trace.CountsRequests]
 }
+
+// countsPrefix begins the text of a trace that counts requests.
+const countsPrefix = "requests "
+
+// CountsRequests reports whether t has the number of requests in each step of a log. Such steps can be so short that
+// their rates mean nothing. It is false if t is nil.
+func (t *Trace) CountsRequests() bool { return t != nil && t.counts }
 
 // add appends a row to a trace that is being created.
 func (t *Trace) add(rate float64, length time.Duration) error {
@@ -45,6 +54,9 @@ func (t *Trace) add(rate float64, length time.Duration) error {
 		return fmt.Errorf("the rate %g is negative; use 0 for a time without commands", rate)
 	case !(rate <= maxRate):
 		return fmt.Errorf("the rate %g is out of range: use 0 to 1000M/s; if it is a counter, export its rate", rate)
+	}
+	if t.counts { // The text has the count, so this makes it give the same rate again.
+		rate = rounded(rate*length.Seconds()) / length.Seconds()
 	}
 	row := workload.Phase{Kind: workload.Pause, For: length}
 	if rate > 0 {
@@ -61,26 +73,41 @@ func (t *Trace) finish() (*Trace, error) {
 		return nil, errors.New("all rates are 0 in the replayed part, so no command would be sent")
 	}
 	var text []byte
-	for i, row := range t.rows {
-		if i == 0 || row.For != t.rows[i-1].For {
-			text = fmt.Appendf(text, "; every %s:", workload.FormatDuration(row.For))
+	var step time.Duration
+	for _, row := range t.rows {
+		if t.counts && row.Kind == workload.Pause && 0 < step && step < row.For && row.For%step == 0 {
+			text = fmt.Appendf(text, " 0*%d", row.For/step)
+			continue
+		}
+		if row.For != step {
+			step = row.For
+			text = fmt.Appendf(text, "; every %s:", workload.FormatDuration(step))
+		}
+		value := float64(row.From)
+		if t.counts {
+			value = rounded(row.Commands())
 		}
 		text = append(text, ' ')
-		text = strconv.AppendFloat(text, float64(row.From), 'g', -1, 64)
+		text = strconv.AppendFloat(text, value, 'g', -1, 64)
 	}
 	t.text = strings.TrimPrefix(string(text), "; ")
+	if t.counts {
+		t.text = countsPrefix + t.text
+	}
 	return t, nil
 }
 
 // Typed reports whether a value is meant for [Parse], and is not the name of a file.
 func Typed(value string) bool {
-	return strings.HasPrefix(value, "every ") && strings.Contains(value, ":")
+	return strings.HasPrefix(strings.TrimPrefix(value, countsPrefix), "every ") && strings.Contains(value, ":")
 }
 
-// Parse reads a trace such as "every 1s: 100 250 0; every 5s: 80". The rates are in commands per second.
+// Parse reads a trace such as "every 1s: 100 250 0; every 5s: 80". The rates are in commands per second. In a trace
+// such as "requests every 1ms: 3 0*19 1", the numbers count the requests of each step, and 0*19 is a pause of 19 steps.
 func Parse(text string) (*Trace, error) {
 	const example = "'every 10s: 100 2500 300'"
 	t := new(Trace)
+	text, t.counts = strings.CutPrefix(text, countsPrefix)
 	for part := range strings.SplitSeq(text, ";") {
 		head, rates, _ := strings.Cut(strings.TrimSpace(part), ":")
 		interval, hasKeyword := strings.CutPrefix(head, "every ")
@@ -89,16 +116,29 @@ func Parse(text string) (*Trace, error) {
 			return nil, fmt.Errorf("%.40q is not an interval with rates, such as %s", part, example)
 		}
 		for word := range strings.FieldsSeq(rates) {
-			rate, err := strconv.ParseFloat(word, 64)
-			if err != nil {
+			rate, lasts, ok := t.parseRow(word, length)
+			if !ok {
 				return nil, fmt.Errorf("%.40q is not a plain number of commands per second, as in %s", word, example)
 			}
-			if err := t.add(rate, length); err != nil {
+			if err := t.add(rate, lasts); err != nil {
 				return nil, err
 			}
 		}
 	}
 	return t.finish()
+}
+
+// parseRow reads a number in the text of t, and returns the rate and the length of its row.
+func (t *Trace) parseRow(word string, step time.Duration) (rate float64, length time.Duration, ok bool) {
+	if steps, isPause := strings.CutPrefix(word, "0*"); isPause && t.counts {
+		n, err := strconv.ParseInt(steps, 10, 64)
+		return 0, time.Duration(n) * step, err == nil && 0 < n && n <= int64(MaxLength/step)
+	}
+	rate, err := strconv.ParseFloat(word, 64)
+	if t.counts {
+		rate /= step.Seconds()
+	}
+	return rate, step, err == nil
 }
 
 // String returns the text from which [Parse] reads an equal trace. It is empty if t is nil.
@@ -137,8 +177,36 @@ func (t *Trace) Length() time.Duration {
 	return t.ends[len(t.ends)-1]
 }
 
-// Rates returns the mean and the highest rate in [from, to), in commands per second.
+// Rates returns the mean and the highest rate in [from, to), in commands per second. If t counts requests, the highest
+// rate is that of the busiest whole second that overlaps this time.
 func (t *Trace) Rates(from, to time.Duration) (mean, peak float64) {
+	mean, peak = t.ratesOfRows(from, to)
+	if !t.counts {
+		return mean, peak
+	}
+	peak = mean
+	for at := from.Truncate(time.Second); at < min(to, t.Length()); at += time.Second {
+		peak = max(peak, t.rateOfSecond(at))
+	}
+	return mean, peak
+}
+
+// OpeningRate returns the rate of the first row with commands. If t counts requests, it is that of the first such second.
+func (t *Trace) OpeningRate() workload.Rate {
+	if !t.counts {
+		return workload.OpeningRate(t.rows)
+	}
+	first := slices.IndexFunc(t.rows, func(row workload.Phase) bool { return row.Kind != workload.Pause })
+	start := t.ends[first] - t.rows[first].For
+	return workload.Rate(t.rateOfSecond(start.Truncate(time.Second)))
+}
+
+func (t *Trace) rateOfSecond(from time.Duration) float64 {
+	mean, _ := t.ratesOfRows(from, min(from+time.Second, t.Length()))
+	return rounded(mean)
+}
+
+func (t *Trace) ratesOfRows(from, to time.Duration) (mean, peak float64) {
 	if to <= from {
 		return 0, 0
 	}
@@ -155,9 +223,12 @@ func (t *Trace) Rates(from, to time.Duration) (mean, peak float64) {
 
 // Warnings returns the reasons why t may not be the load that its author meant.
 func (t *Trace) Warnings() (warnings []string) {
-	if t.resemblesCounter() {
-		warnings = append(warnings, "the values only rise, apart from any resets, so they may be a counter and not rates; "+
-			"if so, export its rate, as in rate(requests_total[1m])")
+	if t.counts {
+		return nil
+	}
+	if rate, resembles := t.asCounter(); resembles {
+		warnings = append(warnings, fmt.Sprintf("the values only rise, apart from any resets, so they may be a counter and "+
+			"not rates; if so, the mean load is about %.3g/s, so export its rate, as in rate(requests_total[1m])", rate))
 	}
 	shortest, longest := longestRecording, time.Duration(0)
 	for _, row := range t.rows {
@@ -168,25 +239,4 @@ func (t *Trace) Warnings() (warnings []string) {
 			workload.FormatDuration(shortest), workload.FormatDuration(longest)))
 	}
 	return warnings
-}
-
-// resemblesCounter reports whether the values rise repeatedly, and fall only in rare resets.
-func (t *Trace) resemblesCounter() bool {
-	const (
-		leastRises    = 2
-		risesPerReset = 20
-		resetFactor   = 10 // A counter starts again near 0.
-	)
-	rises, resets := 0, 0
-	for i := 1; i < len(t.rows); i++ {
-		switch before, now := t.rows[i-1].From, t.rows[i].From; {
-		case now > before:
-			rises++
-		case now < before/resetFactor:
-			resets++
-		case now < before:
-			return false
-		}
-	}
-	return rises >= leastRises+risesPerReset*resets
 }

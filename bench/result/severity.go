@@ -29,6 +29,7 @@ var severities = map[WarningCode]Severity{
 	WarnNoConflicts:     SeverityQualifies,
 	WarnTimers:          SeverityQualifies,
 	WarnTopology:        SeverityQualifies,
+	WarnHiddenBursts:    SeverityQualifies,
 	WarnRateFile:        SeverityQualifies,
 	WarnLinkOrder:       SeverityQualifies,
 	WarnTCPBackoff:      SeverityQualifies,

@@ -28,6 +28,7 @@ const (
 	WarnNoConflicts     WarningCode = "no_conflicts"     // the protocol orders only conflicting commands, and had none
 	WarnTimers          WarningCode = "timers"           // the election timeout or the heartbeat does not suit the run
 	WarnTopology        WarningCode = "topology"         // round-trip times were inferred or look wrong
+	WarnHiddenBursts    WarningCode = "hidden_bursts"    // a log of requests was replayed in steps that hide its bursts
 	WarnRateFile        WarningCode = "rate_file"        // the file of --rate-file may have been misread, or lacks samples
 	WarnLinkOrder       WarningCode = "link_order"       // in-order delivery added to the delay of messages
 	WarnSocketBuffer    WarningCode = "socket_buffer"    // a link carried more in a round trip than TCP does by default

@@ -21,6 +21,8 @@ type Arrivals interface {
 const (
 	ArrivalPoisson  = "poisson"
 	ArrivalConstant = "constant"
+	// ArrivalRecorded gives each phase exactly its number of commands, at random times. Without phases, it is Poisson.
+	ArrivalRecorded = "recorded"
 )
 
 // NewArrivals returns the named arrival process, beginning at start.
@@ -36,7 +38,7 @@ func NewSharedArrivals(name string, start smr.Time, rate Rate, seed uint64, shar
 		return nil, fmt.Errorf("%g/s is not a valid arrival rate; it must be positive", float64(rate))
 	}
 	switch name {
-	case ArrivalPoisson:
+	case ArrivalPoisson, ArrivalRecorded:
 		return NewPoisson(start, rate/Rate(share.stride()), seed), nil
 	case ArrivalConstant:
 		c := NewConstant(start, rate)

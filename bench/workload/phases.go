@@ -254,11 +254,12 @@ func OpeningRate(phases []Phase) Rate {
 // take the arrivals in turn. With Poisson arrivals, the times of a unit-rate process are mapped
 // through the inverse of that integral (Çinlar, "Introduction to Stochastic Processes", 4.7), so
 // each worker has an exact non-homogeneous Poisson process. All commands of a burst arrive at the
-// same time with either process.
+// same time with any process. Recorded arrivals fall in the same phases as constant ones, but at random times.
 type Pacer struct {
 	phases  []Phase
 	start   smr.Time
 	poisson *rand.Rand // nil: constant
+	scatter *scatter   // nil unless the arrivals are recorded
 	share   Share
 
 	at     int           // index of the current phase
@@ -282,8 +283,10 @@ func NewSharedPacer(name string, start smr.Time, phases []Phase, seed uint64, sh
 	case ArrivalConstant:
 	case ArrivalPoisson:
 		p.poisson = rand.New(rand.NewPCG(seed, streamArrivals))
+	case ArrivalRecorded:
+		p.scatter = newScatter(seed)
 	default:
-		return nil, fmt.Errorf("%q is not %s or %s", name, ArrivalPoisson, ArrivalConstant)
+		return nil, fmt.Errorf("%q is not %s, %s or %s", name, ArrivalPoisson, ArrivalConstant, ArrivalRecorded)
 	}
 	p.advance()
 	return p, nil
@@ -298,6 +301,28 @@ func (p *Pacer) advance() {
 	p.taken++
 }
 
+// position returns how many of the arrivals that the current phase expects come before the next one. due is false if
+// that arrival belongs to a later phase.
+func (p *Pacer) position(mass float64) (x float64, due bool) {
+	if p.scatter == nil {
+		x = p.want - p.base
+		return x, x < mass
+	}
+	if p.scatter.left == 0 {
+		const rounding = 1e-4 // The masses of whole counts are not exact.
+		end := uint64(math.Ceil(p.base + mass - rounding))
+		n := 0
+		for next := p.taken - 1; p.share.nth(next) < end; next++ {
+			n++
+		}
+		if n == 0 {
+			return 0, false
+		}
+		p.scatter.start(n)
+	}
+	return mass * p.scatter.next(), true
+}
+
 // Next implements [Arrivals]. It returns [smr.Never] after the last phase.
 func (p *Pacer) Next() smr.Time {
 	for ; p.at < len(p.phases); p.at++ {
@@ -308,7 +333,7 @@ func (p *Pacer) Next() smr.Time {
 				return later(p.start, uint64(p.offset+time.Duration(k/f.Count)*f.Every))
 			}
 		} else if mass := f.mass(); mass > 0 {
-			if x := p.want - p.base; x < mass {
+			if x, due := p.position(mass); due {
 				p.advance()
 				return later(p.start, uint64(p.offset)+uint64(min(max(0, f.within(x)), float64(f.For-1))))
 			}

@@ -133,6 +133,9 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	}
 	run.Warn(result.WarnTopology, r.Config.MatrixNote())
 	run.Warn(result.WarnRateFile, r.Config.TraceWarnings()...)
+	if reading := r.Config.RateReading; reading != nil {
+		run.Warn(result.WarnHiddenBursts, reading.HiddenBursts)
+	}
 	run.Warn(result.WarnImprecise, r.Config.SyncNote())
 	run.Warn(result.WarnDiskMeasurement, r.Config.SyncFlaws()...)
 	run.Warn(result.WarnTooShort, r.Config.StallNote())

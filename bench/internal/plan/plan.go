@@ -233,7 +233,10 @@ func (c Plan) pollersOn(processors int) int {
 // hasLightLoad reports whether the run is an open loop that stays within [lightLoad].
 func (c Plan) hasLightLoad() bool {
 	peak := c.Rate
-	for _, p := range c.Arrivals() {
+	if c.RateTrace != nil {
+		_, peak = c.RateTrace.Rates(0, c.RateTrace.Length())
+	}
+	for _, p := range c.Load() {
 		peak = max(peak, float64(p.From), float64(p.To))
 	}
 	size := command.Size(max(int(c.MeanSize()), 256)) // smaller commands are barely cheaper

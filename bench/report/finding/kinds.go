@@ -32,6 +32,7 @@ var kinds = []kind{
 	{result.WarnSameVersion, promoted(result.WarnSameVersion), detail},
 	{result.WarnUnreplicated, promoted(result.WarnUnreplicated), detail},
 	{result.WarnGuessedLeader, promoted(result.WarnGuessedLeader), detail},
+	{result.WarnHiddenBursts, promoted(result.WarnHiddenBursts), detail},
 	{result.FindingErrors, errorAnswers, detail},
 	{result.FindingUnrecovered, unrecovered, func(f Finding) string { return notRecovered + f.Detail }},
 	{result.FindingLivelock, livelock, func(f Finding) string {

@@ -85,7 +85,11 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 		add(AboutLoad, "open loop in "+doc.Plural(n, "phase")+" "+c.Arrival)
 	} else if c.RateTrace != nil {
 		_, peak := c.RateTrace.Rates(0, c.Duration)
-		add(AboutLoad, "recorded load mean "+doc.Number(c.Rate)+"/s peak "+doc.Number(peak)+"/s "+c.Arrival)
+		arrival := c.Arrival
+		if arrival == workload.ArrivalRecorded {
+			arrival = "with exact counts"
+		}
+		add(AboutLoad, "recorded load mean "+doc.Number(c.Rate)+"/s peak "+doc.Number(peak)+"/s "+arrival)
 		for _, text := range traceSource(c) {
 			add(AboutTrace, text)
 		}
