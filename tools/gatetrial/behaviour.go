@@ -6,7 +6,7 @@ import (
 )
 
 // judgedChanges are the changes of -judge.
-var judgedChanges = slices.Concat(behaviourChanges, combinedChanges, verbChanges, harmlessChanges)
+var judgedChanges = slices.Concat(behaviourChanges, combinedChanges, verbChanges, quorumChanges, harmlessChanges)
 
 // The areas of the changes in behaviour. Each has its own baselines.
 const (

@@ -19,8 +19,11 @@ var judgedDetails = []string{
 	"goodput", "response.mean", "response.max", "stale_reads", "staleness.mean", "fast_path", "needless_elections",
 	"heartbeats/commit", "operation.catch_up", "operation.catch_up_bytes", "recovery.bytes",
 	"groups.recovery.median", "groups.recovery.last", "groups.idle_messages", "groups.idle_bytes",
-	"lag.max", "at_risk",
+	"lag.max", "at_risk", "quorum.recovery",
 }
+
+// timedByHeartbeats are the metrics that depend on when the next heartbeat is due.
+var timedByHeartbeats = []string{"lag.max", "at_risk", "quorum.recovery"}
 
 // judgedMetrics decide whether a simulated run is worse. The other metrics are their parts and variants, or
 // have no direction.
@@ -84,7 +87,7 @@ func (r *reference) tolerance(m measure.Metric) float64 {
 		least = share * mean(r.samples, "messages/commit")
 	case m.Kind == measure.FailureCount:
 		least = failedTolerance * float64(r.run.Commands.Offered)
-	case m.Name == "lag.max" || m.Name == "at_risk": // Both depend on when the next heartbeat is due.
+	case slices.Contains(timedByHeartbeats, m.Name):
 		least = float64(r.config.Heartbeat)
 	case m.Kind == measure.LongestGap || m.Statistic == measure.Maximum || m.Name == restartCatchUp:
 		least = gapTolerance

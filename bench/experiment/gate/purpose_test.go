@@ -3,6 +3,7 @@ package gate
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench"
@@ -99,18 +100,19 @@ var purposes = map[string][]purpose{
 	"power-loss":       {has("response.p50@before<=5ms"), has("response.p50@after>=9ms")},
 	"restart":          {restarts(3), has("recovery.bytes>=1B")},
 
-	"independent-clients": {has("response.p50>=10ms")},
-	"packet-longer-route": {has("response.p50>=120ms"), answersAll},
-	"group-growing-route": {has("response.p99>=100ms")},
-	"group-longer-route":  {has("response.p50>=40ms")},
-	"group-bad-link":      {hasFault, answersAll},
-	"group-long-absence":  {dropsMessages, answersAll},
-	"single-node":         {has("messages/commit<=0")},
-	"draining-queue":      {installsSnapshot, has("operation.not_done<=0")},
-	"lost-probes":         {installsSnapshot, has("operation.not_done<=0")},
-	"full-history":        {dropsMessages, has("acknowledged>=20000")},
-	"snapshot-writes":     {writesSnapshots, has("response.p50>=5ms")},
-	"snapshot-to-disk":    {installsSnapshot, usesDisk, has("response.p50>=5ms")},
+	"independent-clients":  {has("response.p50>=10ms")},
+	"packet-longer-route":  {has("response.p50>=120ms"), answersAll},
+	"group-growing-route":  {has("response.p99>=100ms")},
+	"group-longer-route":   {has("response.p50>=40ms")},
+	"group-bad-link":       {hasFault, answersAll},
+	"group-long-absence":   {dropsMessages, answersAll},
+	"voter-down+successor": {has("operation.not_done<=0"), has("unavailable<=50ms")},
+	"single-node":          {has("messages/commit<=0")},
+	"draining-queue":       {installsSnapshot, has("operation.not_done<=0")},
+	"lost-probes":          {installsSnapshot, has("operation.not_done<=0")},
+	"full-history":         {dropsMessages, has("acknowledged>=20000")},
+	"snapshot-writes":      {writesSnapshots, has("response.p50>=5ms")},
+	"snapshot-to-disk":     {installsSnapshot, usesDisk, has("response.p50>=5ms")},
 }
 
 func answersAll(_ *bench.Config, r *result.Run) bool { return failuresOf(r).failed == 0 }
@@ -147,6 +149,11 @@ func TestWorkloadsDoWhatTheirNamesSay(t *testing.T) {
 		}
 		if isVerbWorkload(w) {
 			wanted = append(wanted, hasFault, answersAll)
+		}
+		if strings.HasPrefix(w.Name, "bare-quorum") {
+			wanted = append(wanted, has("unavailable<=500ms"), has("at_risk>=9s"))
+		} else if strings.HasPrefix(w.Name, "lost-quorum") {
+			wanted = append(wanted, has("unavailable>=7500ms"), has("quorum.recovery<=500ms"))
 		}
 		for _, k := range w.conditions {
 			wanted = append(wanted, conditionPurposes[k]...)

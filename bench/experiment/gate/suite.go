@@ -48,7 +48,9 @@ const (
 )
 
 // Suite is the standard suite. A protocol runs the workloads whose settings it accepts.
-var Suite = slices.Concat(featureWorkloads, faultWorkloads(), eventWorkloads, lists.Map(combinations(), combination.workload))
+var Suite = slices.Concat(
+	featureWorkloads, faultWorkloads(), eventWorkloads, quorumWorkloads(), lists.Map(combinations(), combination.workload),
+)
 
 // featureWorkloads use each feature, mostly on its own.
 //

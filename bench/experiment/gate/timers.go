@@ -34,7 +34,7 @@ func (s suite) timeScale() time.Duration {
 }
 
 var (
-	scheduledTime = regexp.MustCompile(`(--duration| at| for| every) (\d+m?s)`)
+	scheduledTime = regexp.MustCompile(`(--duration| at| for| every| jitter) (\d+m?s)`)
 	offeredRate   = regexp.MustCompile(`--rate (\d+k?)/s`)
 )
 

@@ -99,6 +99,11 @@ var eventWorkloads = []Workload{
 	withVoterDown("promote", "", "add learner 4 at 600ms; promote node 4 at 1200ms"),
 	withVoterDown("remove", " --nodes 5", "remove leader at 600ms; remove node 3 at 1200ms"),
 	withVoterDown("replace", " --nodes 5", "replace leader at 600ms; replace node 3 at 1200ms"),
+	{ // The removed leader must choose a successor. The first, the last and the nearest of the other voters are down.
+		Name: "voter-down+successor", faults: anyCrash,
+		flags: "--nodes 7 --leader 4 --rate 600/s --arrival constant --duration 2s --fault delay 1ms {3,4,5,6} at 0s; " +
+			"transfer to node 1 at 50ms; crash {2,7} at 300ms; remove leader at 600ms",
+	},
 }
 
 // withVoterDown returns a workload whose operations take place after node 3 has crashed for good.

@@ -15,7 +15,8 @@ import (
 )
 
 func isVerbWorkload(w Workload) bool {
-	return slices.ContainsFunc(slices.Concat(faultWorkloads(), eventWorkloads), func(v Workload) bool { return v.Name == w.Name })
+	all := slices.Concat(faultWorkloads(), eventWorkloads, quorumWorkloads())
+	return slices.ContainsFunc(all, func(v Workload) bool { return v.Name == w.Name })
 }
 
 // occurrence is a way in which a verb took effect in a run.
