@@ -100,7 +100,7 @@ var registry = func() []Metric {
 		define("restart.catch_up", Nanoseconds, Lower, true, Other, FailoverTime, "Longest time from a restart in the "+
 			"measured period until that replica had applied as many entries as any replica had at the restart, summed "+
 			"over its groups. It is a lower bound if another crash or the end of the period came first."),
-		define("quorum.recovery", Nanoseconds, Lower, true, Other, Detail, "Longest time from the end of a fault that had "+
+		define("quorum.recovery", Nanoseconds, Lower, true, Other, FailoverTime, "Longest time from the end of a fault that had "+
 			"left no quorum until the next acknowledgement, which must be that of a write if the load has reads. It is a lower "+
 			"bound if the outage had not ended, and unknown if no fault ended in that way while a client was waiting."),
 		define("lag.max", Nanoseconds, Lower, true, Other, Detail, "Highest lag of any running voter. The lag of a replica is "+

@@ -1,5 +1,8 @@
 package main
 
+// slowerRecovery matches the report of a regression after which a cluster takes longer to use a quorum that has returned.
+const slowerRecovery = "after a lost quorum|catch-up time"
+
 // quorumChanges are regressions that do harm only if the cluster has no replica to spare, or one too few. The
 // comment on each has flags of consbench run that show the harm.
 var quorumChanges = []change{
@@ -10,12 +13,12 @@ var quorumChanges = []change{
 			"LosesQuorum(max(m.inForce().q2, len(m.cfg.Peers)/2+1),"),
 	},
 	{ // --leader 1 --rate 200/s --duration 10s --fault 'crash node 3 at 200ms; isolate node 2 at 400ms for 8s'
-		name: "tired-candidate", area: raftArea, kind: failover, harm: "lost quorum",
+		name: "tired-candidate", area: raftArea, kind: failover, harm: slowerRecovery,
 		what:  "after 20 pre-vote rounds, a candidate no longer repeats its requests within a round",
 		pairs: stopsRetrying,
 	},
 	{ // the same
-		name: "election-backoff", area: raftArea, kind: failover, harm: "lost quorum|" + anyWait,
+		name: "election-backoff", area: raftArea, kind: failover, harm: slowerRecovery,
 		what: "after 20 pre-vote rounds, a candidate also waits 600 ms longer for the next round",
 		pairs: stopsRetrying +
 			replace("raft/candidate.go", "c.round++", "c.round++; if c.round > 20 { c.election.Restart(now + 2*c.cfg.ElectionMax) }"),

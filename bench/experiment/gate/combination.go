@@ -233,10 +233,19 @@ func (c combination) size() (text string, mean int) {
 
 // retained returns the value of --retain. Only a follower that crashes is meant to need a snapshot.
 func (c combination) retained() string {
-	if c.has(followerCrash) {
-		return "64KiB"
+	switch {
+	case !c.has(followerCrash):
+		return "16MiB"
+	case c.hasMuchInFlight():
+		return "3MiB"
 	}
-	return "16MiB"
+	return "64KiB"
+}
+
+// hasMuchInFlight reports whether about 640 KiB are on their way at any time. A follower would fall out of a much
+// shorter log again after each snapshot, and chance would decide how many snapshots it needs.
+func (c combination) hasMuchInFlight() bool {
+	return c.has(largeCommands) && c.has(longDelay) && (c.has(highRate) || c.has(closedLoop))
 }
 
 // schedule returns the value of --fault with times that are longer by a factor, or "" if c has no fault.
@@ -268,6 +277,9 @@ func (c combination) firstFault(factor time.Duration, program bool) string {
 	case followerLag:
 		return fmt.Sprintf("isolate follower at %s for %s", start, length)
 	case followerCrash:
+		if c.hasMuchInFlight() { // It must miss far more than the longer log.
+			length = workload.FormatDuration(factor * 700 * time.Millisecond)
+		}
 		return fmt.Sprintf("crash follower at %s for %s", start, length)
 	case transfers:
 		interval := 450 * time.Millisecond

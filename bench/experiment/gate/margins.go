@@ -19,7 +19,7 @@ var judgedDetails = []string{
 	"goodput", "response.mean", "response.max", "stale_reads", "staleness.mean", "fast_path", "needless_elections",
 	"heartbeats/commit", "operation.catch_up", "operation.catch_up_bytes", "recovery.bytes",
 	"groups.recovery.median", "groups.recovery.last", "groups.idle_messages", "groups.idle_bytes",
-	"lag.max", "at_risk", "quorum.recovery",
+	"lag.max", "at_risk",
 }
 
 // timedByHeartbeats are the metrics that depend on when the next heartbeat is due.

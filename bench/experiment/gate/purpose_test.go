@@ -133,6 +133,9 @@ var conditionPurposes = map[condition][]purpose{
 	slowDisks:     {has("response.max>=200ms")},
 	followerLag:   {catchesUpFromLog},
 	followerCrash: {func(c *bench.Config, r *result.Run) bool {
+		if r.Routing().HasLeader() { // If one snapshot were not enough, their number would vary by chance.
+			return r.Totals.Installs == 1
+		}
 		return installsSnapshot(c, r) || r.Protocol == "epaxos" // It can still repair this outage from its log.
 	}},
 	transfers:   {has("operation.not_done<=0")},
