@@ -18,14 +18,18 @@ func (r *runner) newLagSampler() lagSampler {
 	if r.options.Failovers != nil {
 		return lagSampler{}
 	}
-	interval := step
-	if r.cfg.Network == NetworkSim {
-		interval = lag.FinestInterval
-	}
 	replicas := r.system.Replicas()
 	const ends = 2 // of each fault
-	log := lag.NewLog(len(replicas), r.protocol.Routing(), smr.Time(r.cfg.Duration), interval, ends*len(r.schedule))
+	log := lag.NewLog(len(replicas), r.protocol.Routing(), smr.Time(r.cfg.Duration), r.lagInterval(), ends*len(r.schedule))
 	return lagSampler{log: log, system: r.system, replicas: replicas}
+}
+
+// lagInterval returns the shortest time between two regular samples.
+func (r *runner) lagInterval() smr.Time {
+	if r.cfg.Network == NetworkSim {
+		return lag.FinestInterval
+	}
+	return step
 }
 
 // sample takes a sample if one is due. origin is the start of the measured period.

@@ -60,6 +60,9 @@ func (r *runner) abandon(err error) error {
 	if r.faults != nil {
 		r.faults.EndAll()
 	}
+	if r.operator != nil {
+		r.operator.FinishShutdown()
+	}
 	health, leftover := s.Abandon()
 	if leftover != nil {
 		err = fmt.Errorf("%w; %v", err, leftover)

@@ -27,12 +27,14 @@ func (r *runner) operatorOptions() operate.Options {
 		Grace:   smr.Time(cfg.Trip()+cfg.SlowSync()+cfg.ExtraWait()) + r.faults.LongestDelay(),
 
 		RestartedAt: r.faults.RestartedAt,
+		RoundTrip:   r.roundTrips(),
 		Restarts: operate.RestartOptions{
-			View: r.faults, Cycle: r.cycle, Leaderless: !r.protocol.Routing().HasLeader(),
+			View: r.faults, Stop: r.stopReplica, Start: r.startReplica, Leaderless: !r.protocol.Routing().HasLeader(),
 			HandsOver:     r.backend.Has(capability.OwnProcesses) && r.backend.Has(capability.Transfers),
 			Upgrades:      cfg.UpgradeTo != "" && r.backend.Has(capability.Upgrades),
 			KnowsLag:      r.backend.Has(capability.Commits),
 			ShutdownLimit: r.shutdownLimit(),
+			Allowance:     smr.Time(cfg.Heartbeat+2*cfg.Jitter+cfg.SlowSync()+cfg.ExtraWait()) + r.lagInterval(),
 		},
 	}
 	if !r.backend.Has(capability.HostedReplicas) || r.protocol.IsDescribed() {
@@ -41,20 +43,40 @@ func (r *runner) operatorOptions() operate.Options {
 	return o
 }
 
-// cycle implements [operate.RestartOptions.Cycle].
-func (r *runner) cycle(id smr.NodeID) error {
-	now := r.clients.Now()
-	if !r.measured.Has(now) {
-		return r.faults.Cycle(id, func() {})
+// roundTrips returns the function for [operate.Options.RoundTrip].
+func (r *runner) roundTrips() func(a, b smr.NodeID) smr.Time {
+	world := r.cfg.World()
+	return func(a, b smr.NodeID) smr.Time {
+		trip := smr.Time(2 * r.cfg.Delay)
+		if world != nil {
+			trip = world.OneWay(world.Of(a), world.Of(b)) + world.OneWay(world.Of(b), world.Of(a))
+		}
+		return trip + r.faults.AddedRoundTrip(a, b)
 	}
-	err := r.faults.Cycle(id, func() { // The figures of a recovery need one observation in which the replica is down.
+}
+
+// stopReplica implements [operate.RestartOptions.Stop].
+func (r *runner) stopReplica(id smr.NodeID) error {
+	now := r.clients.Now()
+	if err := r.faults.StopReplica(id); err != nil {
+		return err
+	}
+	if r.measured.Has(now) { // The figures of a recovery need one observation in which the replica is down.
 		r.observeCatchUps()
 		r.lags.noteFault()
 		r.lags.sample(now, r.measured.From())
-	})
-	r.observeCatchUps()
-	r.lags.noteFault()
-	return err
+	}
+	return nil
+}
+
+// startReplica implements [operate.RestartOptions.Start].
+func (r *runner) startReplica(id smr.NodeID) {
+	isMeasured := r.measured.Has(r.clients.Now())
+	r.faults.StartReplica(id)
+	if isMeasured {
+		r.observeCatchUps()
+		r.lags.noteFault()
+	}
 }
 
 // poller returns the function that advances the schedule while the runner waits, or nil if nothing

@@ -82,8 +82,8 @@
 // # Operations
 //
 // An operation is a planned change. It takes as long as the cluster needs and is never undone, so it
-// has no "for" or "until healed". A membership change cannot repeat. With "force", which only operations take,
-// it is carried out even if it depends on unresponsive replicas.
+// has no "until healed", and only a restart has "for". A membership change cannot repeat. With "force", which only
+// operations take, it is carried out even if it depends on unresponsive replicas.
 //
 //   - transfer: The leader hands over to another voter.
 //   - add node: The replica joins as a learner, catches up and becomes a voter.
@@ -92,8 +92,8 @@
 //   - remove: The voter or learner leaves the cluster. It keeps running and can be added again.
 //   - replace: A new replica joins as a learner and catches up. One change then makes it a voter and
 //     removes the target, which may be down. The replacement of a learner stays a learner.
-//   - restart: The replica shuts down in good order, starts again and catches up. With "in turn", the
-//     members among the targets restart one at a time, and the leader last.
+//   - restart: The replica shuts down in good order, stays down for the time of "for", starts again and catches
+//     up. With "in turn", the members among the targets restart one at a time, and the leader last.
 //
 // New replicas are numbered after the initial ones, without gaps. They run from the start, so any
 // fault can name them.

@@ -120,7 +120,7 @@ type Fault struct {
 
 	At          smr.Time // start of the first occurrence
 	Every       smr.Time // interval between occurrences; 0 means once
-	For         smr.Time // duration; 0 means until the end of the period, or see UntilHealed
+	For         smr.Time // duration; 0 means until the end of the period, or see UntilHealed; restart: the time down
 	UntilHealed bool     // until a command sent after the start is acknowledged
 	Jitter      smr.Time // maximum random delay of each occurrence, inclusive
 }

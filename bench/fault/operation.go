@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -24,7 +25,7 @@ var operands = map[Verb]struct {
 	Promote:    {[]Role{Node}, "node 4", "at jitter force"},
 	Remove:     {[]Role{Node, Leader, Follower}, "node 2, leader or follower", "at jitter force"},
 	Replace:    {[]Role{Node, Leader, Follower}, "node 2, leader or follower", "with in at jitter force"},
-	Restart:    {[]Role{Node, Leader, Follower, Any, All, Nodes}, "node 2, leader, follower or all in turn", "at every jitter force"},
+	Restart:    {[]Role{Node, Leader, Follower, Any, All, Nodes}, "node 2, leader, follower or all in turn", "at every for jitter force"},
 }
 
 // otherWords maps the names that other systems have for operations to advice.
@@ -38,7 +39,7 @@ var otherWords = map[string]string{
 	"move":         "use transfer to move the leader, as in transfer to node 2 at 2s, or replace to move a replica, as in replace node 2 in eu-west-1 at 2s",
 	"move-leader":  "use transfer, as in transfer to node 2 at 2s",
 	"handover":     "use transfer, as in transfer to node 2 at 2s",
-	"reboot":       "use restart, as in restart node 2 at 2s",
+	"reboot":       "use restart, as in restart node 2 at 2s for 5s",
 	"upgrade":      "use restart with --upgrade-to, as in restart all in turn at 2s",
 	"stepdown":     "use transfer, as in transfer to follower at 2s",
 }
@@ -65,6 +66,29 @@ func (f Fault) Joins() smr.NodeID {
 func (f Fault) InTurn() bool {
 	return f.Verb.Restarts() && (f.Target.Role == All || f.Target.Role == Nodes)
 }
+
+// turns returns how many replicas one occurrence of the restart f stops, if the cluster has that many members.
+func (f Fault) turns(members int) int {
+	switch f.Target.Role {
+	case All:
+		return members
+	case Nodes:
+		return min(len(f.Target.Nodes), members)
+	}
+	return 1
+}
+
+// PeriodForRestart returns a length of the measured period, in whole seconds, for the first occurrence of the restart
+// f. It allows each replica as much time to catch up as it was down.
+func (f Fault) PeriodForRestart(members int) smr.Time {
+	const second = smr.Time(time.Second)
+	perTurn := min(2*f.For, longestTurn)
+	end := f.At + f.Jitter + smr.Time(f.turns(members))*perTurn
+	return (end + second - 1) / second * second
+}
+
+// longestTurn keeps the sum of the times of all replicas from overflowing.
+const longestTurn = smr.Never / 4 / smr.MaxNodes
 
 // node returns the replica that t names by its number, or [smr.None] for any other role.
 func (t Target) node() smr.NodeID {

@@ -22,6 +22,7 @@ func mustParse(t *testing.T, text string) []Fault {
 func TestOperationSpellings(t *testing.T) {
 	for typed, want := range map[string]string{
 		"remove node 2 Force at 1s; add n4 in eu force at 2s":             "remove node 2 at 1s force; add node 4 in eu at 2s force",
+		"restart all in turn for 3s at 2s; restart any for 1s every 5s":   "restart all in turn at 2s for 3s; restart any every 5s for 1s",
 		"Restart ALL In Turn every 9s; restart {2,1} in turn at 1s force": "restart all in turn every 9s; restart {1,2} in turn at 1s force",
 		"Transfer To n2 every 1s":                                         "transfer to node 2 every 1s",
 		"transfer to region West Europe at 1s":                            "transfer to region West-Europe at 1s",
@@ -41,7 +42,7 @@ func TestOperationSyntaxErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"restart all at 1s":                   `expected "in turn"`,
 		"restart leader in turn at 1s":        "follows a target of several nodes",
-		"restart leader at 1s for 1s":         "cannot have a duration",
+		"restart leader at 1s until healed":   `use "for" and a time`,
 		"upgrade all at 1s":                   "--upgrade-to",
 		"add 4 at 1s":                         "did you mean add node 4?",
 		"add lerner 4 at 1s":                  "did you mean learner?",
@@ -222,6 +223,28 @@ func TestDrainLeavesANode(t *testing.T) {
 		}
 		if err := Validate(faults, limits); (err == nil) != valid {
 			t.Errorf("drain %s: %v", target, err)
+		}
+	}
+}
+
+func TestRestartsMustFitIntoThePeriod(t *testing.T) {
+	for schedule, want := range map[string]string{
+		"restart all in turn at 2s for 10s":         "3 nodes are each down for 10s and must then catch up, but the measured period ends at 20s; use --duration 62s or more",
+		"restart all in turn at 2s for 6s":          "use --duration 38s",
+		"restart all in turn at 2s for 5.9s":        "",
+		"restart {1,2} in turn at 2s for 6s":        "",
+		"restart leader at 15s for 5s":              "the node is down for 5s",
+		"restart leader at 2s every 8s for 5s":      "",
+		"restart all in turn at 19.999s":            "",
+		"restart all in turn at 2s for 600000h0m0s": "use --duration",
+	} {
+		faults, err := Parse(schedule)
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = Validate(faults, Limits{Nodes: 3, Period: 20e9, Verbs: Verbs()})
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got the error %v, want %q", schedule, err, want)
 		}
 	}
 }

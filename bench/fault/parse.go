@@ -461,7 +461,9 @@ func (p *parser) consistent(f *Fault, given map[string]token) error {
 	length, hasFor := given["for"]
 	until, hasUntil := given["until"]
 	switch {
-	case f.Verb.Operation() && (hasFor || hasUntil):
+	case f.Verb.Restarts() && hasUntil:
+		return p.errorAt(until, `to keep a node down, use "for" and a time, as in restart node 2 at 2s for 5s`)
+	case f.Verb.Operation() && !f.Verb.Restarts() && (hasFor || hasUntil):
 		return p.errorAt(later(length, until), "%s takes as long as the cluster needs and is never undone, so it cannot have a duration", f.Verb)
 	case f.Force && !f.Verb.Operation():
 		return p.errorAt(given["force"], `"force" applies only to operations, as in remove node 2 at 2s force`)
@@ -473,7 +475,7 @@ func (p *parser) consistent(f *Fault, given map[string]token) error {
 		return p.errorAt(p.peek(), "expected a start time: %q with a time, such as at 2s, or %q, such as every 3s", "at", "every")
 	case hasFor && hasUntil:
 		return p.errorAt(later(length, until), "use either \"for\" or \"until healed\", not both")
-	case f.Verb.Instant() && (hasFor || hasUntil):
+	case f.Verb.Instant() && !f.Verb.Restarts() && (hasFor || hasUntil):
 		return p.errorAt(later(length, until), "%s is a one-time event and cannot have a duration", f.Verb)
 	case hasEvery && !hasFor && !hasUntil && !f.Verb.Instant():
 		return p.errorAt(every, `a fault that repeats needs an end: add "for" and a time shorter than %s, or "until healed"`, formatTime(f.Every))

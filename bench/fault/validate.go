@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -90,7 +91,24 @@ func (f Fault) wrong(l Limits, layout Layout) string {
 	if f.Verb == Drain && f.Target.coversAll(l, layout) {
 		return "no node would be left to lead; drain fewer nodes"
 	}
+	if f.Verb.Restarts() {
+		return f.outlasts(l.Period, layout)
+	}
 	return ""
+}
+
+// outlasts returns an error message if the replicas of the restart f would be down for all that is left of the period.
+func (f Fault) outlasts(period smr.Time, layout Layout) string {
+	turns := f.turns(layout.FewestVoters)
+	if f.For <= (period-f.At-1)/smr.Time(max(turns, 1)) {
+		return ""
+	}
+	who := "the node is"
+	if turns > 1 {
+		who = fmt.Sprintf("%d nodes are each", turns)
+	}
+	return fmt.Sprintf("%s down for %s and must then catch up, but the measured period ends at %s; use --duration %.0fs or more",
+		who, formatTime(f.For), formatTime(period), time.Duration(f.PeriodForRestart(layout.MostVoters)).Seconds())
 }
 
 // coversAll reports whether t is a set or a region that contains every replica.

@@ -182,7 +182,8 @@ func (v Verb) String() string {
 // write, so that they lose their volatile state.
 func (v Verb) Stops() bool { return v.Impact() == Kills || v.Impact() == FailsWrites }
 
-// Instant reports whether the verb is a one-time event that has no duration and is never undone.
+// Instant reports whether the verb is a one-time event that is never undone. It has no duration, except that a
+// restart may keep its replica down for a time.
 func (v Verb) Instant() bool { return verbs[v].instant }
 
 // AddsLatency reports whether the verb adds its amount to the time of each message or sync.

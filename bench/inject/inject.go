@@ -133,6 +133,21 @@ func (j *Injector) RestartedAt(id smr.NodeID) (at smr.Time) {
 // LongestDelay returns the most that all faults together can delay a message or a write.
 func (j *Injector) LongestDelay() smr.Time { return j.longest }
 
+// AddedRoundTrip returns the most that the active faults add to a round trip between two replicas.
+func (j *Injector) AddedRoundTrip(a, b smr.NodeID) (added smr.Time) {
+	for _, f := range j.active {
+		if !f.Action.Fault.Verb.AddsLatency() {
+			continue
+		}
+		for _, link := range []fault.Link{{From: a, To: b}, {From: b, To: a}} {
+			if slices.Contains(f.Effect.Links, link) {
+				added += f.Action.Fault.Amount.Max
+			}
+		}
+	}
+	return added
+}
+
 // Next returns the time at which to call Step, or Never if no action is left.
 func (j *Injector) Next() smr.Time {
 	if len(j.actions) == 0 {
@@ -325,19 +340,21 @@ func (j *Injector) endCrash(id smr.NodeID) {
 	}
 }
 
-// Cycle stops a replica and starts it again at once, for an orderly restart. It calls whileDown in between.
-// If a fault keeps the replica down, the end of that fault starts it.
-func (j *Injector) Cycle(id smr.NodeID, whileDown func()) error {
-	if j.down[cluster.ReplicaCrash][id] > 0 {
-		return nil
+// StopReplica stops a replica for an orderly restart. It stays down until [Injector.StartReplica],
+// even if a fault ends meanwhile.
+func (j *Injector) StopReplica(id smr.NodeID) error {
+	down := j.down[cluster.ReplicaCrash]
+	if down[id] == 0 {
+		if err := j.system.Inject(cluster.Fault{Kind: cluster.ReplicaCrash, Node: id}); err != nil {
+			return err
+		}
 	}
-	if err := j.system.Inject(cluster.Fault{Kind: cluster.ReplicaCrash, Node: id}); err != nil {
-		return err
-	}
-	whileDown()
-	j.restart(id)
+	down[id]++
 	return nil
 }
+
+// StartReplica undoes [Injector.StopReplica]. If a fault keeps the replica down, the end of that fault starts it.
+func (j *Injector) StartReplica(id smr.NodeID) { j.endCrash(id) }
 
 // restart restarts a replica that is down. If recovery fails, the replica stays down and the
 // verdict gives the reason.

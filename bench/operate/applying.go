@@ -69,7 +69,7 @@ func (o *Operator) awaitApplying(s *state, targets ...smr.NodeID) error {
 	}
 	lag := time.Duration(s.applyLag(targets[0])).Round(time.Millisecond)
 	return refusal(fmt.Sprintf("the state machine of %v is %v behind and is not catching up, and the next operation is due; "+
-		"add \"force\" to the operation to carry it out anyway", targets[0], lag))
+		adviseForce, targets[0], lag))
 }
 
 // stillApplying is the clause of [step.waiting] for a target that is applying.

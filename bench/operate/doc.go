@@ -13,7 +13,7 @@
 //	promote      catch up, promote
 //	remove       remove
 //	replace      add as a learner, catch up, promote it and remove the old replica in one change
-//	restart      wait until the replica can be spared, hand over, shut down, start, catch up
+//	restart      wait until the replica can be spared, hand over, shut down, stay down, start, catch up
 //
 // A membership change is requested again until it is in force, so it survives a change of leader. A
 // transfer is requested only once, because each attempt pauses the clients. With several groups, the
@@ -53,6 +53,21 @@
 //
 // The leader notices a stalled disk only when there are entries to write. Nothing is checked if the protocol does
 // not report acknowledgements, and the report says so.
+//
+// # Voters that are behind
+//
+// An unforced restart also needs a quorum of current voters without its replica (spare.go). A voter is current if it
+// has applied and acknowledged what a quorum had applied one allowance earlier, as in the figures of lag. The restart
+// waits while a voter that it needs is catching up, and is refused once the number of entries that the voter lacks has
+// reached no new minimum for three seconds. A voter that applies nothing may be receiving a snapshot, so it has until
+// it is unresponsive. The check is left out if the lag is unknown, or if the cluster can never spare a voter.
+//
+// # The choice of a successor
+//
+// A single group hands over to the voter that has acknowledged the most, which is usually the nearest. Several groups
+// are spread over the voters whose round trip is about as short as the shortest, and use a distant voter only if
+// none of those is ready. A transfer uses the targets that it names. Distances come from the topology and from delay
+// faults, so those of a real network are not known.
 //
 // # A slow state machine
 //

@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 var errNoSuccessor = errors.New("no running voter can take over")
@@ -83,13 +85,13 @@ func (d *drain) poll(o *Operator, s *state) (smr.Time, error) {
 			responsive := l.Acks == nil || l.Acks[id-1].Idle <= o.responsiveWithin()
 			return allowed(id) && responsive && !o.drained(id)
 		}
-		d.to = s.successor(allowed)
+		d.to = o.successor(s, allowed)
 		if d.to != smr.None && o.drained(d.to) {
-			d.to = cmp.Or(s.successor(preferred), d.to)
+			d.to = cmp.Or(o.successor(s, preferred), d.to)
 		}
 		if d.to != smr.None && o.applying(s, d.to) {
 			ready := func(id smr.NodeID) bool { return preferred(id) && !o.applying(s, id) }
-			d.to = cmp.Or(s.successor(ready), d.to)
+			d.to = cmp.Or(o.successor(s, ready), d.to)
 		}
 		if d.to == smr.None {
 			return 0, errNoSuccessor
@@ -98,30 +100,53 @@ func (d *drain) poll(o *Operator, s *state) (smr.Time, error) {
 	return d.transfer.poll(o, s)
 }
 
-// successor returns the eligible running voter that has acknowledged the most, or None. Among equals, it is the
-// one that made progress last.
-func (s *state) successor(eligible func(smr.NodeID) bool) smr.NodeID {
-	best, bestAck := smr.None, replica.Ack{}
-	for _, id := range s.members.Voters.IDs() {
-		if !eligible(id) || !s.canLead(id) {
-			continue
+// successor returns the eligible running voter that has acknowledged the most, or None. Among equals, it prefers
+// one that is near and responsive, and then the one that made progress last.
+func (o *Operator) successor(s *state, eligible func(smr.NodeID) bool) smr.NodeID {
+	candidates := lists.Filter(s.members.Voters.IDs(), func(id smr.NodeID) bool { return eligible(id) && s.canLead(id) })
+	if len(candidates) == 0 {
+		return smr.None
+	}
+	acks := s.leader.Acks
+	distant := o.distant(s.leader.ID, candidates)
+	penalty := func(id smr.NodeID) int {
+		if distant.Has(int(id)-1) || acks != nil && acks[id-1].Idle > o.responsiveWithin() {
+			return 1
 		}
-		if s.leader.Acks == nil {
-			return id
+		return 0
+	}
+	return slices.MinFunc(candidates, func(a, b smr.NodeID) int {
+		byPenalty := cmp.Compare(penalty(a), penalty(b))
+		if acks == nil {
+			return byPenalty
 		}
-		ack := s.leader.Acks[id-1]
-		ahead := ack.Index > bestAck.Index || ack.Index == bestAck.Index && ack.Idle < bestAck.Idle
-		if best == smr.None || ahead {
-			best, bestAck = id, ack
+		x, y := acks[a-1], acks[b-1]
+		return cmp.Or(cmp.Compare(y.Index, x.Index), byPenalty, cmp.Compare(x.Idle, y.Idle))
+	})
+}
+
+// nearSlack is the least amount by which a round trip must exceed the shortest one to count as distant. The zones of
+// one region are thus equally near.
+const nearSlack = smr.Time(5 * time.Millisecond)
+
+// distant returns the candidates whose round trip from a node exceeds the shortest one by more than both a quarter
+// and nearSlack.
+func (o *Operator) distant(from smr.NodeID, candidates []smr.NodeID) (distant smr.Set) {
+	trips := lists.Map(candidates, func(id smr.NodeID) smr.Time { return o.opts.RoundTrip(from, id) })
+	shortest := slices.Min(trips)
+	for i, id := range candidates {
+		if trips[i] > shortest+max(shortest/4, nearSlack) {
+			distant.Add(int(id) - 1)
 		}
 	}
-	return best
+	return distant
 }
 
 // eviction moves the leaders of several groups to a set of nodes. It is a drain or a transfer.
 type eviction struct {
 	allowed    smr.Set // the nodes that may lead afterwards
 	candidates smr.Set // those that can take groups; the drained ones are targets only as a last resort
+	explicit   bool    // it is a transfer, which uses all its targets however distant they are
 	request    replica.Eviction
 	ready      smr.Set  // the targets of request that were not applying at the last poll
 	remaining  int      // the lowest number so far of groups that the allowed nodes do not lead
@@ -153,7 +178,7 @@ func (o *Operator) planGroupTransfer(a *fault.Action, s *state) ([]step, error) 
 
 // planEviction returns the steps that move all leaders to the allowed nodes.
 func (o *Operator) planEviction(allowed smr.Set, s *state) ([]step, error) {
-	e := &eviction{allowed: allowed}
+	e := &eviction{allowed: allowed, explicit: o.current.Action == fault.Transfer.String()}
 	for _, id := range allowed.IDs() {
 		if !o.current.Forced && !s.canLead(id) {
 			continue
@@ -222,6 +247,9 @@ func (e *eviction) poll(o *Operator, s *state) (smr.Time, error) {
 	for i := range s.replicas {
 		if r := &s.replicas[i]; r.Live && !e.allowed.Has(i) {
 			o.evicting.Add(i)
+			if !e.explicit && e.ready.Len() > 0 {
+				request.Evict.Distant = o.distant(r.ID, e.ready.IDs())
+			}
 			if err := o.admin.Request(r.ID, request); err != nil {
 				return 0, err
 			}

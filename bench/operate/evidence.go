@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // refusal is the error of an operation that depends on unresponsive replicas.
@@ -23,9 +24,13 @@ func (o *Operator) responsiveWithin() smr.Time { return o.opts.Core.Heartbeat + 
 
 // refuse returns a refusal that names the unresponsive replicas and what follows from that.
 func (o *Operator) refuse(consequence string, ids ...smr.NodeID) error {
-	names := strings.ReplaceAll(strings.Trim(fmt.Sprint(ids), "[]"), " ", ", ")
-	return refusal(fmt.Sprintf("%s acknowledged nothing new for over %v, %s; add \"force\" to the operation to carry it out anyway", names, o.patience(), consequence))
+	return refusal(fmt.Sprintf("%s acknowledged nothing new for over %v, %s; %s", names(ids), o.patience(), consequence, adviseForce))
 }
+
+// adviseForce ends a refusal.
+const adviseForce = `add "force" to the operation to carry it out anyway`
+
+func names(ids []smr.NodeID) string { return strings.Join(lists.Map(ids, smr.NodeID.String), ", ") }
 
 // abandon returns a refusal if a later operation is waiting for an unresponsive learner.
 func (o *Operator) abandon(learner smr.NodeID) error {

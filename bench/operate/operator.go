@@ -29,6 +29,10 @@ type Options struct {
 	// or 0. A restart ends a drain. It may be nil.
 	RestartedAt func(smr.NodeID) smr.Time
 
+	// RoundTrip returns the present round-trip time between two replicas, as far as the settings and the faults
+	// decide it. It may be nil.
+	RoundTrip func(a, b smr.NodeID) smr.Time
+
 	Restarts RestartOptions
 
 	// Note receives a description of each operation when it starts and when it ends. It may be nil.
@@ -46,7 +50,7 @@ type Operator struct {
 	queue     []fault.Action // the operations that have not started
 	current   *operation     // nil if none is in progress
 	turns     *turns         // nil unless a restart in turn has replicas left
-	stopping  *shutdown      // nil unless a replica is shutting down
+	stopping  *shutdown      // nil unless a replica is shutting down, or is down
 	records   []result.Operation
 	evicting  smr.Set                 // the nodes that the current operation has asked to hand over their groups
 	drainedAt map[smr.NodeID]smr.Time // when the drain of each node began; see [Operator.drained]
@@ -70,6 +74,9 @@ type operation struct {
 func New(s cluster.System, opts Options) (*Operator, error) {
 	if opts.Note == nil {
 		opts.Note = func(smr.Time, string, ...any) {}
+	}
+	if opts.RoundTrip == nil {
+		opts.RoundTrip = func(_, _ smr.NodeID) smr.Time { return 0 }
 	}
 	o := &Operator{
 		opts: opts, targets: cluster.Targets{System: s, Regions: opts.Regions},
@@ -230,7 +237,11 @@ func (o *Operator) prepare(a *fault.Action, s *state) ([]step, error) {
 }
 
 func newRecord(a *fault.Action) result.Operation {
-	return result.Operation{Action: a.Fault.Verb.String(), Role: a.Fault.Target.String(), Intended: int64(a.At), With: uint32(a.Fault.With), Forced: a.Fault.Force}
+	f := a.Fault
+	return result.Operation{
+		Action: f.Verb.String(), Role: f.Target.String(), Intended: int64(a.At),
+		With: uint32(f.With), For: int64(f.For), Forced: f.Force,
+	}
 }
 
 // finish ends the current operation.

@@ -15,13 +15,17 @@ import (
 // RestartOptions configure the orderly restarts. A schedule without any does not need them.
 type RestartOptions struct {
 	View  fault.View             // chooses the targets, also if the protocol has no leader
-	Cycle func(smr.NodeID) error // stops a replica, and starts it again at once
+	Stop  func(smr.NodeID) error // ends a replica at once
+	Start func(smr.NodeID)       // starts a replica that Stop has ended
 
 	Leaderless    bool
 	HandsOver     bool     // the operator moves the leadership away first
 	KnowsLag      bool     // the replicas always report what they have applied; otherwise they may
 	Upgrades      bool     // a replica returns with a new version
 	ShutdownLimit smr.Time // after which a replica that has been asked to shut down is killed
+
+	// Allowance is how far a current replica may trail a quorum, in addition to the longest round trip.
+	Allowance smr.Time
 }
 
 // turns is the rest of a restart in turn.
@@ -81,8 +85,11 @@ func (o *Operator) planRestart(a *fault.Action, s *state) ([]step, error) {
 	if o.opts.Restarts.HandsOver && s.members.Voters.Len() > 1 {
 		steps = append(steps, &handOver{id: id})
 	}
-	return append(steps, &shutdown{id: id}, &rejoin{id: id, lagUnknown: !o.opts.Restarts.KnowsLag && !s.showsProgress()}), nil
+	return append(steps, &shutdown{id: id, downFor: a.Fault.For}, &rejoin{id: id, lagUnknown: !o.knowsLag(s)}), nil
 }
+
+// knowsLag reports whether the voters say what they have applied.
+func (o *Operator) knowsLag(s *state) bool { return o.opts.Restarts.KnowsLag || s.showsProgress() }
 
 // answers reports whether a replica is running and has finished its start.
 func (s *state) answers(id smr.NodeID) bool {
@@ -102,53 +109,6 @@ func (s *state) mostApplied() (most uint64) {
 	}
 	return most
 }
-
-// spare waits until a replica is running, and the cluster can do without it.
-type spare struct {
-	guard
-	awayAt smr.Time // when a replica that it needs was last seen down
-}
-
-func (p *spare) poll(o *Operator, s *state) (smr.Time, error) {
-	id, voters, core := p.absent, s.members.Voters, &o.opts.Core
-	if !s.ready {
-		return smr.Never, nil
-	}
-	var target, away smr.Set
-	target.Add(int(id) - 1)
-	for _, voter := range voters.IDs() {
-		if !s.canLead(voter) {
-			away.Add(int(voter) - 1)
-		}
-	}
-	// A cluster of one or two can never spare a voter, so it would be pointless to wait.
-	checks := !o.current.Forced && s.members.Votes(id) && core.Viable(voters, target)
-	began := o.from + smr.Time(*o.current.At)
-	switch {
-	case !s.answers(id):
-		p.guard.waiting = fmt.Sprintf("%v was not running", id)
-	case checks && !core.Viable(voters, away.Union(target)):
-		p.guard.waiting = fmt.Sprintf("too few other voters were running for a quorum without %v", id)
-	case checks && o.opts.Groups <= 1 && s.leader != nil && s.leader.Acks != nil:
-		ok, err := p.passes(o, s, smr.None, voters)
-		if ok {
-			return s.now, nil
-		}
-		if s.now-max(began, p.awayAt) <= o.patience() { // The leader may not yet have heard from a replica that has just returned.
-			return smr.Never, nil
-		}
-		return smr.Never, err
-	default:
-		return s.now, nil
-	}
-	p.awayAt = s.now
-	if o.due() && s.now-began > o.patience() {
-		return 0, refusal(p.guard.waiting + ", and the next operation was due")
-	}
-	return smr.Never, nil
-}
-
-func (p *spare) waiting() string { return cmp.Or(p.guard.waiting, "no leader was ready") }
 
 // handOver drains a replica before its restart. As with a real server, the restart follows even if that fails.
 type handOver struct {
@@ -184,14 +144,35 @@ func (h *handOver) plan(o *Operator, s *state) (step, error) {
 
 func (h *handOver) waiting() string { return h.drain.waiting() }
 
-// shutdown ends a replica, and starts it again.
+// shutdown ends a replica, keeps it down for a time, and starts it again.
 type shutdown struct {
-	id     smr.NodeID
-	began  smr.Time
-	record *result.OrderlyRestart // nil before the first poll
+	id      smr.NodeID
+	downFor smr.Time
+
+	began     smr.Time
+	stopped   bool
+	stoppedAt smr.Time
+	record    *result.OrderlyRestart // nil before the first poll
 }
 
 func (d *shutdown) poll(o *Operator, s *state) (smr.Time, error) {
+	if !d.stopped {
+		if err := d.stop(o, s); err != nil || !d.stopped {
+			return smr.Never, err
+		}
+	}
+	down := s.now - d.stoppedAt
+	d.record.Down, d.record.Started = int64(down), int64(s.now-o.from)
+	if down < d.downFor {
+		return smr.Never, nil
+	}
+	o.stopping, s.outdated = nil, true
+	o.opts.Restarts.Start(d.id)
+	return s.now, nil
+}
+
+// stop asks the replica to shut down, and stops what is left of it once it has done so or its time is up.
+func (d *shutdown) stop(o *Operator, s *state) error {
 	opts := &o.opts.Restarts
 	system, signals := o.targets.System.(cluster.Terminator)
 	if d.record == nil {
@@ -203,20 +184,31 @@ func (d *shutdown) poll(o *Operator, s *state) (smr.Time, error) {
 	}
 	running := signals && system.Terminating(d.id)
 	if running && s.now-d.began < opts.ShutdownLimit {
-		return smr.Never, nil
+		return nil
 	}
 	d.record.Shutdown, d.record.Started, d.record.Killed = int64(s.now-d.began), int64(s.now-o.from), running
-	o.stopping, s.outdated = nil, true
-	return s.now, opts.Cycle(d.id)
+	if err := opts.Stop(d.id); err != nil {
+		o.stopping = nil
+		return err
+	}
+	d.stopped, d.stoppedAt = true, s.now
+	return nil
 }
 
-func (d *shutdown) waiting() string { return fmt.Sprintf("%v was still shutting down", d.id) }
+func (d *shutdown) waiting() string {
+	if d.stopped {
+		return fmt.Sprintf("%v was still down", d.id)
+	}
+	return fmt.Sprintf("%v was still shutting down", d.id)
+}
 
 // FinishShutdown continues a shutdown that the end of the measured period has interrupted, and reports whether none
-// is left. To kill the replica instead would add a crash that the schedule does not have.
+// is left. To kill the replica instead would add a crash that the schedule does not have. A replica that is down
+// starts at once.
 func (o *Operator) FinishShutdown() bool {
-	if o.stopping != nil {
-		_, _ = o.stopping.poll(o, &state{now: o.now()}) // The verdict reports a replica that does not return.
+	if d := o.stopping; d != nil {
+		d.downFor = 0
+		_, _ = d.poll(o, &state{now: o.now()}) // The verdict reports a replica that does not return.
 	}
 	return o.stopping == nil
 }

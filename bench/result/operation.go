@@ -34,6 +34,7 @@ type Operation struct {
 	CatchUp *CatchUp           `json:"catch_up,omitempty"` // nil unless a learner or a restarted replica had to catch up
 	Changes []MembershipChange `json:"changes,omitempty"`  // the memberships that it put in force, in order
 
+	For        int64           `json:"for_ns,omitempty"`      // restart: how long the schedule keeps the replica down
 	Restart    *OrderlyRestart `json:"restart,omitempty"`     // nil unless it has begun to shut its replica down
 	LagUnknown bool            `json:"lag_unknown,omitempty"` // it waited only until its replica answered, and has no CatchUp
 
@@ -91,7 +92,7 @@ type OperationStatus string
 const (
 	OperationDone       OperationStatus = "done"
 	OperationFailed     OperationStatus = "failed"      // it was impossible when its turn came, or was given up
-	OperationRefused    OperationStatus = "refused"     // it depended on replicas that were unresponsive
+	OperationRefused    OperationStatus = "refused"     // it depended on replicas that were unresponsive or behind
 	OperationUnfinished OperationStatus = "unfinished"  // it was still in progress when the measured period ended
 	OperationNotStarted OperationStatus = "not started" // it was still waiting for an earlier operation or a leader
 )
@@ -109,10 +110,14 @@ type CatchUp struct {
 // OrderlyRestart describes how a replica was stopped and started again.
 type OrderlyRestart struct {
 	Shutdown int64 `json:"shutdown_ns"`        // from SIGTERM until its processes had ended; 0 if it has no processes to signal
+	Down     int64 `json:"down_ns,omitempty"`  // from then until it was started again
 	Started  int64 `json:"started_ns"`         // when it was started again, which may be after the measured period
 	Killed   bool  `json:"killed,omitempty"`   // it did not exit in time
 	Upgraded bool  `json:"upgraded,omitempty"` // it was started with the version of --upgrade-to
 }
+
+// Stopped returns when the replica had ended.
+func (r *OrderlyRestart) Stopped() int64 { return r.Started - r.Down }
 
 // MembershipChange is a membership that has come into force.
 type MembershipChange struct {

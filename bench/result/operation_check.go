@@ -30,7 +30,7 @@ func (o *Operation) validate(path string) error {
 	case started && *o.Until < *o.At:
 		return wrong(path+".until_ns", "%d is before at_ns", *o.Until)
 	}
-	unsigned := unsignedFields{{"intended_ns", float64(o.Intended)}}
+	unsigned := unsignedFields{{"intended_ns", float64(o.Intended)}, {"for_ns", float64(o.For)}}
 	unsigned.add("at_ns", o.At)
 	unsigned.add("pause_ns", o.Pause)
 	if o.CatchUp != nil {

@@ -79,10 +79,10 @@ func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 		}
 	}
 	for _, op := range r.Operations {
-		if op.Restart != nil && op.Restart.Started <= *op.Until { // A leader that has not handed over is lost as in a crash.
+		if op.Restart != nil && op.Restart.Stopped() <= *op.Until { // A leader that has not handed over is lost as in a crash.
 			log.Faults = append(log.Faults, measure.Fault{
 				ID: notInjected, Kind: measure.Crashes, Nodes: []smr.NodeID{smr.NodeID(op.Node)},
-				At: r.From + smr.Time(op.Restart.Started), Until: r.From + smr.Time(op.Restart.Started) + 1,
+				At: r.From + smr.Time(op.Restart.Stopped()), Until: r.From + smr.Time(op.Restart.Started) + 1,
 			})
 		}
 	}

@@ -53,6 +53,11 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 			}
 		}
 	}
+	for _, op := range r.Operations {
+		if op.Restart != nil && op.Restart.Stopped() <= int64(at) && int64(at) < op.Restart.Started {
+			o.down[smr.NodeID(op.Node)] = true
+		}
+	}
 	for _, s := range r.Outcome.Stops {
 		if s.At <= r.From+at && !r.restarted(s, r.From+at) {
 			o.down[s.Node] = true

@@ -1,11 +1,17 @@
 package replica
 
-import "github.com/consbench/consbench/bench/smr"
+import (
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
 
 // Eviction asks a node with several groups to hand over every group that it leads or comes to lead. It
 // stays in force until the next request. The zero value asks for nothing.
 type Eviction struct {
 	Targets smr.Set // the nodes that take the groups in turn
+
+	// Distant are the targets that take a group only if no other target is ready for it after MaxIdle.
+	Distant smr.Set `json:",omitzero"`
 
 	// A group hands over only to a target that has caught up, and whose [Ack.Idle] is at most MaxIdle. If
 	// MaxIdle is 0, the target is not checked.
@@ -15,9 +21,9 @@ type Eviction struct {
 // evictor carries out an [Eviction] on one host.
 type evictor struct {
 	Eviction
-	targets  []smr.NodeID
-	turn     int       // selects the preferred target of the next group
-	attempts []attempt // by the index of the group
+	near, distant []smr.NodeID // the targets
+	turn          int          // selects the preferred target of the next group
+	attempts      []attempt    // by the index of the group
 }
 
 // attempt is a group's attempt to hand over one term. There is only one, because each pauses the clients.
@@ -39,7 +45,8 @@ func (h *Host) Request(q Request) {
 		m.evictor = nil
 	case m.evictor == nil || m.evictor.Eviction != q.Evict:
 		m.evictor = &evictor{
-			Eviction: q.Evict, targets: q.Evict.Targets.IDs(),
+			Eviction: q.Evict, distant: q.Evict.Distant.IDs(),
+			near:     lists.Filter(q.Evict.Targets.IDs(), func(id smr.NodeID) bool { return !q.Evict.Distant.Has(int(id) - 1) }),
 			attempts: make([]attempt, len(h.Groups)),
 			turn:     int(h.Groups[0].id) + h.Groups[0].Number, // Hosts start at different targets.
 		}
@@ -84,11 +91,20 @@ func (e *evictor) keepAwake(g *Group) {
 	g.sleep.wake()
 }
 
-// choose returns the target to which g can hand over now, or None. A group waits up to MaxIdle for a
-// responsive target to catch up, because otherwise the nearest target would get all busy groups.
+// choose returns the target to which g can hand over now, or None.
 func (e *evictor) choose(g *Group, a *attempt) smr.NodeID {
-	for i := range e.targets {
-		to := e.targets[(a.turn+i)%len(e.targets)]
+	to := e.chooseAmong(e.near, g, a)
+	if to == smr.None && g.host.now-a.since >= e.MaxIdle {
+		return e.chooseAmong(e.distant, g, a)
+	}
+	return to
+}
+
+// chooseAmong is like choose for some of the targets. A group waits up to MaxIdle for a responsive target to catch
+// up, because otherwise the nearest target would get all busy groups.
+func (e *evictor) chooseAmong(targets []smr.NodeID, g *Group, a *attempt) smr.NodeID {
+	for i := range targets {
+		to := targets[(a.turn+i)%len(targets)]
 		if e.MaxIdle == 0 || g.admin.tracker == nil {
 			return to
 		}
