@@ -142,12 +142,14 @@ Operations (they run one at a time, and take "at" and "jitter"):
   replace node 2 at 8s          add a new node and remove this one, which may be
                                 down; also "replace leader", "replace follower"
                                 or "replace node 2 with node 4"
-  restart leader at 2s          shut down in good order, start again and catch
-                                up; also "node 2", "follower" or "any"
-  restart all in turn at 2s     one node at a time, the leader last; also
-                                "{1,2} in turn"; see --upgrade-to
+  restart leader at 2s for 5s   shut down in good order, stay down for 5s, start
+                                again and catch up; without "for", start at
+                                once; also "node 2", "follower" or "any"
+  restart all in turn at 2s     one node at a time, the leader last; takes "for"
+                                too; also "{1,2} in turn"; see --upgrade-to
   remove node 2 at 5s force     carry out any operation even if it depends on
-                                unresponsive replicas; otherwise it is refused
+                                replicas that are unresponsive or behind;
+                                otherwise it waits or is refused
   New nodes are numbered after the first --nodes, without gaps. With --topology,
   "in" places one, as in "add node 4 in eu-west-1 at 2s".`,
 	}

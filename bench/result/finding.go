@@ -25,6 +25,7 @@ const (
 	FindingSkippedFault      WarningCode = "skipped_fault"      // a scheduled fault was not injected
 	FindingSlowTakeover      WarningCode = "slow_takeover"      // a new leader first had to apply its backlog
 	FindingReplicaWasBehind  WarningCode = "replica_was_behind" // a voter fell behind for a while
+	FindingInstantRestart    WarningCode = "instant_restart"    // a simulated restart had no duration
 	FindingLastingChange     WarningCode = "lasting_change"     // a median improved, or rose moderately, until the end
 )
 
@@ -47,6 +48,7 @@ var findingSeverities = map[WarningCode]Severity{
 	FindingSkippedFault:     SeverityMinor,
 	FindingSlowTakeover:     SeverityMinor,
 	FindingReplicaWasBehind: SeverityMinor,
+	FindingInstantRestart:   SeverityMinor,
 	FindingLastingChange:    SeverityMinor,
 }
 

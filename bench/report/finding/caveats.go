@@ -35,6 +35,7 @@ const (
 	FreeBandwidth                          // the sides differ in how many bytes they send, which takes no time
 	MessageLoss                            // the links lose whole messages instead of packets
 	OnlyCubic                              // the links lose packets, and the simulation has no other congestion control
+	InstantRestarts                        // a simulated restart has no duration
 	HiddenByClosedLoop                     // the clients limit all sides, which differ in a setting for capacity
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
 	NoPauses                               // the sides differ in their election timeouts, which simulated replicas never miss by accident

@@ -92,6 +92,9 @@ var kinds = []kind{
 		return fmt.Sprintf("replica %s fell up to %s behind%s", f.Subject, timeText(f.Value), f.Detail)
 	}},
 	{result.FindingLastingChange, lastingChanges, changeText},
+	{result.FindingInstantRestart, instantRestart, func(f Finding) string {
+		return "the simulated shutdown and start took no time, unlike those of a real server; to keep a node down, use " + f.Detail
+	}},
 }
 
 // changeText words a figure of a period that differs from the one before the faults.

@@ -15,7 +15,7 @@ func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
 		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
-		EmptySnapshots,
+		EmptySnapshots, InstantRestarts,
 	}, k)
 }
 
@@ -39,6 +39,7 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 	hitLeader := slices.ContainsFunc(sides, func(s result.Side) bool { return leaderHitsOf(&s).Hits > 0 })
 	add(HiddenDisk, hitLeader && !some(waitsForDisk) && some(func(c config.Config) bool { return c.SlowsDisks() }))
 	add(SimultaneousClients, slices.ContainsFunc(sides, sideSharedSyncs))
+	add(InstantRestarts, some(func(c config.Config) bool { return restartWithoutDuration(&c) != nil }))
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
 	return append(out, LossCaveats(configs...)...)

@@ -16,6 +16,12 @@ func incompleteOperations(_ *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	e := Evidence{Count: r.OperationsNotDone(), Subject: "the operation", Detail: OperationAt(first) + " " + HowItEnded(first)}
+	if first.Status == result.OperationRefused || isRestart(*first) {
+		e.Detail += ", because " + first.Reason
+	}
+	if needed := durationForRestarts(r); needed > 0 {
+		e.Detail += fmt.Sprintf("; the run is too short for its restarts, so try --duration %.0fs", needed.Seconds())
+	}
 	if n := len(r.Operations); n > 1 {
 		e.Subject = fmt.Sprintf("%d of %d operations", e.Count, n)
 	}

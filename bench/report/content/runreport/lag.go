@@ -38,13 +38,28 @@ func atRisk(r *result.Run) doc.Facts {
 		return nil
 	}
 	text := timeAtRisk(r.Lag) + ": the time in which one more failure would have left no quorum of current "
-	if r.Groups != nil {
-		return doc.Labeled("At risk", text+"nodes; a node that is behind in some groups can still be current in others")
+	switch {
+	case r.Groups != nil:
+		text += "nodes; a node that is behind in some groups can still be current in others"
+	case r.Protocol == smr.ExecName:
+		text += "replicas, if a quorum is a majority"
+	default:
+		text += "replicas"
 	}
-	if r.Protocol == smr.ExecName {
-		return doc.Labeled("At risk", text+"replicas, if a quorum is a majority")
+	if riskEndedWithoutState(r.Lag) {
+		text += "; it was shortened by " + withoutState
 	}
-	return doc.Labeled("At risk", text+"replicas")
+	return doc.Labeled("At risk", text)
+}
+
+// riskEndedWithoutState reports whether a replica caught up by a snapshot without state while the cluster was at risk.
+func riskEndedWithoutState(l *result.Lag) bool {
+	return slices.ContainsFunc(l.Recoveries, func(recovery result.LagRecovery) bool {
+		overlaps := func(risk result.LagSpan) bool {
+			return risk.From <= recovery.At+recovery.Took && recovery.At <= risk.Until
+		}
+		return recovery.Stateless && !recovery.AtLeast && slices.ContainsFunc(l.Risks, overlaps)
+	})
 }
 
 func timeAtRisk(l *result.Lag) string {
@@ -56,7 +71,16 @@ func butAtRisk(r *result.Run) string {
 	if r.Lag == nil || r.Lag.AtRisk == 0 {
 		return ""
 	}
-	return ", but had no current replica to spare for " + timeAtRisk(r.Lag)
+	return ", but " + hadNoneToSpare(r.Lag)
+}
+
+// hadNoneToSpare is the predicate of a sentence about the time at risk, with the caveat that can decide that time.
+func hadNoneToSpare(l *result.Lag) string {
+	text := "had no current replica to spare for " + timeAtRisk(l)
+	if riskEndedWithoutState(l) {
+		text += ". That time was shortened by " + withoutState
+	}
+	return text
 }
 
 // recoveryEvents names the causes of recoveries.

@@ -131,7 +131,7 @@ func figuresOfRun(named namedRun) string {
 		outages = fmt.Sprintf("The cluster kept responding after each of the %d faults%s.", n, butAtRisk(r))
 	}
 	throughput := cmp.Or(peakSentence([]namedRun{named}), "Throughput was "+rate(r, r.Throughput)+" commands per second.")
-	return wording.Sentences(throughput, latencies, outages)
+	return wording.Sentences(throughput, latencies, outages, riskOfRestarts(r))
 }
 
 func (r namedRun) hadOutage() bool { return r.has(result.FindingOutage) }

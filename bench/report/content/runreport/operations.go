@@ -58,6 +58,9 @@ func operationFigures(r *result.Run, o *result.Operation) (figures []string) {
 	} else if restart != nil && restart.Shutdown > 0 {
 		figures = append(figures, "shutdown "+doc.Duration(float64(restart.Shutdown)))
 	}
+	if o.Restart != nil && o.For > 0 {
+		figures = append(figures, "down "+doc.Duration(float64(o.Restart.Down)))
+	}
 	if catchUp, known := values.OfOperation(r, o, "operation.catch_up"); known {
 		text := "catch-up " + wording.Time(catchUp)
 		if bytes, known := values.OfOperation(r, o, "operation.catch_up_bytes"); known {
@@ -199,4 +202,13 @@ func findingOfOperations(r *result.Run) string {
 		text += ", and the longest pause for clients was " + wording.Time(pause) + inOneGroup(r)
 	}
 	return wording.Sentences(text+".", joinedWithoutState(r))
+}
+
+// riskOfRestarts returns a sentence about the time at risk of a run with restarts and without faults, and otherwise "".
+func riskOfRestarts(r *result.Run) string {
+	restarted := slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.Restart != nil })
+	if !restarted || applied(r) > 0 || r.Lag == nil || r.Lag.AtRisk == 0 {
+		return ""
+	}
+	return "The cluster " + hadNoneToSpare(r.Lag) + "."
 }

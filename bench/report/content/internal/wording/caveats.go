@@ -28,6 +28,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.FreeBandwidth:        "Bandwidth is unlimited here, so the cost of sending more bytes is missing. Set --bandwidth.",
 	finding.MessageLoss:          "Whole messages are lost here. Packet loss can cost TCP far more; add --packets cubic.",
 	finding.OnlyCubic:            "This models Linux's default TCP, CUBIC. BBR suffers much less from random loss; measure it with run --network tcp --packets bbr.",
+	finding.InstantRestarts:      "A simulated shutdown and start take no time here. To keep a node down, add a duration, as in --fault 'restart all in turn at 2s for 3s'.",
 	finding.HiddenByClosedLoop:   "The closed loop hides the effect of --{setting}: its clients wait for responses and send together, so they never reach the capacity of a side. Use --rate, or --clients max.",
 	finding.LiveOnlySetting:      "--gogc and --verify-all do not affect simulated time. Use --network tcp to see what they cost.",
 	finding.NoPauses:             "Real machines pause, so a short election timeout causes needless elections that are missing here. See consbench advise.",
