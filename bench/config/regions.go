@@ -1,12 +1,15 @@
 package config
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/topology"
 )
@@ -157,10 +160,29 @@ func (c *Config) validateNames(m *topology.Matrix, flag string, names []string) 
 		case m.Index(name) < 0:
 			errs = append(errs, wrong(flag, "%q is not a region of %s: %s%s", name, c.Topology, strings.Join(m.Regions, ", "), suggest.Hint(name, m.Regions)))
 		case slices.ContainsFunc(names[:i], func(other string) bool { return m.Index(other) == m.Index(name) }):
+			if flag == "replica-regions" { // The advice covers all repetitions.
+				return append(errs, wrong(flag, "%s is named twice; %s", name, layoutAdvice(m, names)))
+			}
 			errs = append(errs, wrong(flag, "%s is named twice", name))
 		}
 	}
 	return errs
+}
+
+// layoutAdvice says how to get one node in each of the named regions, some of which are repeated.
+func layoutAdvice(m *topology.Matrix, names []string) string {
+	type region = lists.Group[string, string]
+	regions := lists.GroupBy(names, m.Name)
+	slices.SortStableFunc(regions, func(a, b region) int { return cmp.Compare(len(b.Values), len(a.Values)) })
+	const rule = "nodes are assigned to the regions in turn, so "
+	if most, fewest := len(regions[0].Values), len(regions[len(regions)-1].Values); most > fewest+1 {
+		return rule + "for this uneven layout, write a --topology with several sites for that region, " +
+			"such as 'a1 a2 1ms; a1 b 30ms; a2 b 30ms'"
+	}
+	sizes := lists.Map(regions, func(r region) string { return strconv.Itoa(len(r.Values)) })
+	once := lists.Map(regions, func(r region) string { return r.Key })
+	return fmt.Sprintf("%sfor the layout %s use --replica-regions %s --nodes %d",
+		rule, strings.Join(sizes, "+"), strings.Join(once, ","), len(names))
 }
 
 // FirstLeader returns the node that should be the first leader. If Leader names a region, that is

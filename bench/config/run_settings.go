@@ -63,7 +63,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Name: "replica-regions", Group: "Network", Key: "network.replica-regions",
 		Help: "comma-separated regions to place the replicas in",
 		Kind: "names", Example: "us-east-1,us-west-2,eu-west-1", DefaultHelp: "all, in order",
-		Field:  func(c *Config) any { return &c.ReplicaRegions },
+		Field:  func(c *Config) any { return regionsValue{(*list)(&c.ReplicaRegions)} },
 		Needs:  needs(capability.Regions),
 		Except: except(unswept("its values contain commas")),
 	},

@@ -100,14 +100,16 @@ func (*word) Type() string         { return "text" }
 // list is a comma-separated list. Set replaces the whole list.
 type list []string
 
-func (v *list) Set(s string) error {
+func (v *list) Set(s string) error { return v.set(s, false) }
+
+func (v *list) set(s string, mayRepeat bool) error {
 	var all []string
 	for word := range strings.SplitSeq(s, ",") {
 		word = strings.TrimSpace(word)
 		switch {
 		case word == "":
 			return fmt.Errorf("%q contains an empty name", s)
-		case slices.Contains(all, word):
+		case !mayRepeat && slices.Contains(all, word):
 			return fmt.Errorf("%q is given twice", word)
 		}
 		all = append(all, word)
@@ -117,6 +119,11 @@ func (v *list) Set(s string) error {
 }
 func (v *list) String() string { return strings.Join(*v, ",") }
 func (*list) Type() string     { return "list" }
+
+// regionsValue is a list whose repetitions [Config.ValidateRegions] reports, because the remedy depends on all names.
+type regionsValue struct{ *list }
+
+func (v regionsValue) Set(s string) error { return v.set(s, true) }
 
 // choice is one word from a fixed list.
 type choice struct {

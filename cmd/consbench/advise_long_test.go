@@ -45,8 +45,12 @@ func lost(t *testing.T, p *result.AdvisedPlace, disk float64) {
 	t.Helper()
 	slowest := 0.0
 	for node := 2; node <= p.Nodes; node++ {
+		if p.Regions[node-1] == p.Regions[0] {
+			continue
+		}
 		var file result.File
-		again(t, append(slices.Clone(p.More), "--repeat 1", "--leader", strconv.Itoa(node), "--fault 'crash node 1 at 0s'"), &file)
+		crash := "--fault 'crash region " + p.Regions[0] + " at 0s'"
+		again(t, append(slices.Clone(p.More), "--repeat 1", "--leader", strconv.Itoa(node), crash), &file)
 		median, _ := values.OfRun(&file.Runs[0], "response.p50")
 		slowest = max(slowest, median)
 	}
@@ -79,7 +83,7 @@ func advise(t *testing.T, args ...string) *result.Advice {
 // answers confirm them with another seed. TestSavedReports checks the wording.
 func TestLongAdvice(t *testing.T) {
 	a := advise(t, "--topology", islands, "--disk", "2ms", "--conflicts", "2%", "--protocol", "raft,multipaxos,mencius")
-	if p := a.Places[a.Place]; p.Nodes != 3 || strings.Join(p.Regions, " ") != "oslo riga bonn" {
+	if p := a.Places[a.Place]; strings.Join(p.Regions, " ") != "oslo riga bonn oslo riga" {
 		t.Errorf("the advice is %d replicas in %v", p.Nodes, p.Regions)
 	}
 	if alt := a.Recommended(); alt == nil || alt.Protocol != "mencius" {
@@ -144,6 +148,18 @@ func TestLongAdvice(t *testing.T) {
 	}
 }
 
+// TestLongAdviceSharesRegions checks that five replicas can use the regions of three, and that the report says what
+// each layout survives.
+func TestLongAdviceSharesRegions(t *testing.T) {
+	// The bandwidth shortens the search for the maximum load.
+	const command = "advise --topology wan9 --client-regions eu-west-1,eu-central-1 --like etcd --bandwidth 100Mbit/s"
+	checkOutput(t, words(command),
+		`^Run raft on 5 replicas in 3 regions \(2\+2\+1\) with the leader in eu-west-1\. GUARANTEES survives the loss of 2 nodes or 1 region`,
+		`raft .3 \(survives the loss of 1 node or 1 region\) is smaller: p50 23\.\dms vs 23\.\dms`,
+		`raft .5 \(survives the loss of 2 nodes or 2 regions\) is slower: p50 70\.\dms`,
+		`--start etcd:5 .* --replica-regions eu-west-1,eu-central-1,us-east-1 `)
+}
+
 // TestLongAdviceForOneProtocol checks that --protocol excludes all others, and that a uniform network leaves
 // one placement to consider.
 func TestLongAdviceForOneProtocol(t *testing.T) {
@@ -162,7 +178,7 @@ func TestLongAdviceForOneProtocol(t *testing.T) {
 }
 
 // checkOutageVerdicts checks that advise ran enough seeds to tell that five distant replicas, with their longer
-// timeouts, have longer outages than the recommended three.
+// timeouts, have longer outages than the recommended ones in three regions.
 func checkOutageVerdicts(t *testing.T, a *result.Advice) {
 	t.Helper()
 	seeds := a.LeaderCrash().Values["unavailable"].Count
@@ -174,7 +190,7 @@ func checkOutageVerdicts(t *testing.T, a *result.Advice) {
 			t.Errorf("%v does not repeat all %d seeds", p.Crash.More, seeds)
 		}
 		isLonger := func(l result.Line) bool { return l.Metric == "unavailable" && l.Verdict == "worse" }
-		if p.Nodes == 5 && !slices.ContainsFunc(p.Crash.Versus, isLonger) {
+		if inFiveRegions := slices.Contains(p.Regions, "lima"); inFiveRegions && !slices.ContainsFunc(p.Crash.Versus, isLonger) {
 			t.Errorf("the outage in %v is not judged worse: %+v", p.Regions, p.Crash.Versus)
 		}
 	}

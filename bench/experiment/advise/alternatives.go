@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/experiment/advise/internal/placement"
@@ -82,17 +81,17 @@ func (a *advisor) plan(p *smr.Protocol) (alt result.AdvisedAlternative, own []st
 	alt = result.AdvisedAlternative{Protocol: p.Name, Nodes: least}
 	own = a.settingsOf(p)
 	if a.world != nil {
-		homes, mean := a.world.BestWithoutLeader(least, p.Responders(least))
+		homes, mean := a.placeWithoutLeader(p, least)
 		for _, n := range a.Nodes {
 			if n <= least {
 				continue
 			}
-			if more, m := a.world.BestWithoutLeader(n, p.Responders(n)); m <= placement.Nearly(mean) {
+			if more, m := a.placeWithoutLeader(p, n); m <= placement.Nearly(mean) {
 				homes, mean = more, m
 			}
 		}
 		alt.Nodes, alt.Regions = len(homes), a.regions(homes)
-		own = append(own, "replica-regions", strings.Join(alt.Regions[:min(alt.Nodes, a.advice.Regions)], ","))
+		own = append(own, "replica-regions", regionList(alt.Regions))
 	}
 	alt.WaitsFor, own = p.Responders(alt.Nodes), append(own, "nodes", strconv.Itoa(alt.Nodes))
 	if mode := a.base.ReadMode; mode != "" && !p.ServesReads(mode) {
@@ -115,6 +114,18 @@ func (a *advisor) plan(p *smr.Protocol) (alt result.AdvisedAlternative, own []st
 	timeout := time.Duration(factors[a.factor]) * heartbeat
 	alt.Heartbeat, alt.ElectionMin, alt.ElectionMax = int64(heartbeat), int64(timeout), int64(2*timeout)
 	return alt, own, nil
+}
+
+// placeWithoutLeader returns the regions for a number of nodes of p, and their mean response time. The nodes share three
+// regions if that is noticeably faster.
+func (a *advisor) placeWithoutLeader(p *smr.Protocol, nodes int) (homes []int, mean time.Duration) {
+	homes, mean = a.world.BestWithoutLeader(nodes, p.Responders(nodes))
+	if compact := a.compactWorld(p, nodes); compact != nil {
+		if shared, m := compact.BestWithoutLeader(nodes, p.Responders(nodes)); placement.Nearly(m) < mean {
+			return shared, m
+		}
+	}
+	return homes, mean
 }
 
 // chooseProtocol compares each alternative with the protocol that has a leader, and recommends the

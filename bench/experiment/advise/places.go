@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/advise/internal/placement"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -44,18 +45,18 @@ func (a *advisor) places() error {
 		a.world = placement.NewWorld(m, sites, clients, a.base.ClientWeights()).WithReads(placement.Reads{Share: a.base.Operations().ReadShare(), Mode: a.base.ReadMode})
 		a.advice.Regions, a.advice.Clients = len(sites), len(clients)
 		for _, n := range a.Nodes {
-			best := a.world.Best(n)
-			if !a.Main.Routing().HasLeader() {
-				homes, _ := a.world.BestWithoutLeader(n, a.Main.Responders(n))
-				best = []placement.Place{{Homes: homes, Lost: placement.Never}}
+			best := bestPlaces(a.world, &a.Main, n)
+			best = best[:min(shown, len(best))]
+			if compact := a.compactWorld(&a.Main, n); compact != nil {
+				best = append(best, bestPlaces(compact, &a.Main, n)[0])
 			}
-			for _, p := range best[:min(shown, len(best))] {
+			for _, p := range best {
 				regions := a.regions(p.Homes)
 				one := result.AdvisedPlace{Nodes: n, Regions: regions, Commit: int64(p.Commit)}
 				if p.Lost != placement.Never {
 					one.Lost = new(int64(p.Lost + 2*a.base.SyncLatency + a.base.ExtraWait())) // a write may have to wait for the one before it
 				}
-				add(one, []string{"replica-regions", strings.Join(regions[:min(n, len(sites))], ","), "nodes", strconv.Itoa(n)})
+				add(one, []string{"replica-regions", regionList(regions), "nodes", strconv.Itoa(n)})
 			}
 		}
 	}
@@ -81,6 +82,37 @@ func (a *advisor) places() error {
 	return nil
 }
 
+// bestPlaces returns the places for a number of nodes, the best first. Without a leader, there is only one.
+func bestPlaces(w *placement.World, p *smr.Protocol, nodes int) []placement.Place {
+	if p.Routing().HasLeader() {
+		return w.Best(nodes)
+	}
+	homes, _ := w.BestWithoutLeader(nodes, p.Responders(nodes))
+	return []placement.Place{{Homes: homes, Lost: placement.Never}}
+}
+
+// compactRegions is the fewest regions in which a cluster can survive the loss of one.
+const compactRegions = 3
+
+// compactWorld returns a world with only the best regions for three replicas, in which five have the layout 2+2+1. It
+// returns nil if the world has no other regions, or if that many nodes would not survive the loss of one of the three.
+func (a *advisor) compactWorld(p *smr.Protocol, nodes int) *placement.World {
+	inLargest := (nodes + compactRegions - 1) / compactRegions
+	survivesRegion := 2*inLargest < nodes
+	if nodes <= compactRegions || a.advice.Regions <= compactRegions || !survivesRegion {
+		return nil
+	}
+	return a.world.Within(bestPlaces(a.world, p, compactRegions)[0].Homes)
+}
+
+// distinct returns each of the regions once, in the order of their first nodes.
+func distinct(regions []string) []string {
+	return lists.Distinct(regions, func(region string) string { return region })
+}
+
+// regionList returns the value of --replica-regions that assigns the nodes to the given regions in turn.
+func regionList(regions []string) string { return strings.Join(distinct(regions), ",") }
+
 // regions returns the names of the regions with the given indexes.
 func (a *advisor) regions(homes []int) (names []string) {
 	m := a.base.World()
@@ -89,6 +121,7 @@ func (a *advisor) regions(homes []int) (names []string) {
 
 // choosePlace takes the best place of the largest cluster that costs nobody a noticeable time.
 // It survives more failed replicas, and at least as many lost regions, because its replicas are spread evenly.
+// Of one size, it takes the layout in fewer regions only if the other one costs a noticeable time.
 // An overloaded place is chosen only if all are overloaded.
 func (a *advisor) choosePlace() {
 	places := a.advice.Places
@@ -99,8 +132,13 @@ func (a *advisor) choosePlace() {
 		if p.Overloaded || median(i).AtLeast {
 			continue
 		}
-		if p.Nodes > places[a.advice.Place].Nodes && time.Duration(median(i).Value) <= limit {
+		chosen, own := &places[a.advice.Place], time.Duration(median(i).Value)
+		isCompact := p.Nodes == chosen.Nodes && len(distinct(p.Regions)) < len(distinct(chosen.Regions))
+		switch {
+		case p.Nodes > chosen.Nodes && own <= limit:
 			a.advice.Place = i
+		case isCompact && placement.Nearly(own) < time.Duration(median(a.advice.Place).Value):
+			a.advice.Place, limit = i, min(limit, placement.Nearly(own))
 		}
 	}
 }

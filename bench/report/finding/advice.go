@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -48,6 +49,7 @@ type Option struct {
 	Protocol   string
 	Nodes      int
 	Regions    []string // of each node, starting with the leader; empty without a topology
+	Layout     string   // the nodes in each region, such as 2+2+1; empty unless several regions have nodes, and some share one
 	Leaderless bool
 	OutOfOrder bool       // it ran with out-of-order commit
 	Heartbeat  int64      // 0 if it is not known
@@ -58,8 +60,20 @@ type Option struct {
 }
 
 // Name returns a name such as "raft ×3, us-west-1", with the number of replicas and the leader's region.
+// If replicas share regions, their layout takes the place of that number, as in "raft 2+2+1, us-west-1".
 func (o *Option) Name() string {
-	return strings.TrimSuffix(fmt.Sprintf("%s ×%d, %s", o.Protocol, o.Nodes, o.Leader()), ", ")
+	size := cmp.Or(o.Layout, "×"+strconv.Itoa(o.Nodes))
+	return strings.TrimSuffix(fmt.Sprintf("%s %s, %s", o.Protocol, size, o.Leader()), ", ")
+}
+
+// layoutOf returns [Option.Layout] for the regions of the nodes.
+func layoutOf(regions []string) string {
+	groups := lists.GroupBy(regions, func(region string) string { return region })
+	if len(groups) <= 1 || len(groups) == len(regions) {
+		return ""
+	}
+	sizes := lists.Map(groups, func(g lists.Group[string, string]) string { return strconv.Itoa(len(g.Values)) })
+	return strings.Join(sizes, "+")
 }
 
 // Leader returns the leader's region, or "" if there is none.
@@ -132,6 +146,7 @@ func Advise(a *result.Advice) *Advice {
 	f.Tested = f.Options[0].Usual.Versus != nil
 	for i, o := range lists.Pointers(f.Options) {
 		o.Guarantees = sideAlone(result.Side{Config: o.Usual.Config}).Guarantees
+		o.Layout = layoutOf(o.Regions)
 		cfg := configOf(&result.Side{Config: o.Usual.Config})
 		o.OutOfOrder = cfg.OutOfOrder
 		f.NotThrifty = f.NotThrifty || o.thriftyMatters(&cfg)
@@ -177,7 +192,7 @@ func Advise(a *result.Advice) *Advice {
 }
 
 // options returns the candidates in order of interest: the recommended one, the best placement of each
-// size, the alternatives, and the rest.
+// size and layout, the alternatives, and the rest.
 func options(a *result.Advice) []Option {
 	name := a.Protocol
 	if name == "" && a.Outages != nil {
@@ -188,14 +203,17 @@ func options(a *result.Advice) []Option {
 	for i := range a.Places {
 		p := &a.Places[i]
 		o := Option{Protocol: name, Nodes: p.Nodes, Regions: p.Regions, Leaderless: a.Leaderless, Heartbeat: p.Heartbeat, Usual: &p.AdvisedRun, Crash: p.Crash}
-		switch sameSize := p.Nodes == a.Places[a.Place].Nodes; {
+		isLike := func(other *result.AdvisedPlace) bool {
+			return other.Nodes == p.Nodes && layoutOf(other.Regions) == layoutOf(p.Regions)
+		}
+		switch {
 		case i == a.Place:
 			if c := a.LeaderCrash(); o.Crash == nil && c != nil {
 				o.Crash = &c.AdvisedRun
 			}
 			o.Heartbeat = a.Timers[a.Timer].Heartbeat
 			main = o
-		case sameSize || i == 0 || a.Places[i-1].Nodes != p.Nodes:
+		case isLike(&a.Places[a.Place]) || i == 0 || !isLike(&a.Places[i-1]):
 			sizes = append(sizes, o)
 		default:
 			rest = append(rest, o)

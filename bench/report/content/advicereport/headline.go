@@ -17,10 +17,14 @@ const twoSites = "Two sites cannot survive the loss of the larger one; that need
 // headline returns the recommendation, its guarantees, the reason against each other option, and its largest loss.
 func (t *report) headline() []doc.Block {
 	best := &t.f.Options[0]
-	text := fmt.Sprintf("Run %s on %d replicas.", best.Protocol, best.Nodes)
-	if leader := best.Leader(); leader != "" {
-		text = fmt.Sprintf("Run %s on %d replicas with the leader in %s.", best.Protocol, best.Nodes, leader)
+	text := fmt.Sprintf("Run %s on %d replicas", best.Protocol, best.Nodes)
+	if best.Layout != "" {
+		text += fmt.Sprintf(" in %d regions (%s)", strings.Count(best.Layout, "+")+1, best.Layout)
 	}
+	if leader := best.Leader(); leader != "" {
+		text += " with the leader in " + leader
+	}
+	text += "."
 	if best.Usual.Stalled {
 		text = fmt.Sprintf("Nothing is recommended, because %s stopped responding in runs without faults.", best.Protocol)
 	} else if best.Usual.Overloaded {
@@ -47,11 +51,14 @@ func (t *report) headline() []doc.Block {
 
 // guarantees returns a phrase for each guarantee that is known.
 func guarantees(g finding.Guarantees) (phrases []string) {
-	if g.Failures != finding.Unknown {
+	switch nodes := "survives the loss of " + doc.Plural(g.Failures, "node"); {
+	case g.Failures == finding.Unknown:
+	case g.Regions == finding.Unknown || g.Failures == 0:
 		phrases = append(phrases, "tolerates "+doc.Plural(g.Failures, "failure"))
-	}
-	if g.Regions != finding.Unknown && g.Regions != g.Failures {
-		phrases = append(phrases, "tolerates only "+doc.Plural(g.Regions, "lost region"))
+	case g.Regions == 0:
+		phrases = append(phrases, nodes+" but not of its largest region")
+	default:
+		phrases = append(phrases, nodes+" or "+doc.Plural(g.Regions, "region"))
 	}
 	if g.Reads != "" {
 		phrases = append(phrases, string(g.Reads)+" reads")

@@ -11,6 +11,9 @@
 // leader region, [World.Best] therefore considers the sets of regions that are about as fast as
 // the fastest, and picks the one with the lowest median latency after the leader's region fails.
 //
+// More than three replicas get a region each if there are enough regions. [World.Within] gives the layouts in which they
+// share the regions of a smaller cluster instead.
+//
 // # Reads
 //
 // A read takes as long as a write in log and index mode, and only the round trip to the leader under a
@@ -91,6 +94,13 @@ func NewWorld(m *topology.Matrix, sites, clients, weights []int) *World {
 		w.p99 = append(w.p99, own[(99*len(own)+99)/100-1])
 	}
 	return w
+}
+
+// Within returns the same world with only the given regions as sites for replicas.
+func (w *World) Within(sites []int) *World {
+	narrower := *w
+	narrower.sites = sites
+	return &narrower
 }
 
 // Judge says what a cluster with nodes in these regions is worth, the leader's first.
