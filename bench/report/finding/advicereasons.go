@@ -79,6 +79,9 @@ func (f *Advice) reason(i int) Reason {
 		if gain := f.largestLoss(gains); gain != nil {
 			return because(FewerReplicas, gain.Aspect, 0)
 		}
+		if slower.Objection == Slower {
+			return slower
+		}
 		return because(FewerReplicas, overallMedian, 0)
 	case slower.Objection == Slower:
 		return slower

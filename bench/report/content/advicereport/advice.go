@@ -128,7 +128,7 @@ const maxMultiplier = 10
 // deployment returns the regions of the recommended option, and its timers in the syntax of each program.
 func (t *report) deployment() (out doc.Facts) {
 	best, timers := &t.f.Options[0], t.Timers[t.Timer]
-	out.Add("Replicas", strings.Join(best.Regions, ", "))
+	out.Add("Replicas", replicaRegions(best))
 	if alt := best.Alternative; alt != nil {
 		timers = result.AdvisedTimers{Heartbeat: alt.Heartbeat, ElectionMin: alt.ElectionMin, ElectionMax: alt.ElectionMax}
 	}
@@ -140,6 +140,16 @@ func (t *report) deployment() (out doc.Facts) {
 		out = append(out, t.confirmation(best, &timers)...)
 	}
 	return out
+}
+
+// replicaRegions lists the regions of an option. If replicas share regions, it gives the number in each.
+func replicaRegions(o *finding.Option) string {
+	if o.Layout == "" {
+		return strings.Join(o.Regions, ", ")
+	}
+	groups := lists.GroupBy(o.Regions, func(region string) string { return region })
+	counts := lists.Map(groups, func(g lists.Group[string, string]) string { return fmt.Sprintf("%d in %s", len(g.Values), g.Key) })
+	return strings.Join(counts, ", ")
 }
 
 // raftSettings returns timers in the syntax of etcd and Consul. It states pre-vote, which etcd leaves off before 3.5.
