@@ -18,7 +18,7 @@ import (
 	"github.com/consbench/consbench/cmd/consbench-peers/program"
 )
 
-// situation is a run with a slow disk.
+// situation is a run with delayed syncs.
 type situation struct {
 	name, syncs string
 	load        string // a rate, or a number of clients such as "16 clients"
@@ -109,11 +109,22 @@ func (o *outcome) predict(path string) error {
 // measureDisks runs all situations. Nothing passes from a real run to its prediction.
 func measureDisks(path string) ([]doc.Section, error) {
 	all := lists.Map(situations, func(s situation) *outcome { return &outcome{situation: s} })
-	var counter result.WarningCounter
 	for _, o := range all {
 		if err := errors.Join(o.predict(path), o.measure(path)); err != nil {
 			return nil, err
 		}
+	}
+	return []doc.Section{
+		{Title: "Response times on slow disks", Blocks: []doc.Block{diskTable(all), warningsOf(all...)}},
+		{Title: "Throughput of closed loops", Blocks: []doc.Block{closedLoopTable(all)}},
+		content.MeasuredOn(&all[0].actual.Environment, nil),
+	}, nil
+}
+
+// warningsOf counts the serious warnings of the real runs.
+func warningsOf(all ...*outcome) doc.Facts {
+	var counter result.WarningCounter
+	for _, o := range all {
 		for _, run := range o.actual.Runs {
 			counter.Add("etcd", run.CodedWarnings())
 		}
@@ -122,11 +133,7 @@ func measureDisks(path string) ([]doc.Section, error) {
 	for _, w := range lists.Filter(counter.Counts(), result.CountedWarning.Serious) {
 		warnings = append(warnings, fmt.Sprintf("%s in %d of %d runs", w.Code, w.Runs, clusters*len(all)))
 	}
-	return []doc.Section{
-		{Title: "Response times on slow disks", Blocks: []doc.Block{diskTable(all), doc.Labeled("Warnings", warnings...)}},
-		{Title: "Throughput of closed loops", Blocks: []doc.Block{closedLoopTable(all)}},
-		content.MeasuredOn(&all[0].actual.Environment, nil),
-	}, nil
+	return doc.Labeled("Warnings", warnings...)
 }
 
 // medianOf returns the median of a metric over the runs of a file, or NaN unless all of them have measured it.

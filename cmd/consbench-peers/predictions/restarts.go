@@ -1,0 +1,53 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/report/content"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// restartFigures are the rows of the table of restarts.
+var restartFigures = []struct{ name, metric string }{
+	{"time at risk", "at_risk"},
+	{"longest restart", "operation.duration"},
+	{"longest catch-up, from the new start", "operation.catch_up"},
+	{"longest pause for clients", "operation.pause"},
+	{"median response time", "response.p50"},
+	{"longest response time", "response.max"},
+}
+
+// measureRestarts restarts all nodes in turn, in real etcd and in its model.
+func measureRestarts(path string) ([]doc.Section, error) {
+	o := &outcome{situation: situation{syncs: "2ms", load: "200/s", flags: nearby("--fault=restart all in turn at 2s for 3s")}}
+	predicted := o.run(path, &o.predicted, firstSeed, fmt.Sprint("--repeat=", clusters), "--like=etcd")
+	if err := errors.Join(predicted, o.measure(path)); err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(o.actual.Runs, func(r result.Run) bool { return r.OperationsNotDone() > 0 }) {
+		return nil, errors.New("a restart of real etcd did not complete; repeat the measurement on a quieter machine")
+	}
+	t := &doc.Table{Columns: []doc.Column{{}, {Name: "predicted"}, {Name: "real etcd"}, {Name: "difference"}, {Name: "each real run"}}}
+	for _, figure := range restartFigures {
+		predicted, actual := medianOf(&o.predicted, figure.metric), medianOf(&o.actual, figure.metric)
+		each := lists.Map(lists.Pointers(o.actual.Runs), func(r *result.Run) string {
+			f, known := values.Of(r, figure.metric)
+			if !known {
+				return "unknown"
+			}
+			return doc.Bound(milliseconds(f.Value).Text, f.AtLeast)
+		})
+		t.Rows = append(t.Rows, []doc.Cell{
+			doc.Words(figure.name), milliseconds(predicted), milliseconds(actual), difference(predicted, actual), doc.Words(doc.And(each)),
+		})
+	}
+	return []doc.Section{
+		{Title: "Three restarts of 3 s each", Blocks: []doc.Block{t, warningsOf(o)}},
+		content.MeasuredOn(&o.actual.Environment, nil),
+	}, nil
+}
