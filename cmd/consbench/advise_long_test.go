@@ -151,8 +151,7 @@ func TestLongAdvice(t *testing.T) {
 // TestLongAdviceSharesRegions checks that five replicas can use the regions of three, and that the report says what
 // each layout survives.
 func TestLongAdviceSharesRegions(t *testing.T) {
-	// The bandwidth shortens the search for the maximum load.
-	const command = "advise --topology wan9 --client-regions eu-west-1,eu-central-1 --like etcd --bandwidth 100Mbit/s"
+	const command = "advise --topology wan9 --client-regions eu-west-1,eu-central-1 --like etcd"
 	checkOutput(t, words(command),
 		`^Run raft on 5 replicas in 3 regions \(2\+2\+1\) with the leader in eu-west-1\. GUARANTEES survives the loss of 2 nodes or 1 region`,
 		`raft .3 \(survives the loss of 1 node or 1 region\) is smaller: p50 23\.\dms vs 23\.\dms`,

@@ -70,14 +70,18 @@ func (o *outcome) run(path string, into *result.File, seed int, flags ...string)
 	return program.Result(path, "", into, slices.Concat(common, o.flags, flags)...)
 }
 
+// realServers returns the flags that start etcd. Probes are writes, and at their default interval they would outnumber
+// the commands. The files are in memory, so that the machine's own disk adds nothing to the syncs.
+func realServers() []string {
+	return []string{"--start=etcd:3", "--probe-interval=1s", "--dir=/dev/shm"}
+}
+
 // measure runs a real cluster for each seed, side by side.
 func (o *outcome) measure(path string) error {
 	files := make([]result.File, clusters)
 	errs := make([]error, clusters)
 	async.Each(errs, func(i int, _ error) {
-		// Probes are writes. At their default interval, they would outnumber the commands. The files are in memory, so that
-		// the machine's own disk adds nothing to the syncs.
-		errs[i] = o.run(path, &files[i], firstSeed+i, "--start=etcd:3", "--probe-interval=1s", "--dir=/dev/shm")
+		errs[i] = o.run(path, &files[i], firstSeed+i, realServers()...)
 	})
 	o.actual = files[0]
 	o.actual.Runs = lists.FlatMap(files, func(f result.File) []result.Run { return f.Runs })

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/consbench/consbench/bench/report/content"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -25,12 +23,17 @@ var restartFigures = []struct{ name, metric string }{
 // measureRestarts restarts all nodes in turn, in real etcd and in its model.
 func measureRestarts(path string) ([]doc.Section, error) {
 	o := &outcome{situation: situation{syncs: "2ms", load: "200/s", flags: nearby("--fault=restart all in turn at 2s for 3s")}}
-	predicted := o.run(path, &o.predicted, firstSeed, fmt.Sprint("--repeat=", clusters), "--like=etcd")
-	if err := errors.Join(predicted, o.measure(path)); err != nil {
+	if err := o.run(path, &o.predicted, firstSeed, fmt.Sprint("--repeat=", clusters), "--like=etcd"); err != nil {
 		return nil, err
 	}
-	if slices.ContainsFunc(o.actual.Runs, func(r result.Run) bool { return r.OperationsNotDone() > 0 }) {
-		return nil, errors.New("a restart of real etcd did not complete; repeat the measurement on a quieter machine")
+	// The runs are sequential, because the start of a server needs much CPU time.
+	if err := o.run(path, &o.actual, firstSeed, append(realServers(), fmt.Sprint("--repeat=", clusters))...); err != nil {
+		return nil, err
+	}
+	for _, r := range lists.Pointers(o.actual.Runs) {
+		if op := lists.Find(r.Operations, func(op result.Operation) bool { return op.Status != result.OperationDone }); op != nil {
+			return nil, fmt.Errorf("%s did not complete in real etcd: %s", op.Name(), op.Reason)
+		}
 	}
 	t := &doc.Table{Columns: []doc.Column{{}, {Name: "predicted"}, {Name: "real etcd"}, {Name: "difference"}, {Name: "each real run"}}}
 	for _, figure := range restartFigures {
