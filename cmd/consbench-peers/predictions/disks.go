@@ -137,7 +137,7 @@ func warningsOf(all ...*outcome) doc.Facts {
 	for _, w := range lists.Filter(counter.Counts(), result.CountedWarning.Serious) {
 		warnings = append(warnings, fmt.Sprintf("%s in %d of %d runs", w.Code, w.Runs, clusters*len(all)))
 	}
-	return doc.Labeled("Warnings", warnings...)
+	return doc.Labeled("Warnings", slices.Compact(warnings)...) // Several warnings can share a code.
 }
 
 // medianOf returns the median of a metric over the runs of a file, or NaN unless all of them have measured it.
