@@ -85,7 +85,7 @@ func (p *spare) othersSuffice(o *Operator, s *state, absent smr.Set) (bool, erro
 func (p *spare) waiting() string { return cmp.Or(p.guard.waiting, "no leader was ready") }
 
 // A voter that is behind counts as catching up while the number of entries that it lacks reaches a new minimum
-// within each trendWindow. That is long enough for the trend to exceed the noise of random arrivals at 95% load.
+// within each trendWindow. A shorter window would take the noise of random arrivals for a trend.
 // A voter that applies nothing for snapshotPause may be receiving a snapshot, and lack more entries afterwards.
 const (
 	trendWindow   = smr.Time(3 * time.Second)

@@ -35,7 +35,7 @@ func measureRestarts(path string) ([]doc.Section, error) {
 			return nil, fmt.Errorf("%s did not complete in real etcd: %s", op.Name(), op.Reason)
 		}
 	}
-	t := &doc.Table{Columns: []doc.Column{{}, {Name: "predicted"}, {Name: "real etcd"}, {Name: "difference"}, {Name: "each real run"}}}
+	t := &doc.Table{Columns: []doc.Column{{}, {Name: "predicted"}, {Name: "real etcd"}, {Name: "each real run"}}}
 	for _, figure := range restartFigures {
 		predicted, actual := medianOf(&o.predicted, figure.metric), medianOf(&o.actual, figure.metric)
 		each := lists.Map(lists.Pointers(o.actual.Runs), func(r *result.Run) string {
@@ -46,7 +46,7 @@ func measureRestarts(path string) ([]doc.Section, error) {
 			return doc.Bound(milliseconds(f.Value).Text, f.AtLeast)
 		})
 		t.Rows = append(t.Rows, []doc.Cell{
-			doc.Words(figure.name), milliseconds(predicted), milliseconds(actual), difference(predicted, actual), doc.Words(doc.And(each)),
+			doc.Words(figure.name), milliseconds(predicted), milliseconds(actual), doc.Words(doc.And(each)),
 		})
 	}
 	return []doc.Section{
