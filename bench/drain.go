@@ -61,6 +61,9 @@ const proofElections = 10
 func (r *runner) prove(ctx context.Context, prover cluster.Prover, end *ending) (err error) {
 	r.evidence.Note(r.clients.Now(), "the final proof begins")
 	limit := r.patience() + proofElections*smr.Time(r.cfg.ElectionMax)
+	if len(r.schedule) > 0 { // A replica may have just restarted.
+		limit = max(limit, r.ownLimits().Start)
+	}
 	succeeded, done := prover.Prove()
 	for progressed := true; progressed && !done; {
 		before := succeeded

@@ -65,7 +65,7 @@ type rejoiner interface{ Rejoining() bool }
 func (r *runner) awaitRest(ctx context.Context, rest smr.Time) (rested bool, err error) {
 	wanted := r.cfg.FirstLeader()
 	administrator, canTransfer := r.system.(cluster.Administrator)
-	limit := electLimit + 4*rest
+	limit := r.startLimit() + 4*rest
 	began := r.clients.Now()
 	leader, since := smr.None, began
 	for now := began; now-began < limit; now = r.clients.Now() {
@@ -94,8 +94,12 @@ func (r *runner) awaitRest(ctx context.Context, rest smr.Time) (rested bool, err
 			return false, err
 		}
 	}
-	return false, fmt.Errorf("the cluster did not become complete and stable within %v; raise --election-timeout",
-		time.Duration(limit).Round(time.Second))
+	setting := "--election-timeout"
+	if r.protocol.IsDescribed() {
+		setting = "start-timeout in the description"
+	}
+	return false, fmt.Errorf("the cluster did not become complete and stable within %v; raise %s",
+		time.Duration(limit).Round(time.Second), setting)
 }
 
 // failOver crashes the leader, and restarts it after the others have served a command. It reports whether another

@@ -138,14 +138,20 @@ func (r *runner) elect(ctx context.Context) error {
 	begin := r.patient.at(r.clients.Now())
 	waited := func() smr.Time { return r.patient.at(r.clients.Now()) - begin }
 	ready := false // A live cluster can change between two calls, so the answer that ends the wait counts.
-	_, err := r.await(ctx, Electing, max(electLimit, 4*smr.Time(r.cfg.ElectionMax)), func() bool {
+	_, err := r.await(ctx, Electing, r.startLimit(), func() bool {
 		ready = r.ready()
 		return ready || waited() > refusedLimit && r.connections.Refused() != ""
 	})
-	if err == nil && !ready {
-		return r.stalled().NoLeader(waited())
+	if err != nil || ready {
+		return err
 	}
-	return err
+	took := waited()
+	if s, ok := r.system.(cluster.Limiter); ok {
+		if err := s.StartError(); err != nil {
+			return err
+		}
+	}
+	return r.stalled().NoLeader(took)
 }
 
 // ready reports whether the load can start.

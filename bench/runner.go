@@ -100,11 +100,23 @@ func seriesStep(cfg *Config) smr.Time {
 
 // Limits on waiting. They are generous, because reaching one ends the run.
 const (
-	electLimit  = smr.Time(60 * time.Second)
 	settleLimit = smr.Time(20 * time.Second)
 	// backlogLimit ends the wait for the backlog of a warm-up that TCP is still delivering.
 	backlogLimit = smr.Time(10 * time.Minute)
 )
+
+// ownLimits returns the time limits that the system has set for itself.
+func (r *runner) ownLimits() cluster.Limits {
+	if s, ok := r.system.(cluster.Limiter); ok {
+		return s.Limits()
+	}
+	return cluster.Limits{}
+}
+
+// startLimit returns how long the cluster may take to start.
+func (r *runner) startLimit() smr.Time {
+	return cmp.Or(r.ownLimits().Start, cluster.UsualStartLimit(smr.Time(r.cfg.ElectionMax)))
+}
 
 // close releases the resources of the run.
 func (r *runner) close(run *result.Run) {

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/consbench/consbench/bench/capability"
@@ -16,7 +17,9 @@ const defaultTransferLimit = smr.Time(10 * time.Second)
 // leastShutdownLimit is how long a node may take to shut down, unless --timeout is longer. Docker allows the same.
 const leastShutdownLimit = 10 * time.Second
 
-func (r *runner) shutdownLimit() smr.Time { return smr.Time(max(leastShutdownLimit, r.cfg.Timeout)) }
+func (r *runner) shutdownLimit() smr.Time {
+	return max(cmp.Or(r.ownLimits().Stop, smr.Time(leastShutdownLimit)), smr.Time(r.cfg.Timeout))
+}
 
 // operatorOptions returns the options for the operations of the schedule.
 func (r *runner) operatorOptions() operate.Options {

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"time"
 
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
@@ -96,6 +97,27 @@ type Ahead interface {
 type Preparing interface {
 	// Ready reports whether the load can start.
 	Ready() bool
+}
+
+// Limiter is implemented by a system that may have time limits of its own.
+type Limiter interface {
+	// Limits returns those limits.
+	Limits() Limits
+	// StartError returns why the system has not started, or nil if it does not know. It may block until the limit on
+	// the start has passed.
+	StartError() error
+}
+
+// Limits are the times that a system may take. A field is 0 if the usual limit applies.
+type Limits struct {
+	Start smr.Time // until the load can begin, and until a replica that has restarted serves again
+	Stop  smr.Time // until a replica that was asked to shut down has ended
+}
+
+// UsualStartLimit returns how long a cluster with the given maximum election timeout may take to start. It is generous,
+// because reaching it ends the run.
+func UsualStartLimit(electionMax smr.Time) smr.Time {
+	return max(smr.Time(time.Minute), 4*electionMax)
 }
 
 // ProgressReader is implemented by a system that can update the result of [System.Replicas] without allocating.

@@ -67,4 +67,4 @@ operations:
     http: POST /v3/maintenance/transfer-leadership
     body: '{"targetID": "{target.member_id}"}'
   # etcd changes its members only after they have been connected for 5 s, which gives the status 503.
-  retry: [503, in sync with leader, not enough started members]
+  retry: [503, in sync with leader, not enough started members, not leader]

@@ -164,7 +164,7 @@ func (n *node) audited(r *request, served bool) {
 	}
 	n.reads.answered = true
 	// A poll can be late, so a server that served a read may have been the leader.
-	mustHaveLed := n.server != nil && n.cluster.servers.onlyLeaderReads
+	mustHaveLed := n.server != nil && n.cluster.servers.OnlyLeaderReads
 	if served && !mustHaveLed && n.reads.servedIn == 0 {
 		n.reads.servedIn = r.life
 	}

@@ -30,7 +30,8 @@
 //	pipes.go     moving lines to and from a process
 //	transport.go nodes that open their own connections, directly or through package proxy
 //	sockets.go   finding the node that owns a connection
-//	servers.go   starting described servers
+//	servers.go   the commands and the files of described servers
+//	forming.go   waiting until they form a cluster, and their time limits
 //	session.go   the requests to a described server, and polling its status
 //	survival.go  checking that a crashed or paused server does not answer
 //	restart.go   orderly shutdowns and upgrades

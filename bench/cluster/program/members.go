@@ -111,15 +111,14 @@ func (n *node) administer(now smr.Time) {
 	interval, _ := c.pollIntervals()
 	if c.opts.Replica.Core.Reconfigures && !s.listing && now >= s.listedAt+interval {
 		s.listedAt = now
-		n.inBackground(&s.listing, pollLimit, n.listMembers)
+		n.inBackground(&s.listing, c.servers.PollLimit, n.listMembers)
 	}
 	o := c.order
 	if o == nil || s.operating || now < o.sendAt || o.takenBy == s || c.objections.Final {
 		return
 	}
 	if o.step != described.Transfer || o.asked == n { // Each transfer pauses the clients.
-		limit := max(patience, time.Duration(c.opts.Clients.Timeout))
-		n.inBackground(&s.operating, limit, func(ctx context.Context) func() { return n.send(ctx, o) })
+		n.inBackground(&s.operating, c.requestLimit(), func(ctx context.Context) func() { return n.send(ctx, o) })
 	}
 }
 

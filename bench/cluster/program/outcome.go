@@ -109,7 +109,7 @@ func (c *Cluster) reportPresumedLeader(o *cluster.Outcome) {
 	case len(c.nodes) == 1:
 	case c.servers != nil:
 		o.Warn(result.WarnOther, "the clients used the first server that answered, which may forward their requests; "+
-			"add status to "+c.servers.Path+" to find the leader")
+			c.servers.leaderAdvice()+" in "+c.servers.Path)
 	default:
 		o.Warn(result.WarnOther, "the traffic showed no leader, so clients and faults took the first node that answered for it; "+advice)
 	}

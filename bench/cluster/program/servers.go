@@ -2,7 +2,6 @@ package program
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -32,17 +31,14 @@ type servers struct {
 	background sync.WaitGroup  // for the start, and the checks of faults
 	lifetime   context.Context // ends with the cluster
 	stop       context.CancelFunc
-	startable  atomic.Int32 // the nodes up to this ID may start
-	tried      atomic.Bool  // they have formed a cluster, and each request has worked
+	startable  atomic.Int32  // the nodes up to this ID may start
+	tried      atomic.Bool   // they have formed a cluster, and each request has worked
+	formed     chan struct{} // is closed when the start has succeeded or failed
 
-	onlyLeaderReads bool // the followers refused the reads of the trial; valid once tried is set
+	described.Findings // valid once tried is set
 
 	queued atomic.Uint64 // the requests of the measured period that had to wait for a connection
 }
-
-// startPatience bounds each step of the start. Its limit for mistakes exceeds a usual election, during which a
-// server may give errors that its description does not list.
-var startPatience = described.Patience{Start: 30 * time.Second, Mistake: 5 * time.Second}
 
 // defaultElectionMin is the lower end of the default --election-timeout of described servers.
 const defaultElectionMin = smr.Time(time.Second)
@@ -96,7 +92,7 @@ func (c *Cluster) describeNodes() error {
 	if c.noPorts != nil {
 		return fmt.Errorf("cannot open loopback ports for the servers: %w", c.noPorts)
 	}
-	c.servers = &servers{Description: d}
+	c.servers = &servers{Description: d, formed: make(chan struct{})}
 	c.servers.lifetime, c.servers.stop = context.WithCancel(context.Background())
 	c.declareDescribed()
 	if err := c.Err(); err != nil {
@@ -194,53 +190,13 @@ func (c *Cluster) declareDescribed() {
 	switch {
 	case o.NeedsLeader && !d.FindsLeader && o.Nodes > 1:
 		c.refuse("%s does not say how to find the leader, so no fault can choose a leader or a follower; "+
-			"add status with the key leads (see docs/describing.md), or use run with a fault such as 'crash node 1 at 2s'", d.Path)
+			"%s (see docs/describing.md); otherwise use run with a fault such as 'crash node 1 at 2s'", d.Path, d.leaderAdvice())
 	case o.NeedsNetwork && !c.usesCarrier():
 		c.refuseLinks(d.Path+" does not use {peer.advertised}, so the proxy cannot delay or cut the connections of the servers",
 			"add --packets cubic, or use that placeholder (see docs/describing.md)")
 	default:
 		c.checkTransport()
 	}
-}
-
-// formCluster starts the servers and tries their requests. It runs outside the event loop.
-func (c *Cluster) formCluster() {
-	s := c.servers
-	var all []*described.Server
-	var err error
-	for _, n := range c.nodes[:len(c.nodes)-c.opts.Replica.Core.Spares] {
-		all = append(all, n.server)
-	}
-	for i := 0; i < len(all) && err == nil; i++ {
-		s.startable.Store(int32(len(all)))
-		if s.JoinsInTurn { // Many servers allow only one change of their membership at a time.
-			s.startable.Store(int32(i + 1))
-		}
-		c.wakeNodes()
-		err = all[i].AwaitListening(s.lifetime, startPatience)
-	}
-	if err == nil {
-		s.onlyLeaderReads, err = s.Try(s.lifetime, all, startPatience)
-	}
-	if f, ok := errors.AsType[*described.Failure](err); ok && s.lifetime.Err() == nil {
-		c.refuse("%w\nRequest: %s\nReply:   %s%s", f, excerpt([]byte(f.Request)), excerpt([]byte(f.Reply)), c.lastOutput(f))
-	}
-	s.tried.Store(err == nil)
-	c.wakeNodes()
-}
-
-func (c *Cluster) wakeNodes() {
-	for _, n := range c.nodes {
-		n.waker.Wake()
-	}
-}
-
-// lastOutput returns the end of an error message if the server itself may explain a failure, and otherwise "".
-func (c *Cluster) lastOutput(f *described.Failure) string {
-	if !f.Passing {
-		return ""
-	}
-	return (&tail{text: []byte(c.nodes[f.Node-1].stderr.LastLines(tailLines))}).describe("output")
 }
 
 // command returns the shell command of a program.
@@ -282,13 +238,25 @@ func (n *node) logExit() {
 
 // serverAdvice returns the likely fix for a server that has exited, or "".
 func (n *node) serverAdvice() string {
+	d := n.server.Description
 	switch n.process.Exit().ExitStatus() {
 	case 0:
 		return "A server must stay in the foreground."
 	case statusNotFound, statusNotExecutable:
-		return "Install the program, or give its path relative to " + n.server.Description.Path + "."
+		return "Install the program, or give its path relative to " + d.Path + "."
+	}
+	if !d.UsesDir {
+		return d.Path + " does not use {dir}, so the nodes may share their files with each other and with earlier runs."
 	}
 	return ""
+}
+
+// leaderAdvice says how a description can name the leader.
+func (s *servers) leaderAdvice() string {
+	if s.HasStatus {
+		return "if the servers have a leader, add the key leads to the status"
+	}
+	return "if the servers have a leader, add status with the key leads"
 }
 
 // Rejoining reports whether a described server has restarted and not yet joined the cluster again.

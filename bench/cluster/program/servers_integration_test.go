@@ -6,9 +6,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 func runServers(t *testing.T, exec, verdict string, settings ...string) *result.Run {
@@ -69,7 +73,7 @@ func TestIntegrationServerErrorsAreCounted(t *testing.T) {
 
 func TestIntegrationServersWithoutStatus(t *testing.T) {
 	r := runServers(t, describe(t, "", "status:", "#"), "CORRECT", "fault=crash node 3 at 0s for 50ms")
-	wantText(t, r.Warnings, "the clients used the first server that answered")
+	wantText(t, r.Warnings, "the clients used the first server that answered", "add status with the key leads")
 	if r.Lag != nil {
 		t.Error("the run has a lag, although the servers do not say what they have applied")
 	}
@@ -86,6 +90,9 @@ func TestIntegrationBadServers(t *testing.T) {
 		{"SERVER", "./missing", "nodes=1", "Install the program"},
 		{"status:", "#", "fault=crash leader at 0s", "does not say how to find the leader"},
 		{"status:", "#", "fault=partition majority without leader at 0s", "does not say how to find the leader"},
+		{"leader: $.leader, id: $.self,", "", "fault=crash leader at 0s", "if the servers have a leader, add the key leads to the status"},
+		{"start: SERVER", "start-timeout: 1s\nstart: sleep 600", "nodes=1", "did not start within 1s. If it needs longer, raise start-timeout"},
+		{"SERVER", "exit 1", "nodes=1", "does not use {dir}, so the nodes may share their files"},
 		{".advertised", "", "delay=1ms", "does not use {peer.advertised}"},
 		{"#", "#", "loss=1%", "add --packets cubic"},
 		{"#", "#", "network=sim", "run only in real time"},
@@ -94,6 +101,43 @@ func TestIntegrationBadServers(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("with %q and %s: got the error %v, want %q", c.with, c.setting, err, c.want)
 		}
+	}
+}
+
+func TestIntegrationSlowSetup(t *testing.T) {
+	t.Parallel()
+	runServers(t, describe(t, "", "start:", "setup:\n  command: mkdir {dir}/once && sleep 2.5\nstart:"), "CORRECT")
+}
+
+func TestIntegrationSlowStart(t *testing.T) {
+	for name, seconds := range map[string]string{"seconds": "1", "minute": "65"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			exec := describe(t, "", "start:", "start-timeout: 3m\nstart: sleep "+seconds+" &&")
+			known := []smr.Protocol{smr.Exec(exec)}
+			cfg, err := config.NewInput(config.RunSettings).With("exec", exec, "rate", "100/s", "warmup", "0s", "duration", "300ms").Config(known)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var shown time.Duration
+			file, err := bench.Run(t.Context(), cfg, known, func(u bench.Update) {
+				if u.Phase == bench.Electing {
+					shown = u.Of
+				}
+			})
+			if err != nil || !file.Runs[0].Verdict.Correct || shown != 3*time.Minute {
+				t.Errorf("got the error %v, and the progress showed a limit of %v", err, shown)
+			}
+		})
+	}
+}
+
+func TestIntegrationStopTimeout(t *testing.T) {
+	t.Parallel()
+	const ignoresSignal = "stop-timeout: 1s\nstart:\n- SERVER\n- trap '' TERM; sleep 600"
+	r := runServers(t, describe(t, "", "start: SERVER", ignoresSignal), "CORRECT", "fault=restart node 3 force at 0s", "duration=3s")
+	if restart := r.Operations[0].Restart; restart == nil || !restart.Killed {
+		t.Errorf("the restart is %+v, want a node that was killed within the run", restart)
 	}
 }
 

@@ -44,8 +44,6 @@ const (
 	// ports of this machine while a server is paused.
 	maxConnections = 1024
 
-	pollLimit = 2 * time.Second
-
 	// pollGrace is how late the status of a busy server may be before the previous one counts as old.
 	pollGrace = smr.Time(500 * time.Millisecond)
 )
@@ -77,7 +75,8 @@ func (n *node) openSession() {
 		voters = 0
 	}
 	pipes.running.Go(func() { // If it never returns, the final proof says so.
-		forever := described.Patience{Start: time.Duration(smr.Never), Mistake: time.Duration(smr.Never)}
+		limit := n.cluster.servers.PollLimit
+		forever := described.Patience{Mistake: time.Duration(smr.Never), Attempt: limit, Request: limit}
 		s.listens.Store(n.server.AwaitListening(ctx, forever) == nil)
 		n.waker.Wake()
 		s.joined.Store(n.server.AwaitRejoining(ctx, voters, forever) == nil)
@@ -142,7 +141,7 @@ func (n *node) call(r *request, expectedSize int) {
 		operands.Expected = string(c.body)
 	}
 	n.pipes.running.Go(func() {
-		ctx, cancel := context.WithTimeout(s.ctx, max(patience, time.Duration(c.opts.Clients.Timeout)))
+		ctx, cancel := context.WithTimeout(s.ctx, c.requestLimit())
 		defer cancel()
 		answer := described.Answer{Outcome: described.Refused}
 		text := "consbench had no free connection"
@@ -233,7 +232,7 @@ func (n *node) pollStatus(now smr.Time) smr.Time {
 	if !s.polling && now/interval > s.polledAt/interval {
 		s.polling, s.polledAt = true, now
 		n.pipes.running.Go(func() {
-			ctx, cancel := context.WithTimeout(s.ctx, pollLimit)
+			ctx, cancel := context.WithTimeout(s.ctx, c.servers.PollLimit)
 			defer cancel()
 			status, err := n.server.Status(ctx)
 			s.polled <- poll{status, err != nil}

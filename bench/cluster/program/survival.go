@@ -35,7 +35,7 @@ func (n *node) allowAnswers() {
 // so this check must finish first. It takes time only if something still listens.
 func (n *node) verifyShutdown() {
 	c := n.cluster
-	ctx, cancel := context.WithTimeout(c.servers.lifetime, pollLimit)
+	ctx, cancel := context.WithTimeout(c.servers.lifetime, c.servers.PollLimit)
 	defer cancel()
 	if n.server.Listens(ctx) && n.server.AwaitSuccess(ctx) {
 		c.refuse("%w", processes.Survived(n.id, "restart"))

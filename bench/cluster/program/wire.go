@@ -201,15 +201,22 @@ func (n *node) initBody() []byte {
 
 // excerpt returns the start of a node's text, without the characters that could control a terminal.
 func excerpt(text []byte) string {
-	const most = 300
 	text = bytes.TrimRight(text, "\r\n")
-	if len(text) > most {
-		text = append(text[:most:most], "..."...)
+	if len(text) > excerptBytes {
+		text = append(text[:excerptBytes:excerptBytes], "..."...)
 	}
+	return printable(string(text))
+}
+
+// excerptBytes is the length at which [excerpt] cuts a text.
+const excerptBytes = 300
+
+// printable replaces line breaks and other control characters with spaces.
+func printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
 			return ' '
 		}
 		return r
-	}, string(text))
+	}, text)
 }

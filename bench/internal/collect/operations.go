@@ -230,7 +230,7 @@ func shutdownWarnings(run *result.Run) []string {
 	if len(killed) > 1 {
 		text += fmt.Sprintf(" (and %d more)", len(killed)-1)
 	}
-	return []string{text + "; a longer --timeout allows more time"}
+	return []string{text + "; a longer --timeout allows more time, as does stop-timeout in the description of a server"}
 }
 
 // operationWarnings warns if operations are not done.

@@ -2,10 +2,12 @@ package described
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"os/exec"
 	"strings"
@@ -91,7 +93,7 @@ func (r *request) run(ctx context.Context, o Operands) (*reply, error) {
 // requests, and a repeated write can look like a violation of linearizability.
 type connection interface {
 	exchange(context.Context, *request, Operands) (r *reply, reusable bool, err error)
-	Err() error
+	Err() error // is not nil if the server has closed the connection
 	Close() error
 }
 
@@ -115,11 +117,24 @@ func (p *pool) get(ctx context.Context) (connection, error) {
 		conn.Close()
 	}
 	if p.protocol == byRedis {
-		conn, err := redis.DialContext(ctx, "tcp", p.address)
-		return redisConnection{conn}, err
+		socket, err := new(net.Dialer).DialContext(ctx, "tcp", p.address)
+		if err != nil {
+			return nil, err
+		}
+		return redisConnection{redis.NewConn(socket, 0, 0), socket}, nil
 	}
 	conn, err := transport.NewClientConn(ctx, "http", p.address)
 	return httpConnection{conn}, err
+}
+
+// knock returns an error unless the port accepts a connection. It closes that connection, because some servers wait
+// for the first bytes of one before they accept the next.
+func (p *pool) knock(ctx context.Context) error {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", p.address)
+	if err != nil {
+		return err
+	}
+	return conn.Close()
 }
 
 // take removes an idle connection, or returns nil.
@@ -158,6 +173,7 @@ func (c httpConnection) exchange(ctx context.Context, r *request, o Operands) (*
 		return nil, true, err
 	}
 	sent.Header = r.header
+	sent.Host = cmp.Or(r.header.Get("Host"), sent.Host) // Package http takes this header only from the field.
 	received, err := c.RoundTrip(sent)
 	if err != nil {
 		return nil, false, err
@@ -172,7 +188,19 @@ func (c httpConnection) exchange(ctx context.Context, r *request, o Operands) (*
 	return answer, !received.Close, nil
 }
 
-type redisConnection struct{ redis.Conn }
+type redisConnection struct {
+	redis.Conn
+	socket net.Conn
+}
+
+// Err looks at the socket, because nothing reads from it between requests. A write on a connection that the server has
+// closed would have an unknown outcome.
+func (c redisConnection) Err() error {
+	if hasInput(c.socket) {
+		return net.ErrClosed
+	}
+	return c.Conn.Err()
+}
 
 func (c redisConnection) exchange(ctx context.Context, r *request, o Operands) (*reply, bool, error) {
 	arguments := lists.Map(r.words[1:], func(t template) any { return t.fill(o) })

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"go.yaml.in/yaml/v4"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 var format = strictyaml.Format{
@@ -23,7 +25,7 @@ var format = strictyaml.Format{
 // The keys of the file. examples/servers/server.schema.json has them too.
 var (
 	topKeys = []string{
-		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart",
+		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations",
 	}
 	listKeys    = []string{"each", "of", "separator"}
@@ -126,6 +128,8 @@ func (d *decoder) decode() {
 		d.Fields(n, "files", nil, d.addFile)
 	}
 	d.items(top["unset"], "unset", d.addUnset)
+	d.StartTimeout = d.timeout(top["start-timeout"], "start-timeout")
+	d.StopTimeout = d.timeout(top["stop-timeout"], "stop-timeout")
 	var operations map[string]*yaml.Node
 	if n := top["operations"]; n != nil {
 		operations = d.fields(n, "operations", operationKeys)
@@ -133,6 +137,19 @@ func (d *decoder) decode() {
 	d.decodeCommands(top, operations["start"])
 	d.decodeRequests(top)
 	d.decodeOperations(top["operations"], operations)
+}
+
+// timeout returns a time limit, or 0 if n is nil.
+func (d *decoder) timeout(n *yaml.Node, path string) time.Duration {
+	text := d.scalar(n, path)
+	if text == "" {
+		return 0
+	}
+	limit, err := workload.ParseDuration(text)
+	if err != nil || limit < time.Second || limit > time.Hour {
+		d.At(n, path, "%q is not a time from 1s to 1h, such as 90s or 5m", strictyaml.Clip(text))
+	}
+	return limit
 }
 
 var validName = regexp.MustCompile(`^[a-z]\w*$`)
@@ -249,6 +266,7 @@ func (d *decoder) decodeRequests(top map[string]*yaml.Node) {
 	s.read, s.write, s.cas = one("read", 1), one("write", 2), one("cas", 3)
 	s.refused = d.selectors(top["refused"], "refused")
 	d.HasCAS, d.ChecksMembers = s.cas != nil, s.joined != nil
+	d.HasStatus = s.status != nil
 	for _, r := range s.status {
 		d.FindsLeader = d.FindsLeader || r.finds["leads"] != nil || r.finds["leader"] != nil
 		d.FindsApplied = d.FindsApplied || r.finds["applied"] != nil

@@ -8,6 +8,9 @@
 //	connections.go  sending a request over HTTP, over the Redis protocol or as a command
 //	server.go       what the replies of a server mean
 //	operations.go   the steps of membership changes and transfers, and the list of members
+//	failure.go      a request that did not work as the description says
+//	patience.go     repeating a step of the start
+//	setup.go        finding the server that accepts a request of the section setup
 //	trial.go        waiting for the cluster, and trying each request before the load
 //	survival.go     asking a server that should be down
 package described
@@ -36,13 +39,19 @@ type Description struct {
 	Ports, PeerPorts []string
 
 	Advertises    bool // the nodes can be reached at other addresses than those on which they listen
+	UsesDir       bool // it passes on the data directories
 	UsesTimers    bool // it passes on the election timeout of the run
+	HasStatus     bool
 	FindsLeader   bool
 	FindsApplied  bool
 	ChecksMembers bool // it has requests that show whether a node has joined
 	PollsCommand  bool // the status needs a command, which costs far more than a request
 	HasCAS        bool
 	JoinsInTurn   bool // a node may start only when the previous one listens
+
+	// StartTimeout is how long the cluster may take to start, and StopTimeout how long a node may take to shut down.
+	// Each is 0 unless the file sets it.
+	StartTimeout, StopTimeout time.Duration
 
 	operations map[string]bool // the keys in the section of that name, and learner if the list of members has it
 	unset      []string        // patterns for the names of variables

@@ -62,6 +62,8 @@ func TestMistakes(t *testing.T) {
 		{minimal + "join: awk '{print}'", "for the text itself, write {{print}}"},
 		{minimal + "join: s {client.advertised}", "unknown placeholder"},
 		{minimal + "join: s {key}", "s.yaml:4:9: join: {key}: it has no value here"},
+		{minimal + "start-timeout: 90", `s.yaml:4:16: start-timeout: "90" is not a time from 1s to 1h`},
+		{minimal + "stop-timeout: 2h", "is not a time from 1s to 1h"},
 		{minimal + "join: []", "the list is empty"},
 		{minimal + "join:", "join: has no value"},
 		{minimal + "ports: [peer]", "{peer} already has a meaning"},

@@ -49,7 +49,7 @@ func (d *decoder) decodeOperations(n *yaml.Node, keys map[string]*yaml.Node) {
 		needsID = needsID || o.steps[step] != nil && o.steps[step][0].uses(memberID)
 	}
 	o.members = d.forEachTarget(keys["members"], "members", "operations.members", nil)
-	changesMembers := d.addsNodes() || d.operations["promote"] || d.operations["remove"]
+	changesMembers := d.operations["add"] || d.operations["start"] || d.operations["promote"] || d.operations["remove"]
 	switch {
 	case o.members == nil && (changesMembers || needsID):
 		d.At(n, "operations", "the key members is missing; it lists the members, which shows their IDs and when a change is in force")
@@ -74,7 +74,9 @@ func (d *decoder) forEachTarget(n *yaml.Node, section, path string, operands []s
 }
 
 // addsNodes reports whether the description can add a node. One that joins by itself needs only its command.
-func (d *Description) addsNodes() bool { return d.operations["add"] || d.operations["start"] }
+func (d *Description) addsNodes() bool {
+	return d.operations["add"] || d.operations["start"] || d.JoinsInTurn
+}
 
 // Lacks returns the key that the description would need for a verb, or "" if it has all of them.
 func (d *Description) Lacks(v fault.Verb) string {
@@ -85,7 +87,9 @@ func (d *Description) Lacks(v fault.Verb) string {
 	case v.MovesLeader() && !d.operations["transfer"]:
 		return "operations.transfer"
 	case adds && !d.addsNodes():
-		return "operations.add"
+		return "operations.add, or operations.start for a server that joins by itself"
+	case adds && !d.operations["members"]:
+		return "operations.members"
 	case (v == fault.AddLearner || v == fault.Promote) && !hasLearners:
 		return "operations.members.learner"
 	case promotes && !d.operations["promote"]:
@@ -183,6 +187,12 @@ func (s *Server) Operate(ctx context.Context, step Step, target smr.NodeID) *Fai
 		return nil
 	}
 	failure := s.failure(&a, "did not accept the request")
-	failure.Passing = failure.Passing || o.retry.match(a.reply)
+	failure.Passing = failure.Passing || o.retry.match(a.reply) || s.isDeposed(ctx)
 	return failure
+}
+
+// isDeposed reports whether the server says that it does not lead. Its successor may accept what it has rejected.
+func (s *Server) isDeposed(ctx context.Context) bool {
+	status, err := s.Status(ctx)
+	return s.Description.FindsLeader && err == nil && !status.Leads
 }

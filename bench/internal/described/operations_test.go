@@ -46,6 +46,7 @@ func TestOperate(t *testing.T) {
 		{Promote, 2, usual, "try later", "/promote/b2", "passing"},
 		{Promote, 1, usual, "is a voter", "", "accepted"},
 		{Remove, 2, usual, "forbidden", "/remove/b2", "final"},
+		{Transfer, 2, usual, "not leader", "/transfer/b2", "passing"}, // Its status says so too.
 		{Remove, 3, usual, "unknown", "", "accepted"},
 		{Transfer, 1, usual, "", "/transfer/a1", "accepted"},
 		{Remove, 2, "", "", "", "passing"},            // A list without a voter does not show a removal.
@@ -56,6 +57,10 @@ func TestOperate(t *testing.T) {
 		address := serve(t, func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/members" {
 				io.WriteString(w, c.list)
+				return
+			}
+			if r.URL.Path == "/status" {
+				io.WriteString(w, map[bool]string{true: "yes", false: "no"}[c.reply != "not leader"])
 				return
 			}
 			sent <- r.URL.Path
@@ -95,6 +100,19 @@ func TestMissingStepsAreRefused(t *testing.T) {
 		fault.Plan(schedule, 3, nil)
 		if err := d.CheckSchedule(schedule, 3); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: got the error %v", c, err)
+		}
+	}
+}
+
+func TestServerThatJoinsByItself(t *testing.T) {
+	const status, members = "status: {http: GET /, leads: x}\n", "operations: {members: {http: GET /, each: a, is: b}}\n"
+	for text, want := range map[string]string{
+		"join: j\n" + members: "",
+		"join: j\n":           "operations.members",
+		members:               "operations.add, or operations.start for a server that joins by itself",
+	} {
+		if d, _ := mustServer(t, minimal+status+text, testLayout("/2"), 1); d.Lacks(fault.Add) != want {
+			t.Errorf("with %q, the description lacks %q, want %q", text, d.Lacks(fault.Add), want)
 		}
 	}
 }

@@ -55,13 +55,24 @@ func (all selectors) find(r *reply) (found []byte, ok bool) {
 			value, kind, _, err := jsonparser.Get(r.body, s.path...)
 			isFalse := kind == jsonparser.Boolean && string(value) == "false"
 			if err == nil && kind != jsonparser.Null && !isFalse {
-				return value, true
+				return decodeJSON(value, kind), true
 			}
 		case s.status == r.status:
 			return r.body, true
 		}
 	}
 	return nil, false
+}
+
+// decodeJSON replaces the escape sequences in a value of JSON if it is a valid string.
+func decodeJSON(value []byte, kind jsonparser.ValueType) []byte {
+	if kind != jsonparser.String {
+		return value
+	}
+	if text, err := jsonparser.Unescape(value, nil); err == nil {
+		return text
+	}
+	return value
 }
 
 // match reports whether any selector finds something.
@@ -76,7 +87,9 @@ func (all selectors) each(r *reply) (items [][]byte) {
 		if s.pattern != nil {
 			items = append(items, s.pattern.FindAll(r.body, -1)...)
 		} else if s.status == 0 { // Anything but an array has no items.
-			add := func(item []byte, _ jsonparser.ValueType, _ int, _ error) { items = append(items, item) }
+			add := func(item []byte, kind jsonparser.ValueType, _ int, _ error) {
+				items = append(items, decodeJSON(item, kind))
+			}
 			_, _ = jsonparser.ArrayEach(r.body, add, s.path...)
 		}
 	}

@@ -71,6 +71,7 @@ cas: {http: "PUT /{key}", body: "{value}{expected}", ok: $.won, mismatch: [412, 
 		{strict, command.Write, "500done", Unknown, ""},
 		{strict, command.Write, "200done, busy", Done, "done, busy"},
 		{strict, command.Read, `200{"v":[0,{"x":"N2E="}]}`, Done, "7a"},
+		{strict, command.Read, `200{"v":[0,{"x":"N2E\u003d"}]}`, Done, "7a"},
 		{strict, command.Read, `200{"v":[0,{"x":"7a!"}]}`, Done, "7a!"},
 		{strict, command.Read, `200{"v":[0,{"x":null}]}`, Absent, ""},
 		{strict, command.Read, "404", Unknown, ""},
@@ -82,6 +83,16 @@ cas: {http: "PUT /{key}", body: "{value}{expected}", ok: $.won, mismatch: [412, 
 		_, s := mustServer(t, c.text, at(address), 1)
 		if a := s.Do(t.Context(), c.op, Operands{Key: c.reply}); a.Outcome != c.want || string(a.Value) != c.value {
 			t.Errorf("%v with the reply %q: got outcome %d and %q, want %d and %q", c.op, c.reply, a.Outcome, a.Value, c.want, c.value)
+		}
+	}
+}
+
+func TestHostHeaderIsSent(t *testing.T) {
+	address := serve(t, func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.Host) })
+	for headers, want := range map[string]string{`, headers: {host: "{name}.test"}`: "n1.test", "": address} {
+		_, s := mustServer(t, strings.Replace(minimal, `"GET /{key}"`, `"GET /{key}"`+headers, 1), at(address), 1)
+		if a := s.Do(t.Context(), command.Read, Operands{Key: "1"}); string(a.Value) != want {
+			t.Errorf("the server got the host %q, want %q", a.Value, want)
 		}
 	}
 }
@@ -215,6 +226,9 @@ func store() http.HandlerFunc {
 			http.NotFound(w, r)
 		case r.Method == http.MethodGet:
 			fmt.Fprint(w, value)
+		case found && r.URL.Query().Has("insert"):
+			w.WriteHeader(http.StatusConflict)
+		case found && r.URL.Query().Has("ignore"):
 		case expected != "" && expected != value:
 			w.WriteHeader(http.StatusPreconditionFailed)
 		default:
@@ -223,12 +237,21 @@ func store() http.HandlerFunc {
 	}
 }
 
+// once returns the patience with which each step gets one attempt.
+func once() Patience {
+	return Patience{Deadline: time.Now(), Attempt: time.Minute, Request: time.Minute}
+}
+
 func TestTrial(t *testing.T) {
 	for _, c := range []struct{ old, with, want string }{
 		{"", "", ""},
 		{"PUT /kv/{key}\"", "PUT /vk/{key}\"", "s.yaml:2:8: write: n1 did not acknowledge a write"},
 		{`GET /kv/{key}"`, `GET /kv/{key}", value: '\d'`, "s.yaml:3:7: read: n1 did not return the value"},
 		{`GET /kv/{key}"`, `GET /kv/{key}", absent: 410`, "read: n1 gave a reply for a key without a value"},
+		{`PUT /kv/{key}"`, `PUT /kv/{key}?insert"`, "s.yaml:2:8: write: n1 did not acknowledge the second write of a key"},
+		{`PUT /kv/{key}"`, `PUT /kv/{key}?ignore"`, "s.yaml:2:8: write: n1 did not return the value 2trialBB of the second write"},
+		{"start: s", "start: s\nrefused: 404", "read: n1 refused to read a key without a value"},
+		{"leader={name}", "nobody", "0 nodes appear to lead, instead of one; correct the key leads or leader, or remove it"},
 		{"?if=", "?fi=", "s.yaml:4:6: cas: n1 gave a reply to a wrong expected value"},
 		{"?if=", "?if=x", "cas: n1 did not acknowledge a compare-and-set"},
 		{"leader={name}", "leader", "s.yaml:5:9: status: n1 is in a cluster in which 2 nodes appear to lead"},
@@ -244,10 +267,10 @@ func TestTrial(t *testing.T) {
 		text := strings.Replace(storeAPI, c.old, c.with, 1)
 		d, first := mustServer(t, text, at(addresses...), 1)
 		_, second := mustServer(t, text, at(addresses...), 2)
-		onlyLeaderReads, err := d.Try(t.Context(), []*Server{first, second}, Patience{Start: time.Nanosecond})
+		found, err := d.Try(t.Context(), []*Server{first, second}, once())
 		f, failed := errors.AsType[*Failure](err)
 		switch {
-		case c.want == "" && err == nil && !onlyLeaderReads:
+		case c.want == "" && err == nil && !found.OnlyLeaderReads:
 		case !failed || c.want == "" || !strings.Contains(f.Error(), c.want):
 			t.Errorf("with %s: got the error %v, want %q", c.with, err, c.want)
 		case !strings.Contains(f.Request, " http://127.0.0.1:") || !strings.HasPrefix(f.Reply, "HTTP "):
@@ -262,9 +285,9 @@ func TestTrialWithAFollowerThatRefuses(t *testing.T) {
 		text := strings.NewReplacer("status:", "#", "joined:", "#").Replace(storeAPI) + refused
 		d, leader := mustServer(t, text, layout, 1)
 		_, follower := mustServer(t, text, layout, 2)
-		onlyLeaderReads, err := d.Try(t.Context(), []*Server{leader, follower}, Patience{Start: time.Nanosecond})
-		if onlyLeaderReads != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("with %q: got %v and the error %v, want %q", refused, onlyLeaderReads, err, want)
+		found, err := d.Try(t.Context(), []*Server{leader, follower}, once())
+		if found.OnlyLeaderReads != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("with %q: got %v and the error %v, want %q", refused, found, err, want)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package described
 
 import (
 	"context"
-	"net"
 	"sync/atomic"
 	"time"
 
@@ -10,10 +9,7 @@ import (
 )
 
 // Listens reports whether the port for reads accepts a connection. If it does not, the answer comes at once.
-func (s *Server) Listens(ctx context.Context) bool {
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", s.read.pool.address)
-	return err == nil && conn.Close() == nil
-}
+func (s *Server) Listens(ctx context.Context) bool { return s.read.pool.knock(ctx) == nil }
 
 // AwaitSuccess repeats a read and the requests of the status, and reports whether one of them succeeds before ctx ends.
 // It shows that a server has survived a fault. Commands are left out, because they may get their output elsewhere.

@@ -141,6 +141,7 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 		case isFixed:
 			e.tail += e.escape(e.tail, encode(value))
 			d.Advertises = d.Advertises || strings.Contains(name, advertised)
+			d.UsesDir = d.UsesDir || name == "dir"
 			d.UsesTimers = d.UsesTimers || strings.HasPrefix(name, "election_")
 		case slices.Contains(e.operands, name):
 			escape := e.escape

@@ -1,6 +1,8 @@
 package described
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,77 +10,15 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
 )
-
-// Failure is a request that did not work as the description says.
-type Failure struct {
-	Node           smr.NodeID
-	Origin         string // the place of the request in the file
-	What           string // what the node did, as a predicate
-	Request, Reply string // they may contain any bytes
-
-	// Passing is set if a cluster that is still starting behaves like this. Otherwise the description is probably wrong.
-	Passing bool
-}
-
-func (f *Failure) Error() string { return fmt.Sprintf("%s: %v %s", f.Origin, f.Node, f.What) }
-
-func (s *Server) failure(a *Answer, what string) *Failure {
-	return &Failure{
-		Node: s.ID, Origin: a.request.origin, What: what, Request: a.request.describe(a.operands), Reply: a.Text(),
-		Passing: a.err != nil || a.Outcome == Refused,
-	}
-}
-
-// passing returns a failure that is normal while the cluster starts.
-func (s *Server) passing(a *Answer, what string) *Failure {
-	f := s.failure(a, what)
-	f.Passing = true
-	return f
-}
-
-// Patience says how long a step of the start is repeated.
-type Patience struct {
-	Start   time.Duration // while it fails in any way
-	Mistake time.Duration // while it fails in a way that the description does not foresee
-}
-
-const (
-	attemptLimit = 2 * time.Second // A server may never answer a request that it got before it had a leader.
-	attemptPause = 20 * time.Millisecond
-)
-
-// repeat calls attempt until that succeeds, and otherwise returns its last error.
-func (p Patience) repeat(ctx context.Context, attempt func(context.Context) error) error {
-	began := time.Now()
-	foreseen := began // the last time that it failed in a foreseen way
-	for {
-		limited, cancel := context.WithTimeout(ctx, attemptLimit)
-		err := attempt(limited)
-		cancel()
-		if f, ok := errors.AsType[*Failure](err); ok && f.Passing {
-			foreseen = time.Now()
-		}
-		if err == nil || time.Since(began) > p.Start || time.Since(foreseen) > p.Mistake {
-			return err
-		}
-		async.Sleep(ctx, attemptPause+time.Since(began)/20)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-	}
-}
 
 // AwaitListening returns when the server accepts a connection for writes.
 func (s *Server) AwaitListening(ctx context.Context, p Patience) error {
 	return p.repeat(ctx, func(ctx context.Context) error {
-		conn, err := s.write.pool.get(ctx)
-		if err != nil {
+		if err := s.write.pool.knock(ctx); err != nil {
 			return s.failure(&Answer{request: s.write, operands: trialOperands(0), err: err}, "does not listen on its port")
 		}
-		s.write.pool.put(conn)
 		return nil
 	})
 }
@@ -109,13 +49,16 @@ func (s *Server) checkJoined(ctx context.Context, nodes int) error {
 	return nil
 }
 
+// The values that the trial writes, and one that it never writes.
+const firstValue, secondValue, unusedValue = "1trialAA", "2trialBB", "3trialCC"
+
 // trialOperands returns a key that no client uses, and a value for it. The key number 0 is never written.
 func trialOperands(number int) Operands {
 	const firstKey = 2_000_000_000 // It fits into 32 bits with a sign.
-	return Operands{Key: strconv.Itoa(firstKey + number), Value: "1trialAA"}
+	return Operands{Key: strconv.Itoa(firstKey + number), Value: firstValue}
 }
 
-// trial is the state of [Try].
+// trial is the state of [Description.Try].
 type trial struct {
 	*Description
 	servers  []*Server
@@ -123,38 +66,84 @@ type trial struct {
 	writes   int
 	written  Operands // of the last write that succeeded
 	refusals int      // the servers that have refused to read it
+
+	// The least time that all requests of the sections status and joined have taken at one server.
+	statusTime, joinedTime time.Duration
 }
 
-// Try waits until servers that listen have formed one cluster, and tries each request. It reports whether only one of
-// them serves reads. Unless ctx has ended, an error is a [*Failure].
-func (d *Description) Try(ctx context.Context, servers []*Server, p Patience) (onlyLeaderReads bool, _ error) {
+// Findings are what a successful trial has shown.
+type Findings struct {
+	OnlyLeaderReads bool          // the other servers refuse reads
+	PollLimit       time.Duration // a time limit that suits the requests of the sections status and joined
+}
+
+// Try waits until servers that listen have formed one cluster, and tries each request. Unless ctx has ended, an error
+// is a [*Failure].
+func (d *Description) Try(ctx context.Context, servers []*Server, p Patience) (Findings, error) {
 	t := &trial{Description: d, servers: servers}
-	var steps []func(context.Context) error
-	for _, r := range servers[0].setup {
-		steps = append(steps, func(ctx context.Context) error {
-			return servers[0].expect(servers[0].ask(ctx, r, Operands{}), Done, "did not accept the request")
-		})
+	starting := p // A server that is still starting may reply with anything.
+	starting.Mistake = max(p.Mistake, d.StartTimeout)
+	if err := t.awaitFirstWrite(ctx, starting); err != nil {
+		if f, ok := errors.AsType[*Failure](err); ok {
+			f.Starting = true
+		}
+		return Findings{}, err
 	}
-	for _, s := range servers {
-		steps = append(steps, func(ctx context.Context) error { return s.checkJoined(ctx, len(servers)) })
-	}
-	steps = append(steps, t.write, t.read, t.readAbsent)
+	steps := []step{t.read, t.readAbsent, t.readClientKeys}
 	for _, s := range servers {
 		steps = append(steps, func(ctx context.Context) error { return t.readAt(ctx, s) })
 	}
+	steps = append(steps, t.write, t.overwrite, t.readOverwritten) // The key is new, so no cache has its first value.
 	if d.operations["members"] {
 		steps = append(steps, t.listMembers)
 	}
 	if d.HasCAS {
 		steps = append(steps, t.swap)
 	}
-	for _, step := range steps {
-		if err := p.repeat(ctx, step); err != nil {
-			return false, err
+	if err := p.repeatEach(ctx, steps...); err != nil {
+		return Findings{}, err
+	}
+	const margin = 3 // for a machine under load
+	limit := max(p.Attempt, margin*max(t.statusTime, t.joinedTime))
+	return Findings{OnlyLeaderReads: t.refusals == len(servers)-1, PollLimit: limit}, nil
+}
+
+// A step is one attempt at a part of the trial.
+type step = func(context.Context) error
+
+// repeatEach repeats each step in turn until it succeeds.
+func (p Patience) repeatEach(ctx context.Context, steps ...step) error {
+	for _, attempt := range steps {
+		if err := p.repeat(ctx, attempt); err != nil {
+			return err
 		}
 	}
-	return t.refusals == len(servers)-1, nil
+	return nil
 }
+
+// awaitFirstWrite sends the requests of the sections setup and joined, and then a write.
+func (t *trial) awaitFirstWrite(ctx context.Context, p Patience) error {
+	for i := range t.servers[0].setup {
+		if err := t.setUp(ctx, i, p); err != nil {
+			return err
+		}
+	}
+	var steps []step
+	for _, s := range t.servers {
+		steps = append(steps, func(ctx context.Context) error {
+			began := time.Now()
+			err := s.checkJoined(ctx, len(t.servers))
+			if err == nil {
+				keepLeast(&t.joinedTime, time.Since(began))
+			}
+			return err
+		})
+	}
+	return p.repeatEach(ctx, append(steps, t.write)...)
+}
+
+// keepLeast lowers *least to took. Zero stands for no time yet.
+func keepLeast(least *time.Duration, took time.Duration) { *least = min(cmp.Or(*least, took), took) }
 
 // expect returns a failure unless an answer of s has the wanted outcome.
 func (s *Server) expect(a Answer, want Outcome, otherwise string) error {
@@ -164,24 +153,35 @@ func (s *Server) expect(a Answer, want Outcome, otherwise string) error {
 	return nil
 }
 
+// oneGroup ends the message about a cluster that seems to have several shards.
+const oneGroup = "consbench measures one replicated group, so start a single shard and make the other nodes its replicas"
+
 // findLeader asks all servers for their status, and returns those that may accept writes.
 func (t *trial) findLeader(ctx context.Context) ([]*Server, error) {
+	statuses, errs := make([]Status, len(t.servers)), make([]error, len(t.servers))
+	began := time.Now()
+	async.Each(t.servers, func(i int, s *Server) { statuses[i], errs[i] = s.Status(ctx) })
+	if err := cmp.Or(errs...); err != nil {
+		return nil, err
+	}
+	keepLeast(&t.statusTime, time.Since(began))
 	var leaders []*Server
-	for _, s := range t.servers {
-		status, err := s.Status(ctx)
-		if err != nil {
-			return nil, err
-		}
-		if status.Leads || !t.FindsLeader {
+	for i, s := range t.servers {
+		if statuses[i].Leads || !t.FindsLeader {
 			leaders = append(leaders, s)
 		}
 	}
 	if !t.FindsLeader || len(leaders) == 1 {
 		return leaders, nil
 	}
+	what := fmt.Sprintf("is in a cluster in which %d nodes appear to lead, instead of one; "+
+		"correct the key leads or leader, or remove it if these servers have no leader", len(leaders))
+	if len(leaders) > 1 {
+		what += "; if each of them leads a shard: " + oneGroup
+	}
 	s := t.servers[0]
 	a := s.ask(ctx, s.status[0], Operands{})
-	return nil, s.passing(&a, fmt.Sprintf("is in a cluster in which %d nodes appear to lead, instead of one", len(leaders)))
+	return nil, s.passing(&a, what)
 }
 
 // write writes a new key, because an earlier attempt may still take effect.
@@ -191,10 +191,12 @@ func (t *trial) write(ctx context.Context) error {
 		t.writes++
 		t.leader, t.written = s, trialOperands(t.writes)
 		a := s.Do(ctx, command.Write, t.written)
-		if a.Outcome == Done {
+		switch {
+		case a.Outcome == Done:
 			return nil
-		}
-		if err == nil || a.Outcome == Unknown {
+		case t.FindsLeader && a.isMoved():
+			err = s.sharded(&a)
+		case err == nil || a.Outcome == Unknown:
 			err = s.failure(&a, "did not acknowledge a write; correct the request or its key ok, "+
 				"or list the reply under refused if it is normal at the start")
 		}
@@ -202,18 +204,89 @@ func (t *trial) write(ctx context.Context) error {
 	return err
 }
 
+// isMoved reports whether a node of a Redis Cluster has replied that another node serves the key.
+func (a *Answer) isMoved() bool {
+	return a.err == nil && a.request.protocol == byRedis && a.reply.failed && bytes.HasPrefix(a.reply.body, []byte("MOVED "))
+}
+
+// sharded returns the failure of a leader that does not serve all keys. Waiting does not help, even if the
+// description lists the reply under refused.
+func (s *Server) sharded(a *Answer) *Failure {
+	f := s.failure(a, "serves only some keys, so the cluster has several shards; "+oneGroup)
+	f.Passing = false
+	return f
+}
+
+// askLeader sends a request to the server that has accepted the last write. After a refusal, it looks for a new
+// leader for the next attempt. It returns an error only if the reply points to another shard.
+func (t *trial) askLeader(ctx context.Context, op command.Op, o Operands) (*Server, Answer, error) {
+	s := t.leader
+	a := s.Do(ctx, op, o)
+	if t.FindsLeader && (a.Outcome == Refused || a.Outcome == Unknown) {
+		if leaders, err := t.findLeader(ctx); err == nil {
+			t.leader = leaders[0]
+		}
+	}
+	if a.isMoved() {
+		return s, a, s.sharded(&a)
+	}
+	return s, a, nil
+}
+
 func (t *trial) read(ctx context.Context) error {
-	a := t.leader.Do(ctx, command.Read, t.written)
-	if a.Outcome != Done || string(a.Value) != t.written.Value {
-		return t.leader.failure(&a, fmt.Sprintf("did not return the value %s that it had acknowledged; "+
+	s, a, err := t.askLeader(ctx, command.Read, t.written)
+	if err == nil && (a.Outcome != Done || string(a.Value) != t.written.Value) {
+		return s.failure(&a, fmt.Sprintf("did not return the value %s that it had acknowledged; "+
 			"correct the request, or its keys value and decode, or the write", t.written.Value))
+	}
+	return err
+}
+
+func (t *trial) readAbsent(ctx context.Context) error {
+	s, a, err := t.askLeader(ctx, command.Read, trialOperands(0))
+	if err != nil {
+		return err
+	}
+	return s.expectAbsent(a)
+}
+
+func (s *Server) expectAbsent(a Answer) error {
+	if a.Outcome == Refused && a.err == nil {
+		return s.failure(&a, "refused to read a key without a value, although it served another key; "+
+			"refused must not match that reply; if the key belongs to another shard: "+oneGroup)
+	}
+	return s.expect(a, Absent,
+		"gave a reply for a key without a value that is not recognized as such; set absent, and value if the status is no error")
+}
+
+// readClientKeys shows that the servers have no data from an earlier run, which would have written the key 0. A Redis
+// server gets several keys, because each may belong to another shard.
+func (t *trial) readClientKeys(ctx context.Context) error {
+	keys := 1
+	if t.leader.read.protocol == byRedis {
+		keys = 4
+	}
+	for key := range keys {
+		s, a, err := t.askLeader(ctx, command.Read, Operands{Key: strconv.Itoa(key)})
+		if a.Outcome == Done {
+			return s.oldData(&a)
+		}
+		if err := cmp.Or(err, s.expectAbsent(a)); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-func (t *trial) readAbsent(ctx context.Context) error {
-	return t.leader.expect(t.leader.Do(ctx, command.Read, trialOperands(0)), Absent,
-		"gave a reply for a key without a value that is not recognized as such; set absent, and value if the status is no error")
+// oldData returns the failure of a server that has a value which nobody has written in this run.
+func (s *Server) oldData(a *Answer) *Failure {
+	fix := "make it keep all its data in {dir}"
+	if !s.Description.UsesDir {
+		fix = "the description does not use {dir}, which is the directory in which a node must keep its data"
+	}
+	f := s.failure(a, "has data from an earlier run; "+fix)
+	f.OldData = true
+	return f
 }
 
 // readAt shows that s belongs to the cluster, unless it refuses reads.
@@ -229,6 +302,29 @@ func (t *trial) readAt(ctx context.Context, s *Server) error {
 		return s.passing(&a, fmt.Sprintf("has not joined the cluster: it lacks a write that %v has acknowledged", t.leader.ID))
 	}
 	return s.failure(&a, "neither served nor refused a read; list the reply under refused if it is normal for a follower")
+}
+
+// mustReplace ends the message about a write that only creates keys.
+const mustReplace = "the write must also replace an existing value, as an upsert does"
+
+// overwrite writes another value to the key of the last write.
+func (t *trial) overwrite(ctx context.Context) error {
+	t.written.Value = secondValue
+	s, a, err := t.askLeader(ctx, command.Write, t.written)
+	return cmp.Or(err, s.expect(a, Done, "did not acknowledge the second write of a key; "+mustReplace))
+}
+
+// readOverwritten shows that the second write has had an effect.
+func (t *trial) readOverwritten(ctx context.Context) error {
+	s, a, err := t.askLeader(ctx, command.Read, t.written)
+	if err != nil || a.Outcome == Done && string(a.Value) == secondValue {
+		return err
+	}
+	f := s.failure(&a, fmt.Sprintf("did not return the value %s of the second write of a key; %s", secondValue, mustReplace))
+	if a.Outcome == Done {
+		f.Origin = s.write.origin
+	}
+	return f
 }
 
 // listMembers shows that the list of members is understood.
@@ -247,7 +343,7 @@ func (t *trial) swap(ctx context.Context) error {
 		return err
 	}
 	s, o := t.leader, t.written
-	o.Value, o.Expected = "2trialBB", "3trialCC"
+	o.Value, o.Expected = secondValue, unusedValue
 	err := s.expect(s.Do(ctx, command.CompareAndSwap, o), Mismatch,
 		"gave a reply to a wrong expected value that is not recognized as such; correct the request, or its keys ok and mismatch")
 	if err != nil {

@@ -1,0 +1,109 @@
+package program
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// mistakeLimit is how long a step of the start may get replies that the description does not foresee. It exceeds a
+// usual election, during which a server may give such errors.
+const mistakeLimit = 5 * time.Second
+
+// Limits implements [cluster.Limiter]. In an upgrade, the longer limits of the two descriptions apply.
+func (c *Cluster) Limits() (limits cluster.Limits) {
+	if c.servers == nil {
+		return limits
+	}
+	old := c.opts.Description
+	for _, d := range []*described.Description{old, cmp.Or(c.opts.NewDescription, old)} {
+		start := cmp.Or(smr.Time(d.StartTimeout), cluster.UsualStartLimit(c.opts.Replica.Core.ElectionMax))
+		limits.Start = max(limits.Start, start)
+		limits.Stop = max(limits.Stop, smr.Time(d.StopTimeout))
+	}
+	return limits
+}
+
+// StartError implements [cluster.Limiter].
+func (c *Cluster) StartError() error {
+	if c.servers != nil {
+		<-c.servers.formed
+	}
+	return c.Err()
+}
+
+// requestLimit returns how long a described server may take to reply.
+func (c *Cluster) requestLimit() time.Duration {
+	return max(patience, time.Duration(c.opts.Clients.Timeout))
+}
+
+// formCluster starts the servers and tries their requests. It runs outside the event loop.
+func (c *Cluster) formCluster() {
+	s := c.servers
+	defer close(s.formed)
+	p := described.Patience{
+		Deadline: time.Now().Add(time.Duration(c.Limits().Start)), Mistake: mistakeLimit,
+		Attempt: described.AttemptLimit, Request: c.requestLimit(),
+	}
+	var all []*described.Server
+	var err error
+	for _, n := range c.nodes[:len(c.nodes)-c.opts.Replica.Core.Spares] {
+		all = append(all, n.server)
+	}
+	for i := 0; i < len(all) && err == nil; i++ {
+		s.startable.Store(int32(len(all)))
+		if s.JoinsInTurn { // Many servers allow only one change of their membership at a time.
+			s.startable.Store(int32(i + 1))
+		}
+		c.wakeNodes()
+		err = all[i].AwaitListening(s.lifetime, p)
+	}
+	if err == nil {
+		s.Findings, err = s.Try(s.lifetime, all, p)
+	}
+	if f, ok := errors.AsType[*described.Failure](err); ok && s.lifetime.Err() == nil {
+		c.refuse("%w", c.explainStart(f))
+	}
+	s.tried.Store(err == nil)
+	c.wakeNodes()
+}
+
+func (c *Cluster) wakeNodes() {
+	for _, n := range c.nodes {
+		n.waker.Wake()
+	}
+}
+
+// explainStart returns the error of a start that has failed.
+func (c *Cluster) explainStart(f *described.Failure) error {
+	text := "\nRequest: " + bothEnds(f.Request) + "\nReply:   " + bothEnds(f.Reply)
+	for _, earlier := range f.Earlier {
+		text += fmt.Sprintf("\nEarlier at %v: %s", earlier.Node, bothEnds(earlier.Reply))
+	}
+	if f.Passing { // The server itself may explain the failure.
+		text += (&tail{text: []byte(c.nodes[f.Node-1].stderr.LastLines(tailLines))}).describe("output")
+	}
+	switch path := c.servers.Path; {
+	case f.Late:
+		text += fmt.Sprintf("\nThe cluster did not start within %s. If it needs longer, raise start-timeout in %s.",
+			workload.FormatDuration(time.Duration(c.Limits().Start)), path)
+	case f.Starting:
+		text += fmt.Sprintf("\nconsbench gave up after %v of such replies. If they are normal while the servers start, "+
+			"set start-timeout in %s.", mistakeLimit, path)
+	}
+	return fmt.Errorf("%w%s", f, text)
+}
+
+// bothEnds is like [excerpt], but also keeps the end of a long text, where a command prints its error.
+func bothEnds(text string) string {
+	if len(text) <= 2*excerptBytes {
+		return printable(text)
+	}
+	return printable(text[:excerptBytes] + " ... " + text[len(text)-excerptBytes:])
+}

@@ -1,0 +1,42 @@
+package described
+
+import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// Failure is a request that did not work as the description says.
+type Failure struct {
+	Node           smr.NodeID
+	Origin         string // the place of the request in the file
+	What           string // what the node did, as a predicate
+	Request, Reply string // they may contain any bytes
+
+	// Earlier has the first attempts that got other replies. A repetition of a request that has had an effect often
+	// fails for that reason alone.
+	Earlier []*Failure
+
+	// Passing is set if a cluster that is still starting behaves like this. Otherwise the description is probably wrong.
+	Passing bool
+
+	Starting bool // the servers had not yet acknowledged a write
+	Late     bool // the step was not repeated because [Patience.Deadline] had passed
+	OldData  bool // the servers have data from an earlier run
+}
+
+func (f *Failure) Error() string { return fmt.Sprintf("%s: %v %s", f.Origin, f.Node, f.What) }
+
+func (s *Server) failure(a *Answer, what string) *Failure {
+	return &Failure{
+		Node: s.ID, Origin: a.request.origin, What: what, Request: a.request.describe(a.operands), Reply: a.Text(),
+		Passing: a.err != nil || a.Outcome == Refused,
+	}
+}
+
+// passing returns a failure that is normal while the cluster starts.
+func (s *Server) passing(a *Answer, what string) *Failure {
+	f := s.failure(a, what)
+	f.Passing = true
+	return f
+}

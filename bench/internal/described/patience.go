@@ -1,0 +1,72 @@
+package described
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/consbench/consbench/bench/support/async"
+)
+
+// Patience says how long a step of the start is repeated.
+type Patience struct {
+	Deadline time.Time     // after which no step is repeated; zero if there is none
+	Mistake  time.Duration // how long a step may fail in a way that the description does not foresee
+
+	// The first attempt has the time limit Attempt, because a server may never answer a request that it got before it
+	// had a leader. The limit doubles whenever an attempt reaches it, up to Request.
+	Attempt, Request time.Duration
+}
+
+// AttemptLimit is the usual value of [Patience.Attempt], and the usual time limit of a poll.
+const AttemptLimit = 2 * time.Second
+
+const attemptPause = 20 * time.Millisecond
+
+// isOver reports whether the deadline has passed.
+func (p Patience) isOver() bool { return !p.Deadline.IsZero() && !time.Now().Before(p.Deadline) }
+
+// limit returns a context that ends after the given time, or else soon after the deadline.
+func (p Patience) limit(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	if !p.Deadline.IsZero() {
+		limit = min(limit, max(time.Until(p.Deadline), p.Attempt))
+	}
+	return context.WithTimeout(ctx, limit)
+}
+
+// repeat calls attempt with a time limit until that succeeds, and otherwise returns its last error.
+func (p Patience) repeat(ctx context.Context, attempt func(context.Context) error) error {
+	limit := p.Attempt
+	return p.repeatUnlimited(ctx, func() error {
+		limited, cancel := p.limit(ctx, limit)
+		defer cancel()
+		err := attempt(limited)
+		if deadline, _ := limited.Deadline(); !time.Now().Before(deadline) {
+			limit = min(2*limit, p.Request)
+		}
+		return err
+	})
+}
+
+// repeatUnlimited is like repeat for an attempt that sets its own time limits.
+func (p Patience) repeatUnlimited(ctx context.Context, attempt func() error) error {
+	began := time.Now()
+	foreseen := began // the last time that it failed in a foreseen way
+	for {
+		err := attempt()
+		f, isFailure := errors.AsType[*Failure](err)
+		if !isFailure || f.OldData {
+			return err
+		}
+		if f.Passing {
+			foreseen = time.Now()
+		}
+		if f.Late = p.isOver(); f.Late || time.Since(foreseen) > p.Mistake {
+			return err
+		}
+		async.Sleep(ctx, min(attemptPause+time.Since(began)/20, time.Second))
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+	}
+}
