@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 // saveEvidence writes the evidence folder of a run that is not CORRECT. An interruption alone needs no evidence.
@@ -41,6 +42,9 @@ func (r *runner) explainError(err error) error {
 	}
 	outcome := r.system.Stop()
 	err = diagnose.Nodes(r.system, err)
+	if outcome.Files != nil { // The error may quote a command or the output of a server.
+		err = r.secrets(outcome).Error(err)
+	}
 	findings := []string{"The run failed: " + err.Error()}
 	if from := r.measured.From(); from != smr.Never && r.clients.FailedAt != 0 {
 		at := r.clients.FailedAt - from
@@ -58,11 +62,21 @@ func (r *runner) explainError(err error) error {
 	return err
 }
 
+// secrets returns those of the settings, of the environment and of the files that set up the nodes.
+func (r *runner) secrets(o *cluster.Outcome) *secret.Set {
+	secrets := r.cfg.Secrets(os.Environ())
+	for _, text := range o.Files {
+		secrets.AddConfiguration(text)
+	}
+	return secrets
+}
+
 // saveFolder writes the evidence folder of a system that has stopped.
 func (r *runner) saveFolder(o *cluster.Outcome, findings []string) (path string, logs []string, err error) {
-	secrets := r.cfg.Secrets(os.Environ())
+	secrets := r.secrets(o)
 	c := evidence.Contents{Findings: findings, Version: ProgramVersion(), From: r.measured.From(), Redact: secrets.Redact}
 	c.Findings = append(c.Findings, o.Evidence...)
+	c.Errors, c.Files = o.Errors, o.Files
 	c.Logs, _ = r.system.(nodelog.Source)
 	if r.cfg.Keys > 0 && o.NoHistory == "" {
 		history, _ := r.clients.History()

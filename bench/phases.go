@@ -118,6 +118,7 @@ func (r *runner) rehearse(ctx context.Context, start launch.Func, journal launch
 	quiet := *r.cfg.Config
 	quiet.Transcript = nil
 	quiet.Watch = nil
+	quiet.Keep = false
 	first := newRunner(&quiet, r.protocol, Options{EvidenceDir: r.options.EvidenceDir}, r.report.progress)
 	first.backend.start = start
 	defer first.close(nil)

@@ -242,7 +242,8 @@ A trial that reaches the --give-up limit is unfinished. Its elapsed time is stil
 included in the statistics, so any statistic that depends on it is a lower bound.
 
 Exit status: 0 success, 99 a threshold was missed or the results differ from
-Figure 16, 1 failure, 2 usage error, 130 interrupted (completed trials are kept).
+Figure 16, 1 failure, 2 usage error, 3 a trial was INCORRECT, 130 interrupted
+(completed trials are kept).
 `
 
 // run runs the trials.
@@ -256,7 +257,7 @@ func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settin
 		return k.runInRealTime(ctx, ex, c)
 	}
 	if file == nil {
-		return nil, failed(err)
+		return nil, ex.stoppedBy(err)
 	}
 	if k.mayTurnLive(c) && c.IsSet("rate") {
 		ex.progress.done()

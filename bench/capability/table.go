@@ -117,9 +117,9 @@ var (
 	LocalDirectory = define(oneProcess|Processes|Library|Programs|External,
 		refused(Remote, "uses the --dir of each remote node"))
 
-	KeptLogs = define(InProcess|Processes|Library,
+	KeptLogs = define(InProcess|Processes|Library|Programs,
 		refused(Simulation, "has no log files to keep").instead("use --storage disk with --network inproc or tcp"),
-		refused(Remote|Programs, "always has its files removed after the run"),
+		refused(Remote, "always has its files removed after the run"),
 		ignored(External, "has its own storage"))
 )
 

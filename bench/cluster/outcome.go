@@ -47,7 +47,7 @@ type Outcome struct {
 	ViolatedAt map[string]smr.Time // when a check was violated, by its name, if that is known
 	Omissions  []result.Omission   // what the backend could not check in full
 	NoHistory  string              // why the clients kept no history of the keys; empty if they did
-	Rejected   []check.Operation   // the latest writes that are not in the history, because they were said to have no effect
+	Errors     []check.ErrorAnswer // the latest ones, if the backend keeps them
 	WeakReads  string              // names the setting that allows stale reads; empty if that is --read-mode
 
 	// ContradictedAt is the time of the earlier event that a violation in ViolatedAt contradicts, if that is known.
@@ -62,10 +62,20 @@ type Outcome struct {
 	Warnings []result.Warning
 	Setup    []string // facts about the deployment, for reports
 	Evidence []string // further paragraphs for the explanation of a failed run
+	// Files are further files for the evidence folder, by their names. They say how the nodes were set up, and may
+	// contain credentials.
+	Files map[string]string
 	// AddFacts fills in the fields of the result that only this backend knows. It is called when the
 	// common figures are complete. It may be nil.
 	AddFacts func(*result.Run)
 }
+
+// The names in [Outcome.Files].
+const (
+	DescriptionFile = "server.yaml"
+	UpgradeFile     = "upgrade.yaml"
+	NodesFile       = "nodes.txt"
+)
 
 // MaxDeviceBusy is the [Outcome.DeviceBusy] above which packets mostly wait for each other.
 const MaxDeviceBusy = 0.7

@@ -13,8 +13,36 @@ func (l *Clients) StaleAdvice(m *check.Misfit) string {
 		return ""
 	case l.ObservedStale:
 		return "; a final read must be current even with --read-mode stale, because its node had caught up with a later write"
+	case !l.staleModeWouldPass(m):
+		return ""
 	}
 	return "; if reads may be stale by design, add --read-mode stale"
+}
+
+// staleModeWouldPass reports whether the history has no violation other than stale reads. That mode still requires
+// linearizable writes, values that were written, and current values at the end. It would have waited for nodes that
+// lag, so only the latest value that a final read has returned for each key must be current.
+func (l *Clients) staleModeWouldPass(m *check.Misfit) bool {
+	history, _ := l.History()
+	if history.LostWrite(m) != "" {
+		return false
+	}
+	var lastWrite int64
+	for _, o := range history.Operations {
+		if !o.OnlyReads() {
+			lastWrite = max(lastWrite, o.Call)
+		}
+	}
+	final := map[uint32]check.Operation{}
+	for _, o := range l.Audits {
+		if o.OnlyReads() && o.Call > lastWrite && o.Found >= final[o.Key].Found {
+			final[o.Key] = o
+		}
+	}
+	for i, o := range history.Operations {
+		history.Operations[i].Stale = o.OnlyReads() && o != final[o.Key]
+	}
+	return history.Linearizable()
 }
 
 // StaleReads is the outcome of examining the Gets of a run in stale mode.

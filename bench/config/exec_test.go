@@ -44,7 +44,7 @@ func TestExecDefaults(t *testing.T) {
 func TestExecSettings(t *testing.T) {
 	for _, flags := range []string{
 		"network=tcp", "processes=true", "cluster=a:1", "load=a:1", "system=etcd", "keys=0", "size=7B", "payload=name", "propose=red at 1s",
-		"cost=epyc;network=sim", "cores=2", "apply-latency=1ms", "verify-all=true", "fsync=always;storage=disk", "keep=true;storage=disk",
+		"cost=epyc;network=sim", "cores=2", "apply-latency=1ms", "verify-all=true", "fsync=always;storage=disk",
 		"read-mode=log", "read-mode=lease", "q1=3", "q2=3", "window=1MiB", "retain=1MiB",
 		"fault=transfer to follower at 1s", "fault=add node 4 at 1s", "fault=disk full leader at 1s for 1s",
 		"fault=cpu slow 2x leader at 1s for 1s", "fault=clock jump 1s leader at 1s",

@@ -289,7 +289,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "keep", Group: "Cluster",
-		Help:    "keep the log files after the run",
+		Help:    "keep the log files after the run, or the data directories of --exec and --server",
 		Example: "true",
 		Field:   func(c *Config) any { return &c.Keep },
 		Needs:   needs(capability.KeptLogs),

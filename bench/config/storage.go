@@ -33,5 +33,6 @@ func (c *Config) validateStorage(v *validation) {
 	onlyPrograms := (c.Exec != "" || c.Start != "") && len(c.Protocols) == 1 // Their real syncs are delayed.
 	v.refuse(c.SyncLatency > 0 && disk && live && !onlyPrograms, "sync-latency", "simulates a disk, but with --network %s the logs are real files with real latency; remove this setting or use --network sim", c.Network)
 	v.refuse(c.Dir != "" && disk && !live && c.Exec == "", "dir", "a simulated disk has no files; use --network inproc or tcp")
-	v.refuse(c.Keep && !disk, "keep", "this run has no log files to keep; add --storage disk")
+	keepsData := c.Exec != "" && len(c.Protocols) == 1 // A program has data directories with any storage.
+	v.refuse(c.Keep && !disk && !keepsData, "keep", "this run has no log files to keep; add --storage disk")
 }

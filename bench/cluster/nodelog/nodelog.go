@@ -137,11 +137,12 @@ func (l *Log) LastLines(n int) string {
 	return strings.Join(last, "\n")
 }
 
-// Close releases the file.
+// Close removes the file.
 func (l *Log) Close() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	_ = l.file.Close() // There may be none, and its contents are no longer needed.
+	_ = os.Remove(l.path)
 }
 
 // SaveFunc writes a file whose name ends with suffix, and returns its path.

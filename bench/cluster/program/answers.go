@@ -49,23 +49,25 @@ func (n *node) answered(now smr.Time, m *message) error {
 	case succeeded:
 		r.Found = check.Unreported
 	case m.is("error") && code == codeUnsupported && r.Op == command.CompareAndSwap:
-		return n.replaceSwap(now, &r)
+		return n.replaceSwap(now, &r, m)
 	case !m.is("error") || code == codeUnsupported || code == codeMalformed:
 		return fmt.Errorf("an answer to a %v that lin-kv does not allow", r.Op)
 	case code == codeAbsent && r.Op != command.Write:
 	case code == codeMismatch && r.Op == command.CompareAndSwap:
 		r.Found = check.Unreported
 	case c.isFinal(&r):
+		n.keepError(now, r, m, slices.Contains(definite, code))
 		c.finalFailed(&r, m, code)
 		return nil
 	case r.Op == command.Read || slices.Contains(definite, code):
 		r.to.audited(&r, false)
 		c.countError(&r, m)
-		n.keepRejected(now, r)
+		n.keepError(now, r, m, slices.Contains(definite, code))
 		n.reject(now, &r)
 		return nil
 	default:
 		c.countError(&r, m)
+		n.keepError(now, r, m, false)
 		n.giveUp(&r)
 		return nil
 	}

@@ -50,6 +50,7 @@ type Options struct {
 	Simulated bool
 	Maelstrom bool       // the names, the envelopes and init are exactly those of Maelstrom
 	Dir       string     // the parent of the data directories; empty means the system's temporary directory
+	Keep      bool       // the data directories remain after the run
 	First     smr.NodeID // the node that gets to campaign before the others start; may be None
 
 	// SmallestValue is the size of the smallest value in bytes, or 0 if the values are integers; see [SizedValues].
@@ -103,6 +104,7 @@ type Cluster struct {
 	extensions []Extension // those that all nodes have declared so far
 	partial    []Extension // those that only some have declared
 	declaredBy smr.NodeID  // the first node that answered init, or None
+	dir        string      // holds the data directories
 	removeDirs func() error
 	servers    *servers // nil unless there is a description
 
@@ -214,11 +216,11 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 	if err != nil {
 		return nil, err
 	}
-	dir, remove, err := wal.MakeTemporary(parent, "exec-")
+	dir, remove, err := makeDir(parent, o.Keep)
 	if err != nil {
 		return nil, err
 	}
-	c.removeDirs = remove
+	c.dir, c.removeDirs = dir, remove
 	dirs := lists.Map(o.Replica.Core.Peers, func(id smr.NodeID) string { return filepath.Join(dir, id.String()) })
 	if c.disks, err = disks.New(o.Disks, dirs); err != nil {
 		return nil, errors.Join(err, remove())
@@ -242,6 +244,23 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 		return nil, errors.Join(err, remove())
 	}
 	return c, nil
+}
+
+// makeDir creates the directory of a cluster. Unless that is to be kept, a later run removes it if this one is killed.
+func makeDir(parent string, keep bool) (dir string, remove func() error, err error) {
+	if !keep {
+		return wal.MakeTemporary(parent, "exec-")
+	}
+	dir, err = os.MkdirTemp(parent, "consbench-exec-")
+	return dir, func() error { return os.RemoveAll(dir) }, err
+}
+
+// KeptDir returns the directory with the data directories if it remains after the run, and otherwise "".
+func (c *Cluster) KeptDir() string {
+	if !c.opts.Keep {
+		return ""
+	}
+	return c.dir
 }
 
 // do calls f in the event loop.

@@ -20,6 +20,7 @@
 //	proof.go     the final write and reads
 //	terms.go     noticing that the term of a node has fallen
 //	failures.go  counting error answers, and advice for nodes that fail
+//	evidence.go  the error answers and the commands, for the evidence folder
 //	stderr.go    keeping the stderr of nodes
 //	partial.go   nodes that declare different extensions
 //	leader.go    status messages, and inferring the leader without them

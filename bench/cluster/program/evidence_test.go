@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 )
 
@@ -37,7 +39,7 @@ func evidenceOf(t *testing.T, traits string, settings ...string) (read func(name
 func TestEvidenceHasOneClock(t *testing.T) {
 	read := evidenceOf(t, "stale verbose", "duration=1s", "fault=isolate node 1 at 10ms")
 	explanation := read("explanation.txt")
-	wantText(t, explanation, "stale read", `"isolate n1" from 10.000ms to 1000.000ms`, "cannot be ordered")
+	wantText(t, explanation, "stale read", "add --read-mode stale", `"isolate n1" from 10.000ms to 1000.000ms`, "cannot be ordered")
 	match := regexp.MustCompile(`from n1 at (\d+\.\d\d)`).FindStringSubmatch(explanation)
 	if match == nil {
 		t.Fatalf("the explanation does not name the node: %s", explanation)
@@ -55,6 +57,9 @@ func TestEvidenceOfDataLoss(t *testing.T) {
 	for _, at := range []string{"100ms for 10ms", "290ms"} { // The node stores nothing.
 		read := evidenceOf(t, "", "fault=crash all at "+at)
 		wantText(t, read("explanation.txt"), "data loss", "answered by n2", "later reported absent", `"crash `)
+		if strings.Contains(read("explanation.txt"), "add --read-mode stale") {
+			t.Error("the explanation suggests stale reads, which would not excuse the loss")
+		}
 	}
 }
 
@@ -64,4 +69,19 @@ func TestEvidenceOfANodeThatDies(t *testing.T) {
 	wantText(t, read("timeline.txt"), " 110.000ms  n3 ended by itself")
 	wantText(t, read("n3.log"), " 110.000ms  started")
 	wantText(t, read("history.csv"), ",n2,write,")
+}
+
+func TestEvidenceHasTheErrors(t *testing.T) {
+	wantText(t, evidenceOf(t, "rejects dies", "fault=crash node 3 at 200ms for 10ms")("history.csv"), ",refused,code 11")
+}
+
+// The simulation runs twice, but only one cluster may remain.
+func TestDataDirectoriesAreKept(t *testing.T) {
+	dir := t.TempDir()
+	r := simulate(t, "+data_dir", "CORRECT", "keep=true", "dir="+dir)
+	kept, _ := filepath.Glob(filepath.Join(dir, "*", "*"))
+	want := []string{filepath.Join(r.DataDir, "n1"), filepath.Join(r.DataDir, "n2"), filepath.Join(r.DataDir, "n3")}
+	if !slices.Equal(kept, want) {
+		t.Errorf("the run left %q, want %q", kept, want)
+	}
 }

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"github.com/consbench/consbench/bench/internal/check"
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/smr"
@@ -11,26 +10,26 @@ import (
 // and rely on the replicas to apply each one once. Nodes do not promise that, so the gateway sends a write
 // again only after a definite error. Each request writes its own msg_id, which makes all values unique.
 type gateway struct {
-	pending        map[uint64]request // by msg_id; a request stays here after its client has given up
-	oldest, last   uint64             // the range of those IDs
-	sent           map[ticket]uint64  // the last request of each unfinished command
-	staleGets      int                // the number of those commands that are stale reads
-	finished       [][2]command.Seen  // by session: its writes and its Gets
-	values         []uint64           // by key: the value that was last seen
-	stamp          smr.Time           // the last time in the history
-	examined       int                // the length of the history at the last look of Violated
-	writes         int                // acknowledged
-	written        uint32             // the key of the last of them
-	retries        uint64             // in the measured period
-	clientsWrote   bool               // a write or a compare-and-swap of a client has been sent
-	gaveUp         bool               // see [Cluster.GiveUpOnWrites]
-	failed         errorAnswers
-	rejectedWrites []check.Operation // see [cluster.Outcome.Rejected]
-	markers        markers
-	deposedReads   int          // sent by [Cluster.readAtDeposed] since the leader changed
-	sized          *sizedValues // nil if the values are integers
-	swaps          swaps
-	proof          *finalProof // nil until it begins
+	pending      map[uint64]request // by msg_id; a request stays here after its client has given up
+	oldest, last uint64             // the range of those IDs
+	sent         map[ticket]uint64  // the last request of each unfinished command
+	staleGets    int                // the number of those commands that are stale reads
+	finished     [][2]command.Seen  // by session: its writes and its Gets
+	values       []uint64           // by key: the value that was last seen
+	stamp        smr.Time           // the last time in the history
+	examined     int                // the length of the history at the last look of Violated
+	writes       int                // acknowledged
+	written      uint32             // the key of the last of them
+	retries      uint64             // in the measured period
+	clientsWrote bool               // a write or a compare-and-swap of a client has been sent
+	gaveUp       bool               // see [Cluster.GiveUpOnWrites]
+	failed       errorAnswers
+	errorLog     errorLog
+	markers      markers
+	deposedReads int          // sent by [Cluster.readAtDeposed] since the leader changed
+	sized        *sizedValues // nil if the values are integers
+	swaps        swaps
+	proof        *finalProof // nil until it begins
 
 	readSearch, writeSearch search
 

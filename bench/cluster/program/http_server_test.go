@@ -70,6 +70,10 @@ func serveHTTP(name, listen, advertised string, traits []string) {
 				return
 			}
 			values[r.URL.Path] = body
+			if isClientKey := len(r.URL.Path) < 5; has("fibs") && isClientKey && writes%2 == 0 {
+				http.Error(w, "=busy, try again", http.StatusServiceUnavailable)
+				return
+			}
 			fmt.Fprint(w, "done")
 		case !found:
 			http.NotFound(w, r)

@@ -46,6 +46,8 @@ type node struct {
 	upgraded  bool // it runs the new version, or will from its next start
 	tenure
 
+	starts, lastStart string // see [node.recordStart]
+
 	furthest   uint64 // the most that any incarnation has applied
 	endSilence func() // see [node.expectSilence]; nil before the first fault
 
@@ -113,6 +115,7 @@ func (n *node) open() {
 	}
 	c.callers.SetProcess(n.id, n.process.PID())
 	if n.server != nil {
+		n.recordStart()
 		n.openSession()
 	} else {
 		n.pipes = newPipes(n.process, c, n.waker)

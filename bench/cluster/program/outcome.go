@@ -3,6 +3,7 @@ package program
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -16,7 +17,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	o := &cluster.Outcome{Proof: c.Proof(), ViolatedAt: map[string]smr.Time{}}
 	c.end()
 	c.checkDepartures()
-	o.Rejected = c.rejectedWrites
+	o.Errors = slices.Concat(c.errorLog.writes, c.errorLog.reads)
 	c.forget(0)
 	for _, e := range c.extensions {
 		o.Extensions = append(o.Extensions, string(e))
@@ -127,6 +128,7 @@ const hops = 3
 func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
 	c.disks.Report(o, run)
 	c.reportReplication(o, run)
+	run.DataDir = c.KeptDir()
 	run.Commands.Retried = c.retries // The clients also count the copies that no node got.
 	run.Commands.Errors = min(c.failed.givenUp+uint64(len(c.failed.open)), run.Commands.Offered-run.Commands.Acknowledged)
 	if c.proof != nil {

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/command"
@@ -10,24 +9,6 @@ import (
 
 // A definite error does not say whether the node refuses one request or all of them. Clients therefore leave a node
 // only if its status says that it does not lead, or if another node serves what it refuses.
-
-// maxRejected is the number of rejected writes at which the gateway forgets the older half.
-const maxRejected = 1 << 14
-
-// keepRejected remembers a write that is said to have had no effect, in case its value shows up.
-func (n *node) keepRejected(now smr.Time, r request) {
-	c := n.cluster
-	if r.Op == command.Read {
-		return
-	}
-	if len(c.rejectedWrites) == maxRejected {
-		c.rejectedWrites = slices.Delete(c.rejectedWrites, 0, maxRejected/2)
-	}
-	r.Return = now
-	o := r.Checked(0)
-	o.Node = n.id
-	c.rejectedWrites = append(c.rejectedWrites, o)
-}
 
 // reject handles a request that had no effect.
 func (n *node) reject(now smr.Time, r *request) {

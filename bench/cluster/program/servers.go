@@ -207,18 +207,22 @@ func (n *node) command() string {
 	return n.cluster.opts.Replica.Protocol.Command
 }
 
+// serverCommands returns the shell commands of the latest incarnation of a described server.
+func (n *node) serverCommands() []string {
+	if n.life > 1 && !n.entering {
+		return n.server.Restart
+	}
+	return n.server.Start
+}
+
 // spec says how to start the latest incarnation of the node.
 func (n *node) spec() processes.Spec {
 	if n.server == nil {
 		return processes.Spec{Commands: [][]string{inShell("", n.command())}, Simulated: n.cluster.opts.Simulated}
 	}
-	commands := n.server.Start
-	if n.life > 1 && !n.entering {
-		commands = n.server.Restart
-	}
 	d := n.server.Description
 	prelude := "exec >&2; cd " + child.Quote(d.Dir()) + " || exit\n"
-	spec := processes.Spec{Commands: lists.Map(commands, func(c string) []string { return inShell(prelude, c) })}
+	spec := processes.Spec{Commands: lists.Map(n.serverCommands(), func(c string) []string { return inShell(prelude, c) })}
 	spec.Env, _ = d.Environment()
 	return spec
 }
@@ -273,6 +277,7 @@ func (c *Cluster) reportServers(o *cluster.Outcome) {
 	if s == nil {
 		return
 	}
+	c.reportSetup(o)
 	setup := []string{"the servers of " + s.Path + ", which decide themselves when they sync"}
 	if s.FindsLeader || s.FindsApplied {
 		usual, urgent := c.pollIntervals()

@@ -3,6 +3,8 @@
 package program_test
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -101,6 +103,35 @@ func TestIntegrationBadServers(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("with %q and %s: got the error %v, want %q", c.with, c.setting, err, c.want)
 		}
+	}
+}
+
+// The server logs its password, and applies the writes that it refuses.
+func TestIntegrationEvidenceOfServers(t *testing.T) {
+	const password, variable = "hunter2x", "only-in-the-environment"
+	t.Setenv("MOCK_SETTING", variable)
+	const head = "refused:\n- locked\n- busy\nfiles: {a.conf: requirepass " + password + "}\nstart: cat {dir}/a.conf &&"
+	exec := describe(t, "fibs", "start:", head)
+	path, _ := config.DescriptionOf(exec)
+	r := runServers(t, exec, "INCORRECT", "duration=1s", "keep=true", "dir="+t.TempDir())
+	wantText(t, r.Verdict.Checks, `the error was "HTTP 503 =busy, try again", which matches refused in `+path+":5")
+	for name, want := range map[string][]string{
+		"server.yaml":     {"start: cat {dir}/a.conf", "requirepass ***"},
+		"nodes.txt":       {"n3\ndirectory: " + r.DataDir, "port peer: 127.0.0.1:", "/n3/a.conf && exec", "requirepass ***"},
+		"history.csv":     {`,refused,"HTTP 503 =busy, try again"`},
+		"n2.log":          {"requirepass ***"},
+		"explanation.txt": {"matches refused"},
+	} {
+		text, err := os.ReadFile(filepath.Join(r.Verdict.Evidence, name))
+		wantText(t, string(text), want...)
+		for _, unwanted := range []string{password, variable, "add --read-mode stale"} {
+			if err != nil || strings.Contains(string(text), unwanted) {
+				t.Errorf("%s contains %q, or cannot be read: %v", name, unwanted, err)
+			}
+		}
+	}
+	if text, err := os.ReadFile(filepath.Join(r.DataDir, "n1", "a.conf")); !strings.Contains(string(text), password) {
+		t.Errorf("the kept file has %q: %v", text, err)
 	}
 }
 

@@ -185,6 +185,9 @@ func appendAnswer(line []byte, id uint64, op command.Op, a *described.Answer, te
 		if text == "" {
 			text = excerpt([]byte(a.Text()))
 		}
+		if a.Rule != "" {
+			line = appendString(line, `,"rule":`, a.Rule)
+		}
 		return append(appendString(line, `,"text":`, text), "}}"...)
 	}
 	line = appendString(line, `,"type":`, successes[op])

@@ -235,6 +235,9 @@ func (c *Cluster) Close() error {
 	for _, n := range c.nodes {
 		n.stderr.Close()
 	}
+	if c.opts.Keep {
+		return c.network.Close()
+	}
 	return errors.Join(c.network.Close(), c.removeDirs())
 }
 

@@ -133,14 +133,19 @@ func (m *message) integer(name string) (uint64, bool) {
 
 // quotedText returns the text of an error after a colon, or "" if it has none.
 func (m *message) quotedText() string {
-	text, err := jsonparser.Unescape(m.field("text"), nil)
-	if err != nil {
-		text = m.field("text")
-	}
+	text := m.text("text")
 	if len(text) == 0 {
 		return ""
 	}
 	return `: "` + excerpt(text) + `"`
+}
+
+// text returns a field of the body that is a string, without its escape sequences.
+func (m *message) text(name string) []byte {
+	if text, err := jsonparser.Unescape(m.field(name), nil); err == nil {
+		return text
+	}
+	return m.field(name)
 }
 
 // is reports whether the body has the given type.

@@ -1,6 +1,7 @@
 package elections
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/topology"
 	"github.com/consbench/consbench/bench/wal"
@@ -250,10 +252,8 @@ func (r *runner) until(deadline smr.Time, done func() bool) error {
 	})
 	switch {
 	case r.violated:
-		if problems := r.cluster.Problems(); len(problems) > 0 {
-			return errors.New(strings.Join(problems, "; "))
-		}
-		return errors.New("the replicas applied different commands at the same log index")
+		reason := cmp.Or(strings.Join(r.cluster.Problems(), "; "), "the replicas applied different commands at the same log index")
+		return &result.OutcomeError{Outcome: result.OutcomeIncorrect, Reason: reason}
 	case !ok && err == nil:
 		return errTimeout
 	}

@@ -129,10 +129,10 @@ var seriesWarnings = []result.WarningCode{
 // add adds the first failovers of a run. It returns an error instead if the run violated a correctness check.
 func (s *series) add(run *result.Run, count int, giveUp time.Duration) error {
 	outcome := run.Outcome()
-	problem := fmt.Sprintf("a run of %s was %s: %s", run.Protocol, strings.ToUpper(string(outcome)), run.Reason())
 	if outcome == result.OutcomeIncorrect {
-		return errors.New(problem)
+		return fmt.Errorf("%s: %w", run.Protocol, run.Err())
 	}
+	problem := fmt.Sprintf("a run of %s was %s: %s", run.Protocol, strings.ToUpper(string(outcome)), run.Reason())
 	if outcome != result.OutcomeCorrect && outcome != result.OutcomeInterrupted {
 		s.warnings = append(s.warnings, result.Warning{Code: result.WarnOther, Text: problem})
 	}

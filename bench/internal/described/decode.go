@@ -390,6 +390,7 @@ func (d *decoder) selectors(n *yaml.Node, path string) (all selectors) {
 		if err != nil {
 			d.At(n, path, "%v", err)
 		}
+		s.origin = fmt.Sprintf("%s:%d", d.Path, n.Line)
 		all = append(all, s)
 	})
 	return all

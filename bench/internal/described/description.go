@@ -115,6 +115,9 @@ func (s *Server) Repeats(old *Server) bool {
 	return sameCommands && maps.Equal(s.Files, old.Files) && !slices.ContainsFunc(words, namesOtherFile)
 }
 
+// Text returns the contents of the file.
+func (d *Description) Text() string { return string(d.text) }
+
 // Dir returns the directory in which the commands of the description run.
 func (d *Description) Dir() string { return filepath.Dir(d.Path) }
 

@@ -16,8 +16,10 @@ type reply struct {
 	body   []byte // without the white space around it
 }
 
-// A selector finds something in a reply. Exactly one of its fields is set.
+// A selector finds something in a reply. Exactly one of status, path and pattern is set.
 type selector struct {
+	origin string // its place in the file
+
 	status  int
 	path    []string // to a field of JSON, in the syntax of package jsonparser
 	pattern *regexp.Regexp
@@ -79,6 +81,16 @@ func decodeJSON(value []byte, kind jsonparser.ValueType) []byte {
 func (all selectors) match(r *reply) bool {
 	_, ok := all.find(r)
 	return ok
+}
+
+// matching returns the place of the first selector that finds something, or "".
+func (all selectors) matching(r *reply) (origin string) {
+	for i := range all {
+		if all[i : i+1].match(r) {
+			return all[i].origin
+		}
+	}
+	return ""
 }
 
 // each returns all matches of the patterns, and the items of the arrays that the paths select.

@@ -57,6 +57,7 @@ const (
 type Answer struct {
 	Outcome Outcome
 	Value   []byte // that a read has returned
+	Rule    string // the file and the line of the selector under refused that the reply matches, if that decided
 
 	request  *request
 	operands Operands
@@ -108,7 +109,7 @@ func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
 	case isCertain:
 		a.Outcome, a.Value = Done, value
 	case s.refused.match(a.reply):
-		a.Outcome = Refused
+		a.Outcome, a.Rule = Refused, s.refused.matching(a.reply)
 	case absentByDefault || r.finds["absent"].match(a.reply):
 		a.Outcome = Absent
 	case r.finds["mismatch"].match(a.reply):

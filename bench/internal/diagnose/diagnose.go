@@ -22,4 +22,5 @@ type diagnosable interface {
 	GiveUpOnWrites() bool
 	ErrorAnswers() string
 	MaelstromAdvice() string
+	KeptDir() string
 }

@@ -21,5 +21,8 @@ func Nodes(system cluster.System, err error) error {
 	if advice := nodes.MaelstromAdvice(); advice != "" && stalled && stall.Phase == result.StalledInElection {
 		err = fmt.Errorf("%w\n%s", err, advice)
 	}
+	if dir := nodes.KeptDir(); dir != "" {
+		err = fmt.Errorf("%w\nThe data directories are in %s", err, dir)
+	}
 	return err
 }

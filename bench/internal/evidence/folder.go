@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/atomicfile"
@@ -64,7 +64,7 @@ func (r *Recorder) createFolder() (err error) {
 	if _, err := os.Stat(filepath.Join(f.path, explanationFile)); err != nil {
 		return os.MkdirAll(f.path, 0o777)
 	}
-	names := []string{historyFile, check.DiagramFile}
+	names := []string{historyFile, check.DiagramFile, cluster.DescriptionFile, cluster.UpgradeFile, cluster.NodesFile}
 	for id := range smr.NodeID(smr.MaxNodes) {
 		names = append(names, (id+1).String()+".log")
 	}
@@ -82,6 +82,8 @@ type Contents struct {
 	Version  string              // of consbench
 	From     smr.Time            // the start of the measured period, or Never if the run did not reach it
 	History  []check.Operation   // may be empty
+	Errors   []check.ErrorAnswer // may be empty
+	Files    map[string]string   // see [cluster.Outcome.Files]
 	Logs     nodelog.Source      // may be nil
 	Redact   func(string) string // removes secrets from a text
 }
@@ -127,7 +129,9 @@ func (r *Recorder) SaveFolder(c Contents) (path string, logs []string, err error
 		origin = 0
 	}
 	if c.Logs != nil {
-		logs, err = c.Logs.SaveLogs(origin, r.Save)
+		logs, err = c.Logs.SaveLogs(origin, func(name string, content func(io.Writer) error) (string, error) {
+			return r.Save(name, func(w io.Writer) error { return writeRedacted(w, content, c.Redact) })
+		})
 	}
 	save := func(name string, content func(io.Writer) error) {
 		_, failure := r.Save(name, content)
@@ -145,8 +149,11 @@ func (r *Recorder) SaveFolder(c Contents) (path string, logs []string, err error
 	}
 	if r.folder.created {
 		path = r.folder.path
-		if len(c.History) > 0 {
-			save(historyFile, func(w io.Writer) error { return writeHistory(w, c.History, origin) })
+		if len(c.History)+len(c.Errors) > 0 {
+			save(historyFile, func(w io.Writer) error { return writeHistory(w, &c, origin) })
+		}
+		for name, text := range c.Files {
+			saveText(name, text)
 		}
 	}
 	if err != nil {
@@ -155,8 +162,26 @@ func (r *Recorder) SaveFolder(c Contents) (path string, logs []string, err error
 	return path, logs, err
 }
 
+// writeRedacted writes content to w without its secrets. It removes them from many lines at a time, because a key can
+// span several.
+func writeRedacted(w io.Writer, content func(io.Writer) error, redact func(string) string) error {
+	const linesAtOnce = 1000
+	var text strings.Builder
+	if err := content(&text); err != nil {
+		return err
+	}
+	for lines := range slices.Chunk(strings.SplitAfter(text.String(), "\n"), linesAtOnce) {
+		if _, err := io.WriteString(w, redact(strings.Join(lines, ""))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 const fileGuide = `timeline.txt           the phases, the faults and the leaders
-history.csv            the checked operations and the nodes that answered; "?" is an unknown outcome
+history.csv            the checked operations, the errors and the nodes that answered; "?" is an unknown outcome
+server.yaml            the description of --server, and upgrade.yaml that of --upgrade-to
+nodes.txt              the ports, commands and files of each described server
 n1.log, ...            the output of each node, with the time at which consbench received each line
 linearizability.html   the operations around a violation, with times in nanoseconds
 A file that would be empty is left out.`
@@ -172,32 +197,4 @@ func (r *Recorder) explanation(c *Contents) string {
 	}
 	settings := "Settings: " + string(r.cfg.JSON())
 	return strings.Join(slices.Concat([]string{heading}, c.Findings, []string{clock, fileGuide, settings}), "\n\n") + "\n"
-}
-
-// writeHistory writes the operations as CSV, in the order of their calls.
-func writeHistory(w io.Writer, operations []check.Operation, origin smr.Time) error {
-	slices.SortStableFunc(operations, func(a, b check.Operation) int { return cmp.Compare(a.Call, b.Call) })
-	millis := func(at int64) string { return fmt.Sprintf("%.6f", float64(at-int64(origin))/1e6) }
-	fmt.Fprintln(w, "call_ms,return_ms,client,node,operation,key,expected,value,result")
-	for _, o := range operations {
-		var returned, node, expected, value string
-		if o.Return >= 0 {
-			returned = millis(o.Return)
-		}
-		if o.Node != smr.None {
-			node = o.Node.String()
-		}
-		if o.Op == command.CompareAndSwap {
-			expected = check.ValueName(o.Expect)
-		}
-		if !o.OnlyReads() {
-			value = check.ValueName(o.ID)
-		}
-		_, err := fmt.Fprintf(w, "%s,%s,%d,%s,%v,%d,%s,%s,%s\n",
-			millis(o.Call), returned, o.Client, node, o.Op, o.Key, expected, value, o.Result())
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }

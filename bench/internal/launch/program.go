@@ -41,7 +41,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 	o := program.Options{
 		Options: run.clusterOptions(), Hardware: run.hardware(), Links: c.Links(), Distance: c.Distances(),
 		Simulated: c.Network == config.NetworkSim, Dir: c.Dir, First: c.FirstLeader(), Audit: auditEvery, Journal: journal, Tell: run.Evidence.Tell,
-		Maelstrom: c.Maelstrom, Disks: run.diskControl(), WantsProgress: true,
+		Maelstrom: c.Maelstrom, Disks: run.diskControl(), WantsProgress: true, Keep: c.Keep,
 	}
 	o.Record = run.Evidence.Record
 	o.UpgradeTo = c.UpgradeTo

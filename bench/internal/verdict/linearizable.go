@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -114,12 +115,14 @@ func (r *Run) explainMisfit(covered *coverage) result.Check {
 	r.Found = cmp.Or(r.Found, smr.Time(o.Return))
 	var c result.Check
 	if r.HasFolder {
-		odd.Origin, odd.Rejected = int64(r.From), r.Outcome.Rejected
+		odd.Origin = int64(r.From)
+		odd.SetRejected(r.Outcome.Errors)
 		r.Excerpt = odd.Excerpt()
 		text := covered.describe()
 		if provenance := odd.Provenance(); provenance != "" {
 			text += "; " + provenance
 		}
+		text += r.blameRefusal(odd)
 		c = failed(linearizable, "%s%s", text, r.circumstancesSince(smr.Time(odd.Since()), smr.Time(o.Return)))
 	} else if read := odd.StaleRead(); read != "" {
 		c = failed(linearizable, "stale read: %s (times count from the start of the cluster, and the measured period began at %.3fms)", read, float64(r.From)/1e6)
@@ -142,8 +145,31 @@ func (r *Run) explainMisfit(covered *coverage) result.Check {
 	return c
 }
 
+// blameRefusal returns the end of an explanation that quotes the error of a refused write, if that write has taken
+// effect or may have. Otherwise it returns "".
+func (r *Run) blameRefusal(odd *check.Misfit) (text string) {
+	w := odd.TookEffect()
+	if w == nil {
+		if w = odd.MayHaveTakenEffect(); w == nil {
+			return ""
+		}
+		text = fmt.Sprintf("; that would be explained if the write of %s, which was refused%s at %s, had taken effect",
+			check.ValueName(w.ID), w.By(), odd.Time(w.Return))
+	}
+	e := lists.Find(r.Outcome.Errors, func(e check.ErrorAnswer) bool { return e.Operation == *w })
+	text += `; the error was "` + e.Message() + `"`
+	if e.Rule != "" {
+		text += fmt.Sprintf(", which matches refused in %s; remove it there unless the server promises that it has no effect", e.Rule)
+	}
+	return text
+}
+
 // describe explains the violation for an evidence folder.
 func (c *coverage) describe() string {
+	if c.misfit.TookEffect() != nil {
+		o := &c.misfit.Operations[c.misfit.At]
+		return fmt.Sprintf("a refused write took effect: %v was answered%s at %s", o, o.By(), c.misfit.Time(o.Return))
+	}
 	if lost := c.history.LostWrite(c.misfit); lost != "" {
 		return "data loss: " + lost
 	}

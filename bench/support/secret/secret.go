@@ -52,6 +52,15 @@ var commandForms = sync.OnceValue(func() []*regexp.Regexp {
 	)
 })
 
+// configurationForms match the further ways to give a secret in a configuration file or a request.
+var configurationForms = sync.OnceValue(func() []*regexp.Regexp {
+	return compile(
+		`(?m)(?:^|: )[ \t]*[\w.-]*`+names+`(?:[ \t]*=[ \t]*|[ \t]+)['"]?([^\s'"]+)['"]?[ \t]*$`, // requirepass X, or token = "X"
+		names+`"\s*:\s*"([^"]+)"`, // JSON
+		`\b(?:redis|valkey|keydb)-cli\b.*\s-a +['"]?([^\s'"]+)`,
+	)
+})
+
 var variableName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?:^|_)` + names + `(?:_|$)`) })
 
 func compile(patterns ...string) (all []*regexp.Regexp) {
@@ -117,6 +126,26 @@ func (s *Set) AddCommand(command string) {
 		}
 	}
 }
+
+// AddConfiguration adds the secrets that can be recognized in a text with commands, requests and configuration files.
+// A placeholder, a variable, the name of a scheme such as Bearer, and the value of a switch are not secrets.
+func (s *Set) AddConfiguration(text string) {
+	ordinary := []string{"bearer", "basic", "true", "false", "none"}
+	for _, form := range slices.Concat(commandForms(), configurationForms()) {
+		for _, match := range form.FindAllStringSubmatch(text, -1) {
+			value := strings.Trim(match[1], `'",`)
+			if !strings.HasPrefix(value, "{") { // In YAML, a mapping may end after the value.
+				value = strings.TrimRight(value, "}")
+			}
+			if !reference().MatchString(value) && !slices.Contains(ordinary, strings.ToLower(value)) {
+				s.Add(value)
+			}
+		}
+	}
+}
+
+// reference matches the start of a placeholder or of a variable.
+var reference = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(?:\$?\{[\w.:]+\}|\$[A-Z_]+$)`) })
 
 // AddEnvironment adds the values of the variables whose names suggest a secret. Each entry has the
 // form NAME=VALUE.

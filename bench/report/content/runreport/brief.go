@@ -120,6 +120,9 @@ func timelineOnRequest(r namedRun) doc.Block {
 
 // keptLogs says where the logs of a run were kept, if they were.
 func keptLogs(r *result.Run) doc.Facts {
+	if r.DataDir != "" {
+		return doc.Labeled("Storage", "data directories kept in "+r.DataDir)
+	}
 	if r.Storage == nil || r.Storage.Files == "" {
 		return nil
 	}

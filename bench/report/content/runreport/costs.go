@@ -38,6 +38,9 @@ func costs(c *config.Config, e *result.Environment, r *result.Run) doc.Facts {
 	if r.Storage != nil {
 		out = append(out, doc.Fact{Label: "Storage", Items: storage(e, r)})
 	}
+	if r.DataDir != "" {
+		out = append(out, keptLogs(r)...)
+	}
 	out.Add("Setup", r.Setup...)
 	return out
 }

@@ -1,0 +1,91 @@
+package program
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/check"
+	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// errorLog keeps the latest error answers. The writes are apart, so that many refused reads cannot displace one whose
+// value may yet show up.
+type errorLog struct {
+	reads, writes []check.ErrorAnswer
+	raw, text     string // the field text of the latest one, before and after decoding; most errors repeat it
+}
+
+// maxErrors is the length at which a list of an [errorLog] loses its older half.
+const maxErrors = 1 << 15
+
+// keepError remembers the error m in answer to r. refused says whether it promises that r had no effect.
+func (n *node) keepError(now smr.Time, r request, m *message, refused bool) {
+	l := &n.cluster.errorLog
+	if raw := m.field("text"); string(raw) != l.raw {
+		l.raw, l.text = string(raw), excerpt(m.text("text"))
+	}
+	r.Return = now
+	e := check.ErrorAnswer{Operation: r.Checked(0), Refused: refused, Text: l.text}
+	e.Node = n.id
+	if n.server != nil {
+		e.Rule = string(m.text("rule"))
+	} else {
+		e.Code, _ = m.integer("code")
+	}
+	list := &l.writes
+	if r.Op == command.Read {
+		list = &l.reads
+	}
+	if len(*list) == maxErrors {
+		*list = slices.Delete(*list, 0, maxErrors/2)
+	}
+	*list = append(*list, e)
+}
+
+// recordStart adds the commands of the latest incarnation of a described server and its files to
+// n.starts, unless they are those of the previous one.
+func (n *node) recordStart() {
+	var text strings.Builder
+	for _, command := range n.serverCommands() {
+		fmt.Fprintf(&text, "  command: %s\n", indented(command))
+	}
+	for _, name := range slices.Sorted(maps.Keys(n.server.Files)) {
+		fmt.Fprintf(&text, "  file %s:\n    %s\n", name, indented(n.server.Files[name]))
+	}
+	if text.String() != n.lastStart {
+		n.lastStart = text.String()
+		n.starts += fmt.Sprintf("from start %d, in %s:\n%s", n.life, n.server.Description.Dir(), n.lastStart)
+	}
+}
+
+// indented indents all lines of a text but the first.
+func indented(text string) string {
+	return strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n    ")
+}
+
+// reportSetup adds to o what somebody needs to start the described servers again. That leaves out the environment,
+// which may hold secrets of any form.
+func (c *Cluster) reportSetup(o *cluster.Outcome) {
+	d := c.opts.Description
+	var nodes strings.Builder
+	for _, n := range c.nodes {
+		fmt.Fprintf(&nodes, "%v\ndirectory: %s\n", n.id, n.dir)
+		for _, port := range slices.Concat(d.Ports, d.PeerPorts) {
+			address := n.layout.Listen(n.id, port)
+			fmt.Fprintf(&nodes, "port %s: %s", port, address)
+			if slices.Contains(d.PeerPorts, port) && n.layout.Advertised(n.id, port) != address {
+				fmt.Fprintf(&nodes, ", advertised as %s", n.layout.Advertised(n.id, port))
+			}
+			nodes.WriteString("\n")
+		}
+		nodes.WriteString(n.starts + "\n")
+	}
+	o.Files = map[string]string{cluster.DescriptionFile: d.Text(), cluster.NodesFile: nodes.String()}
+	if next := c.opts.NewDescription; next != nil {
+		o.Files[cluster.UpgradeFile] = next.Text()
+	}
+}
