@@ -21,9 +21,14 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 	if frozen != nil && frozen.Generator {
 		return r.withoutRecords(p, end, frozen), r.evidence.Close()
 	}
+	var changes int
+	if r.options.Explore != nil { // A slow failover may have ended only in the drain.
+		changes = leaderChanges(slices.Concat([]smr.NodeID{p.leader}, p.leaders, []smr.NodeID{r.reportedLeader()}))
+	}
 	v, last := r.judge(p, end)
 	if r.options.Explore != nil {
 		*r.options.Explore = r.explored(last.outcome)
+		r.options.Explore.LeaderChanges = changes
 	}
 	var warnings []string
 	if r.backend.Has(capability.OwnProcesses) {
@@ -56,6 +61,12 @@ func (r *runner) explored(o *cluster.Outcome) Exploration {
 		}
 	}
 	return seen
+}
+
+// leaderChanges returns how often one of a series of polls found another leader than the previous one that found any.
+func leaderChanges(polls []smr.NodeID) int {
+	leaders := slices.DeleteFunc(polls, func(id smr.NodeID) bool { return id == smr.None })
+	return max(len(slices.Compact(leaders))-1, 0)
 }
 
 // stopped is the final state of a system.

@@ -117,6 +117,9 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	return p, nil
 }
 
+// afterHealing is the time in which a replica that has returned gets requests; see [Options.EndWhenHealed].
+const afterHealing = smr.Time(time.Second)
+
 // followSchedule lets the period pass, and carries out what comes due in it. It records the leader at each
 // step, and shortens p if the load ends early.
 func (r *runner) followSchedule(ctx context.Context, p *period) error {
@@ -148,6 +151,10 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 		}
 		for p.nextStep() <= now {
 			p.leaders = append(p.leaders, r.reportedLeader())
+		}
+		if r.options.EndWhenHealed && r.faults.Next() == smr.Never && !r.faults.AwaitsHealing() {
+			p.to = min(p.to, now+afterHealing)
+			r.measured.Set(p.from, p.to)
 		}
 		next := min(p.to, r.faults.Next(), r.operator.Next(), r.nextProposal(), p.nextStep(), now+step)
 		if _, err := wait(next, r.pollingCatchUps(r.poller())); err != nil {

@@ -6,7 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 )
 
-// Options say how the caller observes a run. Except for Explore, they do not change what the cluster does.
+// Options say how the caller observes a run. Except for Explore and EndWhenHealed, they do not change what the cluster does.
 type Options struct {
 	// Notify receives urgent messages, for example that a node has stopped responding. Unlike [Progress],
 	// it is also called while the run is blocked, so it must be safe for concurrent use. It may be nil.
@@ -34,6 +34,9 @@ type Options struct {
 	// Failovers, if it is not nil, replaces the times of the fault schedule.
 	Failovers *Failovers
 
+	// EndWhenHealed ends the measured period a second after the last fault, which must last "until healed".
+	EndWhenHealed bool
+
 	// Trace receives the events of each command in a simulation. It is meant for the tests of this module.
 	Trace client.Trace
 }
@@ -42,6 +45,9 @@ type Options struct {
 type Exploration struct {
 	Extensions []string // of the node protocol, that all nodes of --exec declared
 	Operations int      // the answered operations in the checked history
+
+	// LeaderChanges is how often a poll found another leader, from the start of the measured period to the end of the run.
+	LeaderChanges int
 }
 
 type optionsKey struct{}

@@ -139,7 +139,7 @@ func (k *checking) settings() config.Settings {
 		},
 		{
 			Name:    "time",
-			Help:    "time limit for all protocols together, including shrinking; once it is reached, no new seed starts except the first of each protocol, and a failing case is saved as it is",
+			Help:    "time limit for all protocols together, including shrinking; once it is reached, no new seed starts except the first of each protocol, and a failing case is saved as it is. In real time, long cases are shortened to fit",
 			Example: "10m",
 			Var:     &k.time,
 		},

@@ -179,6 +179,7 @@ func (k *checking) runLive(ctx context.Context, s *live.Search, progress *progre
 		progress.tell(text)
 		progress.note(text) // On a terminal, tell drops a text that directly follows another.
 	}
+	s.Estimate = func(text string) { progress.estimate(s.Protocol.Name + ": " + text) }
 	progress.note(s.Protocol.Name + "  starting the first cases in real time")
 	summary, err := s.Run(ctx)
 	progress.done()

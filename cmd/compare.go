@@ -53,6 +53,7 @@ type comparing struct {
 	scenarios   bool // at least one side is a scenario
 	repeat      int  // the highest repeat count of any side
 	anyDuration bool // nothing fixes the duration of the runs
+	onlyFaults  bool // nothing but their faults does
 	anyWarmup   bool // nothing fixes their warm-up
 
 	results []string // the saved results that serve as scenarios
@@ -113,7 +114,7 @@ func (k *comparing) runSettings() config.Settings {
 			s.Help, s.DefaultHelp = "comma-separated protocols to run a scenario with", "from the scenario"
 		case "duration":
 			s.DefaultLive(pairDuration, hasSchedule)
-			s.DefaultHelp = "5s in simulation, or longer if a percentile needs more samples; " + workload.FormatDuration(pairDuration) + " or ten round trips in live runs"
+			s.DefaultHelp = "5s in simulation, or longer if a percentile needs more samples; " + workload.FormatDuration(pairDuration) + " in live runs, or longer for slow links, a light load or slow servers"
 		case "rate":
 			s.DefaultHelp = config.RegionalRate.String() + " with --topology, unless the load is set otherwise"
 		case "warmup":
@@ -128,7 +129,7 @@ func (k *comparing) settings() config.Settings {
 		{
 			Name:    "pairs",
 			Help:    "number of runs of each side. Live runs alternate between the sides; simulated runs use a different seed for each pair, and add pairs if needed to reach 30 failovers",
-			Example: "40", DefaultHelp: "6 to 12 in simulation, or up to 100 with faults; 20 in live runs",
+			Example: "40", DefaultHelp: "6 to 12 in simulation, or up to 100 with faults; 20 in live runs, or down to 10 if they are slow",
 			Var: &k.pairs,
 		},
 		{
@@ -265,8 +266,8 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 		jobs = 1
 	}
 	file, err := compare.Run(ctx, sides, compare.Options{
-		Pairs: k.pairs, ChooseSeeds: !c.IsSet("pairs"), ChooseDuration: k.anyDuration, Jobs: jobs,
-		Differences: differences(sides), Metrics: k.metrics, Progress: ex.progress.update,
+		Pairs: k.pairs, ChooseSeeds: !c.IsSet("pairs"), ChooseDuration: k.anyDuration, AwaitRecovery: k.onlyFaults, Jobs: jobs,
+		Differences: differences(sides), Metrics: k.metrics, Progress: ex.progress.update, Estimate: ex.progress.estimate,
 		Run: ex.runner(c.protocols),
 	})
 	if file == nil {

@@ -118,6 +118,13 @@ func (p *progress) tell(text string) {
 // notice prints a message that cannot wait for the report.
 func (p *progress) notice(text string) { p.printLine(p.stderr, "warning: "+text) }
 
+// estimate prints a permanent line about the time that an experiment will take, except with --quiet.
+func (p *progress) estimate(text string) {
+	if p.w != nil {
+		p.printLine(p.w, text)
+	}
+}
+
 // printLine prints a permanent line in place of the status line.
 func (p *progress) printLine(w io.Writer, text string) {
 	p.writing.Lock()

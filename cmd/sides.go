@@ -153,6 +153,9 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	k.anyDuration = stored == nil && !slices.ContainsFunc(fresh, func(in *config.Input) bool {
 		return slices.ContainsFunc(scheduleSettings, in.IsSet)
 	})
+	k.onlyFaults = stored == nil && !k.anyDuration && !slices.ContainsFunc(fresh, func(in *config.Input) bool {
+		return slices.ContainsFunc(scheduleSettings, func(name string) bool { return name != "fault" && in.IsSet(name) })
+	})
 	if stored == nil && !k.scenarios { // a stored configuration keeps its closed loop
 		config.OpenLoopAcrossRegions(fresh)
 	}

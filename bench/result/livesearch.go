@@ -16,7 +16,7 @@ type LiveSearch struct {
 
 	// These include the repeats of undecided cases, but not the replays after a search.
 	Faults          map[string]uint64 // injected faults, by action
-	LeaderChanges   uint64            // in the time series of the runs
+	LeaderChanges   uint64            // as polled in the runs
 	Operations      uint64            // answered operations in the checked histories
 	HeavyOperations uint64            // those of them in the bursts and in the other cases with many clients
 

@@ -3,7 +3,10 @@
 package main
 
 import (
+	"fmt"
 	"os"
+	"path/filepath"
+	"regexp"
 	"testing"
 )
 
@@ -52,6 +55,45 @@ func TestIntegrationOnlyTheCommandLineNamesDescriptions(t *testing.T) {
 	expect(2, false, "run a.yaml", "--server")
 	t.Setenv("CONSBENCH_SERVER", "a.yaml")
 	expect(2, false, "run", "CONSBENCH_SERVER has no effect")
+}
+
+// describeSlowServer changes to a new directory, in which slow.yaml describes testdata/slow_server.py.
+func describeSlowServer(t *testing.T, arguments string) {
+	t.Helper()
+	script, err := filepath.Abs("testdata/slow_server.py")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("COLUMNS", "200")
+	t.Setenv("TMPDIR", t.TempDir()) // The evidence goes there.
+	t.Chdir(t.TempDir())
+	text := fmt.Sprintf(`start: python3 %q {id} {client.port} {first.dir}.shared %s
+write: {http: "PUT /{key}", body: "{value}"}
+read: {http: "GET /{key}"}
+refused: 503
+status: {http: GET /status, leads: leader}
+`, script, arguments)
+	if err := os.WriteFile("slow.yaml", []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestIntegrationCheckOfSlowFailover(t *testing.T) {
+	for seconds, limit := range map[string]string{"2": "1s", "15": "1m"} {
+		t.Run(seconds+"s", func(t *testing.T) {
+			describeSlowServer(t, seconds)
+			out := expectOutput(t, 0, words("check --server slow.yaml --jobs 3 --seeds 1 --time "+limit),
+				"to fail over", "although --time is "+limit, "no violation in 1 case")
+			if !regexp.MustCompile(`LEADERS +([3-9]|\d\d+) changes`).MatchString(out) {
+				t.Errorf("the changes of leader in the three measured failovers are missing:\n%s", out)
+			}
+		})
+	}
+}
+
+func TestIntegrationIncorrectElections(t *testing.T) {
+	describeSlowServer(t, "0.5 forgets")
+	expectOutput(t, 3, words("elections --server slow.yaml --nodes 3 --trials 1"), "INCORRECT")
 }
 
 // No node of this program answers after a crash, and neither a status nor its traffic shows a leader.

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"sync"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -39,23 +40,30 @@ func (r *runner) fresh() error {
 	case r.c.Exact:
 		return r.simulate()
 	}
-	for pair := -1; pair < r.c.Pairs; pair++ { // -1 is the warm-up
+	if err := r.warmUp(); err != nil {
+		return err
+	}
+	for pair := range r.c.Pairs {
 		jobs := r.jobs(pair, pair+1)
 		if pair > 0 && stat.First(pair) != 0 {
 			slices.Reverse(jobs)
 		}
-		for _, j := range jobs {
-			label := fmt.Sprintf("pair %d of %d", pair+1, r.c.Pairs)
-			if pair < 0 {
-				label = "warm-up"
-			}
-			if !r.unhealthy {
-				r.execute(j, label, r.o.Progress)
-				r.record(j)
-			}
-			if err := r.interrupted(j); err != nil {
-				return err
-			}
+		if err := r.inTurn(jobs, fmt.Sprintf("pair %d of %d", pair+1, r.c.Pairs)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// inTurn executes and records live runs. label names them in progress reports.
+func (r *runner) inTurn(jobs []*job, label string) error {
+	for _, j := range jobs {
+		if !r.unhealthy {
+			r.execute(j, label, r.o.Progress)
+			r.record(j)
+		}
+		if err := r.interrupted(j); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -121,11 +129,16 @@ func (r *runner) lengthen(p *pilot) bool {
 	if longer == cfg.Duration {
 		return false
 	}
+	r.setDuration(longer)
+	return true
+}
+
+// setDuration gives all sides one duration.
+func (r *runner) setDuration(d time.Duration) {
 	for i := range r.sides {
-		r.sides[i].Config.Duration = longer
+		r.sides[i].Config.Duration = d
 		r.c.Sides[i].Config = r.sides[i].Config.JSON()
 	}
-	return true
 }
 
 // jobs returns the runs of the pairs from first up to but not including end, except those of abandoned sides.

@@ -48,11 +48,14 @@ func Recorded(name, path string, file *result.File, cfg bench.Config, protocol s
 // Options configure a comparison.
 type Options struct {
 	Pairs int // number of live pairs, or of seeds in simulation; seeds are added if there are too few elections
-	// ChooseSeeds adds seeds to a simulation, as far as its budget allows.
+	// ChooseSeeds adds seeds to a simulation, as far as its budget allows. It lowers the number of live pairs that are slow.
 	ChooseSeeds bool
-	// ChooseDuration lengthens simulated runs that have too few samples for the key percentiles. It is only
-	// for sides that have the same duration and no schedule.
+	// ChooseDuration lengthens runs that have too few samples for the key percentiles, and live runs that start slowly.
+	// It is only for sides that have the same duration and no schedule.
 	ChooseDuration bool
+	// AwaitRecovery lengthens live runs until they include the end of their outages. It is only for sides that have the
+	// same duration, and whose schedule has only faults.
+	AwaitRecovery bool
 	// Jobs is the highest number of simulations that run in parallel. Parallel runs do not measure allocations.
 	Jobs        int
 	Differences []result.Difference
@@ -60,6 +63,7 @@ type Options struct {
 	// Run executes one run, as [bench.Run] does.
 	Run      func(context.Context, bench.Config, bench.Progress) (*result.File, error)
 	Progress bench.Progress
+	Estimate func(string) // is told how long the live pairs will take, if that is long; may be nil
 }
 
 // Check returns an error if the sides cannot be compared.

@@ -25,6 +25,7 @@ type abilities struct {
 	disks      bool          // cases may also have [swarm.LiveDiskVerbs]
 	heavy      bool          // cases may have heavy load
 	election   time.Duration // the longest election timeout, to which the faults are scaled
+	length     time.Duration // of a case that is shortened; 0 for a whole one
 }
 
 // discover finds the abilities of the system in a few simple runs. It returns nil if one of them ends the search.
@@ -36,13 +37,15 @@ func (s *session) discover(ctx context.Context) (*abilities, error) {
 	if first.outcome != result.OutcomeCorrect {
 		s.settle(ctx, first)
 	}
+	s.overhead = max(first.took-first.c.duration(), 0)
+	s.estimateStart()
 	s.runBursts(ctx)
 	if s.failure != nil {
 		return nil, nil
 	}
-	a := &abilities{verbs: s.supportedVerbs(first), election: s.Base.ElectionMax}
-	if !first.run.Covers(result.AspectTimers) && s.Base.Start == "" { // Started servers use the configured timers.
-		a.election = s.measureElection(ctx)
+	a := &abilities{verbs: s.supportedVerbs(first), election: s.chooseElection(ctx, first)}
+	if s.failure != nil {
+		return nil, nil
 	}
 	s.summary.Election = a.election
 	if reason := s.whyNoDisks(ctx, a); reason != "" {
@@ -126,6 +129,9 @@ func (s *session) whyNoDisks(ctx context.Context, a *abilities) string {
 	}
 	if runtime.GOOS != "linux" {
 		return "they need Linux"
+	}
+	if !s.affords(s.overhead + a.election) {
+		return lacksTime
 	}
 	c := s.newCase(0)
 	s.useDisks(c)

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program"
+	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -22,6 +23,7 @@ type attempt struct {
 	c        *Case
 	run      *result.Run // nil if err is set
 	err      error
+	took     time.Duration
 	seen     bench.Exploration
 	evidence string // a temporary folder, which exists only if the run had something to explain
 
@@ -32,9 +34,15 @@ type attempt struct {
 // attempt runs a case once. It is safe for concurrent use.
 func (s *session) attempt(ctx context.Context, c *Case) *attempt {
 	a := &attempt{c: c, evidence: filepath.Join(s.dir, fmt.Sprint(s.attempts.Add(1)))}
-	a.run, a.err = s.execute(ctx, c, bench.Options{EvidenceDir: a.evidence, Explore: &a.seen})
+	began := time.Now()
+	o := bench.Options{EvidenceDir: a.evidence, Explore: &a.seen, EndWhenHealed: c.measuresFailover()}
+	a.run, a.err = s.execute(ctx, c, o)
+	a.took = time.Since(began)
 	a.judge()
 	if errors.Is(a.err, cluster.ErrSurvivor) { // No case can test such servers, and each would leave more of them running.
+		s.abort(a.err)
+	}
+	if f, ok := errors.AsType[*described.Failure](a.err); ok && f.OldData { // The description is wrong, not the server.
 		s.abort(a.err)
 	}
 	if ctx.Err() != nil {

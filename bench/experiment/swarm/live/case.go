@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/support/textfile"
@@ -33,6 +34,12 @@ type Case struct {
 var caseSettings = []string{
 	"nodes", "duration", "rate", "clients", "think-time", "keys", "batch", "delay", "jitter", "storage", "size",
 	"election-timeout", "heartbeat", "pre-vote", "check-quorum",
+}
+
+// duration returns the length of the measured period of a case that the search has made.
+func (c *Case) duration() time.Duration {
+	d, _ := time.ParseDuration(c.Settings["duration"])
+	return d
 }
 
 // Write writes the case in the form that [Read] reads.

@@ -70,7 +70,9 @@ func (s *Search) draw(a *abilities, seed uint64) *Case {
 	}
 	faults, duration := swarm.DrawSchedule(cluster, seed)
 	c.Upgrades = s.Base.UpgradeTo != ""
-	if c.Upgrades || seed%operationsEvery == 0 && !isHeavy {
+	if a.length > 0 {
+		faults, duration = swarm.DrawShortSchedule(cluster, seed, a.length), a.length
+	} else if c.Upgrades || seed%operationsEvery == 0 && !isHeavy {
 		cluster.Verbs, cluster.Upgrades = slices.Concat(cluster.Verbs, a.operations), c.Upgrades
 		faults, duration = swarm.DrawOperations(cluster, seed, faults, duration)
 	}

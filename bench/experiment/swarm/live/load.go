@@ -36,6 +36,10 @@ func (s *session) runBursts(ctx context.Context) {
 		s.skip("bursts of many clients", fmt.Sprintf("the search has fewer than %d seeds", heavyEvery))
 		return
 	}
+	if !s.affords(time.Duration(len(burstClients)) * (s.overhead + burstTime)) {
+		s.skip("bursts of many clients", lacksTime)
+		return
+	}
 	for _, clients := range burstClients {
 		if s.failure != nil || s.summary.Overloaded {
 			return

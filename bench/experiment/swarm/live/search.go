@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"iter"
 	"runtime"
 	"runtime/debug"
@@ -56,12 +55,13 @@ type Search struct {
 
 	First uint64        // the first seed
 	Seeds uint64        // the number of seeds; 0 means as many as Time allows
-	Time  time.Duration // after which only the first seed starts; 0 means no limit
+	Time  time.Duration // after which only the first seed starts, and to which long cases are shortened; 0 means no limit
 	Jobs  int           // cases to run at once, as far as memory allows
 
 	Path     string                   // where a failing case is saved; empty means PROTOCOL-SEED.json
 	Progress func(*result.LiveSearch) // called after every case; may be nil
 	Phase    func(string)             // is told what the search does while no case finishes; may be nil
+	Estimate func(string)             // is told how long the search will take; may be nil
 }
 
 // session is the state of a running search.
@@ -72,7 +72,9 @@ type session struct {
 	dir      string                  // holds the evidence of the attempts
 	attempts atomic.Int64
 	began    time.Time
-	jobs     int // the cases that may run at once now; see [session.adapt]
+	overhead time.Duration // the time that the first run took to start and to stop
+	failover time.Duration // the median that was measured; 0 if there is none
+	jobs     int           // the cases that may run at once now; see [session.adapt]
 	summary  result.LiveSearch
 	failure  *attempt // the one that ended the search
 
@@ -129,12 +131,10 @@ func (s *session) search(ctx context.Context) error {
 		return err
 	}
 	s.jobs = s.initialJobs()
-	if s.failure == nil {
-		s.announce(fmt.Sprintf("starting cases of about %v each", (caseElections * s.summary.Election).Round(time.Second)))
-	}
 	var started uint64
+	var noneFits bool // no further case fits into the time
 	hasMore := func() bool {
-		timedOut := s.Time > 0 && started > 0 && time.Since(s.began) >= s.Time
+		timedOut := noneFits || started > 0 && s.timeLeft() <= 0
 		return !timedOut && (s.Seeds == 0 || started < s.Seeds)
 	}
 	for s.failure == nil && ctx.Err() == nil && hasMore() {
@@ -143,9 +143,16 @@ func (s *session) search(ctx context.Context) error {
 			if len(undecided) > 0 || !hasMore() {
 				return nil
 			}
-			started++
 			abilities.heavy = !s.summary.Overloaded
-			return s.draw(abilities, s.First+started-1)
+			c := s.fittingCase(abilities, s.First+started, started == 0)
+			if started == 0 {
+				s.estimateCases(c)
+				length := min(caseElections*s.summary.Election, max(s.timeLeft(), c.duration()))
+				s.announce("starting cases of about " + seconds(length) + " each")
+			}
+			started++
+			noneFits = c == nil
+			return c
 		}
 		for a := range s.concurrently(ctx, next) {
 			if errors.Is(a.err, cluster.ErrDiskControl) { // A node may use a call such as O_SYNC only now and then.
@@ -172,7 +179,7 @@ func (s *session) search(ctx context.Context) error {
 	err = s.saveFailure()
 	if s.failure.outcome == result.OutcomeIncorrect {
 		s.announce("replaying the case with the violation")
-		s.countRecurrences(s.repeat(ctx, s.failure.c, Replays))
+		s.countRecurrences(s.repeat(ctx, s.failure.c, s.replaysOf(s.failure)))
 	}
 	return err
 }
@@ -282,6 +289,7 @@ func (s *session) settle(ctx context.Context, a *attempt) {
 	case a.outcome == result.OutcomeIncorrect:
 		s.failure = a
 	case a.outcome == result.OutcomeUndecided:
+		s.estimateRepeat(a)
 		s.announce("repeating an undecided case alone")
 		alone := s.attempt(ctx, a.c)
 		s.countWork(alone)

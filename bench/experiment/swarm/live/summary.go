@@ -36,7 +36,7 @@ func (s *session) countWork(a *attempt) {
 	if a.c.hasHeavyLoad() {
 		t.HeavyOperations += uint64(a.seen.Operations)
 	}
-	t.LeaderChanges += leaderChanges(a.run.Series)
+	t.LeaderChanges += uint64(a.seen.LeaderChanges)
 	s.countFaults(a.run.Faults)
 	upgraded := map[uint32]bool{}
 	for _, o := range a.run.Operations {
@@ -58,13 +58,6 @@ func (s *session) countWork(a *attempt) {
 			s.warn(string(w.Code), a.c.Seed, w.Text)
 		}
 	}
-}
-
-// leaderChanges returns how often another node had become the leader at the end of an interval.
-func leaderChanges(series []result.Interval) uint64 {
-	leaders := lists.Map(series, func(i result.Interval) uint32 { return i.Leader })
-	leaders = lists.Filter(leaders, func(id uint32) bool { return id != 0 })
-	return uint64(max(len(slices.Compact(leaders))-1, 0))
 }
 
 // countFaults counts the faults that were injected, except those that only extended an equal one.
