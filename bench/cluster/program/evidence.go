@@ -58,7 +58,7 @@ func (n *node) recordStart() {
 	}
 	if text.String() != n.lastStart {
 		n.lastStart = text.String()
-		n.starts += fmt.Sprintf("from start %d, in %s:\n%s", n.life, n.server.Description.Dir(), n.lastStart)
+		n.starts += fmt.Sprintf("from its start number %d, with %s:\n%s", n.life, n.server.Description.Path, n.lastStart)
 	}
 }
 

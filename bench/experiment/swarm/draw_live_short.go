@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // shortLeadIn is the longest time before the first fault of a short schedule. Some writes must succeed in it.
@@ -22,7 +23,8 @@ func ShortestSchedule(election time.Duration) time.Duration {
 func DrawShortSchedule(cluster LiveCluster, seed uint64, length time.Duration) []fault.Fault {
 	d := newLiveDrawer(cluster, seed)
 	at := min(d.election, Time(shortLeadIn))
-	d.add(at, d.election, "%s", d.outage("leader"))
+	removals := lists.Filter([]fault.Verb{fault.Crash, fault.Pause, fault.Isolate}, d.supports)
+	d.add(at, d.election, "%v leader", pick(d, removals...))
 	shift := wholeMilliseconds(at + 3*d.election/4) // Their first episode begins after half a timeout or more.
 	usual, _ := DrawSchedule(cluster, seed)
 	for _, f := range usual {
