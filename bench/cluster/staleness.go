@@ -24,9 +24,6 @@ func (l *Clients) StaleAdvice(m *check.Misfit) string {
 // lag, so only the latest value that a final read has returned for each key must be current.
 func (l *Clients) staleModeWouldPass(m *check.Misfit) bool {
 	history, _ := l.History()
-	if history.LostWrite(m) != "" {
-		return false
-	}
 	var lastWrite int64
 	for _, o := range history.Operations {
 		if !o.OnlyReads() {
@@ -38,6 +35,11 @@ func (l *Clients) staleModeWouldPass(m *check.Misfit) bool {
 		if o.OnlyReads() && o.Call > lastWrite && o.Found >= final[o.Key].Found {
 			final[o.Key] = o
 		}
+	}
+	// At the end of a history, a node that lags looks like one that has lost a write.
+	continuesToTheEnd := len(final) > 0 && m.Operations[m.At].Call < lastWrite
+	if continuesToTheEnd && history.LostWrite(m) != "" {
+		return false
 	}
 	for i, o := range history.Operations {
 		history.Operations[i].Stale = o.OnlyReads() && o != final[o.Key]
