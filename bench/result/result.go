@@ -117,15 +117,16 @@ type Run struct {
 
 	ClientRouting ClientRouting `json:"client_routing,omitempty"`
 
-	Setup       []string `json:"setup,omitempty"`    // version and settings of a third-party implementation
-	Router      *Router  `json:"router,omitempty"`   // of nodes that --exec started, in real time
-	DataDir     string   `json:"data_dir,omitempty"` // where --keep has left the data directories of such nodes
-	Opaque      bool     `json:"opaque,omitempty"`   // messages and log writes could not be counted
-	Service     bool     `json:"service,omitempty"`  // an external cluster, which hides every [Aspect]
-	Hidden      Aspects  `json:"hidden,omitempty"`   // the aspects that any other system hides; see [Run.Covers]
-	Fingerprint string   `json:"fingerprint"`        // hash that is equal for comparable runs
-	Measured    int64    `json:"measured_ns"`        // length of the measured period; shorter than configured if interrupted
-	Wall        int64    `json:"wall_ns"`            // wall-clock time from start to verdict
+	DataDir string `json:"data_dir,omitempty"` // where --keep has left the data directories of --exec or --server
+
+	Setup       []string `json:"setup,omitempty"`   // version and settings of a third-party implementation
+	Router      *Router  `json:"router,omitempty"`  // of nodes that --exec started, in real time
+	Opaque      bool     `json:"opaque,omitempty"`  // messages and log writes could not be counted
+	Service     bool     `json:"service,omitempty"` // an external cluster, which hides every [Aspect]
+	Hidden      Aspects  `json:"hidden,omitempty"`  // the aspects that any other system hides; see [Run.Covers]
+	Fingerprint string   `json:"fingerprint"`       // hash that is equal for comparable runs
+	Measured    int64    `json:"measured_ns"`       // length of the measured period; shorter than configured if interrupted
+	Wall        int64    `json:"wall_ns"`           // wall-clock time from start to verdict
 	Interrupted bool     `json:"interrupted,omitempty"`
 	Error       string   `json:"error,omitempty"` // why the run failed before reaching a verdict
 	// Stalled is the phase that the cluster did not complete in time, if that is why the run failed.

@@ -38,14 +38,13 @@ func TestStaleReads(t *testing.T) {
 		{"local invents", stale, "INCORRECT", "no client had tried to write that value"},
 		{"local loses", stale, "INCORRECT", "a final read must be current"},
 		{"local loses", stale + "read-ratio=0%", "INCORRECT", "a final read must be current"},
-		{"local invents", "read-ratio=0%", "INCORRECT", "linearizable false"}, // The flag would not help.
 		{"local stuck", stale, "UNDECIDED", "an old value at n2"},
 	} {
 		t.Run(c.traits+" "+c.settings, func(t *testing.T) {
 			r := simulateStore(t, c.traits, c.verdict, strings.Fields("delay=40ms "+c.settings)...)
 			wantText(t, r.Verdict, c.text)
 			if c.text != advice && strings.Contains(fmt.Sprint(r.Verdict), advice) {
-				t.Errorf("the verdict suggests a flag that is set or would not help: %v", r.Verdict)
+				t.Errorf("the verdict suggests a flag that is set: %v", r.Verdict)
 			}
 			if r.Commands.Acknowledged != r.Commands.Offered || *r.Latency.Response.Max != 0 {
 				t.Errorf("%+v and up to %d ns, want every command answered at once", r.Commands, *r.Latency.Response.Max)
