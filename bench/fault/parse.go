@@ -19,10 +19,12 @@ func Parse(s string) ([]Fault, error) {
 	var out []Fault
 	var errs []error
 	for {
+		from := p.peek().pos
 		f, err := p.fault()
-		if err != nil {
+		if invalid, failed := err.(*ParseError); failed {
 			errs = append(errs, err)
-			p.skip(err.(*ParseError).Pos)
+			p.skip(invalid.Pos)
+			invalid.fault = s[from:p.peek().pos]
 		}
 		out = append(out, f)
 		for range p.between() {
@@ -88,7 +90,7 @@ func (p *parser) accept(word string) bool {
 }
 
 func (p *parser) errorAt(t token, format string, args ...any) error {
-	return &ParseError{p.text, t.pos, t.end, fmt.Sprintf(format, args...)}
+	return &ParseError{Text: p.text, Pos: t.pos, End: t.end, Msg: fmt.Sprintf(format, args...)}
 }
 
 // unknown reports that t is not one of the known words.
@@ -162,6 +164,9 @@ func (p *parser) verb() (Verb, error) {
 	}
 	if advice := otherWords[name]; advice != "" {
 		return 0, p.errorAt(t, "%q is not an action; %s", name, advice)
+	}
+	if meant := synonyms[name]; slices.Contains(firstWords, meant) {
+		return 0, p.errorAt(t, "%q is not an action; use %s", name, meant)
 	}
 	return 0, p.unknown(t, "an action ("+or(firstWords)+")", firstWords)
 }

@@ -229,7 +229,7 @@ expected a target, such as leader, follower, any, minority, node 3 or {1,2}
 			t.Errorf("%s: %v is no ParseError", in, err)
 			continue
 		}
-		if got, want := err.Error(), strings.Join(lines, "\n"); got != want {
+		if got, want := err.Error(), strings.Join(lines, "\n")+"\n  "+pe.Advice(); got != want {
 			t.Errorf("got:\n%s\nwant:\n%s", got, want)
 		}
 	}
@@ -262,7 +262,8 @@ func TestParseTellsOfEachFault(t *testing.T) {
 
 func TestErrorOfOddText(t *testing.T) {
 	_, err := Parse("crash\tleader\nat\x00 soon")
-	want := "expected at, every, for, until or jitter: did you mean at?\n  crash leader at  soon\n               ^^^"
+	want := "expected at, every, for, until or jitter: did you mean at?\n  crash leader at  soon\n               ^^^" +
+		"\n  try 'crash leader at 2s', or see consbench help faults"
 	if err == nil || err.Error() != want {
 		t.Errorf("got:\n%v\nwant:\n%s", err, want)
 	}
@@ -411,8 +412,11 @@ func FuzzParse(f *testing.F) {
 			}
 			for _, err := range errs {
 				pe, ok := err.(*ParseError)
-				if !ok || pe.Pos < 0 || pe.End < pe.Pos || pe.End > len(text) || strings.Count(err.Error(), "\n") != 2 {
-					t.Errorf("%q: %#v", text, err)
+				if !ok || pe.Pos < 0 || pe.End < pe.Pos || pe.End > len(text) || strings.Count(err.Error(), "\n") != 3 {
+					t.Fatalf("%q: %#v", text, err)
+				}
+				if _, err := Parse(exampleFor(pe.fault)); err != nil {
+					t.Errorf("the example for %q is invalid: %v", pe.fault, err)
 				}
 			}
 			return

@@ -84,6 +84,7 @@ type Scenario struct {
 type decoder struct {
 	Scenario
 	*strictyaml.Decoder
+	examples int // the number of errors so far that show a valid fault
 }
 
 var format = strictyaml.Format{Noun: "scenario", FirstKey: "doc: the leader crashes", Pair: "nodes: 5", Hint: hint}

@@ -22,13 +22,21 @@ func (d *decoder) faults(n *yaml.Node, option, text, path string) {
 	}
 }
 
+// mostExamples is the number of errors in a file that show a valid fault. Finding one takes a search.
+const mostExamples = 20
+
 // refused records why a value is invalid. For faults, it records each error with its position
 // within the text.
 func (d *decoder) refused(n *yaml.Node, err error, path string) {
 	for _, one := range config.Flatten(err) {
 		if p, ok := one.(*fault.ParseError); ok {
 			line, column := d.Within(n, p.Pos)
-			d.AtPosition(line, column, path, "%q: %s", strictyaml.Clip(n.Value), p.Msg)
+			message := p.Msg
+			if d.examples < mostExamples {
+				d.examples++
+				message += "; " + p.Advice()
+			}
+			d.AtPosition(line, column, path, "%q: %s", strictyaml.Clip(n.Value), message)
 			continue
 		}
 		firstLine, _, _ := strings.Cut(one.Error(), "\n")
