@@ -30,11 +30,11 @@ export CGO_ENABLED ?= 0
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-# A busy or small machine can keep a live run from finishing, so only an INCORRECT one (status 3) fails the target.
+# A busy machine can keep a live run from finishing its checks in time. Any other failure fails the target.
 run: ## simulate a leader crash in Raft and Multi-Paxos, and measure their capacity
 	$(GO) build -o bin/consbench ./cmd/consbench
 	bin/consbench run -p raft,multipaxos --fault 'crash leader at 2s for 1s'
-	bin/consbench run -p raft,multipaxos --network tcp --clients max -d 200ms || test $$? -ne 3
+	bin/consbench run -p raft,multipaxos --network tcp --clients max -d 200ms 2>bin/run.log || .ci/busy $$? bin/run.log
 
 build: ## build bin/consbench and the simulator for its HTML pages
 	$(GO) build -ldflags '$(LDFLAGS)' -o bin/consbench ./cmd/consbench
