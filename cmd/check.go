@@ -283,7 +283,7 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 			s.Seeds = swarm.DefaultSeeds(p)
 		}
 		s.Time = k.timeShare()
-		s.Progress = func(t *swarm.Tally) { progress.search(p.Name, t) }
+		s.Progress = func(t *swarm.Tally) { progress.search(nameOf(p), t) }
 		tally, err := s.Run(ctx)
 		progress.done()
 		if err != nil {
@@ -292,7 +292,10 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 		if i > 0 {
 			fmt.Fprintln(k.stdout)
 		}
-		if err := k.printSearch(content.Check(tally.Result(), content.CheckDetail{Counters: k.verbose, Pairs: k.reach})); err != nil {
+		summary := tally.Result()
+		summary.Protocol = nameOf(p)
+		detail := content.CheckDetail{Counters: k.verbose, Probes: k.verbose || k.reach, Pairs: k.reach}
+		if err := k.printSearch(content.Check(summary, detail)); err != nil {
 			return err
 		}
 		if n := len(tally.Warned); n > 0 {

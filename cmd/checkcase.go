@@ -86,14 +86,14 @@ func (k *checking) one(ctx context.Context, p smr.Protocol, c *swarm.Case, again
 	if p.Command != "" {
 		chosen = ""
 	}
-	fmt.Fprintf(k.stdout, "%s seed %d: %s events, %s%s commands acknowledged, trace %016x\n", p.Name, c.Seed,
+	fmt.Fprintf(k.stdout, "%s seed %d: %s events, %s%s commands acknowledged, trace %016x\n", nameOf(p), c.Seed,
 		workload.Count(out.Events), chosen, workload.Count(out.Commands), out.Trace)
 	if out.Warning != "" {
 		k.printLabelled("WARNING", out.Warning)
 	}
 	if out.Violation == nil {
 		fmt.Fprintln(k.stdout, "no violation")
-		k.summary.Add(doc.Finding(fmt.Sprintf("%s: no violation in seed %d.", p.Name, c.Seed)))
+		k.summary.Add(doc.Finding(fmt.Sprintf("%s: no violation in seed %d.", nameOf(p), c.Seed)))
 		return nil
 	}
 	saver := k.saver(p, c, again, shrink)
@@ -161,7 +161,7 @@ func (k *checking) reportViolation(ctx context.Context, v *invariant.Violation, 
 			return failed(err)
 		}
 	}
-	return &failure{exitIncorrect, fmt.Errorf("%s: INCORRECT: %s; replay: %s", p.Name, v.Invariant, saver.Replay)}
+	return &failure{exitIncorrect, fmt.Errorf("%s: INCORRECT: %s; replay: %s", nameOf(p), v.Invariant, saver.Replay)}
 }
 
 // printSaved prints the result of shrinking and the paths of the files.

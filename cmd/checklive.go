@@ -175,12 +175,12 @@ func (k *checking) runLive(ctx context.Context, s *live.Search, progress *progre
 			t.Protocol, doc.Plural(t.Cases, "case"), t.Passed, t.Elapsed.Round(time.Second)))
 	}
 	s.Phase = func(phase string) {
-		text := s.Protocol.Name + "  " + phase
+		text := s.Name() + "  " + phase
 		progress.tell(text)
 		progress.note(text) // On a terminal, tell drops a text that directly follows another.
 	}
-	s.Estimate = func(text string) { progress.estimate(s.Protocol.Name + ": " + text) }
-	progress.note(s.Protocol.Name + "  starting the first cases in real time")
+	s.Estimate = func(text string) { progress.estimate(s.Name() + ": " + text) }
+	progress.note(s.Name() + "  starting the first cases in real time")
 	summary, err := s.Run(ctx)
 	progress.done()
 	if summary == nil {
@@ -229,5 +229,5 @@ func (k *checking) reportLiveFailure(s *live.Search, f *result.LiveFailure) erro
 		fmt.Fprintf(k.stdout, "REPLAY      %s\n", command)
 	}
 	verdict := strings.ToUpper(string(f.Outcome))
-	return &failure{f.Outcome.ExitStatus(), fmt.Errorf("%s: %s in seed %d", s.Protocol.Name, verdict, f.Seed)}
+	return &failure{f.Outcome.ExitStatus(), fmt.Errorf("%s: %s in seed %d", s.Name(), verdict, f.Seed)}
 }

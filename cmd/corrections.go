@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -88,7 +89,11 @@ func correction(root *cobra.Command, words []string) error {
 		isShortAxis := name == "sweep" && a.flag == "nodes"
 		return !isShortAxis && a.isList()
 	})
-	switch {
+	isScenario := func(a typedArg) bool { return a.flag == "fault" && scenario.Builtin(a.value) != nil }
+	switch named := slices.IndexFunc(args, isScenario); {
+	case named >= 0 && strings.Contains(c.Use, "[SCENARIO"):
+		args[named].words = []string{args[named].value}
+		return errors.New(args[named].value + " is a scenario, so give it without --fault: " + typedLine(name, args))
 	case list >= 0 && name == "elections":
 		return separateElections(args, args[list])
 	case list >= 0 && (name == "run" || name == "sweep"):

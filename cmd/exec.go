@@ -183,3 +183,11 @@ func withSideAdvice(path string, err error) error {
 	}
 	return fmt.Errorf("%w; if it is a script, write exec=%s", err, config.Quote("INTERPRETER "+config.Quote(path)))
 }
+
+// nameOf returns what reports call p. A program has the name of its file.
+func nameOf(p smr.Protocol) string {
+	if p.Name == smr.ExecName {
+		return config.NameOfProgram(p.Command)
+	}
+	return p.Name
+}

@@ -36,6 +36,12 @@ var guesses = []struct {
 	{[]string{"nemesis"}, []string{"fault"}},
 	{[]string{"node-count"}, []string{"nodes"}},
 	{[]string{"bin"}, []string{"exec"}},
+	{[]string{"tcp", "live", "real", "real-time"}, []string{"network tcp"}},
+	{[]string{"inproc", "in-process"}, []string{"network inproc"}},
+	{[]string{"sim", "simulate"}, []string{"network sim"}},
+	{[]string{"q", "silent"}, []string{"quiet"}},
+	{[]string{"export-json", "out", "summary-export"}, []string{"output, which saves the result as JSON"}},
+	{[]string{"export-csv", "export-markdown"}, []string{"output, followed by consbench export"}},
 }
 
 // offValues holds the values that turn off the settings that are not switches.

@@ -22,7 +22,7 @@ const (
 // commonFlags names the most used flags of each command that has more than briefFlags. The brief
 // help adds --verbose if the command has it.
 var commonFlags = map[string]string{
-	"run":              "protocol nodes network topology rate clients duration fault output html svg",
+	"run":              "protocol server exec nodes network rate clients duration fault threshold html",
 	"play":             "protocol nodes topology delay clients duration mix propose fault seed html open",
 	"advise":           "topology disk protocol nodes replica-regions client-regions delay rate mix output html",
 	"compare":          "nodes network topology rate clients duration fault pairs output html svg",

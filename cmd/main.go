@@ -146,6 +146,9 @@ prints INCORRECT if a command was lost or applied twice.`
 const examples = `  # Simulate three Raft replicas and crash the leader after two seconds:
   consbench run --fault 'crash leader at 2s for 1s'
 
+  # Measure your own server, which a short file describes:
+  consbench run --server examples/servers/etcd.yaml --rate 200/s -d 10s
+
   # Run Raft and Multi-Paxos over TCP at 10,000 commands per second:
   consbench run -p raft,multipaxos --network tcp --rate 10k/s
 
@@ -290,13 +293,16 @@ The manual starts at docs/README.md in a release or in the source tree.
 
 func newHelp(root *cobra.Command, protocols []smr.Protocol) *cobra.Command {
 	return &cobra.Command{
-		Use:   "help [command]",
-		Short: "show help for a command or topic",
-		RunE: func(_ *cobra.Command, args []string) error {
+		Use:   "help [command|topic|metric]",
+		Short: "show help for a command, a topic or a metric",
+		RunE: func(help *cobra.Command, args []string) error {
 			c, rest, err := root.Find(args)
 			if err != nil || len(rest) > 0 {
 				if p := config.Find(protocols, args[0]); p != nil {
 					return fmt.Errorf("help: protocol %s has no help page (smr.Protocol.Guide); to see what its replicas do, use consbench run -p %s --transcript -", p.Name, p.Name)
+				}
+				if metrics, err := chosen(args); err == nil {
+					return writeMetrics(help.OutOrStdout(), metrics)
 				}
 				return fmt.Errorf("help: unknown command %q%s", args[len(args)-1], orHelp(suggest.Hint(args[len(args)-1], commandNames(root)), root))
 			}

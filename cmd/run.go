@@ -296,7 +296,7 @@ func judge(file *result.File, interrupted bool, signalled int) (int, []error) {
 			p.add(r.Outcome(), "%s: UNDECIDED: some correctness checks could not be completed%s", r.Protocol, frozenPeers(r))
 		case result.OutcomeIncorrect:
 			violated := lists.Filter(r.Verdict.Checks, result.Check.Violated)
-			names := lists.Map(violated, func(c result.Check) string { return runreport.CheckName(c.Name) })
+			names := lists.Map(violated, result.Check.Title)
 			p.add(r.Outcome(), "%s: INCORRECT: %s", r.Protocol, strings.Join(names, ", "))
 		}
 	}

@@ -22,10 +22,10 @@ func newGuides(protocols []smr.Protocol) (topics []*cobra.Command) {
 func newWordsTopic() *cobra.Command {
 	return &cobra.Command{
 		Use:   "words",
-		Short: "glossary: quorum, commit, ballot and other terms",
+		Short: "glossary: quorum, commit, and the labels of reports",
 		Aliases: []string{
 			"quorum", "quorums", "majority", "commit", "committed", "chosen", "leader", "follower", "election", "term", "ballot", "log", "entry", "slot", "replica", "node",
-			"conflict", "conflicts",
+			"conflict", "conflicts", "labels", "bottleneck",
 		},
 		Long: `replica   One of the servers (nodes) that keep a copy of the log.
 log       The sequence of commands that every replica applies in the same order.
@@ -48,6 +48,35 @@ term      In Raft, a number that increases with each election. A term has at
 conflict  Two commands conflict if they use the same key and at least one of
           them writes it. EPaxos orders only conflicting commands, and commits
           the others in one round trip, which is called the fast path.
+
+Loads and simulation:
+open loop    Commands arrive at a rate (--rate), whether or not earlier ones were
+             answered. poisson means at random times.
+closed loop  Each of the --clients waits for a response before it sends again.
+simulated    No real time passes, and a seed always gives the same figures. Work
+             takes no time unless --cost names a model of a CPU, such as epyc.
+current      A replica is current if it runs and is not behind the others.
+
+The labels of reports (consbench help METRIC defines each figure):
+THROUGHPUT   Commands answered per second. goodput counts only those that were
+             answered within --timeout.
+BOTTLENECK   What kept the throughput from being higher.
+UNAVAILABLE  The longest time in which clients waited and none was answered.
+DOWNTIME     The sum of all such times that were long enough to be outages.
+AT RISK      The time in which one more failure would have stopped the cluster.
+LATENCY      response is what a client waits in all. service leaves out its wait
+             before sending, and commit is the part spent on replication.
+COMMIT       The histogram of the commit times; RESPONSE is that of responses.
+PERIODS      The figures before, during and after each fault or phase.
+FAULTS       The time from each fault until the followers detected it, elected a
+             leader, that leader announced itself, and it first committed.
+CORRECT      No command was lost or applied twice, and the replicas agree.
+EXPECTED     Whether each --threshold was met.
+GAIN, LOSS   The largest changes for the better and for the worse in a comparison.
+LEADER HIT   In how many runs of a comparison a fault hit the leader.
+MODEL        What the simulation leaves out, if that could change the answer.
+PLACES       How many rare code paths of a protocol the runs of check reached.
+RERUN        The command that repeats the experiment.
 
 To see these concepts step by step, run consbench explain, or
 consbench play raft-election --open. To measure the cost of quorum sizes, use

@@ -39,10 +39,10 @@ func TestIntegrationLiveCheckPasses(t *testing.T) {
 // forgottenTerm matches the violations that a second leader in one term can cause. The library identifies an entry
 // by its index and term, so that leader can also give a request the result of another one, or no result.
 const forgottenTerm = `VIOLATION +(one leader per term|linearizable|` +
-	`nodes sound:[\s\S]*(lin-kv\s+does\s+not\s+allow|'NoneType'\s+object\s+is\s+not\s+a\s+mapping))`
+	`nodes healthy:[\s\S]*(lin-kv\s+does\s+not\s+allow|'NoneType'\s+object\s+is\s+not\s+a\s+mapping))`
 
 // emptyJournal matches the failure to restart after a power loss has emptied a journal that was never synced.
-const emptyJournal = `VIOLATION +nodes sound:[\s\S]*cannot\s+mmap\s+an\s+empty\s+file`
+const emptyJournal = `VIOLATION +nodes healthy:[\s\S]*cannot\s+mmap\s+an\s+empty\s+file`
 
 // PySyncObj 0.3.11 stores neither its term nor its vote, and does not sync its journal. The search ends at whichever
 // shows first. The time limit is far above what it needs.
@@ -51,7 +51,7 @@ func TestIntegrationLiveCheckFails(t *testing.T) {
 	saved := filepath.Join(dir, "case.json")
 	out := consbench(t, 3, "check", "--exec", pySyncObj, "--time=5m", "--nodes=3", "--jobs=3", "--save", saved)
 	wantMatches(t, out, forgottenTerm+"|"+emptyJournal, "RECURS +in [0-5] of 5 replays")
-	if !bytes.Contains(out, []byte("nodes sound:")) { // A run that a node ends has no warnings.
+	if !bytes.Contains(out, []byte("nodes healthy:")) { // A run that a node ends has no warnings.
 		wantMatches(t, out, `term\s+and\s+vote`)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "case-evidence", "case.json")); err != nil {

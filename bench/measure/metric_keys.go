@@ -13,6 +13,9 @@ var keys = []string{
 // operationKeys are key metrics too. Only runs with operations have them.
 var operationKeys = []string{"operation.not_done", "operation.duration", "operation.catch_up", "operation.pause", "operation.p99_during"}
 
+// recoveryKeys are key metrics too. Only runs whose groups or whose quorum had to recover have them.
+var recoveryKeys = []string{"groups.recovery.last", "quorum.recovery"}
+
 // decisionKeys are key metrics too. Only protocols that report their decisions have them.
 var decisionKeys = []string{"execution.p50", "fast_path"}
 
@@ -37,7 +40,7 @@ func IsKey(name string) bool { return IsKeyFor(name, false) || IsKeyFor(name, tr
 
 // IsKeyFor is like [IsKey] for a workload with or without reads.
 func IsKeyFor(name string, reads bool) bool {
-	if slices.Contains(operationKeys, name) || slices.Contains(decisionKeys, name) || name == "groups.recovery.last" {
+	if slices.Contains(operationKeys, name) || slices.Contains(decisionKeys, name) || slices.Contains(recoveryKeys, name) {
 		return true
 	}
 	if slices.Contains(AfterKeys(reads), name) {

@@ -240,6 +240,7 @@ func (c *ElectionConfig) SeriesRate() float64 {
 // the crash (StartCrash) or since time 0 (StartFresh).
 type ElectionSetting struct {
 	Config     ElectionConfig `json:"config"`
+	Program    string         `json:"program,omitempty"` // the name of the file of --exec or --server; absent in older results
 	Trials     int            `json:"trials"`
 	Unfinished int            `json:"unfinished"`          // trials that were abandoned before all phases were reached
 	Disturbed  int            `json:"disturbed,omitempty"` // live trials that were restarted because the machine stalled before the crash
@@ -269,6 +270,9 @@ type ElectionSeries struct {
 	// OwnTimers means that the nodes did not promise to use the timeouts and the heartbeat of the configuration.
 	OwnTimers bool `json:"own_timers,omitempty"`
 }
+
+// Name returns what reports call the protocol or the program.
+func (s *ElectionSetting) Name() string { return cmp.Or(s.Program, s.Config.Protocol) }
 
 // OwnTimers reports whether the nodes chose their timeouts and their heartbeat themselves.
 func (s *ElectionSetting) OwnTimers() bool { return s.Series != nil && s.Series.OwnTimers }

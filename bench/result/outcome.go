@@ -69,7 +69,7 @@ func (r *Run) Reason() string {
 	o := r.Outcome()
 	for _, c := range r.Verdict.Checks {
 		if o == OutcomeIncorrect && c.Violated() || o == OutcomeUndecided && !c.OK {
-			return strings.TrimSuffix(c.Name+": "+c.Detail, ": ") + r.Verdict.filesNote()
+			return strings.TrimSuffix(c.Title()+": "+c.Detail, ": ") + r.Verdict.filesNote()
 		}
 	}
 	switch o {
@@ -81,6 +81,17 @@ func (r *Run) Reason() string {
 		return r.Health.Advice()
 	}
 	return r.Error
+}
+
+// Title returns what reports call the check. Result files keep its Name.
+func (c Check) Title() string {
+	switch c.Name {
+	case "replicas sound":
+		return "replica data intact"
+	case "nodes sound":
+		return "nodes healthy"
+	}
+	return c.Name
 }
 
 // filesNote names the evidence folder, or the logs of an older result, as the end of a sentence.

@@ -323,6 +323,10 @@ type Interval struct {
 	// Leaderless is the highest number of groups that had no leader at once, in a run with several groups.
 	Leaderless int `json:"leaderless,omitempty"`
 
+	// Failed counts the commands that were due in the interval and were never answered. It is estimated from a sample
+	// if the run had very many commands. Older files lack it, and so do runs with remote load generators and no schedule.
+	Failed uint64 `json:"failed,omitempty"`
+
 	// Unanswered is set in the last interval only, and counts the commands that were never answered.
 	// Longest then includes their wait until the end of the period, and is a lower bound.
 	Unanswered uint64 `json:"unanswered,omitempty"`

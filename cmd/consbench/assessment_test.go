@@ -8,7 +8,7 @@ func TestFewArrivalsAreNoOverload(t *testing.T) {
 
 func TestShortOutageIsOneOutage(t *testing.T) {
 	const run = "run -d 2s --rate 1k/s --fault 'pause leader at 1s for 70ms'"
-	runLine(t, 0, run, "no command was acknowledged for 70.0ms", "BOTTLENECK an outage from 1.00s to 1.07s")
+	runLine(t, 0, run, "no command was acknowledged for 70.0ms", "BOTTLENECK none apart from the outage")
 	runLine(t, 0, run+" --format json", `"state": "outage"`, `"kind": "outage"`, `"outages": 1`)
 }
 
@@ -41,7 +41,7 @@ func TestSkippedFaultsAreNotRanked(t *testing.T) {
 
 func TestBottleneckCoversEveryOutage(t *testing.T) {
 	const faults = "--fault 'crash node 1 at 1s for 1s; crash node 2 at 4s for 1s'"
-	runLine(t, 0, "run --rate 1k/s -d 6s --groups 10 --seed 1 "+faults, "BOTTLENECK an outage between 1.00s and 4.26s")
+	runLine(t, 0, "run --rate 1k/s -d 6s --groups 10 --seed 1 "+faults, "BOTTLENECK none apart from outages")
 }
 
 func TestLaterOutageDoesNotLengthenAnOverload(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 
 func TestLongRunReportOpensWithInstability(t *testing.T) {
 	const (
-		stable      = "Throughput was"
+		stable      = "Three simulated Raft replicas answered"
 		unrecovered = "The cluster had not recovered at the end of the run: "
 		noQuorum    = "--fault 'crash node 1 at 1s; crash node 2 at 1s'"
 	)

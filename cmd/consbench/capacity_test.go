@@ -93,7 +93,7 @@ func TestMaxClientsReports(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for command, want := range map[string][]string{
 		"run": {"Peak throughput was", "BOTTLENECK the leader's link"},
-		"run -d 1s --fault 'crash leader at 200ms'":    {"Throughput was"},
+		"run -d 1s --fault 'crash leader at 200ms'":    {"replicas answered"},
 		"compare raft epaxos --delay 1ms --pairs 1":    {"epaxos did better in throughput (", "--clients max"},
 		"sweep -p epaxos --delay 1ms --over nodes=3,5": {"nodes=5 did better in throughput (+", "--clients max"},
 	} {

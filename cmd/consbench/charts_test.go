@@ -180,7 +180,7 @@ func TestChartsShowOutages(t *testing.T) {
 			if !c.complete {
 				return
 			}
-			mustMatch(t, texts, `n\d \(leader\)`)
+			mustMatch(t, texts, `n\d \(the leader\)`)
 			older := regexp.MustCompile(`"gaps": *\[[^\]]*\],|"downtime": *\{[^}]*\},`).ReplaceAll(bytesOf(t, "result.json"), nil)
 			if err := os.WriteFile("older.json", older, 0o600); err != nil || bytes.Contains(older, []byte(`"gaps"`)) {
 				t.Fatalf("cannot write a file without gaps: %v", err)
@@ -190,7 +190,7 @@ func TestChartsShowOutages(t *testing.T) {
 	}
 	for _, harmless := range []string{"crash follower at 1s", "delay 40ms all at 1s"} {
 		_, texts := chartOf(t, "run --leader 1 --clients 1 -d 3s --fault '"+harmless+"'")
-		lacks(t, texts, "outage of", "(leader)")
+		lacks(t, texts, "outage of", "(the leader)")
 	}
 }
 

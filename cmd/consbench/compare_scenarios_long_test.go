@@ -22,7 +22,7 @@ func TestLongPlantedDifferences(t *testing.T) {
 		"raft:election-timeout=300ms-600ms": "leader-crash",
 		"raft:window=65KiB":                 "capacity",
 	} {
-		runLine(t, 0, "compare raft "+side+" --quiet --pairs 12 --scenarios steady,"+scenario, "raft wins in "+scenario+".")
+		runLine(t, 0, "compare raft "+side+" --quiet --pairs 12 --scenarios steady,"+scenario, `raft wins in the scenario "`+scenario+`"`)
 	}
 }
 

@@ -44,7 +44,7 @@ func TestCompareInScenarios(t *testing.T) {
 	writeScenarios(t)
 	const slow = "raft:election-timeout=400ms-450ms"
 	text := runLine(t, 0, "compare raft "+slow+" --scenarios calm.yaml,crash.yaml,split.yaml --pairs 8 --quiet -o t.json --html t.html",
-		slow+" wins in no scenario. raft wins in crash.yaml. They are equal in 2 of 3 scenarios.",
+		slow+" wins in no scenario. raft wins in the scenario \"crash.yaml\". They are equal in 2 of 3 scenarios.",
 		"split.yaml unavailable until healed until healed same")
 	mustMatch(t, text, `calm.yaml response.p50 \S+ \S+ same`, `crash.yaml unavailable \S+ \S+ worse`)
 	if again := runLine(t, 0, "report t.json"); again != text {
@@ -54,7 +54,7 @@ func TestCompareInScenarios(t *testing.T) {
 	chart, _ := os.ReadFile("t.svg")
 	mustMatch(t, string(chart), `>crash.yaml: outage time<`, `ms \(worse`, `>until healed<`)
 	runLine(t, 0, "export t.json --to csv", "crash.yaml:raft,")
-	runLine(t, 0, "export t.json --to markdown", "raft wins in crash.yaml")
+	runLine(t, 0, "export t.json --to markdown", "raft wins in the scenario", "crash.yaml")
 
 	// A row has the figures of its own command.
 	row := savedTable(t, "t.json").Scenarios[1].Comparison

@@ -112,17 +112,17 @@ func TestOpeningOfRuns(t *testing.T) {
 		"change in several runs": {"-p raft,multipaxos --rate 500/s -d 6s --fault 'delay 50ms all at 4s'",
 			`^With raft.*multipaxos, from 4.\d+s on, the median response time was 102ms instead of 1.9`, nil},
 		"change in many runs": {"-p raft,paxos,mencius --rate 300/s -d 2s --fault 'delay 20ms all at 1s'",
-			`^With raft, paxos and mencius \(shown for mencius\), [^,]*, the median [^,]* In these 3 runs`, []string{"CPU time"}},
+			`^With raft, paxos and mencius \(shown for mencius\), [^,]*, the median [^,]* In these 3 simulated runs`, []string{"CPU time is not"}},
 		"change in repeated runs": {"--repeat 3 --rate 500/s -d 2s --fault 'delay 5ms all at 1s'",
-			`^With raft[^,]*, from 1.00s on, the median response time was \S+ instead of \S+ In these 3 runs`, nil},
+			`^With raft[^,]*, from 1.00s on, the median response time was \S+ instead of \S+ In these 3 simulated runs`, nil},
 		"ordinary gap at the end": {leases + "--fault 'disk slow 100ms all at 2s'",
 			`^From 2.00s on, the median response time of writes was 15\dms`, []string{"not recovered", "had not ended"}},
 		"outage of the writes alone": {"--rate 500/s -d 2s --read-ratio 90% --read-mode stale --sync-latency 1ms --fault 'disk stall all at 1s'",
 			`^The cluster had not recovered`, nil},
 		"ordinary gap": {"--cost epyc -d 1s --fault 'cpu slow 4x node 3 at 0s'",
-			`^Throughput was .* kept responding`, []string{"no command was acknowledged", "during an outage"}},
+			`^Three simulated .* kept responding`, []string{"no command was acknowledged", "during an outage"}},
 		"short outage": {"--rate 1k/s -d 1s --fault 'pause leader at 500ms for 30ms'",
-			`^Throughput was .* no command was acknowledged for [23]\d\.\dms`, nil},
+			`^Three simulated .* no command was acknowledged for [23]\d\.\dms`, nil},
 		"timeout shorter than a delay": {livelocked + " --rate 1k/s",
 			`livelock .* too short .* raise --election-timeout to 565ms-1.13s`, []string{"raise --rate", "kept up"}},
 		"recommended timeout": {livelocked + " --election-timeout 565ms-1.13s",
@@ -153,7 +153,7 @@ func TestScenarioWithoutOutage(t *testing.T) {
 		t.Fatal(err)
 	}
 	runLine(t, 0, "compare raft paxos --scenarios delay.yaml --pairs 6 --svg t.svg",
-		"raft wins in delay.yaml", "delay.yaml response.mean")
+		`raft wins in the scenario "delay.yaml"`, "delay.yaml response.mean")
 	fileSays(t, "t.svg", "on, the median response time was")
 }
 
@@ -163,7 +163,7 @@ func TestShorterOutageIsNoWinIfClientsStillWait(t *testing.T) {
 	}
 	text := runLine(t, 0, "compare raft epaxos --scenarios leader-crash --pairs 6",
 		"epaxos has the shorter outage, but the longest wait", "leader-crash response.max")
-	lacks(t, text, "epaxos wins in leader-crash")
+	lacks(t, text, "epaxos wins in the")
 }
 
 func TestOneSeedShowsNoTie(t *testing.T) {
@@ -176,4 +176,14 @@ func TestOneSeedShowsNoTie(t *testing.T) {
 	table := runLine(t, 0, "compare raft multipaxos --scenarios calm.yaml,follower-crash --pairs 1",
 		"these runs cannot tell", "undecided in 2 of 2")
 	lacks(t, table, "Neither", "equal", " same")
+}
+
+// fileLacks is the opposite of [fileSays].
+func fileLacks(t *testing.T, path, words string) {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lacks(t, markup.ReplaceAllString(string(data), " "), words)
 }

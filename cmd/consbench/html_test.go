@@ -13,7 +13,7 @@ func TestHTMLFlag(t *testing.T) {
 	dir := t.TempDir()
 	saved, direct, later := filepath.Join(dir, "r.json"), filepath.Join(dir, "direct.html"), filepath.Join(dir, "later.html")
 	for command, finding := range map[string]string{
-		"run -d 1s --clients 2 --fault 'crash leader at 200ms for 300ms'": "Throughput was ",
+		"run -d 1s --clients 2 --fault 'crash leader at 200ms for 300ms'": "Three simulated Raft replicas ",
 		"elections --figure16 --trials 20":                                "The results match ",
 		"elections --trials 50":                                           "Median time until a new leader",
 	} {

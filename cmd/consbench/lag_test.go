@@ -33,24 +33,24 @@ func TestReportsOfLag(t *testing.T) {
 		"lossy region": {"--topology 'a b 20ms; a c 70ms; b c 80ms' --packets cubic --loss 0.5% --size 2KiB --rate 300/s -d 30s",
 			[]string{`^Replica n3 in c keeps falling behind.* limited by TCP's congestion control`}, nil},
 		"empty snapshot": {restart, []string{
-			`took 1\d\dms, but that was a snapshot without state; --keys, --size and --read-ratio 0% give it a size`,
+			`caught up 1\d\dms after its restart at 6.00s, but that was a snapshot without state; --keys, --size and --read-ratio 0% give it a size`,
 		}, nil},
 		"catch-up from the log": {restart + "--retain 64MiB", []string{
-			`took 2\.\d+s\) \(n2 was current 3\.[5-8]\ds after its restart at 6.00s`,
+			`\(n2 had caught up 3\.[5-8]\ds after its restart at 6.00s`,
 		}, []string{"snapshot", "falling behind"}},
 		"failure during the catch-up": {restart + "--retain 64MiB --fault 'crash node 1 at 8300ms'", []string{
 			`for [89]\d\dms, because commits waited for n2 to catch up`,
 		}, nil},
 		"new member": {"--keys 100000 --size 1000B --read-ratio 0% --rate 500/s --bandwidth 200Mbit/s --leader 1 -d 6s " +
 			"--fault 'crash node 3 at 500ms; replace node 3 at 1s'",
-			[]string{`kept up with the offered rate \(a link was 2% busy\)`, `n4 was current 4\.\d+s after it joined`},
+			[]string{`kept up with the offered rate \(a link was 2% busy\)`, `n4 had caught up 4\.\d+s after it joined`},
 			[]string{"little or no room", "without state"}},
 		"catch-up on a modelled interface": {"--cost epyc --keys 100000 --size 1000B --read-ratio 0% --rate 500/s -d 2s " +
 			"--fault 'add node 4 at 500ms'", []string{`kept up with the offered rate`}, []string{"little or no room"}},
 		"new member without state": {"--rate 5k/s --retain 256KiB -d 2s --fault 'replace follower at 1s'",
 			[]string{`longest pause for clients was \S+ The new replica only had to receive a snapshot without state`}, nil},
 		"burst": {"--leader 1 --size 1KiB --rate-file 'every 3s: 500 2000 500' --fault 'slow 1MB/s node 1 -> node 3 at 0s'",
-			[]string{`^Throughput .* Replica n3 fell up to 3\.\d+s behind, and was 3\.\d+s behind at the end`}, []string{"keeps"}},
+			[]string{`^Three simulated .* Replica n3 fell up to 3\.\d+s behind, and was 3\.\d+s behind at the end`}, []string{"keeps"}},
 		"long outage": {"--rate 500/s --election-timeout 2s-3s -d 6s --fault 'crash leader at 1s for 4s'", nil, []string{"behind"}},
 		"removal of the current follower": {"--leader 1 --rate 2k/s -d 15s --fault 'slow 300kB/s node 1 -> node 3 at 1s; remove node 2 at 4s'",
 			[]string{`because commits waited for n3 to catch up`}, nil},
@@ -59,7 +59,7 @@ func TestReportsOfLag(t *testing.T) {
 		"reads at the slow follower": {"--topology 'a b 10ms; a c 40ms; b c 40ms' --rate 2k/s --read-ratio 50% --read-mode follower " +
 			"-d 8s --fault 'slow 150kB/s node 1 -> node 3 at 1s'", []string{`BOTTLENECK n3's link`}, []string{"unknown"}},
 		"slow disk": {"--leader 1 --rate 500/s -d 2s --fault 'disk slow 100ms node 3 at 1s'",
-			[]string{`kept responding after the fault \(.*\), but had no current replica to spare for 1\.00s`}, nil},
+			[]string{`kept responding after the fault \(.*\), but could not have tolerated another failure for 1\.00s`}, nil},
 		"table": {"--rate 500/s -d 1s --verbose", []string{`LAG max end not current n1 \S+ \S+ 0 n2 \S+ \S+ 0 n3`}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {

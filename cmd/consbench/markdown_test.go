@@ -18,10 +18,10 @@ func TestMarkdownSummary(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const load = " --rate 100/s -d 1s --warmup 0s"
 	for command, wanted := range map[string][]string{
-		"run" + load: {"\n\nThroughput was ", "3 nodes, sim with 1ms", "| raft <sub>CORRECT</sub> |"},
-		"compare raft:nodes=3 paxos --pairs 6" + load:            {"\n\nCompared with `raft:nodes=3`, paxos did worse", "sim with 1ms"},
+		"run" + load: {"\n\nThree simulated Raft replicas ", "3 nodes, simulated with 1ms", "| raft <sub>CORRECT</sub> |"},
+		"compare raft:nodes=3 paxos --pairs 6" + load:            {"\n\nCompared with `raft:nodes=3` in simulation, paxos did worse", "simulated with 1ms"},
 		"compare raft paxos --scenarios steady --pairs 1" + load: {"| steady | response.p50 |", "--network sim"},
-		"sweep --over nodes=3,5 --repeat 1" + load:               {"sim with 1ms", "\n| 5 | "},
+		"sweep --over nodes=3,5 --repeat 1" + load:               {"simulated with 1ms", "\n| 5 | "},
 		"elections --trials 20":                                  {"\n\nMedian time until", "5 servers"},
 	} {
 		words := strings.Fields(command + " -o r.json --format markdown")
@@ -71,7 +71,7 @@ func TestTableOfScenariosIsComplete(t *testing.T) {
 	answers(t, 0, "compare raft paxos --pairs 1 -o t.json --scenarios "+strings.Join(paths, ","),
 		"scenario outcome raft paxos ..old/.. response.p50", " ..new/.. response.p50", " other.yaml response.p50")
 	answers(t, 0, "compare --pairs 1 --svg sides.svg "+paths[0]+" "+paths[1])
-	fileSays(t, "sides.svg", " ..new/.. ")
+	fileSays(t, "sides.svg", "new/load.yaml")
 	buckets := succeeds(t, "export", "--to", "csv", "--histograms", "t.json")
 	if complete := strings.Count(buckets, ",1\r\n"); complete != 6 || !strings.Contains(buckets, paths[1]+":paxos,response,") {
 		t.Errorf("%d histograms reach a share of 1, want one for each scenario and side:\n%s", complete, buckets)

@@ -33,7 +33,7 @@ func TestOneLoadHasOneFinding(t *testing.T) {
 
 func TestLastGapOfSlowPeriodIsNoOutage(t *testing.T) {
 	const run = "run --like etcd --sync-latency 2ms --rate 500/s --fault 'disk slow 50ms leader at 2s for 2s'"
-	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median"), "outage", "no command was acknowledged")
+	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median", "which is no outage"), "an outage", "the outage", "no command was acknowledged")
 }
 
 func TestSeveralRunsNameAnOutageOfWrites(t *testing.T) {
@@ -51,7 +51,7 @@ func TestReportNamesBothIncidents(t *testing.T) {
 const largeWrites = "--blocking-sync --disk-bandwidth 3MB/s --size 200B=99.8%,1MiB=0.2% --rate 200/s -d 20s"
 
 func TestElectionsNameTheSlowWrite(t *testing.T) {
-	runLine(t, 0, "run "+largeWrites, "With commands of 1MiB, a sync took up to 350ms, which is longer than", "BOTTLENECK an outage")
+	runLine(t, 0, "run "+largeWrites, "With commands of 1MiB, a sync took up to 350ms, which is longer than", "BOTTLENECK none apart from outages")
 }
 
 func TestSlowCommandsCanBeFollowed(t *testing.T) {

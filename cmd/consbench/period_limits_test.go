@@ -3,6 +3,7 @@ package main
 import (
 	"math"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
@@ -20,14 +21,14 @@ func TestBottleneckOfTheWorstPeriod(t *testing.T) {
 			"busy) from 2.", []result.Resource{"rate", "apply", "apply"},
 		},
 		{slowApply + "--phase 'ramp 0/s to 7k/s for 3s'", "to 3.00s; lower --apply-latency", []result.Resource{"apply"}},
-		{slowApply + "--phase 'burst 1000 every 1s for 2s'", "busy) between 0.00s and 1.20s", []result.Resource{"apply"}},
+		{slowApply + "--phase 'burst 1000 every 1s for 2s'", "in all between 0.00s and 1.20s", []result.Resource{"apply"}},
 		{
 			"--rate 500/s -d 4s --fault 'crash majority at 1s'",
-			"BOTTLENECK an outage from 1.00s to 4.00s; otherwise the offered rate", []result.Resource{"rate", "outage"},
+			"BOTTLENECK none apart from the outage", []result.Resource{"rate", "outage"},
 		},
 		{
 			"--rate 500/s -d 4s --fault 'crash majority at 1s; delay 1ms all at 2s'",
-			"BOTTLENECK an outage from 1.00s to 4.00s", []result.Resource{"rate", "outage", "outage"},
+			"BOTTLENECK none apart from the outage", []result.Resource{"rate", "outage", "outage"},
 		},
 		{
 			"--size 4KiB -d 1s --warmup 100ms --fault 'slow 4MB/s leader at 600ms'",
@@ -100,6 +101,7 @@ func TestBottleneckNamesTheDisk(t *testing.T) {
 // TestDistantGroupsHaveNoOutage has so few commands that each response of a group ends a gap.
 func TestDistantGroupsHaveNoOutage(t *testing.T) {
 	const load = "run -p multipaxos --groups 20 --topology wan5 --rate 17/s -d 4s --warmup 0s "
-	lacks(t, runLine(t, 0, load+"--fault 'delay 1ms node 2 at 1s for 300ms'", "BOTTLENECK the run kept up with the offered rate"), "outage")
-	runLine(t, 0, load+"--fault 'crash node 2 at 1s'", "BOTTLENECK an outage")
+	report := runLine(t, 0, load+"--fault 'delay 1ms node 2 at 1s for 300ms'", "BOTTLENECK the run kept up with the offered rate")
+	lacks(t, strings.Replace(report, "which is no outage", "", 1), "outage")
+	runLine(t, 0, load+"--fault 'crash node 2 at 1s'", "BOTTLENECK none apart from")
 }

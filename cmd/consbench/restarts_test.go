@@ -27,7 +27,7 @@ func TestRestartWithoutDurationShowsWhatToType(t *testing.T) {
 	const command = "run upgrade-in-turn --like etcd --rate 100/s "
 	flags := advisedIn(t, openingOf(t, command), `took no time, .* use (--fault '.*' --duration \d+s)`)
 	opening := openingOf(t, command+flags)
-	advisedIn(t, opening, `(no current replica to spare for 9\.\d+s)`)
+	advisedIn(t, opening, `(could not have tolerated another failure for 9\.\d+s)`)
 	lacks(t, opening, "took no time")
 	runLine(t, 0, "compare raft multipaxos --rate 100/s -d 1s --fault 'restart leader at 200ms'", "simulated shutdown and start")
 }
@@ -36,7 +36,7 @@ func TestRunTooShortForItsRestarts(t *testing.T) {
 	const command = "run --rate 80/s --apply-latency 10ms --fault 'restart all in turn at 1s for 2s' "
 	runLine(t, 2, command, "use --duration 13s")
 	duration := advisedIn(t, openingOf(t, command+"-d 8s"), `too short for its restarts, so try (--duration \d+s)`)
-	advisedIn(t, openingOf(t, command+duration), `(The longest of 3 operations took)`)
+	advisedIn(t, openingOf(t, command+duration), `(The longest of 3 restarts took)`)
 
 	neverCatchesUp := openingOf(t, "run --rate 120/s --apply-latency 10ms -d 8s --fault 'restart follower at 1s for 2s'")
 	advisedIn(t, neverCatchesUp, `(was still catching up)`)
@@ -45,15 +45,36 @@ func TestRunTooShortForItsRestarts(t *testing.T) {
 
 func TestRefusedRestartGivesItsReasonFirst(t *testing.T) {
 	opening := openingOf(t, "run --leader 1 --rate 2k/s -d 20s --fault 'slow 300kB/s node 1 -> node 3 at 0s; restart all in turn at 8s'")
-	advisedIn(t, opening, `restart n2 at 8.00s was refused after 3\.\d+s, because (n3 stayed behind) .* Throughput was`)
+	advisedIn(t, opening, `restart n2 at 8.00s was refused after 3\.\d+s, because (n3 stayed behind) .* replicas answered`)
 	lacks(t, opening, "took no time")
 }
 
 func TestEmptySnapshotStandsBesideTheTimeAtRisk(t *testing.T) {
-	const caveat = `to spare for \S+ (That time was shortened by a snapshot without state)`
+	const caveat = `another failure for \S+ (That time was shortened by a snapshot without state)`
 	for _, event := range []string{"crash", "restart"} {
 		command := "run --rate 500/s --retain 64KiB -d 4s --fault '" + event + " follower at 500ms for 2s' "
 		advisedIn(t, openingOf(t, command), caveat)
 		lacks(t, openingOf(t, command+"--keys 100 --read-ratio 0%"), "without state")
 	}
+}
+
+func TestNoDurationHelpsWhileANodeStaysDown(t *testing.T) {
+	const command = "run -n 5 --leader 1 --rate 100/s --fault 'crash node 5 at 1s; restart all in turn at 2s for 1s' -d "
+	for _, duration := range []string{"9s", "25s"} {
+		opening := openingOf(t, command+duration)
+		advisedIn(t, opening, `(while n5 was not running)`)
+		lacks(t, opening, "--duration")
+	}
+}
+
+func TestOutageOfARestartIsNotThatOfAFault(t *testing.T) {
+	const faults = "--fault 'slow 80kB/s node 1 -> node 3 at 1s; restart node 2 at 4s for 2s force'"
+	report := runLine(t, 0, "run --leader 1 --rate 500/s -d 8s "+faults,
+		"(restart n2 at 4.00s), no command was acknowledged for 2.01s, because commits waited for n3")
+	lacks(t, report, "also an outage")
+}
+
+func TestComparisonShowsASlowerRecovery(t *testing.T) {
+	runLine(t, 0, "compare raft raft:election-timeout=300ms-600ms --rate 20/s -d 6s --fault 'crash all at 1s for 3s' --pairs 12",
+		"quorum.recovery")
 }

@@ -31,7 +31,7 @@ func TestRunTooShortForStalls(t *testing.T) {
 
 	const disk = "p0=1ms p99=2ms p100=40ms"
 	checkOutput(t, withDisk("run -p raft,multipaxos --rate 50/s -d 1s", disk),
-		`^With raft and multipaxos, the figures are uncertain.* It needs -d 5s\. In these 2 runs.*SIDE BY SIDE`)
+		`^With raft and multipaxos, the figures are uncertain.* It needs -d 5s\. In these 2 simulated runs.*SIDE BY SIDE`)
 	checkOutput(t, withDisk("run --rate 50/s -d 1s --threshold messages/commit<=100", disk), "expectation was met", "!met, but")
 	checkOutput(t, withDisk("run --rate 50/s -d 5s --threshold p50<=1s", disk), "!uncertain|stalls")
 	checkOutput(t, withDisk("run --rate 50/s -d 1s", "10ms-20ms"), "!uncertain|stalls")

@@ -155,3 +155,28 @@ func TestEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestLogOfRequestsKeepsItsBursts(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const burst = 400
+	log := "timestamp,path\n"
+	for at := time.Duration(0); at < 16*time.Second; at += 20 * time.Millisecond {
+		line := time.Date(2026, 3, 14, 9, 30, 0, int(at), time.UTC).Format("2006-01-02T15:04:05.000Z") + ",/kv\n"
+		log += line
+		if at == time.Second {
+			log += strings.Repeat(line, burst-1)
+		}
+	}
+	if err := os.WriteFile("requests.csv", []byte(log), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	// The last command of the burst waits for all the others.
+	runLine(t, 0, "run --rate-file requests.csv --apply-latency 1ms --threshold 'max>=380ms' --threshold 'max<=410ms'",
+		"answered all 1,199 commands")
+}
+
+func TestFailedWarmupNamesAPossibleCounter(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeTrace(t, 20000, 20150, 20300, 20450, 20600, 20750, 20900, 21050)
+	runLine(t, 1, "run --rate-file load.csv --apply-latency 20ms", "they may be a counter")
+}

@@ -56,6 +56,9 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 		}
 		if len(samples) > 0 {
 			s := Summarize(c, samples, o.Raw)
+			if c.Protocol == smr.ExecName {
+				s.Program = config.NameOfProgram(protocol.Command)
+			}
 			var found []result.Warning
 			if failovers != nil {
 				failovers.amend(&s)
@@ -65,7 +68,7 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 			if o.Published != nil {
 				s.Published = new(Hold(o.Published[i], samples))
 			} else { // the user did not choose the timeouts of a published setting
-				warnings.Add(c.Protocol+" "+s.Timeouts(), found)
+				warnings.Add(s.Name()+" "+s.Timeouts(), found)
 				file.RunWarnings = warnings.Counts()
 			}
 			file.Settings = append(file.Settings, s)

@@ -1,6 +1,9 @@
 package client
 
 import (
+	"cmp"
+	"time"
+
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -32,6 +35,9 @@ type Ledger struct {
 	ByOperation *ByOperation // nil unless Parts.WatchWrites applies; remote workers have none
 
 	Log *measure.ResponseLog // the samples of Response; nil unless Options.Divided is set, and not merged by Add
+
+	// Failures has only the unanswered commands, if there are any and Log is nil. Remote workers have none.
+	Failures *measure.ResponseLog
 }
 
 // Counts holds the counters of a [Ledger].
@@ -60,9 +66,11 @@ func (l *Ledger) giveUp(reads bool, now, intended, sent smr.Time) {
 	if l.ByOperation != nil {
 		l.ByOperation.of(reads).Unanswered.Record(wait)
 	}
-	if l.Log != nil {
-		l.Log.GaveUp(now, intended, reads)
+	if l.Log == nil && l.Failures == nil {
+		const longestRun = 48 * time.Hour // This limits the memory to a log's spare blocks in a short run.
+		l.Failures = measure.NewResponseLog(smr.Time(longestRun))
 	}
+	cmp.Or(l.Log, l.Failures).GaveUp(now, intended, reads)
 	l.OldestDue = min(l.OldestDue, intended)
 	if sent != smr.Never {
 		l.Service.Unanswered.Record(max(now-sent, 0))

@@ -112,6 +112,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		run.Throughput = float64(ledger.Throughput) / seconds
 		run.Goodput = float64(ledger.Goodput) / seconds
 	}
+	r.addFailed(run.Series, ledger.Unanswered())
 	addRecorded(run, r.Outcome.Recorded)
 	r.addLag(run)
 	ofReads, ofWrites := r.readsAndWrites(run)

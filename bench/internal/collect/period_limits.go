@@ -220,7 +220,8 @@ func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottl
 	}
 	incidents := lists.Filter(periods, func(p result.Period) bool {
 		slowSyncs := p.Limit.SyncBound && len(p.InForce) > 0 && !periods[0].Limit.SyncBound
-		return !worst.Names(p.Limit.Resource) && (p.Limit.Saturated || p.Limit.Is(result.ResourceOutage) || slowSyncs)
+		isOutage := p.Limit.Is(result.ResourceOutage) && p.Length >= int64(leastIncident)
+		return !worst.Names(p.Limit.Resource) && (p.Limit.Saturated || isOutage || slowSyncs)
 	})
 	if worst.Saturated && len(incidents) > 0 {
 		worst.AtOtherTimes = new(*mostHarmful(incidents, periods).Limit)
@@ -232,6 +233,9 @@ func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottl
 	}
 	return &worst
 }
+
+// leastIncident is the precision of the times in a report. A shorter period of outage is the rest of an earlier one.
+const leastIncident = 10 * time.Millisecond
 
 // extendSaturation extends b over all periods that its resource limited, because a backlog outlasts the phase or the
 // fault that caused it. The evidence becomes the mean over those that have the same kind of evidence.

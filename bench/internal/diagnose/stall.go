@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -111,6 +112,9 @@ func (c Cluster) Unsettled(first, unloaded Progress, waited smr.Time) error {
 	case len(c.Plan.Phases) > 0:
 		text += fmt.Sprintf("; warm-up commands are still waiting: the warm-up uses the rate of the first phase with commands, %v; "+
 			"if that exceeds the cluster's capacity, start with a lighter --phase, or skip the warm-up with --warmup 0s", c.Plan.OpeningRate())
+	case len(c.Plan.TraceWarnings()) > 0:
+		text += fmt.Sprintf("; the warm-up uses the first rate of the trace, %v, which may have been misread: %s",
+			c.Plan.OpeningRate(), strings.Join(c.Plan.TraceWarnings(), "; "))
 	case c.Plan.RateTrace != nil:
 		text += fmt.Sprintf("; warm-up commands are still waiting: the warm-up uses the first rate of the trace, %v; "+
 			"if that exceeds the cluster's capacity, skip the warm-up with --warmup 0s", c.Plan.OpeningRate())

@@ -13,8 +13,12 @@ import (
 // CheckDetail selects the optional parts of the report of a check.
 type CheckDetail struct {
 	Counters bool // the speed, and the numbers of commands, faults and crashes
+	Probes   bool // the names of the coverage probes that were not reached, which are otherwise only counted
 	Pairs    bool // the names of the pairs of features that were not reached, which are otherwise only counted
 }
+
+const conditionsOfCheck = "each seed simulates a random cluster with a random load and random faults, and checks that " +
+	"the replicas agree, lose no command and recover"
 
 // Check returns the report of "consbench check" for one protocol. It always says what was skipped.
 func Check(t *result.Search, detail CheckDetail) *doc.Document {
@@ -37,7 +41,8 @@ func Check(t *result.Search, detail CheckDetail) *doc.Document {
 		facts = counters(t)
 	}
 	if !t.Violation { // a violation ends the search early, so its coverage is meaningless
-		facts = append(facts, covered(t, detail.Pairs)...)
+		facts = append(facts, doc.Fact{Label: "Conditions", Items: []string{conditionsOfCheck}})
+		facts = append(facts, covered(t, detail)...)
 		facts = append(facts, wording.Omitted(t.Omissions)...)
 	}
 	s := doc.Section{Title: title}
@@ -71,16 +76,22 @@ func counters(t *result.Search) doc.Facts {
 }
 
 // covered lists the coverage probes and the pairs of features that were not reached.
-func covered(t *result.Search, listPairs bool) (facts doc.Facts) {
+func covered(t *result.Search, detail CheckDetail) (facts doc.Facts) {
 	all, missing := t.Probes, t.Unreached
 	if all > 0 {
-		facts = append(facts, doc.Fact{Label: "Places", Items: []string{fmt.Sprintf("%d of %d coverage probes reached", all-len(missing), all)}})
+		facts = append(facts, doc.Fact{Label: "Places", Items: []string{fmt.Sprintf("the runs reached %d of the %d rare code paths that are marked", all-len(missing), all)}})
 	}
-	for _, p := range missing {
-		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{p.Name + ": " + p.Meaning}})
+	if detail.Probes {
+		for _, p := range missing {
+			facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{p.Name + ": " + p.Meaning}})
+		}
+	} else if len(missing) > 0 {
+		untested := fmt.Sprintf("reached, and so untested: %d; more --seeds reach more, and --verbose lists them", len(missing))
+		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{untested}})
 	}
-	facts = append(facts, doc.Fact{Label: "Pairs", Items: []string{fmt.Sprintf("%d of %d pairs of features, limits and faults reached", t.Pairs-len(t.UnreachedPairs), t.Pairs)}})
-	if listPairs && len(t.UnreachedPairs) > 0 {
+	pairs := fmt.Sprintf("the runs tried %d of the %d combinations of two settings or faults", t.Pairs-len(t.UnreachedPairs), t.Pairs)
+	facts = append(facts, doc.Fact{Label: "Pairs", Items: []string{pairs}})
+	if detail.Pairs && len(t.UnreachedPairs) > 0 {
 		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{doc.List(t.UnreachedPairs...)}})
 	}
 	return facts

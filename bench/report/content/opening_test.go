@@ -48,7 +48,7 @@ func TestSideBySideComesFirst(t *testing.T) {
 			}
 		}
 	}
-	const ranges = "In these 2 runs, throughput was 9,971 commands per second, and the median response time was " +
+	const ranges = "In these 2 simulated runs, throughput was 9,971 commands per second, and the median response time was " +
 		"1.90ms to 3.81ms. The longest time without an acknowledgement was 240ms to 480ms."
 	if !slices.Equal(findings, []string{ranges, ranges}) {
 		t.Errorf("the report and the page must give ranges and name no winner, but they have the findings %q", findings)

@@ -8,9 +8,9 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// detailLabels are the labels of the facts that only repeat or explain the figures. A summary keeps all others, so
-// that it cannot lose a new caveat.
-var detailLabels = []string{"Gain", "Loss", "Added cost", "Saved cost", "Time", "Details", "Floors", " never"}
+// detailLabels are the labels of the facts that only repeat or explain the figures, or that a summary gets separately.
+// It keeps all others, so that it cannot lose a new caveat.
+var detailLabels = []string{"Gain", "Loss", "Added cost", "Saved cost", "Time", "Details", "Floors", " never", "Conditions"}
 
 // Summary reduces a report to what belongs in a pull request: its answer, one table, its caveats and conditions, and
 // its commands. The table is that of the key figures, or else the first one. conditions are those that d lacks.

@@ -267,6 +267,9 @@ func (u Unit) AlikeFrom(a, b float64, least int) (string, string) {
 	if u == Nanoseconds {
 		suffix, scale = UnitOf(a, b)
 	}
+	if math.Abs(a-b) < roundingError*math.Abs(a) {
+		b = a
+	}
 	counts := u == One && a == math.Trunc(a) && b == math.Trunc(b)
 	show := func(x float64, digits int) string {
 		switch {
@@ -302,11 +305,14 @@ func ratio(x float64) string {
 	return Number(x)
 }
 
+// roundingError is the relative difference below which two figures differ only by the rounding of their sums.
+const roundingError = 1e-10
+
 // change shows a relative change: +12.3%, -0.04%.
 func change(x float64) string {
 	decimals := 1
 	switch a := math.Abs(100 * x); {
-	case a == 0:
+	case a < 100*roundingError:
 		return "0%"
 	case a >= 99.95:
 		decimals = 0

@@ -26,6 +26,8 @@ type Comparison struct {
 	Named    []result.Difference // the user chose them
 	Derived  []result.Difference // they follow from other settings, as timers follow from the regions
 
+	Simulated bool // no side ran in real time
+
 	// DefaultLeader says that the leader's region was not chosen, and that the answer may change with it.
 	DefaultLeader bool
 
@@ -113,7 +115,7 @@ func Compare(c *result.Comparison) *Comparison { return compare(c, false) }
 func CompareBriefly(c *result.Comparison) *Comparison { return compare(c, true) }
 
 func compare(c *result.Comparison, brief bool) *Comparison {
-	f := &Comparison{Sides: make([]Side, len(c.Sides)), Warnings: c.CountWarnings()}
+	f := &Comparison{Sides: make([]Side, len(c.Sides)), Warnings: c.CountWarnings(), Simulated: c.Exact}
 	configs := make([]config.Config, len(c.Sides))
 	for i := range c.Sides {
 		configs[i] = configOf(&c.Sides[i])
@@ -206,7 +208,14 @@ func SideOf(c *result.Comparison, i int) Side {
 }
 
 // SideName returns the name of a side, with its letter if another side has the same name.
-func SideName(c *result.Comparison, i int) string { return c.SideName(i) }
+func SideName(c *result.Comparison, i int) string {
+	name := c.SideName(i)
+	if settings, isProgram := strings.CutPrefix(name, smr.ExecName); isProgram && c.Sides[i].File == "" && !strings.Contains(name, smr.ExecName+"=") {
+		cfg, _ := config.Read(c.Sides[i].Config) // A side without one keeps its name.
+		return cfg.NameOf(smr.ExecName) + settings
+	}
+	return name
+}
 
 // chosenSettings returns the names of the settings that do not have their default in some configuration.
 func chosenSettings(configs []config.Config) map[string]bool {

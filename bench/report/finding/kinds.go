@@ -72,8 +72,10 @@ var kinds = []kind{
 	}},
 
 	{result.FindingOutage, worstOutage, func(f Finding) string {
-		when := "around the fault"
+		when := "after the fault"
 		switch {
+		case f.Event != "":
+			return fmt.Sprintf("when %s, clients waited for %s%s", f.Event, timeText(f.Value), f.Detail)
 		case f.Together > 1:
 			when = fmt.Sprintf("after %d faults that began together", f.Together)
 		case f.Count > 1:

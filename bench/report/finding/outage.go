@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -60,11 +61,33 @@ func worstOutage(c *config.Config, r *result.Run) []Finding {
 	f := Finding{Metrics: []string{"unavailable"}, From: worst.At, Until: min(worst.At+worst.Unavailable, r.Measured)}
 	together := lists.Filter(faults, func(f result.Fault) bool { return f.Intended == worst.Intended })
 	f.Evidence = Evidence{Value: values.Outage(&worst), Count: len(faults), Together: len(together), Subject: faultsAt(together)}
+	hitOnlyLeader := worst.HitLeader != nil && *worst.HitLeader && len(worst.Nodes) == 1 && r.Routing().HasLeader()
 	if r.Groups != nil {
 		f.Detail = " in the worst group"
+	} else if len(faults) == 1 && hitOnlyLeader && worst.Action == fault.Crash.String() {
+		f.Event = "the leader (" + worst.Target + ") crashed at " + doc.Seconds(worst.At)
+	} else if len(together) == 1 && hitOnlyLeader && !strings.Contains(worst.Target, "->") {
+		f.Subject = worst.Action + " " + worst.Target + ", the leader, at " + doc.Seconds(worst.At)
+	}
+	if gap, op := outageOfOperation(c, r, worst.Unavailable); op != nil {
+		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
+		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
+		f.Count, f.Together, f.Subject, f.Event = 1, 1, OperationAt(op), ""
 	}
 	f.Detail += WaitedForCatchUp(r, f.From, r.Measured)
 	return []Finding{f}
+}
+
+// outageOfOperation returns the longest outage and the operation during which it began, if the faults caused none.
+// ofFaults is the longest gap that is attributed to a fault.
+func outageOfOperation(c *config.Config, r *result.Run, ofFaults int64) (result.Gap, *result.Operation) {
+	outages := outage.Of(c, r)
+	mayBeOfFault := func(g result.Gap) bool { return g.Length() <= 2*ofFaults } // It may have begun before the fault.
+	if len(outages) == 0 || slices.ContainsFunc(outages, mayBeOfFault) {
+		return result.Gap{}, nil
+	}
+	gap := outage.Longest(outages)
+	return gap, lists.Find(r.Operations, func(o result.Operation) bool { return o.At != nil && *o.At < gap.Until && gap.From < *o.Until })
 }
 
 // unscheduledOutage finds the longest outage that no fault explains.

@@ -63,11 +63,14 @@ func durationForRestarts(r *result.Run) time.Duration {
 		turn = max(turn, *done.Until-*done.At)
 	}
 	left, catchesUp := catchUpLeft(r, op)
-	neverBegan := op.Restart == nil && turn == 0
-	if neverBegan || !catchesUp {
+	elapsed := *op.Until - *op.At
+	staysDown := func(f result.Fault) bool {
+		return wasInjected(f) && f.Action == fault.Crash.String() && f.Until == nil && slices.Contains(f.Nodes, op.Node)
+	}
+	isStuck := op.Restart == nil && (elapsed >= turn || slices.ContainsFunc(r.Faults, staysDown))
+	if isStuck || !catchesUp {
 		return 0
 	}
-	elapsed := *op.Until - *op.At
 	switch {
 	case left > 0:
 		turn = max(turn, elapsed+left)

@@ -62,7 +62,7 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		name := ""
 		for _, at := range group {
 			c, p := &s.Curves[at.Curve], s.Point(at)
-			side := s.CurveName(c)
+			side := CurveName(s, c)
 			switch name = s.Over[0].Setting + "=" + p.Value; {
 			case f.Along:
 				name, side = "", name
@@ -191,7 +191,7 @@ func (f *Sweep) addFound(s *result.Sweep) {
 	names, points := make([]string, len(s.Curves)), make([]*result.SweepPoint, len(s.Curves))
 	for i := range s.Curves {
 		c := &s.Curves[i]
-		names[i] = s.CurveName(c)
+		names[i] = CurveName(s, c)
 		if c.Found != nil && c.Found.Unfinished == "" {
 			points[i] = c.PointAt(c.Found.Value)
 		}
@@ -440,4 +440,13 @@ func (f *Sweep) addCaveats(c *result.Comparison, judged bool) {
 			sum.Sides = slices.Compact(slices.Sorted(slices.Values(append(sum.Sides, caveat.Sides...))))
 		}
 	}
+}
+
+// CurveName is like [result.Sweep.CurveName], but calls a program by the name of its file.
+func CurveName(s *result.Sweep, c *result.SweepCurve) string {
+	if c.Protocol != smr.ExecName {
+		return s.CurveName(c)
+	}
+	base, _ := config.Read(s.Config) // A damaged one leaves the name as it is.
+	return base.NameOf(c.Protocol) + strings.TrimPrefix(s.CurveName(c), c.Protocol)
 }

@@ -68,7 +68,7 @@ func (s *Search) runCase(ctx context.Context, c *Case, o bench.Options) (*result
 func (a *attempt) judge() {
 	a.outcome = result.OutcomeUndecided
 	if node, ok := errors.AsType[*program.NodeError](a.err); ok && !node.Starved {
-		a.outcome, a.reason = result.OutcomeIncorrect, "nodes sound: "+node.Error()
+		a.outcome, a.reason = result.OutcomeIncorrect, "nodes healthy: "+node.Error()
 		return
 	}
 	if a.err != nil {

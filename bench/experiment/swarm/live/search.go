@@ -64,6 +64,9 @@ type Search struct {
 	Estimate func(string)             // is told how long the search will take; may be nil
 }
 
+// Name returns what reports call the system.
+func (s *Search) Name() string { return s.Base.NameOf(s.Protocol.Name) }
+
 // session is the state of a running search.
 type session struct {
 	*Search
@@ -98,7 +101,7 @@ func (s *session) run(ctx context.Context) (*result.LiveSearch, error) {
 	ctx, s.abort = context.WithCancelCause(ctx)
 	defer s.abort(nil)
 	s.dir, s.began = dir, time.Now()
-	s.summary = result.LiveSearch{Protocol: s.Protocol.Name, Faults: map[string]uint64{}}
+	s.summary = result.LiveSearch{Protocol: s.Name(), Faults: map[string]uint64{}}
 	s.summary.Jobs = parallel.NewLimiter(s.Jobs).Workers(parallel.Unmeasured)
 	s.jobs = s.initialJobs()
 	if s.Replay != nil {

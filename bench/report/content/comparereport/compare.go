@@ -110,8 +110,9 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		compare = finding.CompareBriefly
 	}
 	f := compare(c)
-	peaks := wording.PeaksOf(c.Sides, c.SideName)
+	peaks := wording.PeaksOf(c.Sides, func(i int) string { return finding.SideName(c, i) })
 	headline := wording.Conclusion(f, peaks.Caveats()...)
+	headline[0] = doc.Finding(wording.Sentences(string(headline[0].(doc.Finding)), classicPaxos(c)))
 	top.Add(withDropped(c, wording.WithAsked(headline, f, finding.MetricsNamed(c.Metrics...), !c.Exact))...)
 	top.Add(peaks.Figure())
 	headlineEnd := len(top.Blocks)
@@ -130,6 +131,39 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		return []doc.Section{top}
 	}
 	return append([]doc.Section{top}, comparisonDetails(c, f, detail)...)
+}
+
+func classicPaxos(c *result.Comparison) string {
+	return wording.ClassicPaxos(lists.Map(c.Sides, func(s result.Side) string { return s.Protocol }))
+}
+
+// sharedConditions returns the cluster and the faults, as far as all sides have the same ones.
+func sharedConditions(c *result.Comparison) doc.Facts {
+	var headlines [][]wording.Condition
+	var first config.Config
+	for i := range c.Sides {
+		s := &c.Sides[i]
+		cfg, err := config.Read(s.Config)
+		if err != nil || cfg.Nodes <= 0 || s.Trials > 0 {
+			return nil
+		}
+		if s.Hides(result.AspectStorage) {
+			cfg.Storage = ""
+		}
+		if i == 0 {
+			first = cfg
+		}
+		if cfg.Network != first.Network {
+			first.Network = ""
+		}
+		if !slices.Equal(cfg.Faults, first.Faults) || !slices.Equal(cfg.Phases, first.Phases) {
+			first.Faults, first.Phases = nil, nil // They are among the differences.
+		}
+		headlines = append(headlines, wording.Headline(&cfg, &result.Run{Protocol: s.Protocol, Nodes: cfg.Nodes, Network: cfg.Network}))
+	}
+	shared := wording.SharedConditions(first.Network, headlines)
+	texts := wording.Texts(shared, wording.AboutProtocol, wording.AboutLoad, wording.AboutTrace, wording.AboutSeed)
+	return wording.Conditions(doc.List(texts...), &first)
 }
 
 // bottlenecks names what limited the throughput of each side.
@@ -223,6 +257,7 @@ func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Fac
 	} else {
 		out.Add("File", c.SharedSource())
 	}
+	out = append(out, sharedConditions(c)...)
 	if cfg, err := config.Read(c.Sides[0].Config); err == nil && cfg.Nodes > 0 && c.Sides[0].Trials == 0 {
 		out = append(out, doc.Fact{Label: "Load", Items: []string{loadOfSides(&cfg, f)}})
 	}

@@ -1,6 +1,7 @@
 package comparereport
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -28,6 +30,9 @@ func Page(c *result.Comparison, rerun []string) *doc.Document {
 		d.Conditions = append(d.Conditions, wording.Schedule(&first)...)
 	}
 	distributions := distributionsOfSides(c, f)
+	if outages := outagesOfSides(c, f); outages != nil {
+		distributions = slices.Insert(distributions, 0, doc.Block(outages))
+	}
 	if len(distributions) > 0 { // The main chart belongs to the answer.
 		d.Sections[0].Add(distributions[0])
 		distributions = distributions[1:]
@@ -38,6 +43,44 @@ func Page(c *result.Comparison, rerun []string) *doc.Document {
 	}
 	d.Sections = append(d.Sections, doc.Section{Name: "All metrics", Folded: true, Blocks: ratioTables(c, AllMetrics)})
 	return d
+}
+
+// outagesOfSides plots the longest outage of each run of each side. It returns nil unless faults caused outages.
+func outagesOfSides(c *result.Comparison, f *finding.Comparison) *doc.Figure {
+	const metric = "unavailable"
+	figure := &doc.Figure{
+		Title: "Outages", Caption: "The share of the runs whose longest outage was at most this long. A line further left is better.",
+		X: doc.Axis{Title: "longest outage of a run", Unit: doc.Nanoseconds},
+	}
+	panel := doc.Panel{Y: doc.Axis{Title: "share of runs", Unit: doc.Share, To: 1}}
+	hasOutage, hasBound := false, false
+	for i := range c.Sides {
+		var lengths []float64
+		for _, s := range c.Sides[i].Samples {
+			if length, known := s.Values[metric]; known && s.Status == result.Good {
+				lengths = append(lengths, length)
+				hasOutage = hasOutage || s.Faults > 0 && length > float64(cmp.Or(s.OrdinaryGap, int64(outage.Pause)))
+				hasBound = hasBound || slices.Contains(s.AtLeast, metric)
+			}
+		}
+		if lengths == nil {
+			continue
+		}
+		slices.Sort(lengths)
+		curve := doc.Curve{Name: f.Sides[i].Name, Style: doc.Style(i + 1), Step: true, X: append(lengths[:1:1], lengths...)}
+		for k := range curve.X {
+			curve.Y = append(curve.Y, float64(k)/float64(len(lengths)))
+		}
+		panel.Curves = append(panel.Curves, curve)
+	}
+	if !hasOutage {
+		return nil
+	}
+	if hasBound {
+		figure.Caption += " An outage that had not ended counts with its length so far."
+	}
+	figure.Panels = []doc.Panel{panel}
+	return figure
 }
 
 // distributionsOfSides plots the latencies of all sides over each other, by kind of operation.
@@ -136,7 +179,7 @@ func ratioTables(c *result.Comparison, detail Detail) (out []doc.Block) {
 			t := ratios(a, lines)
 			t.Chart = doc.Chart{
 				Kind: doc.Changes, Title: "Ratios",
-				Caption: "Points show ratios and lines show their intervals. A ratio of 1 means no difference. Squares are worse, triangles are better, and circles are the same or undecided.",
+				Caption: "Points show ratios and lines show their intervals. A ratio of 1 means no difference.",
 			}
 			out = append(out, t)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -99,7 +100,7 @@ func (r *scenarioReport) conclusion() (blocks []doc.Block) {
 	for side := 1; side < len(r.Sides); side++ {
 		blocks = append(blocks, doc.Finding(r.summary(side)))
 	}
-	return blocks
+	return append(blocks, doc.Text(classicPaxos(r.Comparison)))
 }
 
 // summary names the scenarios that a side and the first one each win, and counts the others.
@@ -112,7 +113,10 @@ func (r *scenarioReport) summary(side int) string {
 		if len(scenarios) == 0 {
 			return r.SideName(side) + " wins in no scenario."
 		}
-		return r.SideName(side) + " wins in " + doc.And(scenarios) + "."
+		if len(scenarios) == 1 {
+			return r.SideName(side) + " wins in the scenario " + r.described(scenarios[0]) + "."
+		}
+		return r.SideName(side) + " wins in the scenarios " + doc.And(lists.Map(scenarios, strconv.Quote)) + "."
 	}
 	var counts []string
 	count := func(word string, standing finding.Standing) {
@@ -140,6 +144,19 @@ func (r *scenarioReport) summary(side int) string {
 	}
 	return text
 }
+
+// described quotes the name of a scenario, and adds the first sentence of its description.
+func (r *scenarioReport) described(scenario string) string {
+	row := lists.Find(r.Scenarios, func(row result.ScenarioRow) bool { return row.Scenario == scenario })
+	sentence, _, _ := strings.Cut(row.Doc+" ", ". ")
+	if sentence = strings.TrimSpace(sentence); sentence == "" {
+		return strconv.Quote(scenario)
+	}
+	return strconv.Quote(scenario) + " (" + sentence + ")"
+}
+
+// SideName returns the name of a side in the report.
+func (r *scenarioReport) SideName(side int) string { return finding.SideName(r.Comparison, side) }
 
 // shorterOutages names the scenarios in which a shorter outage is not a win, or returns "".
 func (r *scenarioReport) shorterOutages(side int) (text string) {
@@ -262,6 +279,9 @@ func (r *scenarioReport) legend() string {
 	}
 	if healed {
 		text += "; until healed: the outage lasted as long as the fault"
+	}
+	if r.Exact {
+		text = "simulated; " + text
 	}
 	return text + "; verdicts are against " + r.SideName(0) + ", and allow for the number of scenarios"
 }

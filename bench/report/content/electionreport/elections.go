@@ -48,7 +48,7 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	s.Add(thresholds(e)...)
 	s.Add(wording.Interrupted(e.Interrupted))
 	opening := wording.Opening(wording.Sentences(missedThresholds(e), electionsFinding(all)), electionsCaveat(e))
-	protocols := lists.Distinct(all, func(s result.ElectionSetting) string { return s.Config.Protocol })
+	protocols := lists.Distinct(all, func(s result.ElectionSetting) string { return s.Name() })
 	return &doc.Document{
 		Kind: "Elections", Title: doc.And(protocols), Keys: keysOfElections(e),
 		Conditions: lists.Map(conditions, func(f doc.Fact) string { return f.Text() }),

@@ -104,7 +104,7 @@ func sizeFigure(all []result.ElectionSetting) doc.Block {
 }
 
 func systemName(s result.ElectionSetting) string {
-	return wording.Sentences(s.Config.Protocol, s.Config.Network)
+	return wording.Sentences(s.Name(), s.Config.Network)
 }
 
 // curveBySize adds a point for each setting to c. metric is the given percentile of the first commit. A value that

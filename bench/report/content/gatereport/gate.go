@@ -75,8 +75,11 @@ func (g *report) needsSummary() bool {
 		return false
 	}
 	runs := lists.SumOf(g.sources, func(s source) int { return len(s) })
-	return runs+len(g.found.Decisive)+len(g.Skipped)+len(NotRun(g.Gate)) > maxListed
+	return g.passedWithChanges() || runs+len(g.found.Decisive)+len(g.Skipped)+len(NotRun(g.Gate)) > maxListed
 }
+
+// passedWithChanges reports whether a gate passed although simulated figures changed, because none is worse.
+func (g *report) passedWithChanges() bool { return g.Verdict == result.GatePass && g.found.NotWorse }
 
 // bySource returns a report with a section for each baseline and revision.
 func (g *report) bySource(all bool) *doc.Document {
@@ -263,7 +266,8 @@ func (g *report) furtherChanges() []*result.GateRow {
 	gains := lists.Filter(lists.Pointers(g.Rows), func(r *result.GateRow) bool {
 		return r.Judgement == result.JudgedBetter && !g.found.Decides(r)
 	})
-	further := slices.Concat(g.found.Decisive[len(shown):], gains)
+	hidden := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool { return !slices.Contains(shown, r) })
+	further := slices.Concat(hidden, gains)
 	return slices.DeleteFunc(further, func(r *result.GateRow) bool { return r.Judgement == result.JudgedEqual })
 }
 
@@ -368,7 +372,7 @@ func gateRun(rows run, f *finding.Gate) doc.Fact {
 	return doc.Fact{Label: " " + outcome, Tone: outcomeTones[outcome], Items: items}
 }
 
-var changesChart = doc.Chart{Kind: doc.Changes, Title: "Changes", Caption: "Points show changes and lines show their confidence intervals. Squares failed, triangles passed and diamonds are inconclusive."}
+var changesChart = doc.Chart{Kind: doc.Changes, Title: "Changes", Caption: "Points show changes, and any lines show their confidence intervals."}
 
 // gateTable returns the table of a run's metrics, followed by its notes.
 func gateTable(rows run) []doc.Block {

@@ -17,6 +17,7 @@ import (
 const (
 	maxDefaults = 2  // changed defaults, with their values
 	maxHarms    = 6  // metrics in the table
+	maxGains    = 3  // metrics in the table of a gate that passed
 	maxRunLines = 8  // sources, and runs that did not pass
 	maxNotRun   = 10 // changed functions that did not run
 	maxSkipped  = 2  // reasons for skipping
@@ -33,12 +34,12 @@ func (g *report) summary() *doc.Document {
 		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: g.harmTable(shown)})
 	}
 	runs := doc.Section{Name: "Runs"}
-	if list := g.runList(); len(list) <= maxRunLines {
+	if list := g.runList(); len(list) <= maxRunLines && !g.passedWithChanges() {
 		runs.Add(list)
 	} else {
 		runs.Add(g.runCounts())
 	}
-	if slices.ContainsFunc(g.sources, source.isExact) {
+	if slices.ContainsFunc(g.sources, source.isExact) && !g.passedWithChanges() {
 		runs.Add(exactNote)
 	}
 	runs.Add(doc.Note("this is a summary; --verbose lists every run and every metric"))
@@ -50,8 +51,13 @@ func (g *report) summary() *doc.Document {
 	return g.document(append(body, runs), remarks)
 }
 
-// greatestHarms returns the rows that a summary shows.
+// greatestHarms returns the rows that a summary shows. If the gate passed, those are only the greatest gains.
 func (g *report) greatestHarms() []*result.GateRow {
+	if g.passedWithChanges() {
+		isGain := func(r *result.GateRow) bool { return r.Judgement == result.JudgedBetter }
+		gains := lists.Filter(g.found.Decisive[:g.found.Leading], isGain)
+		return gains[:min(len(gains), maxGains)]
+	}
 	return g.found.Decisive[:min(g.found.Leading, maxHarms)]
 }
 
@@ -158,13 +164,7 @@ func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 	if rows[0].Judgement == result.JudgedEqual || slices.ContainsFunc(rows, limitsValue) {
 		t.Columns[len(t.Columns)-1].Optional = 0
 	}
-	var footnotes []string
 	for _, r := range rows {
-		name := g.shortRunName(r)
-		if workload := workloadOf(r); len(workload) > maxWorkloadName && strings.HasSuffix(name, workload) {
-			footnotes = lists.Unique(append(footnotes, workload))
-			name = strings.TrimSuffix(name, workload) + footnoteMark(slices.Index(footnotes, workload))
-		}
 		outcome := outcomeCell(r)
 		if r.Redrawn {
 			outcome.Text += "*"
@@ -175,10 +175,11 @@ func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 		}
 		before, now := Values(r)
 		t.Rows = append(t.Rows, []doc.Cell{
-			doc.Words(r.Metric), outcome, doc.Words(name),
+			doc.Words(r.Metric), outcome, doc.Words(g.shortRunName(r)),
 			doc.Words(before), doc.Words(now), Change(r), gateLimit(r),
 		})
 	}
+	footnotes := shortenRuns(t, rows)
 	t.Compact()
 	var s doc.Section
 	s.Add(t, doc.Note(strings.Join(lists.Unique(notes), "; ")))
@@ -188,9 +189,28 @@ func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 	return s.Blocks
 }
 
-// maxWorkloadName is the longest name that fits a table of 80 columns. Longer ones go below the table, because they
-// often differ only at the end.
-const maxWorkloadName = 20
+// runColumn is the index of the names of the runs in a table of harms.
+const runColumn = 2
+
+// shortenRuns replaces the workloads that do not fit a table of 80 columns with marks, and returns their names. Such
+// names often differ only at the end, so they must not be cut.
+func shortenRuns(t *doc.Table, rows []*result.GateRow) (footnotes []string) {
+	const gap, spare = 2, 3 // A change can be wider than its heading.
+	room := 80 - spare
+	for i, column := range t.Columns {
+		if i != runColumn && column.Optional == 0 {
+			room -= gap + max(len(column.Name), lists.MaxOf(t.Rows, func(row []doc.Cell) int { return len(row[i].Text) }))
+		}
+	}
+	for i, r := range rows {
+		name, workload := &t.Rows[i][runColumn].Text, workloadOf(r)
+		if len(*name) > room && workload != "" && strings.HasSuffix(*name, workload) {
+			footnotes = lists.Unique(append(footnotes, workload))
+			*name = strings.TrimSuffix(*name, workload) + footnoteMark(slices.Index(footnotes, workload))
+		}
+	}
+	return footnotes
+}
 
 func footnoteMark(index int) string { return "[" + strconv.Itoa(index+1) + "]" }
 

@@ -81,14 +81,14 @@ func meanValues(r *result.GateRow) (before, now string) {
 // digitsFor returns the number of significant digits at which rounding a and b changes their difference by at
 // most a tenth. It is at least 3.
 func digitsFor(a, b float64) int {
-	const most = 15 // the precision of a float64
+	const most = 10 // Figures that agree in so many digits differ only by rounding errors.
 	for digits := 3; digits < most; digits++ {
 		rounded := significant(b, digits) - significant(a, digits)
 		if math.Abs(rounded-(b-a)) <= math.Abs(b-a)/10 {
 			return digits
 		}
 	}
-	return most
+	return 3
 }
 
 // significant rounds x to a number of significant digits.

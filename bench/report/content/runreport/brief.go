@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -54,8 +55,8 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(briefChart(named)...)
 	s.Add(briefRegions(r), generators(r))
 	s.Add(periodBlocks(named, briefPeriods)...)
-	s.Add(faultTable(r, briefFaults)...)
-	s.Add(faultNotes(r)...)
+	s.Add(briefFaultTable(r)...)
+	s.Add(faultNotes(r, false)...)
 	s.Add(endpoints(r)...)
 	if !r.Covers(result.AspectCommits) { // The setup names the assumptions made about an external cluster.
 		s.Add(doc.Labeled("Setup", r.Setup...))
@@ -77,13 +78,44 @@ func briefChart(r namedRun) []doc.Block {
 	return []doc.Block{f}
 }
 
-// briefExpectations is like [expectations], but omits those that were met without a doubt.
+// briefFaultTable is like [faultTable], but does not repeat the outage of a single failover.
+func briefFaultTable(r *result.Run) []doc.Block {
+	blocks := faultTable(r, briefFaults)
+	isOnlyOutage := len(r.Faults) == 1 && len(r.Failovers()) == 1 && r.Faults[0].Unavailable == r.Unavailable
+	for _, t := range doc.Only[*doc.Table](blocks) {
+		gap := slices.IndexFunc(t.Columns, func(c doc.Column) bool { return c.Name == "longest gap" })
+		if isOnlyOutage && gap >= 0 {
+			t.Columns[gap].Optional = doc.WideOnly
+		}
+	}
+	return blocks
+}
+
+// briefExpectations is like [expectations], but has only one line for each threshold that was met without a doubt.
 func briefExpectations(f *result.File) []doc.Block {
 	blocks := expectations(f)
 	for _, t := range doc.Only[*doc.Table](blocks) {
-		t.Rows = lists.Filter(t.Rows, func(row []doc.Cell) bool { return row[0].Tone != doc.Good })
+		var met lists.Groups[string, *result.Expectation] // by threshold
+		var others [][]doc.Cell
+		for i, row := range t.Rows {
+			if x := &f.Expectations[i]; row[0].Tone == doc.Good {
+				met.Add(x.Threshold, x)
+			} else {
+				others = append(others, row)
+			}
+		}
+		t.Rows = others
+		for _, g := range met {
+			blocks[0] = append(blocks[0].(doc.Facts), doc.Fact{Items: []string{"met " + g.Key + " with " + foundInAll(g.Values)}})
+		}
 	}
 	return blocks
+}
+
+// foundInAll returns the range of the values of some expectations, which must all have one.
+func foundInAll(all []*result.Expectation) string {
+	slices.SortFunc(all, func(a, b *result.Expectation) int { return cmp.Compare(*a.Value, *b.Value) })
+	return strings.Join(slices.Compact([]string{Found(all[0]), Found(all[len(all)-1])}), " to ")
 }
 
 // briefLatency is like [latency], but omits the quantiles for which there are too few samples.
@@ -167,7 +199,7 @@ func briefOverview(runs []namedRun) doc.Section {
 
 // notesOfRun returns the remarks that limit the meaning of a run's figures.
 func notesOfRun(r namedRun) []string {
-	notes := doc.Only[doc.Note](append(briefLatency(r), faultNotes(r.Run)...))
+	notes := doc.Only[doc.Note](append(briefLatency(r), faultNotes(r.Run, false)...))
 	return lists.Map(notes, func(n doc.Note) string { return string(n) })
 }
 

@@ -48,21 +48,50 @@ func buckets(limit int, distributions ...[]*result.Latency) (out []bucket, err e
 	if err != nil {
 		return nil, err
 	}
-	values := slices.Sorted(maps.Keys(counts))
 	for _, edges := range series {
-		out = nil
-		for _, v := range values {
-			if len(out) == 0 || float64(v) >= out[len(out)-1].to {
-				from, to := enclose(float64(v), edges)
-				out = append(out, bucket{from, to, make([]int64, len(distributions))})
-			}
-			out[len(out)-1].add(counts[v])
-		}
-		if out = mergeOutliers(out, limit); len(out) <= limit {
+		if out = mergeOutliers(group(counts, edges), limit); len(out) <= limit {
 			break
 		}
 	}
 	return out, nil
+}
+
+// fineBuckets returns buckets for a chart, which are narrow enough to show the shape of a narrow distribution. It
+// also returns their number for each factor of ten.
+func fineBuckets(distributions [][]*result.Latency) (out []bucket, perDecade int, err error) {
+	const (
+		mostAcross   = 150 // A phone has about two pixels for each.
+		leastInEach  = 30  // The mean number of samples, below which the shape would be noise.
+		mostInDecade = 160 // The stored histograms have about 2,000 bins in a decade.
+	)
+	counts, err := countsByValue(distributions)
+	if err != nil || len(counts) == 0 {
+		return nil, 0, err
+	}
+	for perDecade = mostInDecade; perDecade > len(series[0]); perDecade /= 2 {
+		edges := make([]float64, perDecade)
+		for i := range edges {
+			edges[i] = math.Pow(10, float64(i)/float64(perDecade))
+		}
+		out = group(counts, edges)
+		across := float64(perDecade) * math.Log10(out[len(out)-1].to/max(out[0].from, 1))
+		if across <= mostAcross && total(out, 0) >= int64(leastInEach*len(out)) {
+			return out, perDecade, nil
+		}
+	}
+	return group(counts, series[0]), len(series[0]), nil
+}
+
+// group returns the buckets that have values, given their edges within a decade.
+func group(counts map[int64][]int64, edges []float64) (out []bucket) {
+	for _, v := range slices.Sorted(maps.Keys(counts)) {
+		if len(out) == 0 || float64(v) >= out[len(out)-1].to {
+			from, to := enclose(float64(v), edges)
+			out = append(out, bucket{from, to, make([]int64, len(counts[v]))})
+		}
+		out[len(out)-1].add(counts[v])
+	}
+	return out
 }
 
 // countsByValue returns how often each distribution has each value.

@@ -24,9 +24,9 @@ func TestCaveatsOfRuns(t *testing.T) {
 	}{
 		{[]*result.Run{of("raft", 1, good)}, "[]"},
 		{[]*result.Run{of("raft", 1, good), of("raft", 2, good)}, "[]"},
-		{[]*result.Run{of("raft", 1, good), of("paxos", 1, bad)}, "[]"},
-		{[]*result.Run{of("raft", 1, good), of("paxos", 1, good)}, "[" + useCompare + "]"},
-		{[]*result.Run{of("raft", 1, good), of("paxos", 1, cut)}, "[" + useCompare + "]"},
+		{[]*result.Run{of("raft", 1, good), of("multipaxos", 1, bad)}, "[]"},
+		{[]*result.Run{of("raft", 1, good), of("multipaxos", 1, good)}, "[" + useCompare + "]"},
+		{[]*result.Run{of("raft", 1, good), of("multipaxos", 1, cut)}, "[" + useCompare + "]"},
 		{[]*result.Run{of("raft", 1, good), of("raft", 2, bad)}, "[A median ignores invalid and interrupted runs, unless there are no others.]"},
 	} {
 		if got := fmt.Sprint(caveatsOfRuns(nameRuns(fileOf(c.runs...)))); got != c.want {

@@ -5,13 +5,16 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // expectations returns the outcome of the scenario's expectations. The figures of a run that is not
@@ -43,7 +46,7 @@ func expectations(file *result.File) []doc.Block {
 			uncertain = append(uncertain, reasons...)
 			first = doc.Cell{Text: "met, but uncertain", Tone: doc.Doubt}
 		}
-		row := []doc.Cell{first, doc.Words(x.Protocol), doc.Words(x.Threshold), doc.Words(Found(x))}
+		row := []doc.Cell{first, doc.Words(c.NameOf(x.Protocol)), doc.Words(x.Threshold), doc.Words(Found(x))}
 		if several {
 			row = append(row, doc.Words(strconv.FormatUint(x.Seed, 10)))
 		}
@@ -157,7 +160,8 @@ func missed(files []RunFile) doc.Facts {
 		for k := range files[i].Expectations {
 			x := &files[i].Expectations[k]
 			if n++; !x.Met && !unjudged(files[i].File, x) {
-				what = append(what, x.Protocol+" "+x.Threshold+", found "+Found(x))
+				name := files[i].config.NameOf(x.Protocol)
+				what = append(what, name+" "+x.Threshold+", found "+Found(x)+tooLittleLoad(&files[i], x))
 			}
 		}
 	}
@@ -166,6 +170,24 @@ func missed(files []RunFile) doc.Facts {
 	}
 	text := fmt.Sprintf("%d of %s: %s", len(what), doc.Plural(n, "expectation"), strings.Join(what[:min(len(what), wording.MaxNamed)], ", "))
 	return doc.Facts{{Label: "Missed", Tone: doc.Bad, Alarm: true, Items: []string{text}}}
+}
+
+// tooLittleLoad returns a remark if no cluster could have met x, because the load was below its limit on the throughput.
+func tooLittleLoad(f *RunFile, x *result.Expectation) string {
+	r := lists.Find(f.Runs, func(r result.Run) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
+	limits, err := stat.ParseThreshold(x.Threshold)
+	isOfAllCommands := x.Metric == "throughput" || x.Metric == "goodput"
+	if r == nil || err != nil || !isOfAllCommands || !limits.AtLeast || f.config.Rate == 0 || r.Measured <= 0 {
+		return ""
+	}
+	offered := float64(r.Commands.Offered) / time.Duration(r.Measured).Seconds()
+	switch {
+	case offered >= limits.Limit:
+		return ""
+	case f.config.Rate >= limits.Limit && f.config.Arrival == workload.ArrivalPoisson:
+		return " (the random arrivals offered only " + rate(r, offered) + "/s; use --arrival constant)"
+	}
+	return " (the load offered only " + rate(r, offered) + "/s)"
 }
 
 // doubtsAbout returns the reasons why the run of an expectation cannot support the figure that it judged.

@@ -28,7 +28,7 @@ func wasApplied(f result.Fault) bool { return f.Skipped == "" }
 
 // faults describes the injected faults and how the cluster recovered.
 func faults(r *result.Run) []doc.Block {
-	out := append(faultTable(r, listed), faultNotes(r)...)
+	out := append(faultTable(r, listed), faultNotes(r, true)...)
 	facts := append(unavailable(r), atRisk(r)...)
 	if wait := longestWait(r); wait != "" {
 		facts.Add("Worst wait", wait+": the longest response time; the clients of a failed replica can wait while others are served")
@@ -50,7 +50,7 @@ func faultTable(r *result.Run, limit int) []doc.Block {
 
 // faultNotes names the faults that were skipped and the replicas that a fault stopped, and says how long
 // replicas took to catch up.
-func faultNotes(r *result.Run) (out []doc.Block) {
+func faultNotes(r *result.Run, verbose bool) (out []doc.Block) {
 	for _, text := range skipsOf(r) {
 		out = append(out, doc.Note(text))
 	}
@@ -69,7 +69,7 @@ func faultNotes(r *result.Run) (out []doc.Block) {
 	if f, known := values.Of(r, "quorum.recovery"); known {
 		out = append(out, doc.Note("clients waited for up to "+wording.Time(f)+" after a quorum had returned"))
 	}
-	return append(out, recoveryNotes(r)...)
+	return append(out, recoveryNotes(r, verbose)...)
 }
 
 // skipsOf describes the faults that were skipped.
@@ -128,6 +128,8 @@ func unavailable(r *result.Run) doc.Facts {
 	text := wording.Time(f) + ": the longest time without an acknowledgement" + inOneGroup(r)
 	if f.AtLeast {
 		text += "; a gap was still open at the end"
+	} else if r.Downtime != nil && r.Downtime.Outages == 0 {
+		text = wording.Time(f) + " at most with commands waiting and none answered" + inOneGroup(r) + ", which is no outage"
 	}
 	facts := doc.Labeled("Unavailable", text)
 	if writes, longer := longerWriteOutage(r); longer {

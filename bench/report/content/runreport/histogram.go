@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"fmt"
 	"math"
 	"reflect"
 	"slices"
@@ -94,7 +95,7 @@ func pooledLatencies(kind histogramKind, family []namedRun) []*result.Latency {
 func histogramFigure(runs []namedRun) doc.Block {
 	kind, families := mainLatency(runs), groupByFamily(runs)
 	distributions := lists.Map(families, func(g []namedRun) []*result.Latency { return pooledLatencies(kind, g) })
-	rows, err := buckets(math.MaxInt, distributions...)
+	rows, perDecade, err := fineBuckets(distributions)
 	if err != nil || len(rows) == 0 { // The table of the histogram reports the error.
 		return nil
 	}
@@ -108,7 +109,7 @@ func histogramFigure(runs []namedRun) doc.Block {
 	}
 	f := &doc.Figure{
 		Title:   kind.name + " histogram",
-		Caption: "The share of commands in each bucket. The buckets are logarithmic, with 20 for each factor of ten.",
+		Caption: fmt.Sprintf("The share of commands in each bucket. The buckets are logarithmic, with %d for each factor of ten.", perDecade),
 		X:       doc.Axis{Title: strings.ToLower(kind.name), Unit: doc.Nanoseconds, Scale: doc.Log},
 		Panels:  []doc.Panel{p},
 	}

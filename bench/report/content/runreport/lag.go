@@ -37,10 +37,10 @@ func atRisk(r *result.Run) doc.Facts {
 	if !lagIsNotable(r) || r.Lag.AtRisk == 0 {
 		return nil
 	}
-	text := timeAtRisk(r.Lag) + ": the time in which one more failure would have left no quorum of current "
+	text := timeAtRisk(r.Lag) + ": the time in which one more failure would have left no quorum of up-to-date "
 	switch {
 	case r.Groups != nil:
-		text += "nodes; a node that is behind in some groups can still be current in others"
+		text += "nodes; a node that is behind in some groups can be up to date in others"
 	case r.Protocol == smr.ExecName:
 		text += "replicas, if a quorum is a majority"
 	default:
@@ -76,7 +76,7 @@ func butAtRisk(r *result.Run) string {
 
 // hadNoneToSpare is the predicate of a sentence about the time at risk, with the caveat that can decide that time.
 func hadNoneToSpare(l *result.Lag) string {
-	text := "had no current replica to spare for " + timeAtRisk(l)
+	text := "could not have tolerated another failure for " + timeAtRisk(l)
 	if riskEndedWithoutState(l) {
 		text += ". That time was shortened by " + withoutState
 	}
@@ -92,13 +92,14 @@ var recoveryEvents = map[result.RecoveryCause]string{
 const withoutState = "a snapshot without state; --keys, --size and --read-ratio 0% give it a size"
 
 // recoveryNotes says how long replicas took to catch up and to be current. Of many recoveries, it has the longest.
-func recoveryNotes(r *result.Run) (notes []doc.Block) {
+// Unless verbose is set, it gives the time of a catch-up only if the other time is unknown.
+func recoveryNotes(r *result.Run, verbose bool) (notes []doc.Block) {
 	var all []result.LagRecovery
 	if r.Lag != nil {
 		all = r.Lag.Recoveries
 	}
 	qualifier := ", but that was " + withoutState
-	if f, known := values.Of(r, "restart.catch_up"); known {
+	if f, known := values.Of(r, "restart.catch_up"); known && (verbose || all == nil) {
 		text := "the longest catch-up of a restarted replica took " + wording.Time(f)
 		if restoredWithoutState(r, all) {
 			text, qualifier = text+qualifier, ""
@@ -112,9 +113,9 @@ func recoveryNotes(r *result.Run) (notes []doc.Block) {
 		among = fmt.Sprintf(" (the longest of %d recoveries)", len(all))
 	}
 	for _, recovery := range shown {
-		state := "was current"
+		state := "had caught up"
 		if recovery.AtLeast {
-			state = "was still not current"
+			state = "had still not caught up"
 		}
 		text := fmt.Sprintf("%v %s %s after %s at %s%s", smr.NodeID(recovery.Node), state, timeToRecover(r, recovery),
 			recoveryEvents[recovery.Cause], doc.Seconds(recovery.At), among)
@@ -195,10 +196,8 @@ func lagTables(r *result.Run) []doc.Block {
 func lagChart(runs ...namedRun) *doc.Figure {
 	f := &doc.Figure{
 		Title: "Lag over time", Extra: true,
-		Key: "A line is interrupted while its replica is not running. Shaded areas are faults, and a bar marks the time at risk.",
-		X:   doc.Axis{Title: "time since the start of the measured period", Unit: doc.Instant},
+		X: doc.Axis{Title: "time since the start of the measured period", Unit: doc.Instant},
 	}
-	f.Caption = "The highest lag of each replica in each interval. " + f.Key
 	for _, r := range runs {
 		events := timeline(r.Run)
 		if r.Lag == nil || events == nil {
@@ -219,6 +218,8 @@ func lagChart(runs ...namedRun) *doc.Figure {
 		f.X.To = max(f.X.To, float64(r.Measured))
 		f.Extra = f.Extra && !lagIsNotable(r.Run)
 	}
+	f.Key = lagKey(f.Panels)
+	f.Caption = wording.Sentences("The highest lag of each replica in each interval.", f.Key)
 	switch len(f.Panels) {
 	case 0:
 		return nil
@@ -226,6 +227,24 @@ func lagChart(runs ...namedRun) *doc.Figure {
 		f.Lanes, f.Panels[0].Lanes = f.Panels[0].Lanes, nil
 	}
 	return f
+}
+
+// lagKey explains the marks that the panels of a chart of lag have.
+func lagKey(panels []doc.Panel) string {
+	var gaps, faults, risks string
+	for _, p := range panels {
+		if slices.ContainsFunc(p.Curves, func(c doc.Curve) bool { return slices.ContainsFunc(c.Y, math.IsNaN) }) {
+			gaps = "A line is interrupted while its replica is not running."
+		}
+		for _, lane := range p.Lanes {
+			if lane.Bar {
+				risks = "A bar marks the time at risk."
+			} else {
+				faults = "Shaded areas are faults or operations."
+			}
+		}
+	}
+	return wording.Sentences(gaps, faults, risks)
 }
 
 func riskSpan(s result.LagSpan) doc.Span {

@@ -36,16 +36,16 @@ func nameRuns(files []RunFile) []namedRun {
 	if len(files) == 1 && repeatsSeeds(out) {
 		protocols := lists.Distinct(out, namedRun.protocol)
 		for i := range out {
-			p := out[i].Protocol
+			p := out[i].protocol()
 			out[i].style, out[i].family = doc.Style(slices.Index(protocols, p)+1), p
 		}
 	}
 	for _, form := range []func(r *namedRun) string{
-		func(r *namedRun) string { return r.Protocol },
+		func(r *namedRun) string { return r.protocol() },
 		func(r *namedRun) string { return r.Run.Name() },
-		func(r *namedRun) string { return r.Protocol + " " + r.file.Name },
-		func(r *namedRun) string { return fmt.Sprintf("%s seed %d", r.Protocol, r.Seed) },
-		func(r *namedRun) string { return fmt.Sprintf("%s %s seed %d", r.Protocol, r.file.Name, r.Seed) },
+		func(r *namedRun) string { return r.protocol() + " " + r.file.Name },
+		func(r *namedRun) string { return fmt.Sprintf("%s seed %d", r.protocol(), r.Seed) },
+		func(r *namedRun) string { return fmt.Sprintf("%s %s seed %d", r.protocol(), r.file.Name, r.Seed) },
 	} {
 		seen := map[string]bool{}
 		for i := range out {
@@ -57,7 +57,7 @@ func nameRuns(files []RunFile) []namedRun {
 		}
 	}
 	for i := range out {
-		out[i].name = fmt.Sprintf("%s #%d", out[i].Protocol, i+1)
+		out[i].name = fmt.Sprintf("%s #%d", out[i].protocol(), i+1)
 	}
 	return out
 }
@@ -103,4 +103,5 @@ func protocolsOf(runs []namedRun) string {
 	return doc.And(lists.Distinct(runs, namedRun.protocol))
 }
 
-func (r namedRun) protocol() string { return r.Protocol }
+// protocol returns what reports call the protocol or the program of r.
+func (r namedRun) protocol() string { return r.file.config.NameOf(r.Protocol) }

@@ -116,7 +116,7 @@ func figuresOfRun(named namedRun) string {
 	if r.Commands.Acknowledged == 0 {
 		return "No command was acknowledged."
 	}
-	latencies := medianAndTail(r, "response", "Response time was")
+	latencies := responseTimes(r)
 	if finding.KindsDiffer(r) {
 		latencies = findingOfKinds(r)
 	}
@@ -130,7 +130,7 @@ func figuresOfRun(named namedRun) string {
 	case n > 1:
 		outages = fmt.Sprintf("The cluster kept responding after each of the %d faults%s.", n, butAtRisk(r))
 	}
-	throughput := cmp.Or(peakSentence([]namedRun{named}), "Throughput was "+rate(r, r.Throughput)+" commands per second.")
+	throughput := cmp.Or(peakSentence([]namedRun{named}), whatWasAnswered(named))
 	return wording.Sentences(throughput, latencies, outages, riskOfRestarts(r))
 }
 

@@ -74,8 +74,10 @@ func faultLabel(r *result.Run, f *result.Fault) string {
 	switch {
 	case !hitLeader || !r.Routing().HasLeader() || r.Groups != nil:
 		return label
+	case strings.Contains(f.Target, "->"):
+		return label + " (a link of the leader)"
 	case len(f.Nodes) == 1:
-		return label + " (leader)"
+		return label + " (the leader)"
 	}
 	return label + " (hits the leader)"
 }

@@ -175,7 +175,7 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 		title = columns.Clip(conditions[len(conditions)-1], periodLabelWidth) // the one that began last
 	}
 	if p.Occurrences > 1 { // Outages can divide one fault, so this is not the number of its repetitions.
-		conditions = append(conditions, "in "+doc.Plural(p.Occurrences, "part"))
+		conditions = append(conditions, doc.Plural(p.Occurrences, "separate span")+" added up")
 	}
 	details := strings.Join(conditions, ", ")
 	label = details

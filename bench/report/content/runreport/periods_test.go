@@ -32,7 +32,7 @@ func TestPeriodLabelOfOutage(t *testing.T) {
 func TestPeriodLabelOfDividedFault(t *testing.T) {
 	period := result.Period{InForce: []string{"restart n1"}, Occurrences: 2}
 	_, note := periodLabel(&config.Config{}, new(result.Run), &period)
-	if want := "restart n1, in 2 parts"; note != want {
+	if want := "restart n1, 2 separate spans added up"; note != want {
 		t.Errorf("the note is %q, want %q", note, want)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -22,7 +23,11 @@ func rangesOfRuns(runs []namedRun) string {
 		return text
 	}
 	perSecond := func(f values.Figure) string { return rate(runs[0].Run, f.Value) }
-	text := "In these " + doc.Plural(len(runs), "run") + ", throughput was " + rangeOf(runs, "throughput", perSecond) +
+	noun := "run"
+	if !slices.ContainsFunc(runs, func(r namedRun) bool { return r.Network != config.NetworkSim }) {
+		noun = "simulated run"
+	}
+	text := "In these " + doc.Plural(len(runs), noun) + ", throughput was " + rangeOf(runs, "throughput", perSecond) +
 		" commands per second"
 	if median := rangeOf(runs, "response.p50", wording.Time); median != "" {
 		text += ", and the median response time was " + median

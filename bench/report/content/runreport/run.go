@@ -66,6 +66,7 @@ func beginReport(f *result.File) (*doc.Document, []namedRun, error) {
 // overview returns a section with the conditions of several runs and their side-by-side table.
 func overview(runs []namedRun) doc.Section {
 	s := doc.Section{Title: protocolsOf(runs) + ", " + conditions(runs[0].file, false)}
+	s.Add(wording.LabeledLines("Schedule", doc.Plain, wording.Schedule(&runs[0].file.config)))
 	s.Add(sideBySide(runs), executionNote(runs), bottlenecks(runs))
 	if isRepeated(runs) {
 		s.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
@@ -101,7 +102,7 @@ func run(named namedRun) doc.Section {
 	s.Add(readsAndWrites(r)...)
 	s.Add(latency(c, r)...)
 	s.Add(responseBySize(named)...)
-	s.Add(wording.PartsTable([]wording.NamedParts{{Name: r.Protocol, Parts: r.Parts}})...)
+	s.Add(wording.PartsTable([]wording.NamedParts{{Name: named.protocol(), Parts: r.Parts}})...)
 	if r.Latency.Response.Count > 0 {
 		s.Add(histograms(maxBars, namedRun{Run: r})...)
 	}
@@ -230,7 +231,8 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 			add(kind, l)
 		}
 	}
-	if r.Latency.Service.Count > 0 && serviceDiffers(r) {
+	showsService := r.Latency.Service.Count > 0 && serviceDiffers(r)
+	if showsService {
 		add("service", &r.Latency.Service)
 	}
 	if measuresCommits(r) && (r.Reads == nil || r.Latency.Commit.Count > 0) { // reads may commit nothing
@@ -245,6 +247,9 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	out = append(out, t)
 	if blank {
 		out = append(out, blankNote)
+	}
+	if showsService {
+		out = append(out, doc.Note("service is the response time without the wait before a command was sent"))
 	}
 	if l := r.Latency.Read; l != nil && l.Min != nil && *l.Min == 0 && r.Network == config.NetworkSim && c.Cost == "" && l.Unanswered == 0 {
 		out = append(out, doc.Note("a latency of 0 means that the clients are next to the replica; work takes no time in a simulation without --cost"))

@@ -153,8 +153,9 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 	if isRepeated(runs) && len(valid)-len(partial) < len(runs) {
 		excluded = "A median ignores invalid and interrupted runs, unless there are no others."
 	}
+	classic := wording.ClassicPaxos(lists.Map(runs, namedRun.protocol))
 	var s doc.Section
-	s.Add(doc.Text(wording.Sentences(excluded, skippedFaults(runs), winnersOfRuns(runs), thriftyNote(valid))))
+	s.Add(doc.Text(wording.Sentences(excluded, skippedFaults(runs), winnersOfRuns(runs), thriftyNote(valid), classic)))
 	var model doc.Facts
 	for _, r := range valid {
 		if own := syncModel(&r.file.config, r.Run); len(own) > len(model) {

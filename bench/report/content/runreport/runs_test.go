@@ -42,21 +42,22 @@ func fileOf(runs ...*result.Run) []RunFile {
 // TestFinding checks the summary of a single run. It names the worst fault, and has no figures if the
 // run is not valid.
 func TestFinding(t *testing.T) {
+	const answered = "Three simulated Raft replicas answered 12,345 commands per second for 8 clients."
 	for _, c := range []struct {
 		change func(*result.Run)
 		want   string
 	}{
-		{func(*result.Run) {}, "Throughput was 12,345 commands per second. Response time was 2.00ms at the median and 3.00ms at p99. After the worst of 2 faults (crash n3 at 1.00s), no command was acknowledged for 171ms."},
-		{func(r *result.Run) { r.Faults = r.Faults[:1] }, "Throughput was 12,345 commands per second. Response time was 2.00ms at the median and 3.00ms at p99. Around the fault (crash n3 at 1.00s), no command was acknowledged for 171ms."},
-		{func(r *result.Run) { r.Faults, r.Latency.Response.P99 = nil, nil }, "Throughput was 12,345 commands per second. Response time was 2.00ms at the median."},
+		{func(*result.Run) {}, answered + " Response time was 2.00ms at the median and 3.00ms at p99. After the worst of 2 faults (crash n3 at 1.00s), no command was acknowledged for 171ms."},
+		{func(r *result.Run) { r.Faults = r.Faults[:1] }, answered + " Response time was 2.00ms at the median and 3.00ms at p99. After the fault (crash n3 at 1.00s), no command was acknowledged for 171ms."},
+		{func(r *result.Run) { r.Faults, r.Latency.Response.P99 = nil, nil }, answered + " Response time was 2.00ms at the median. A p99 needs 1,000 commands."},
 		{func(r *result.Run) { r.Commands.Acknowledged = 0 }, "No command was acknowledged."},
 		{func(r *result.Run) { r.Error = "disk full" }, "FAILED: raft: disk full: the results are not valid"},
 		{func(r *result.Run) { r.Verdict = result.Verdict{} }, "UNCHECKED: raft: the results are not valid"},
-		{func(r *result.Run) { r.Interrupted, r.Faults, r.Latency.Response.P50 = true, nil, nil }, "Throughput was 12,345 commands per second."},
+		{func(r *result.Run) { r.Interrupted, r.Faults, r.Latency.Response.P50 = true, nil, nil }, answered},
 		{func(r *result.Run) {
 			r.Interrupted, r.Aborted, r.Measured, r.Faults, r.Latency.Response.P50 = true, "quota", 1e9, nil, nil
 		}, "ABORTED: raft: the load was stopped to protect the cluster" +
-			"Throughput was 12,345 commands per second."},
+			answered},
 		{func(r *result.Run) { r.Interrupted, r.Aborted, r.Measured = true, "quota", 0 },
 			"ABORTED: raft: the load was stopped in the warm-up to protect the cluster" + "Nothing was measured."},
 		{func(r *result.Run) {
@@ -66,7 +67,9 @@ func TestFinding(t *testing.T) {
 		r := single()
 		r.Faults = r.Faults[:2] // A skipped fault would add a sentence.
 		c.change(r)
-		runs := nameRuns(fileOf(r))
+		files := fileOf(r)
+		files[0].config.Clients = 8
+		runs := nameRuns(files)
 		alarms := contenttest.FactLines(invalidRuns(runs)) + contenttest.FactLines(safetyFacts(runs))
 		if got := alarms + strings.Trim(fmt.Sprint(opening(runs, nil, "").Blocks), "[]"); got != c.want {
 			t.Errorf("%q, want %q", got, c.want)

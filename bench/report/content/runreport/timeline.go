@@ -13,8 +13,14 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// timelinePanels is the highest number of panels in the timeline of a run.
-const timelinePanels = 4
+// The titles of the vertical axes in the timeline of a run.
+const (
+	acknowledgedAxis = "commands acknowledged"
+	longestAxis      = "longest response"
+	tailAxis         = "p99 response time"
+	leaderlessAxis   = "groups without a leader"
+	failedAxis       = "commands never answered"
+)
 
 // overTime returns the timeline of a run with throughput and the longest response time. For older
 // files, which lack that series, it uses p99.
@@ -46,7 +52,7 @@ func timeline(r *result.Run) *doc.Figure {
 		return nil
 	}
 	f := &doc.Figure{Title: "Over time", X: doc.Axis{Title: "time since the start of the measured period", Unit: doc.Nanoseconds, To: float64(r.Measured)}}
-	got, longest, tail := doc.Curve{Area: true}, doc.Curve{}, doc.Curve{}
+	got, failed, longest, tail := doc.Curve{Area: true}, doc.Curve{Area: true}, doc.Curve{}, doc.Curve{}
 	add := func(c *doc.Curve, at int64, ns *int64) {
 		y := math.NaN()
 		if ns != nil {
@@ -67,6 +73,7 @@ func timeline(r *result.Run) *doc.Figure {
 		add(&longest, s.T, s.Longest)
 		add(&tail, s.T, s.P99)
 		got.X, got.Y = append(got.X, at), append(got.Y, float64(s.Acknowledged)*1e9/float64(end-s.T))
+		failed.X, failed.Y = got.X, append(failed.Y, float64(s.Failed)*1e9/float64(end-s.T))
 		sign := '-'
 		if s.Leader > 0 {
 			sign = rune('0' + s.Leader%10)
@@ -78,16 +85,19 @@ func timeline(r *result.Run) *doc.Figure {
 		}
 	}
 	f.Panels = []doc.Panel{
-		{Y: doc.Axis{Title: "commands acknowledged", Unit: doc.PerSecond}, Curves: []doc.Curve{got}},
-		{Y: doc.Axis{Title: "longest response", Unit: doc.Nanoseconds, Scale: doc.Log}, Curves: []doc.Curve{longest}},
-		{Y: doc.Axis{Title: "p99 response time", Unit: doc.Nanoseconds, Scale: doc.Log}, Curves: []doc.Curve{tail}},
+		{Y: doc.Axis{Title: acknowledgedAxis, Unit: doc.PerSecond}, Curves: []doc.Curve{got}},
+		{Y: doc.Axis{Title: longestAxis, Unit: doc.Nanoseconds, Scale: doc.Log}, Curves: []doc.Curve{longest}},
+		{Y: doc.Axis{Title: tailAxis, Unit: doc.Nanoseconds, Scale: doc.Log}, Curves: []doc.Curve{tail}},
 	}
 	if slices.ContainsFunc(r.Series, func(s result.Interval) bool { return s.Leaderless > 0 }) {
 		counts := lists.Map(r.Series[:len(got.X)], func(s result.Interval) float64 { return float64(s.Leaderless) })
 		f.Panels = append(f.Panels, doc.Panel{
-			Y:      doc.Axis{Title: "groups without a leader", Unit: doc.Whole},
+			Y:      doc.Axis{Title: leaderlessAxis, Unit: doc.Whole},
 			Curves: []doc.Curve{{X: got.X, Y: counts, Area: true}},
 		})
+	}
+	if slices.ContainsFunc(r.Series, func(s result.Interval) bool { return s.Failed > 0 }) {
+		f.Panels = append(f.Panels, doc.Panel{Y: doc.Axis{Title: failedAxis, Unit: doc.PerSecond}, Curves: []doc.Curve{failed}})
 	}
 	var lanes lists.Groups[string, doc.Span]
 	happened := func(name string, from, to int64, what, more string) {
@@ -129,81 +139,4 @@ func timeline(r *result.Run) *doc.Figure {
 	}
 	f.Lanes = append(f.Lanes, memberLanes(r)...)
 	return f
-}
-
-// timeFigures plots throughput and response time over time, with one panel per run.
-func timeFigures(runs []namedRun) (out []doc.Block) {
-	all := [timelinePanels]*doc.Figure{
-		{Title: "Throughput over time", Caption: "Commands acknowledged in each interval."},
-		{Title: "Longest response over time", Caption: "The longest response time of the commands acknowledged in each interval. Gaps are intervals without an acknowledgement."},
-		{Title: "p99 over time", Caption: "The p99 response time of the commands acknowledged in each interval. Gaps are intervals with too few samples."},
-		{Title: "Groups without a leader", Caption: "The highest number of groups that had no serving leader at once in each interval, apart from planned handovers."},
-	}
-	shaded, events, elections, bounds, bars := "faults", false, false, false, false
-	outages := false
-	var loads []doc.Panel
-	for i := range runs {
-		r := &runs[i]
-		f := timeline(r.Run)
-		if r.Error != "" || f == nil {
-			continue
-		}
-		addOutages(f, *r)
-		outages = outages || slices.ContainsFunc(f.Lanes, func(l doc.Lane) bool { return l.Outages })
-		events = events || len(r.Faults)+len(r.Elections)+len(r.Operations) > 0
-		elections = elections || !hasOwnClients(r.Run) && r.Groups == nil
-		bars = bars || slices.ContainsFunc(f.Lanes, func(l doc.Lane) bool { return l.Bar })
-		if len(r.Operations) > 0 {
-			shaded = "faults and operations"
-		}
-		bounds = bounds || r.Series[len(r.Series)-1].Unanswered > 0
-		if addOfferedCurve(&f.Panels[0], r) {
-			all[0].Key = offeredCaption
-			loads = append(loads, loadPanel(r, &f.Panels[0].Curves[0]))
-		}
-		for k, p := range f.Panels {
-			if k > 0 && !drawable(&p) {
-				continue
-			}
-			all[k].X = doc.Axis{Title: f.X.Title, Unit: doc.Instant, To: max(all[k].X.To, f.X.To)}
-			p.Title, p.Lanes, p.Curves[0].Style = r.name, f.Lanes, r.style
-			if r.file.Play != nil {
-				p.Link = r.file.Play(r.Run)
-			}
-			all[k].Panels = append(all[k].Panels, p)
-		}
-	}
-	if bounds {
-		all[1].Key = " If commands were never answered, the last point is a lower bound that includes their wait."
-	}
-	if loads != nil && all[1].Panels != nil {
-		addLoads(all[1], loads)
-		all[0], all[1] = all[1], all[0]
-	}
-	for _, f := range all {
-		if len(f.Panels) == 0 {
-			continue
-		}
-		if len(f.Panels) > 1 && len(runs) > 1 {
-			f.Caption += " All runs have the same scale."
-		}
-		if events {
-			f.Key += " Shaded areas are " + shaded + "."
-		}
-		if outages {
-			f.Key += " Outages are red, and the longest is labeled."
-		}
-		if events && elections {
-			f.Key += " A triangle marks the election of a leader."
-		}
-		if bars {
-			f.Key += " The bars show the replicas that joined or left: solid while a voter, and faint while a learner."
-		}
-		f.Caption += f.Key
-		if slices.ContainsFunc(f.Panels, func(p doc.Panel) bool { return p.Link != "" }) {
-			f.Caption += " Click a point to replay the run from that time."
-		}
-		out = append(out, f)
-	}
-	return out
 }

@@ -13,14 +13,6 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// CheckName returns the name of a correctness check in reports, given its name in result files.
-func CheckName(stored string) string {
-	if stored == "replicas sound" {
-		return "replica data intact"
-	}
-	return stored
-}
-
 func verdict(c *config.Config, r *result.Run) doc.Facts {
 	v := &r.Verdict
 	f := doc.Fact{Label: v.Word()}
@@ -28,7 +20,7 @@ func verdict(c *config.Config, r *result.Run) doc.Facts {
 	case "CORRECT":
 		f.Tone = doc.Good
 		for _, k := range v.Checks {
-			item := CheckName(k.Name)
+			item := k.Title()
 			if k.Detail != "" {
 				item += " (" + k.Detail + ")"
 			}
@@ -50,7 +42,7 @@ func verdict(c *config.Config, r *result.Run) doc.Facts {
 		out = append(out, doc.Fact{Label: label, Tone: tone, Items: items})
 	}
 	for _, k := range v.Checks {
-		text := strings.TrimSuffix(CheckName(k.Name)+": "+k.Detail, ": ")
+		text := strings.TrimSuffix(k.Title()+": "+k.Detail, ": ")
 		switch {
 		case k.Undecided:
 			add(" open", doc.Doubt, text)
@@ -88,7 +80,7 @@ func briefVerdict(r namedRun) doc.Facts {
 	if !r.valid() {
 		return verdict(&r.file.config, r.Run)
 	}
-	names := lists.Map(r.Verdict.Checks, func(c result.Check) string { return CheckName(c.Name) })
+	names := lists.Map(r.Verdict.Checks, result.Check.Title)
 	return append(correct(r, doc.List(names...)), omissions([]namedRun{r})...)
 }
 
@@ -155,7 +147,7 @@ func voidRuns(runs []namedRun) []namedRun {
 func failedChecks(r *result.Run) (names []string) {
 	for _, c := range r.Verdict.Checks {
 		if !c.OK {
-			names = append(names, CheckName(c.Name))
+			names = append(names, c.Title())
 		}
 	}
 	return names
@@ -177,7 +169,7 @@ func checks(runs []namedRun) []doc.Block {
 			if k.Drawing != "" {
 				detail += "; see the diagram in " + k.Drawing
 			}
-			t.Rows = append(t.Rows, []doc.Cell{doc.Words(runs[i].name), doc.Words(CheckName(k.Name)), word, doc.Words(detail)})
+			t.Rows = append(t.Rows, []doc.Cell{doc.Words(runs[i].name), doc.Words(k.Title()), word, doc.Words(detail)})
 		}
 		for _, o := range runs[i].Verdict.Omissions {
 			t.Rows = append(t.Rows, []doc.Cell{doc.Words(runs[i].name), doc.Words(o.Check), doc.Words(o.Extent), doc.Words(o.Reason)})

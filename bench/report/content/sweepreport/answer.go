@@ -32,7 +32,7 @@ func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 	for _, c := range s.Curves {
 		for _, p := range c.Points {
 			if incorrect, good = incorrect+p.Incorrect, good+p.Good; p.Incorrect > 0 && first == "" {
-				first = s.CurveName(&c) + " at " + s.Over[0].Setting + " " + p.Value
+				first = finding.CurveName(s, &c) + " at " + s.Over[0].Setting + " " + p.Value
 			}
 		}
 	}
@@ -50,10 +50,10 @@ func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 	}
 	c, text := &s.Curves[0], ""
 	if k := c.Knee; k != nil && k.Edge == "" {
-		text = fmt.Sprintf("%s has its knee at %s %s.", s.CurveName(c), s.Over[0].Setting, c.Points[k.Point].Value)
+		text = fmt.Sprintf("%s has its knee at %s %s.", finding.CurveName(s, c), s.Over[0].Setting, c.Points[k.Point].Value)
 	}
 	if where, _ := c.Overloaded(); where != "" {
-		text = wording.Sentences(text, s.CurveName(c)+" is overloaded "+where+".")
+		text = wording.Sentences(text, finding.CurveName(s, c)+" is overloaded "+where+".")
 	}
 	return cmp.Or(text, "The values of "+s.Over[0].Setting+" are not ranked.")
 }
@@ -159,7 +159,7 @@ func sweepTable(s *result.Sweep, f *finding.Sweep) *doc.Table {
 		return wide
 	}
 	t := &doc.Table{ByRow: true, Columns: wide.Columns[:2]}
-	t.Columns[1].Name = s.CurveName(&s.Curves[0])
+	t.Columns[1].Name = finding.CurveName(s, &s.Curves[0])
 	for _, row := range wide.Rows {
 		t.Rows = append(t.Rows, []doc.Cell{row[0], {}})
 		for side, p := range f.Points[""] {

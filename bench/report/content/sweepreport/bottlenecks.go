@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -65,7 +66,7 @@ func namePoints(s *result.Sweep, places []result.SweepPlace) string {
 		if !slices.Contains(ranges, at) {
 			ranges = append(ranges, at)
 		}
-		curves[at] = append(curves[at], s.CurveName(&s.Curves[c]))
+		curves[at] = append(curves[at], finding.CurveName(s, &s.Curves[c]))
 	}
 	return doc.And(lists.Map(ranges, func(at string) string {
 		if len(curves[at]) == len(s.Curves) {
@@ -83,9 +84,9 @@ func endsOfSearches(s *result.Sweep) (lines []string) {
 		}
 		if p := c.PointAt(c.Found.Above); p.Limit() != nil {
 			cfg, _ := config.Read(p.Config) // A damaged one only changes the advice.
-			lines = append(lines, s.CurveName(c)+" at "+p.Value+": "+wording.EndOfSearch(&cfg, p.Limit()))
+			lines = append(lines, finding.CurveName(s, c)+" at "+p.Value+": "+wording.EndOfSearch(&cfg, p.Limit()))
 		} else if p := c.PointAt(c.Found.Value); p.Limit() != nil {
-			lines = append(lines, s.CurveName(c)+" at "+p.Value+": "+wording.Cause(p.Limit()))
+			lines = append(lines, finding.CurveName(s, c)+" at "+p.Value+": "+wording.Cause(p.Limit()))
 		}
 	}
 	return lines

@@ -5,6 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -14,7 +15,7 @@ func peaksOf(s *result.Sweep) wording.Peaks {
 	for _, c := range s.Curves {
 		curve := ""
 		if len(s.Curves) > 1 {
-			curve = s.CurveName(&c)
+			curve = finding.CurveName(s, &c)
 		}
 		for _, p := range c.Points {
 			side := p.Side()
@@ -31,7 +32,7 @@ func uncertainBounds(s *result.Sweep) doc.Facts {
 	for _, c := range s.Curves {
 		if c.Found != nil && c.Found.Uncertain != nil {
 			why := wording.WhyUncertain(*c.Found.Uncertain)
-			lines = append(lines, "The result for "+s.CurveName(&c)+" may not hold, because "+why+".")
+			lines = append(lines, "The result for "+finding.CurveName(s, &c)+" may not hold, because "+why+".")
 		}
 	}
 	return wording.LabeledLines("Uncertain", doc.Doubt, lines)

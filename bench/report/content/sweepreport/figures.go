@@ -201,7 +201,7 @@ func (s plotter) markAnswers(f *doc.Figure, x position) {
 		}
 		lane := "met"
 		if len(s.Curves) > 1 {
-			span.Name += " by " + s.CurveName(c)
+			span.Name += " by " + finding.CurveName(s.Sweep, c)
 			lane = cmp.Or(c.At, c.Protocol)
 		}
 		span.From, _ = x(lowest)
@@ -260,7 +260,7 @@ func (s plotter) wordCharts(all []series) (out []doc.Block) {
 			Caption: pointsCaption(s.Sweep), File: one.file + " by " + axis.Setting,
 		}
 		for i := range s.Curves {
-			t.Columns = append(t.Columns, doc.Column{Name: s.CurveName(&s.Curves[i]), Style: doc.Style(i + 1)})
+			t.Columns = append(t.Columns, doc.Column{Name: finding.CurveName(s.Sweep, &s.Curves[i]), Style: doc.Style(i + 1)})
 		}
 		for _, value := range axis.Values {
 			t.AddKnown(doc.Words(value), lists.Map(s.Curves, func(c result.SweepCurve) doc.Cell {
@@ -358,7 +358,7 @@ func sweptLatency(s *result.Sweep) string {
 // a second, faint curve.
 func (s plotter) sweptCurves(i int, x position, metric string) []doc.Curve {
 	c := &s.Curves[i]
-	sure := doc.Curve{Name: s.CurveName(c), Style: doc.Style(i + 1), Texts: []string{}}
+	sure := doc.Curve{Name: finding.CurveName(s.Sweep, c), Style: doc.Style(i + 1), Texts: []string{}}
 	over := sure
 	over.Faint = true
 	add := func(to *doc.Curve, x float64, y doc.Cell, text string) {

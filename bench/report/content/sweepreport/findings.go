@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -22,7 +23,7 @@ func overloads(s *result.Sweep, verbose bool) doc.Facts {
 			if verbose {
 				where += ": " + first.Overload
 			}
-			items = append(items, s.CurveName(c)+" "+where)
+			items = append(items, finding.CurveName(s, c)+" "+where)
 		}
 	}
 	if items == nil {
@@ -38,7 +39,7 @@ func sweepFindings(s *result.Sweep, verbose bool) (out doc.Facts) {
 	var invalid, unhealthy doc.Facts
 	for i := range s.Curves {
 		c := &s.Curves[i]
-		name := s.CurveName(c)
+		name := finding.CurveName(s, c)
 		if c.Found != nil {
 			tone, label, text := foundText(s, c)
 			out = append(out, doc.Fact{Label: label, Tone: tone, Items: []string{name + ": " + text}})
@@ -89,7 +90,7 @@ func stalls(s *result.Sweep) doc.Facts {
 		stalled := lists.Filter(c.Points, func(p result.SweepPoint) bool { return p.HasStalled() })
 		if len(stalled) > 0 && len(s.Objective) == 0 {
 			values := lists.Map(stalled, func(p result.SweepPoint) string { return p.Value })
-			items = append(items, s.CurveName(c)+" at "+doc.And(values))
+			items = append(items, finding.CurveName(s, c)+" at "+doc.And(values))
 		}
 	}
 	if items == nil {

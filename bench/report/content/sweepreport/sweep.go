@@ -79,12 +79,13 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	if slices.ContainsFunc(f.Caveats, lacksCPUTime) { // the headline says it
 		notes = slices.DeleteFunc(notes, func(note string) bool { return note == result.NoteNoCostModel })
 	}
+	if i := slices.Index(notes, result.NoteNoCostModel); i >= 0 {
+		notes[i] = "CPU time is not simulated, so real servers may not reach these loads. Use --cost or a live network."
+	}
 	facts := slices.Concat(wording.AlsoWorse(f.Headline), sweepFindings(s, verbose), sweepConditions(s, f), wording.Remarks(notes))
 	d := &doc.Document{Kind: "Sweep", Title: sweepTitle(s)}
 	d.Conditions = lists.Map(sweepConditions(s, f), labeled)
 	d.Remarks = notes
-	base, _ := config.Read(s.Config) // the zero value if it cannot be read
-	d.Conditions = append(d.Conditions, wording.Schedule(&base)...)
 	if f.Judged == 0 { // otherwise the largest changes must follow the first sentence
 		d.Keys = keysOfSweep(s)
 	}
@@ -118,8 +119,7 @@ func Summary(s *result.Sweep, rerun []string) (*doc.Document, error) {
 		return nil, err
 	}
 	d.Keys = nil // The first table has all points.
-	base, _ := config.Read(s.Config)
-	return content.Summary(d, doc.Labeled("Schedule", wording.Schedule(&base)...)), nil
+	return content.Summary(d, nil), nil
 }
 
 // labeled returns the text of a fact after its label, if it has one.
@@ -176,6 +176,7 @@ func sweepConditions(s *result.Sweep, f *finding.Sweep) doc.Facts {
 		common = append(common, doc.Short(int64(d[0]))+" per run")
 	}
 	out := doc.Facts{{Label: "Sweep", Items: []string{what}}, {Items: []string{doc.List(common...)}}}
+	out.Add("Schedule", wording.Schedule(&base)...)
 	if text := doc.And(f.Leaders); text != "" {
 		if f.DefaultLeader {
 			text += " (the default; another --leader can change the answer)"
@@ -196,7 +197,7 @@ func sweepConditions(s *result.Sweep, f *finding.Sweep) doc.Facts {
 // sweepCurve returns the table of one curve. verbose adds the backlog and the power.
 func sweepCurve(s *result.Sweep, c *result.SweepCurve, metrics []measure.Metric, verbose bool) *doc.Table {
 	axis := s.Over[0].Setting
-	t := &doc.Table{Columns: []doc.Column{{Name: doc.Keep(s.CurveName(c))}, {Words: true}}}
+	t := &doc.Table{Columns: []doc.Column{{Name: doc.Keep(finding.CurveName(s, c))}, {Words: true}}}
 	column := func(name string, spare int) {
 		t.Columns = append(t.Columns, doc.Column{Name: doc.Keep(name), Optional: spare})
 	}
@@ -315,23 +316,15 @@ func sweepMark(c *result.SweepCurve, i int) string {
 
 // sharedHeadline returns the conditions that all points share.
 func sharedHeadline(network string, s *result.Sweep) []wording.Condition {
-	var common []wording.Condition
-	first := true
+	var headlines [][]wording.Condition
 	for _, p := range allPoints(s) {
 		c, err := config.Read(p.Config)
 		if err != nil || c.Nodes == 0 { // unknown
 			continue
 		}
-		parts := wording.Headline(&c, &result.Run{Network: c.Network, Nodes: c.Nodes, Seed: c.Seed})
-		if first {
-			common, first = parts, false
-		}
-		common = slices.DeleteFunc(common, func(part wording.Condition) bool { return !slices.Contains(parts, part) })
+		headlines = append(headlines, wording.Headline(&c, &result.Run{Network: c.Network, Nodes: c.Nodes, Seed: c.Seed}))
 	}
-	if !slices.ContainsFunc(common, func(part wording.Condition) bool { return part.Topic == wording.AboutNetwork }) {
-		common = append([]wording.Condition{{Topic: wording.AboutNetwork, Text: network}}, common...) // the delay differs between points
-	}
-	return common
+	return wording.SharedConditions(network, headlines)
 }
 
 // keysOfSweep returns the knee of each curve, or the highest value that a search found. It returns nil
@@ -361,7 +354,7 @@ func keysOfSweep(s *result.Sweep) *doc.Table {
 			return nil
 		}
 		p := &c.Points[at]
-		row := []doc.Cell{{Text: s.CurveName(c), Style: doc.Style(i + 1)}, {Text: p.Value, Note: note}}
+		row := []doc.Cell{{Text: finding.CurveName(s, c), Style: doc.Style(i + 1)}, {Text: p.Value, Note: note}}
 		for _, m := range finding.MetricsNamed(metrics...) {
 			row = append(row, wording.FigureOf(m, finding.CellOf(p.Average(m.Name)), true))
 		}
@@ -371,7 +364,8 @@ func keysOfSweep(s *result.Sweep) *doc.Table {
 }
 
 func sweepTitle(s *result.Sweep) string {
-	protocols := lists.Distinct(s.Curves, func(c result.SweepCurve) string { return c.Protocol })
+	base, _ := config.Read(s.Config) // the zero value if it cannot be read
+	protocols := lists.Distinct(s.Curves, func(c result.SweepCurve) string { return base.NameOf(c.Protocol) })
 	settings := lists.Map(s.Over, func(a result.SweepAxis) string { return a.Setting })
 	return doc.And(protocols) + " over " + doc.And(settings)
 }

@@ -231,7 +231,7 @@ func (k *chart) draw(c *canvas) {
 	left, value := 40.0, 0.0
 	for _, g := range k.groups {
 		for _, r := range g.rows {
-			left = max(left, textWidth(clip(r.name, c.letters))+8)
+			left = max(left, textWidth(r.name)+8)
 			value = max(value, textWidth(r.value))
 		}
 	}
@@ -277,7 +277,7 @@ func (k *chart) draw(c *canvas) {
 			x.lay(left, right, 0, 0)
 		}
 		names := lists.Map(g.rows, func(r bar) string { return r.name })
-		short := shortNames(names, min(c.letters, int((c.W*nameShare-8)/letter)))
+		short := shortNames(names, int((c.W*nameShare-8)/letter))
 		for _, r := range g.rows {
 			r.name = cmp.Or(short[r.name], r.name)
 			y += rowHeight

@@ -76,7 +76,7 @@ func (p *panel) curve(c *canvas, k int, x, y *axis) (e end, ok bool) {
 		for _, at := range points { // enlarge a marker that later markers would cover
 			c.markers(v.style, [][2]float64{at}, 3.5+1.5*float64(p.above(k, at, x, y)))
 		}
-	case !v.Faint && !v.Area && len(p.curves) > 1:
+	case !v.Faint && !v.Area && (p.mainCurves() > 1 || v.Name != "" && len(p.curves) > 1):
 		c.markers(v.style, p.spaced(v.style, points, x), 3)
 	}
 	c.path(class("dot", v.style), dots)
@@ -155,7 +155,7 @@ func (c *canvas) labels(ends []end, right, top, bottom float64) {
 func (c *canvas) legend(names []name, y float64) float64 {
 	x := 0.0
 	y += row
-	const letters = 40
+	letters := int((c.W - 30) / letter / bold)
 	short := shortNames(textsOf(names), letters)
 	for _, n := range names {
 		text := clip(cmp.Or(short[n.text], n.text), letters)

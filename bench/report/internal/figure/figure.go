@@ -31,10 +31,9 @@ type size struct {
 	narrow  bool
 	printed bool // curves get a legend with their dashes and markers, because there may be no color
 	ticks   int  // how many fit on the horizontal axis of a chart
-	letters int  // the maximum in the name of a chart's row
 }
 
-var wideSize = size{Size: "wide", W: 800, ticks: 7, letters: 34}
+var wideSize = size{Size: "wide", W: 800, ticks: 7}
 
 // Draw draws f. id must be unique on the page and consist of letters, digits and dashes.
 func Draw(f *doc.Figure, id string) Drawing {
@@ -49,7 +48,7 @@ func draw(id, title, description string, onto func(*canvas)) Drawing {
 		return c
 	}
 	wide := in(wideSize)
-	narrow := in(size{Size: "narrow", W: 400, narrow: true, ticks: 4, letters: 24})
+	narrow := in(size{Size: "narrow", W: 400, narrow: true, ticks: 4})
 	return Drawing{wide.html(), narrow.html(), wide.note, in}
 }
 
@@ -170,7 +169,8 @@ func newPlot(f *doc.Figure, c *canvas) *plot {
 		p.panels = append(p.panels, n)
 	}
 	p.legend = p.legend || float64(len(p.names()))*row > panelHeight(f)+row
-	p.legend = p.legend || shortNames(textsOf(p.names()), longestName) != nil // A legend has more room.
+	isCut := func(n name) bool { return clip(n.text, longestName) != n.text }
+	p.legend = p.legend || slices.ContainsFunc(p.names(), isCut) // A legend has more room.
 	return p
 }
 
@@ -307,9 +307,14 @@ func sameSpans(a, b []doc.Lane) bool {
 	})
 }
 
+// mainCurves counts the curves of p, apart from the faint ones that continue or accompany another.
+func (p *panel) mainCurves() int {
+	return lists.Count(p.curves, func(v curve) bool { return !v.Faint })
+}
+
 func (p *panel) draw(c *canvas, x, y *axis, named bool) {
 	group := "panel"
-	if p.Title != "" && len(p.curves) == 1 {
+	if p.Title != "" && p.mainCurves() == 1 {
 		group = "panel strip" // a single curve needs no dash pattern
 	}
 	c.open(group, p.Title, "")

@@ -34,12 +34,12 @@ func (a period) collides(b period) bool {
 // periods arranges the events of a panel that last for some time in lanes, on a canvas of the given width. If there
 // is no room for all labels, the longest events get them.
 func (p *panel) periods(x *axis, width float64) (lanes [][]period) {
-	const noteScale, gap, letters = .86, 6, 60
+	const noteScale, gap = .86, 6
 	var all []period
 	for _, l := range p.lanes {
 		for _, s := range l.Spans {
 			if s.Sign == 0 && s.From < s.To && x.Shows(s.From) && x.Shows(s.To) && x.pos(s.From) <= x.to {
-				e := period{from: max(x.pos(s.From), x.at), to: min(x.pos(s.To), x.to), label: clip(cmp.Or(s.Name, l.Name), letters)}
+				e := period{from: max(x.pos(s.From), x.at), to: min(x.pos(s.To), x.to), label: fit(cmp.Or(s.Name, l.Name), width/noteScale)}
 				length := textWidth(e.label) * noteScale
 				e.labelFrom = min(e.from, width-length)
 				e.labelTo = e.labelFrom + length + gap

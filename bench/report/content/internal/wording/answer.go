@@ -22,6 +22,9 @@ func answer(f *finding.Comparison) string {
 		scope = "in response time"
 	}
 	opening := "Compared with " + base.Name + ", "
+	if f.Simulated {
+		opening = "Compared with " + base.Name + " in simulation, "
+	}
 	differing := lists.Filter(others, differs)
 	if len(differing) == 0 {
 		names := doc.And(FewOrCount(sideNames(others), MaxNamed, "other side"))

@@ -42,7 +42,7 @@ func WhatEndedSearch(b *result.Bottleneck) string {
 	case b.NearlyFull():
 		return fmt.Sprintf("%s (%.0f%% busy)", resourceNouns[b.Busiest], 100*b.Busy)
 	}
-	return "the objective ended the search before the cluster fell behind" + busiest(b)
+	return "the objective ended the search before the cluster was overloaded" + busiest(b)
 }
 
 // seemsFull is the utilization from which a reader would conclude that the load cannot double.
@@ -86,10 +86,12 @@ var resourceNouns = map[result.Resource]string{
 // Cause returns a phrase for a bottleneck, its evidence and its time.
 func Cause(b *result.Bottleneck) string {
 	switch {
+	case b.Otherwise.Is(result.ResourceRate):
+		return "none apart from " + outages(b) + syncs(b.Otherwise)
 	case b.Otherwise != nil && b.Otherwise.Resource.IsLoad():
-		return b.String() + when(b) + "; otherwise " + b.Otherwise.Name() + syncs(b.Otherwise)
+		return outages(b) + ", and at other times " + b.Otherwise.Name() + syncs(b.Otherwise)
 	case b.Otherwise != nil:
-		return b.String() + when(b) + "; otherwise " + Cause(b.Otherwise)
+		return outages(b) + ", and at other times " + Cause(b.Otherwise)
 	case b.SyncBound:
 		return loadName(b) + busiest(b) + syncs(b)
 	case !b.Resource.IsLoad(), b.Until > 0:
@@ -99,6 +101,17 @@ func Cause(b *result.Bottleneck) string {
 	}
 	return loadName(b) + busiest(b)
 }
+
+// outages names the outages that limited a run. Other lines give their times.
+func outages(b *result.Bottleneck) string {
+	if heldSeveralTimes(b) {
+		return "outages"
+	}
+	return "the outage"
+}
+
+// heldSeveralTimes reports whether b did not hold throughout its time, or summarizes runs with different times.
+func heldSeveralTimes(b *result.Bottleneck) bool { return b.Length < b.Until-b.From }
 
 // loadName names the load that limited a whole run. It says nothing about the latency, which the cluster still sets.
 func loadName(b *result.Bottleneck) string {
@@ -124,8 +137,8 @@ func when(b *result.Bottleneck) string {
 	switch {
 	case b.Until == 0:
 		return ""
-	case b.Length < b.Until-b.From: // It held several times, or b summarizes several runs.
-		return fmt.Sprintf(" between %s and %s", doc.Seconds(b.From), doc.Seconds(b.Until))
+	case heldSeveralTimes(b):
+		return fmt.Sprintf(" for %s in all between %s and %s", doc.Duration(float64(b.Length)), doc.Seconds(b.From), doc.Seconds(b.Until))
 	}
 	return fmt.Sprintf(" from %s to %s", doc.Seconds(b.From), doc.Seconds(b.Until))
 }
@@ -179,7 +192,7 @@ func loadRemedy(c *config.Config, b *result.Bottleneck) string {
 	case c.Groups > 1 || c.Exec != "": // They have no cost model.
 		return advice + " and add --network tcp"
 	}
-	return advice + " and add --network tcp or --cost epyc"
+	return advice + " with --network tcp, or with the CPU model --cost epyc"
 }
 
 // useDiagnose replaces the advice if the observations of a simulation do not single out one cause.
@@ -347,6 +360,8 @@ func PeriodLimit(p *result.Period) string {
 	}
 	name := string(p.Limit.Resource)
 	switch p.Limit.Resource {
+	case result.ResourceRate:
+		name = "nothing"
 	case result.ResourceCPU:
 		name = "CPU"
 	case result.ResourceSharedCPUs:

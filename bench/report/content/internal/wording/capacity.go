@@ -130,7 +130,7 @@ func (all Peaks) Caveats() doc.Facts {
 		models = append(models, whoseCapacity(g.Values))
 	}
 	if slices.ContainsFunc(all, Peak.needsCostModel) {
-		models = append(models, "CPU time is not simulated, so real servers may not reach this peak. Add --cost epyc, or use --network tcp.")
+		models = append(models, "CPU time is not simulated, so real servers may not reach this peak. "+addCPUTime)
 	}
 	return slices.Concat(LabeledLines("Uncertain", doc.Doubt, uncertain), LabeledLines("At least", doc.Doubt, bounds),
 		LabeledLines("Unsteady", doc.Doubt, unsteady), LabeledLines("Model", doc.Doubt, models))

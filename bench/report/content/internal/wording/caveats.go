@@ -2,6 +2,7 @@ package wording
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,6 +16,17 @@ import (
 // NotThrifty is the note of every report for which [finding.ThriftyMatters] holds.
 const NotThrifty = "With 3 replicas, a conflict can cost our EPaxos a second round trip. The paper's thrifty variant always commits in one."
 
+// addCPUTime is the advice for a simulation that lacks CPU time.
+const addCPUTime = "Add the CPU model --cost epyc, or use --network tcp."
+
+// ClassicPaxos returns a sentence if a reader might take paxos for the counterpart of raft, and otherwise "".
+func ClassicPaxos(protocols []string) string {
+	if !slices.Contains(protocols, "paxos") || !slices.Contains(protocols, "raft") || slices.Contains(protocols, "multipaxos") {
+		return ""
+	}
+	return "paxos is classic Paxos, which needs two round trips for each entry; Raft's counterpart is multipaxos."
+}
+
 // caveats has the text of each kind of caveat. [CaveatText] replaces the words in braces.
 var caveats = map[finding.CaveatKind]string{
 	finding.NoCommonSeed:         "No valid run of {sides} pairs with one of {base}. Simulated runs are paired by their seeds.",
@@ -23,7 +35,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.DrawnSyncs:           DrawnSyncs,
 	finding.HiddenDisk:           HiddenDisk,
 	finding.SimultaneousClients:  SimultaneousClients,
-	finding.FreeWork:             "CPU time is not simulated here, so the cost of more messages or entries is missing. Add --cost epyc, or use --network tcp.",
+	finding.FreeWork:             "CPU time is not simulated here, so the cost of more messages or entries is missing. " + addCPUTime,
 	finding.FreeGroupWork:        "CPU time is not simulated for groups, so the cost of more messages and the gain from more CPUs are missing. Use --network tcp.",
 	finding.FreeBandwidth:        "Bandwidth is unlimited here, so the cost of sending more bytes is missing. Set --bandwidth.",
 	finding.MessageLoss:          "Whole messages are lost here. Packet loss can cost TCP far more; add --packets cubic.",

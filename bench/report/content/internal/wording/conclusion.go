@@ -63,15 +63,19 @@ func isIdentical(s finding.Side) bool {
 
 // largestChanges returns the facts that name the largest changes of each side.
 func largestChanges(sides []finding.Side) doc.Facts {
-	withWait := func(c *finding.Change) string {
-		if c != nil && c.Wait != nil {
-			return ChangeText(c) + ", with " + ChangeText(c.Wait)
+	withWait := func(direction string, c *finding.Change) string {
+		if c == nil {
+			return ""
 		}
-		return ChangeText(c)
+		text := "the " + direction + " change is " + ChangeText(c)
+		if c.Wait != nil {
+			text += ", with " + ChangeText(c.Wait)
+		}
+		return text
 	}
 	return slices.Concat(
-		perSide("Gain", sides, func(s finding.Side) string { return withWait(s.Gain) }),
-		perSide("Loss", sides, func(s finding.Side) string { return withWait(s.Loss) }),
+		perSide("Gain", sides, func(s finding.Side) string { return withWait("best", s.Gain) }),
+		perSide("Loss", sides, func(s finding.Side) string { return withWait("worst", s.Loss) }),
 		perSide("Cause", sides, decisiveWinners),
 		perSide("Added cost", sides, func(s finding.Side) string { return ChangeText(s.Cost) }),
 		perSide("Saved cost", sides, func(s finding.Side) string { return ChangeText(s.Saving) }),
@@ -214,14 +218,14 @@ func LeaderHits(sides []finding.Side) doc.Facts {
 		if h.Runs == 0 {
 			return ""
 		}
-		text := fmt.Sprintf("in %d of %s", h.Hits, doc.Plural(h.Runs, "run"))
+		text := fmt.Sprintf("a fault hit the leader in %d of %s", h.Hits, doc.Plural(h.Runs, "run"))
 		if h.Mixed() {
 			text += fmt.Sprintf(" (mean outage %s, otherwise %s)", outage(h.HitOutage), outage(h.OtherOutage))
 		}
 		return text
 	})
 	if slices.ContainsFunc(sides, func(s finding.Side) bool { return s.LeaderHits.Mixed() }) {
-		facts.Add("", "Every figure, even a maximum, is a mean over both kinds of run.")
+		facts.Add("", "Except for elections, even a maximum is a mean over both kinds of run.")
 	}
 	return facts
 }

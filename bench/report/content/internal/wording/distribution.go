@@ -2,6 +2,7 @@ package wording
 
 import (
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -87,10 +88,14 @@ func PercentileFigure(title, y, from string, all []Distribution) *doc.Figure {
 	if all[0].Curve.Family != "" {
 		from += " Each seed has its own curve."
 	}
+	from += " The percentile axis is logarithmic to show the tail."
+	if slices.ContainsFunc(p.Curves, func(c doc.Curve) bool { return c.Faint }) {
+		from += " Dotted parts are based on fewer than ten samples."
+	}
 	return &doc.Figure{
 		Title: title + " by percentile", Extra: true, Description: describeDistributions(all), Values: quantilesOf(all),
 		X: doc.Axis{Title: "percentile", Unit: doc.Quantile, Scale: doc.Tail}, Panels: []doc.Panel{p},
-		Caption: from + " The percentile axis is logarithmic to show the tail. Dotted parts are based on fewer than ten samples." + boundsCaption(all),
+		Caption: from + boundsCaption(all),
 	}
 }
 

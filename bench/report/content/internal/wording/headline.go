@@ -3,7 +3,6 @@ package wording
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -19,7 +19,7 @@ import (
 func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	c = new(c.Without(r.SkippedSettings))
 	add := func(t Topic, text string) { parts = append(parts, Condition{t, text}) }
-	add(AboutProtocol, r.Protocol)
+	add(AboutProtocol, c.NameOf(r.Protocol))
 	if c.Layout().Changes {
 		add(aboutOther, doc.Plural(r.Nodes, "node")+" at first")
 	} else if n := len(r.NonVoters); n > 0 {
@@ -36,7 +36,10 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if c.OutOfOrder {
 		add(aboutOther, "out-of-order commit")
 	}
-	network := r.Network
+	network := networkName(r.Network)
+	if c.IsDescribed() && r.Protocol == smr.ExecName { // They connect over TCP in any case.
+		network = "real servers"
+	}
 	if c.Processes {
 		network += " processes"
 	}
@@ -49,9 +52,6 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 		network += " with " + doc.PlusMinus(int64(c.Delay), int64(c.Jitter)) + " delay"
 	} else if r.Network == config.NetworkSim {
 		network += " without delay"
-	}
-	if path, ok := config.DescriptionOf(c.Exec); ok && r.Protocol == smr.ExecName { // They connect over TCP in any case.
-		network = "servers of " + filepath.Base(path) + strings.TrimPrefix(network, r.Network)
 	}
 	add(AboutNetwork, network)
 	if r.Network == config.NetworkSim {
@@ -126,6 +126,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	for _, text := range KeyValueConditions(c) {
 		add(aboutOther, text)
 	}
+	if reads := r.Latency.Read; reads != nil && !c.KeyValue() && r.Latency.Response.Count > 0 { // the default load of programs
+		add(aboutOther, fmt.Sprintf("%.0f%% reads", 100*float64(reads.Count)/float64(r.Latency.Response.Count)))
+	}
 	if c.ApplyLatency > 0 {
 		add(aboutOther, "apply latency "+doc.Short(int64(c.ApplyLatency)))
 	}
@@ -137,6 +140,27 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	}
 	add(AboutSeed, "seed "+strconv.FormatUint(r.Seed, 10))
 	return parts
+}
+
+// SharedConditions returns the conditions that all the headlines have. If only their delays differ, it still names
+// their network, unless that is "".
+func SharedConditions(network string, headlines [][]Condition) (shared []Condition) {
+	if len(headlines) > 0 {
+		shared = lists.Filter(headlines[0], func(c Condition) bool {
+			return !slices.ContainsFunc(headlines, func(other []Condition) bool { return !slices.Contains(other, c) })
+		})
+	}
+	if network != "" && !slices.ContainsFunc(shared, func(c Condition) bool { return c.Topic == AboutNetwork }) {
+		shared = slices.Insert(shared, 0, Condition{AboutNetwork, networkName(network)})
+	}
+	return shared
+}
+
+func networkName(network string) string {
+	if network == config.NetworkSim {
+		return "simulated"
+	}
+	return network
 }
 
 // Condition is one item of a headline, such as "3 nodes".
@@ -172,11 +196,11 @@ func Texts(conditions []Condition, omit ...Topic) (out []string) {
 func costOf(c *config.Config) string {
 	switch {
 	case c.Cost == "":
-		return "no cost model"
+		return "CPU time not modeled"
 	case c.Cores > 0:
-		return "cost model " + c.Cost + " on " + doc.Plural(c.Cores, "core")
+		return "CPU model " + c.Cost + " on " + doc.Plural(c.Cores, "core")
 	}
-	return "cost model " + c.Cost
+	return "CPU model " + c.Cost
 }
 
 // KeyValueConditions describes the key-value workload of c for a headline. It returns nil if there

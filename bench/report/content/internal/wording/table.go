@@ -68,6 +68,13 @@ func Legend(rows []finding.Row, runs Runs) string {
 			text += "; " + m.Name + ": " + plain
 		}
 	}
+	isUnranked := func(c finding.Cell) bool { return c.Line != nil && c.Line.Verdict == result.NotRanked }
+	hidesCapacity := func(r finding.Row) bool {
+		return r.Metric.Kind == measure.CommandRate && slices.ContainsFunc(r.Cells, isUnranked)
+	}
+	if slices.ContainsFunc(rows, hidesCapacity) {
+		text += "; not ranked: this throughput is not the capacity"
+	}
 	return text
 }
 

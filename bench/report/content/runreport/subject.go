@@ -1,0 +1,100 @@
+package runreport
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// This file words the first sentence about one run, which says what was measured and under which load.
+
+var (
+	smallNumbers  = map[int]string{1: "One", 2: "Two", 3: "Three", 4: "Four", 5: "Five", 6: "Six", 7: "Seven", 8: "Eight", 9: "Nine"}
+	protocolNames = map[string]string{
+		"raft": "Raft", "multipaxos": "Multi-Paxos", "paxos": "classic Paxos", "mencius": "Mencius", "epaxos": "EPaxos",
+	}
+)
+
+// measuredCluster returns a subject such as "Three simulated Raft replicas".
+func measuredCluster(c *config.Config, r *result.Run) string {
+	count, plural := cmp.Or(smallNumbers[r.Nodes], fmt.Sprint(r.Nodes)), "s"
+	if r.Nodes == 1 {
+		plural = ""
+	}
+	name := cmp.Or(protocolNames[r.Protocol], c.NameOf(r.Protocol))
+	simulated := r.Network == config.NetworkSim
+	switch isProgram := r.Protocol == smr.ExecName; {
+	case isProgram && c.IsDescribed():
+		return count + " real server" + plural + " of " + name
+	case isProgram && simulated:
+		return count + " node" + plural + " of " + name + ", in simulated time,"
+	case isProgram:
+		return count + " node" + plural + " of " + name + ", in real time,"
+	case simulated:
+		return count + " simulated " + name + " replica" + plural
+	case len(c.Endpoints) > 0 || c.Start != "":
+		return count + " real " + name + " server" + plural
+	case len(c.Cluster) > 0:
+		return count + " remote " + name + " replica" + plural
+	}
+	return count + " " + name + " replica" + plural + ", in real time on one machine,"
+}
+
+// whatWasAnswered says which cluster answered how many commands of which load.
+func whatWasAnswered(named namedRun) string {
+	c, r := &named.file.config, named.Run
+	subject, throughput := measuredCluster(c, r), rate(r, r.Throughput)
+	if c.Rate == 0 && c.Clients == 0 { // The commands are manual proposals.
+		return subject + " answered " + doc.Plural(int(r.Commands.Acknowledged), "command") + "."
+	}
+	if c.Rate == 0 {
+		clients := c.WithClientsOf(r.Protocol).Clients
+		text := subject + " answered " + throughput + " commands per second for " + doc.Plural(clients, "client")
+		if limitedByLoad([]namedRun{named}) != "" {
+			return text + ". Clients wait for each response, so that is not the cluster's capacity."
+		}
+		return text + "."
+	}
+	k := &r.Commands
+	answered := doc.Count(k.Acknowledged) + " of " + doc.Plural(int(k.Offered), "command")
+	if k.Acknowledged == k.Offered {
+		answered = "all " + doc.Plural(int(k.Offered), "command")
+	}
+	text := subject + " answered " + answered + " (" + arrivals(c) + ")"
+	const keptUp = 0.98 // The ends of the period explain a smaller difference.
+	if r.Throughput*time.Duration(r.Measured).Seconds() < keptUp*float64(k.Acknowledged) {
+		text += ", but only " + throughput + " per second during the run"
+	}
+	return text + "."
+}
+
+// arrivals describes the load of an open loop.
+func arrivals(c *config.Config) string {
+	perSecond := doc.Number(c.Rate) + "/s"
+	switch {
+	case c.RateTrace != nil:
+		return "a recorded load with a mean of " + perSecond
+	case len(c.Phases) > 0:
+		return "phases with a mean of " + perSecond
+	case c.Arrival == workload.ArrivalConstant:
+		return "evenly spaced at " + perSecond
+	}
+	return "random arrivals at about " + perSecond
+}
+
+// responseTimes gives the median and the p99 of the response time, or says that the run has too few commands for them.
+func responseTimes(r *result.Run) string {
+	const start = "Response time was"
+	text := medianAndTail(r, "response", start)
+	if l := &r.Latency.Response; text != "" && l.P99 == nil {
+		return wording.Sentences(text, "A p99 needs 1,000 commands.")
+	}
+	return text
+}
