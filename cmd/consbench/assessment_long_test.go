@@ -277,3 +277,14 @@ func TestLongAvailabilityIsComparedByFailures(t *testing.T) {
 	sweep := "sweep --over election-timeout=150ms-300ms,600ms-700ms --repeat 10"
 	lacks(t, runLine(t, 0, sweep+load, "worse"), "same")
 }
+
+func TestLongSkippedFaultsAreNotRanked(t *testing.T) {
+	const load = " --rate 200/s -d 3s --fault 'crash leader at 1s for 1s; crash leader at 1050ms for 1s'"
+	for _, experiment := range []string{"compare raft epaxos --pairs 6", "sweep -p raft,epaxos --over size=64B --repeat 6"} {
+		lacks(t, runLine(t, 0, experiment+load, " ranked", "raft skipped 6 of 12 scheduled faults"), "worse")
+	}
+	runLine(t, 0, "compare raft multipaxos --pairs 6"+load, "Compared with raft", "and multipaxos skipped")
+	const skipped = "The run skipped 1 scheduled fault (crash leader at 1.05s: "
+	runLine(t, 0, "run --format markdown"+load, skipped)
+	runLine(t, 0, "run --threshold 'downtime<=1s'"+load, skipped, "met, but uncertain")
+}

@@ -1,6 +1,8 @@
 package main
 
-import "testing"
+import (
+	"testing"
+)
 
 func TestFewArrivalsAreNoOverload(t *testing.T) {
 	runLine(t, 0, "run --rate 200/s --delay 3ms -d 2s --seed 46 --format json", `"state": "steady"`)
@@ -26,17 +28,6 @@ func TestSimultaneousFaultsShareTheBlame(t *testing.T) {
 	} {
 		runLine(t, 0, run+faults, "After 2 faults that began together (disk slow {n1 n2 n3} and slow {n1 n2 n3} at 1.00s)")
 	}
-}
-
-func TestSkippedFaultsAreNotRanked(t *testing.T) {
-	const load = " --rate 200/s -d 3s --fault 'crash leader at 1s for 1s; crash leader at 1050ms for 1s'"
-	for _, experiment := range []string{"compare raft epaxos --pairs 6", "sweep -p raft,epaxos --over size=64B --repeat 6"} {
-		lacks(t, runLine(t, 0, experiment+load, " ranked", "raft skipped 6 of 12 scheduled faults"), "worse")
-	}
-	runLine(t, 0, "compare raft multipaxos --pairs 6"+load, "Compared with raft", "and multipaxos skipped")
-	const skipped = "The run skipped 1 scheduled fault (crash leader at 1.05s: "
-	runLine(t, 0, "run --format markdown"+load, skipped)
-	runLine(t, 0, "run --threshold 'downtime<=1s'"+load, skipped, "met, but uncertain")
 }
 
 func TestBottleneckCoversEveryOutage(t *testing.T) {

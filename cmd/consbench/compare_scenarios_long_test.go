@@ -4,7 +4,9 @@ package main
 
 import (
 	"flag"
+	"os"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -70,4 +72,33 @@ func tableOfEqualSides(t *testing.T, plan *result.Comparison, seed uint64) *resu
 		rows = append(rows, row)
 	}
 	return compare.Table(sides, rows, time.Now())
+}
+
+func TestLongCompareInScenarios(t *testing.T) {
+	writeScenarios(t)
+	const slow = "raft:election-timeout=400ms-450ms"
+	text := runLine(t, 0, "compare raft "+slow+" --scenarios calm.yaml,crash.yaml,split.yaml --pairs 8 --quiet -o t.json --html t.html",
+		slow+" wins in no scenario. raft wins in the scenario \"crash.yaml\". They are equal in 2 of 3 scenarios.",
+		"split.yaml unavailable until healed until healed same")
+	mustMatch(t, text, `calm.yaml response.p50 \S+ \S+ same`, `crash.yaml unavailable \S+ \S+ worse`)
+	if again := runLine(t, 0, "report t.json"); again != text {
+		t.Errorf("the saved table reads\n%s\nand not\n%s", again, text)
+	}
+	runLine(t, 0, "report t.json --svg t.svg")
+	chart, _ := os.ReadFile("t.svg")
+	mustMatch(t, string(chart), `>crash.yaml: outage time<`, `ms \(worse`, `>until healed<`)
+	runLine(t, 0, "export t.json --to csv", "crash.yaml:raft,")
+	runLine(t, 0, "export t.json --to markdown", "raft wins in the scenario", "crash.yaml")
+
+	// A row has the figures of its own command.
+	row := savedTable(t, "t.json").Scenarios[1].Comparison
+	runLine(t, 0, strings.Join(row.Rerun[1:], " ")+" --quiet -o row.json", "SCENARIO crash.yaml")
+	own := savedTable(t, "row.json")
+	for i := range own.Sides {
+		for j, s := range own.Sides[i].Samples {
+			if got, want := row.Sides[i].Samples[j].Values["unavailable"], s.Values["unavailable"]; got != want {
+				t.Errorf("side %d, seed %d: the row has an outage of %g ns, and its command %g ns", i, s.Seed, got, want)
+			}
+		}
+	}
 }

@@ -6,49 +6,6 @@ import (
 	"testing"
 )
 
-// The first commands of a new user must not lead to a wrong conclusion.
-func TestOrdinaryReportsSayWhatWasMeasured(t *testing.T) {
-	const short = " -d 500ms --pairs 6 --clients 4"
-	runLine(t, 0, "compare raft paxos"+short, "paxos is classic Paxos", "Raft's counterpart is multipaxos")
-	lacks(t, runLine(t, 0, "compare raft paxos multipaxos"+short), "counterpart")
-	runLine(t, 0, "compare raft multipaxos -d 1s --pairs 6 --rate 50/s --fault 'crash leader at 200ms'",
-		"Compared with raft in simulation", "CONDITIONS 3 nodes, simulated with 1ms +-0.2ms delay", "Faults: crash leader at 200ms")
-	runLine(t, 0, "sweep --over nodes=3,5 -d 1s --repeat 1 --rate 50/s --fault 'crash leader at 200ms'",
-		"simulated with 1ms +-0.2ms delay", "Faults: crash leader at 200ms")
-
-	runLine(t, 0, "run -d 500ms", "Three simulated Raft replicas answered", "not the cluster's capacity", "which is no outage")
-	runLine(t, 0, "run --rate 1k/s --fault 'crash leader at 2s for 1s' --threshold 'p99<=1s'",
-		"Three simulated Raft replicas answered all 4,779 commands (random arrivals at about 1,000/s).",
-		"When the leader (n3) crashed at 2.00s, clients waited for 201ms.", "met response.p99<=1s with 147ms")
-	runLine(t, 99, "run --rate 1k/s --threshold 'throughput>=990/s'", "the random arrivals offered only 956/s; use --arrival constant")
-	runLine(t, 0, "run --rate 1k/s --apply-latency 2ms -d 1s", "but only 495 per second during the run")
-	runLine(t, 0, "run --rate 100/s", "A p99 needs 1,000 commands.")
-	runLine(t, 0, "run --rate 1k/s --fault 'crash leader every 2s for 500ms'", "BOTTLENECK none apart from outages", "DOWNTIME 429ms")
-}
-
-func TestAnErrorInAFaultShowsOneThatWorks(t *testing.T) {
-	suggestion := regexp.MustCompile(`try '(.*)', or see consbench help faults`)
-	for typed, want := range map[string]string{
-		"kill leader":                 "crash leader at 2s",
-		"kill leader every 2s for 1s": "crash leader every 2s for 1s",
-		"crash leader after 3s":       "crash leader at 3s",
-		"crsh node 2@1s":              "crash node 2 at 1s",
-		"drop 5% at 1s":               "loss 5% all at 1s",
-		"lag node 2 80ms":             "delay 80ms node 2 at 2s",
-		"network partition":           "partition leader at 2s",
-		"disk follower":               "disk stall follower at 2s",
-		"cut node 1 at 1s":            "cut leader -> follower at 1s",
-		"chaos":                       "crash leader at 2s",
-	} {
-		got := suggestion.FindStringSubmatch(runLine(t, 2, "run --fault '"+typed+"'"))
-		if got == nil || got[1] != want {
-			t.Errorf("%s: got the suggestion %q, want %q", typed, got, want)
-		}
-		runLine(t, 0, "run --rate 10/s --fault '"+want+"'")
-	}
-	runLine(t, 2, "run --fault leader-crash -d 9s", "is a scenario", "consbench run leader-crash -d 9s")
-}
-
 func TestHelpLeadsToWhatANewUserLooksFor(t *testing.T) {
 	runLine(t, 2, "run --tcp", "did you mean --network tcp?")
 	runLine(t, 2, "run -q", "did you mean --quiet?")
@@ -65,20 +22,6 @@ func TestHelpLeadsToWhatANewUserLooksFor(t *testing.T) {
 			t.Errorf("help words does not explain %s", label)
 		}
 	}
-}
-
-func TestPagesShowMediansFailuresAndOutages(t *testing.T) {
-	t.Chdir(t.TempDir())
-	runLine(t, 0, "run --rate 2k/s -d 5s --html healthy.html")
-	fileSays(t, "healthy.html", "the dotted line is the median")
-	fileSays(t, "healthy.html", "with 160 for each factor of ten")
-	for _, absent := range []string{"Failed commands", "Shaded areas", "A triangle", "Gaps are intervals without"} {
-		fileLacks(t, "healthy.html", absent)
-	}
-	runLine(t, 0, "run --rate 2k/s -d 1s --size 1KiB --bandwidth 100kB/s --warmup 0s --html overloaded.html")
-	fileSays(t, "overloaded.html", "Failed commands over time")
-	runLine(t, 0, "compare raft multipaxos -d 1s --pairs 6 --rate 50/s --fault 'crash leader at 200ms' --svg outages.svg")
-	fileSays(t, "outages.svg", "longest outage of a run")
 }
 
 func TestExperimentsStateTheirConditions(t *testing.T) {

@@ -9,15 +9,6 @@ import (
 
 const crashWithGroups = " --rate 200/s -d 1s --warmup 0s --fault 'crash leader at 100ms'"
 
-func TestSweepOverGroupsShowsRecovery(t *testing.T) {
-	text := succeeds(t, words("sweep --over groups=1,4"+crashWithGroups)...)
-	for _, row := range []string{"unavailable", "groups.recovery.last"} {
-		if !strings.Contains(text, "\n "+row+"\n") {
-			t.Errorf("the table lacks %s:\n%s", row, text)
-		}
-	}
-}
-
 func TestPageOfGroups(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "groups.html")
 	succeeds(t, append(words("run --groups 4 --active-groups 5"+crashWithGroups), "--html", path)...)

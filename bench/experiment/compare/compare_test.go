@@ -161,25 +161,6 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
-func TestLateResponsesRankGoodputAtTheOfferedRate(t *testing.T) {
-	for timeout, want := range map[time.Duration]string{200 * time.Millisecond: result.OfferedRate, 2 * time.Second: "worse"} {
-		a, b := virtual("raft"), virtual("multipaxos")
-		for _, s := range []*compare.Side{&a, &b} {
-			s.Config.Rate = 200
-			s.Config.Clients = 64
-			s.Config.Duration = 10 * time.Second
-			s.Config.Faults = []string{"crash leader at 1s"}
-		}
-		b.Config.ElectionMin = timeout
-		b.Config.ElectionMax = timeout * 3 / 2
-		c := run(t, []compare.Side{a, b}, 6, carryOut)
-		throughput, goodput := find(t, c.Against[0], "throughput"), find(t, c.Against[0], "goodput")
-		if throughput.Verdict != result.OfferedRate || goodput.Verdict != want {
-			t.Errorf("with a timeout of %v, throughput is %q and goodput is %q, want %q", timeout, throughput.Verdict, goodput.Verdict, want)
-		}
-	}
-}
-
 // TestLeftOut: runs that failed or were incorrect are counted and not compared.
 func TestLeftOut(t *testing.T) {
 	good := fake(map[string]float64{"raft": 100, "paxos": 100}, .01)

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
-	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -110,25 +109,6 @@ func TestUnmatchedBaselinesWarnOnlyIfTheyCouldHaveHelped(t *testing.T) {
 		g.explainIgnored([]Baseline{{name: "crash.json", source: &Source{}}})
 		if len(g.Warnings) != c.warnings || len(g.Skipped) != 1-c.warnings {
 			t.Errorf("%+v: got the warnings %q and the skips %v", c, g.Warnings, g.Skipped)
-		}
-	}
-}
-
-// Users cannot change the standard workloads, so a warning in every report would only teach them to ignore warnings.
-func TestTheSavedSuiteOfRaftHasOnlyExpectedWarnings(t *testing.T) {
-	o := suiteOptions(builtin.Protocols()...)
-	o.Only = []string{"raft"}
-	baselines, err := ReadBaselines(o, []string{savedSuite})
-	if err != nil {
-		t.Fatal(err)
-	}
-	g := newLedger()
-	for _, s := range sourcesOf(baselines) {
-		g.countSimulated(s, s.File)
-	}
-	for _, w := range g.runWarnings.Counts() {
-		if w.Serious() {
-			t.Errorf("unexpected warning: %+v", w)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build long && unix
 
 package program_test
 
@@ -8,7 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 )
 
-func TestFinalProof(t *testing.T) {
+func TestLongFinalProof(t *testing.T) {
 	const follower, all = "fault=crash node 1 at 1s for 10ms", "fault=crash all at 1s for 10ms"
 	for _, c := range []struct {
 		traits, setting, verdict, text string

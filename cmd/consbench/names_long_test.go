@@ -1,9 +1,13 @@
+//go:build long
+
 package main
 
-import "testing"
+import (
+	"testing"
+)
 
 // The names of configurations reach the exports of every command's results.
-func TestConfigurationNamesInExports(t *testing.T) {
+func TestLongConfigurationNamesInExports(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}

@@ -1,0 +1,42 @@
+//go:build long
+
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+// More than 16 clients lower the throughput of EPaxos here, but a short probe with 64 is lucky. With the same
+// clients as Raft, it also halves the response time, which is not the question.
+func TestLongSimulatedTCPIsALimit(t *testing.T) {
+	expectOutput(t, 0, words("compare raft epaxos --packets cubic --delay 20ms --loss 1% --size 4KiB --clients max -d 5s --quiet"),
+		"epaxos did better in throughput", "epaxos 16 ", "TCP's congestion control", "BBR suffers")
+}
+
+func TestLongReportsRecommendPackets(t *testing.T) {
+	const (
+		light       = " --rate 100/s -d 1s"
+		large       = "run --delay 50ms --size 64KiB --warmup 0s -d 500ms"
+		messageLoss = "Packet loss can cost TCP far more; add --packets cubic"
+		buffer      = "that a TCP socket buffer holds"
+	)
+	for command, want := range map[string]string{
+		"run --like etcd --loss 1%" + light:                           messageLoss,
+		"compare raft multipaxos --fault 'loss 5% all at 0s'" + light: messageLoss,
+		"sweep --over loss=0%,1%" + light:                             messageLoss,
+		"elections --loss 1% --trials 5":                              messageLoss,
+		"run --fault 'loss 100% follower at 0s'" + light:              "",
+		"compare raft raft:packets=cubic --loss 1%" + light:           "",
+
+		large + " --clients 100": buffer,
+		large + " --clients 50":  "",
+	} {
+		text := expectOutput(t, 0, words(command))
+		for _, note := range []string{messageLoss, buffer} {
+			if n := strings.Count(text, note); n > 1 || (n == 1) != (note == want) {
+				t.Errorf("%s says %q %d times:\n%s", command, note, n, text)
+			}
+		}
+	}
+}
