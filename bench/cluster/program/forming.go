@@ -89,6 +89,9 @@ func (c *Cluster) explainStart(f *described.Failure) error {
 	if f.Passing { // The server itself may explain the failure.
 		text += (&tail{text: []byte(c.nodes[f.Node-1].stderr.LastLines(tailLines))}).describe("output")
 	}
+	if !c.servers.UsesDir && !f.OldData && (f.Late || f.Starting) {
+		text += "\n" + c.servers.dirAdvice()
+	}
 	switch path := c.servers.Path; {
 	case f.Late:
 		text += fmt.Sprintf("\nThe cluster did not start within %s. If it needs longer, raise start-timeout in %s.",

@@ -250,9 +250,14 @@ func (n *node) serverAdvice() string {
 		return "Install the program, or give its path relative to " + d.Path + "."
 	}
 	if !d.UsesDir {
-		return d.Path + " does not use {dir}, so the nodes may share their files with each other and with earlier runs."
+		return n.cluster.servers.dirAdvice()
 	}
 	return ""
+}
+
+// dirAdvice names a likely reason why servers whose description lacks {dir} do not start.
+func (s *servers) dirAdvice() string {
+	return s.Path + " does not use {dir}, so the nodes may share their files with each other and with earlier runs."
 }
 
 // leaderAdvice says how a description can name the leader.

@@ -95,6 +95,7 @@ func TestIntegrationBadServers(t *testing.T) {
 		{"leader: $.leader, id: $.self,", "", "fault=crash leader at 0s", "if the servers have a leader, add the key leads to the status"},
 		{"start: SERVER", "start-timeout: 1s\nstart: sleep 600", "nodes=1", "did not start within 1s. If it needs longer, raise start-timeout"},
 		{"SERVER", "exit 1", "nodes=1", "does not use {dir}, so the nodes may share their files"},
+		{"start: SERVER", "start-timeout: 1s\nstart: sleep 600", "nodes=1", "does not use {dir}"},
 		{".advertised", "", "delay=1ms", "does not use {peer.advertised}"},
 		{"#", "#", "loss=1%", "add --packets cubic"},
 		{"#", "#", "network=sim", "run only in real time"},

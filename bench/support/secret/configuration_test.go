@@ -10,6 +10,7 @@ func TestConfiguration(t *testing.T) {
 		`body: '{"password": "hunter2x"}'`:            `body: '{"password": "***"}'`,
 		"headers: {Authorization: Bearer hunter2x}":   "headers: {Authorization: Bearer ***}",
 		"redis-cli -p 1 -a hunter2x ping":             "redis-cli -p 1 -a *** ping",
+		"headers: {Cookie: id=hunter2x}":              "headers: {Cookie: id=***}",
 		"s --password hunter2x":                       "s --password ***",
 		"s --token {name} --secret $FILE --auth none": "s --token {name} --secret $FILE --auth none",
 	} {

@@ -57,6 +57,7 @@ var configurationForms = sync.OnceValue(func() []*regexp.Regexp {
 	return compile(
 		`(?m)(?:^|: )[ \t]*[\w.-]*`+names+`(?:[ \t]*=[ \t]*|[ \t]+)['"]?([^\s'"]+)['"]?[ \t]*$`, // requirepass X, or token = "X"
 		names+`"\s*:\s*"([^"]+)"`, // JSON
+		`\b[Cc]ookie['"]?: *['"]?[\w.-]+=([^\s'";]+)`,
 		`\b(?:redis|valkey|keydb)-cli\b.*\s-a +['"]?([^\s'"]+)`,
 	)
 })

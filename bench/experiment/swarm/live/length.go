@@ -39,7 +39,7 @@ func (s *session) affords(cost time.Duration) bool {
 }
 
 // margin returns what a case takes in addition to its duration. Its last fault may leave a failover to the drain.
-func (s *session) margin() time.Duration { return s.overhead + s.failover }
+func (s *session) margin() time.Duration { return s.overhead + max(s.failover, s.unmeasured) }
 
 // fittingCase returns the case of a seed, which is shortened if the whole one would end too late. It returns nil if no
 // case fits, unless one is required.

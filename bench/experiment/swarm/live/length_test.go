@@ -76,6 +76,19 @@ func TestSearchFitsSlowServers(t *testing.T) {
 	}
 }
 
+func TestSearchSaysAtOnceThatAFailoverOutlastedItsWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		search := serverSearch(t, 0, 25*time.Second)
+		search.Time = 40 * time.Second
+		var estimates []string
+		search.Estimate = func(text string) { estimates = append(estimates, text) }
+		_, err := search.run(t.Context())
+		if err != nil || len(estimates) == 0 || !strings.Contains(estimates[0], "no node replaced a paused leader within 20s") {
+			t.Errorf("got the estimates %q and the error %v", estimates, err)
+		}
+	})
+}
+
 func TestShortCasesReplaceTheLeader(t *testing.T) {
 	s := newSearch()
 	for seed := range uint64(60) {

@@ -70,16 +70,17 @@ func (s *Search) Name() string { return s.Base.NameOf(s.Protocol.Name) }
 // session is the state of a running search.
 type session struct {
 	*Search
-	execute  func(context.Context, *Case, bench.Options) (*result.Run, error)
-	abort    context.CancelCauseFunc // ends the search with an error
-	dir      string                  // holds the evidence of the attempts
-	attempts atomic.Int64
-	began    time.Time
-	overhead time.Duration // the time that the first run took to start and to stop
-	failover time.Duration // the median that was measured; 0 if there is none
-	jobs     int           // the cases that may run at once now; see [session.adapt]
-	summary  result.LiveSearch
-	failure  *attempt // the one that ended the search
+	execute    func(context.Context, *Case, bench.Options) (*result.Run, error)
+	abort      context.CancelCauseFunc // ends the search with an error
+	dir        string                  // holds the evidence of the attempts
+	attempts   atomic.Int64
+	began      time.Time
+	overhead   time.Duration // the time that the first run took to start and to stop
+	failover   time.Duration // the median that was measured; 0 if there is none
+	unmeasured time.Duration // how long the search waited in vain for the failover of a described server
+	jobs       int           // the cases that may run at once now; see [session.adapt]
+	summary    result.LiveSearch
+	failure    *attempt // the one that ended the search
 
 	scheduledFaults, skippedFaults      int
 	scheduledOperations, doneOperations int

@@ -87,10 +87,17 @@ func (s *session) measureFailover(ctx context.Context) time.Duration {
 		}
 	}
 	slices.Sort(outages)
-	median := outages[(len(outages)-1)/2]
+	median := outages[len(outages)/2] // Of two, the longer one is safer, because shorter faults would test nothing.
 	if median == neverEnded {
-		const advice = "set --election-timeout to the nodes' own timeout"
-		s.warn("no failover", 0, fmt.Sprintf("no node replaced a paused leader within %v; %s", wait, advice))
+		median = outages[(len(outages)-1)/2]
+	}
+	if median == neverEnded {
+		problem := fmt.Sprintf("no node replaced a paused leader within %v; set --election-timeout to the nodes' own timeout", wait)
+		s.warn("no failover", 0, problem)
+		if s.Base.IsDescribed() {
+			s.unmeasured = wait
+			s.estimate("%s, and raise --time; each case may wait longer than that for a leader", problem)
+		}
 		return 0
 	}
 	return median
