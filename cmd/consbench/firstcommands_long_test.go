@@ -53,7 +53,7 @@ func TestLongAnErrorInAFaultShowsOneThatWorks(t *testing.T) {
 func TestLongPagesShowMediansFailuresAndOutages(t *testing.T) {
 	t.Chdir(t.TempDir())
 	runLine(t, 0, "run --rate 2k/s -d 5s --html healthy.html")
-	fileSays(t, "healthy.html", "the dotted line is the median")
+	fileSays(t, "healthy.html", "The dotted line is the median")
 	fileSays(t, "healthy.html", "with 160 for each factor of ten")
 	for _, absent := range []string{"Failed commands", "Shaded areas", "A triangle", "Gaps are intervals without"} {
 		fileLacks(t, "healthy.html", absent)

@@ -63,7 +63,7 @@ func TestNoDurationHelpsWhileANodeStaysDown(t *testing.T) {
 	for _, duration := range []string{"9s", "25s"} {
 		opening := openingOf(t, command+duration)
 		advisedIn(t, opening, `(while n5 was not running)`)
-		lacks(t, opening, "--duration")
+		lacks(t, opening, "try --duration")
 	}
 }
 

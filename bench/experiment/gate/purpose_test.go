@@ -154,7 +154,11 @@ func TestWorkloadsDoWhatTheirNamesSay(t *testing.T) {
 			wanted = append(wanted, hasFault, answersAll)
 		}
 		if strings.HasPrefix(w.Name, "bare-quorum") {
-			wanted = append(wanted, has("unavailable<=500ms"), has("at_risk>=9s"))
+			commitsIfPossible := func(c *bench.Config, r *result.Run) bool {
+				needsElectionQuorum := !r.Routing().HasLeader() && c.Q1 > c.Q2 // It runs both phases for each entry.
+				return has("unavailable<=500ms")(c, r) != needsElectionQuorum
+			}
+			wanted = append(wanted, commitsIfPossible, has("at_risk>=9s"))
 		} else if strings.HasPrefix(w.Name, "lost-quorum") {
 			wanted = append(wanted, has("unavailable>=7500ms"), has("quorum.recovery<=500ms"))
 		}

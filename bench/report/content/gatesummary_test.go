@@ -172,6 +172,24 @@ func TestGateSummary(t *testing.T) {
 	contenttest.Golden(t, "gate-summary.txt", gateText(t, largeGate(t, 2, 9, "fail"), false, 80))
 }
 
+func TestGateThatPassesWithChangesIsShort(t *testing.T) {
+	g := &result.Gate{Verdict: result.GatePass}
+	for workload := range 4 {
+		for _, metric := range []string{"response.p50", "response.p99", "unavailable"} {
+			r := failedRow(t, metric, 100e6, 101e6)
+			r.Source, r.Outcome, r.Judgement = fmt.Sprintf("baseline/case%d.json", workload), "changed", result.JudgedEqual
+			g.Rows = append(g.Rows, r)
+		}
+	}
+	g.Changed = len(g.Rows)
+	if brief := gateText(t, g, false, 80); strings.Count(brief, "\n") > 15 || strings.Contains(brief, " response.p99") {
+		t.Errorf("the report lists the equal rows:\n%s", brief)
+	}
+	if full := gateText(t, g, true, 80); strings.Count(full, " response.p99") < 4 {
+		t.Errorf("--verbose lacks the equal rows:\n%s", full)
+	}
+}
+
 // TestGateSummaryInCI checks the order and the length of the annotations and of the Markdown.
 func TestGateSummaryInCI(t *testing.T) {
 	g := largeGate(t, 4, 30, "fail")

@@ -17,6 +17,7 @@ func TestAlike(t *testing.T) {
 		{One, 4.001, 4.002, "4.001", "4.002"}, {One, 0.0000012, 0.0000013, "0.000001200", "0.000001300"},
 		{Nanoseconds, 2_270_000, 2_270_100, "2.2700ms", "2.2701ms"}, {Nanoseconds, 900_000, 1_100_000, "0.900ms", "1.10ms"},
 		{PerSecond, 33_536, 33_536.5, "33,536.0/s", "33,536.5/s"}, {Bytes, 600, 600, "600B", "600B"},
+		{Nanoseconds, 116_400_000, 116_400_000.00000001, "116ms", "116ms"},
 	} {
 		if a, b := c.unit.Alike(c.a, c.b); a != c.wa || b != c.wb {
 			t.Errorf("%g and %g in %s: %s, %s; want %s, %s", c.a, c.b, c.unit, a, b, c.wa, c.wb)
@@ -26,7 +27,7 @@ func TestAlike(t *testing.T) {
 
 // TestChange: a relative change has the digits that it is worth.
 func TestChange(t *testing.T) {
-	for x, want := range map[float64]string{0: "0%", 0.123: "+12.3%", -0.004: "-0.40%", -0.014: "-1.4%", 0.00042: "+0.042%", 21.5: "+2,150%", -1: "-100%"} {
+	for x, want := range map[float64]string{0: "0%", -1e-12: "0%", 0.123: "+12.3%", -0.004: "-0.40%", -0.014: "-1.4%", 0.00042: "+0.042%", 21.5: "+2,150%", -1: "-100%"} {
 		if got := Change.Format(x); got != want {
 			t.Errorf("%g: %s, want %s", x, got, want)
 		}

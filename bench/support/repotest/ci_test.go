@@ -107,3 +107,26 @@ func TestIntegrationResume(t *testing.T) {
 		}
 	}
 }
+
+func TestIntegrationMakeRunToleratesOnlyABusyMachine(t *testing.T) {
+	const slow = "consbench: raft: UNDECIDED: some correctness checks could not be completed\n"
+	for _, c := range []struct {
+		status, messages string
+		want             int
+	}{
+		{"1", slow, 0},
+		{"1", slow + "consbench: multipaxos: the run failed\n", 1},
+		{"2", "panic: index out of range\n", 2},
+		{"3", slow, 3},
+	} {
+		messages := filepath.Join(t.TempDir(), "messages")
+		if err := os.WriteFile(messages, []byte(c.messages), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		script := exec.Command(filepath.Join(root, ".ci", "busy"), c.status, messages)
+		out, _ := script.CombinedOutput()
+		if got := script.ProcessState.ExitCode(); got != c.want || !strings.Contains(string(out), c.messages) {
+			t.Errorf("status %s with %q became %d, with the output %q", c.status, c.messages, got, out)
+		}
+	}
+}

@@ -60,7 +60,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 		tail.Caption += " Gaps are intervals with too few samples."
 	}
 	if hasMedians {
-		latency.Key = " The solid line is the longest time, and the dotted line is the median of at least 20 commands."
+		latency.Key = " The dotted line is the median, in intervals with at least 20 commands."
 	}
 	if hasBounds {
 		latency.Key += " If commands were never answered, the last point is a lower bound that includes their wait."
