@@ -72,7 +72,7 @@ func (a *arrivals) hiddenBurst(rows []row, step time.Duration) string {
 	most, start := 0, time.Duration(0)
 	for _, w := range rows {
 		expected := w.rate * part.Seconds()
-		byChance := expected + deviations*(math.Sqrt(expected)+1)
+		byChance := expected + float64(deviations*(math.Sqrt(expected)+1))
 		for at := w.from; w.rate > 0 && at < w.to; at += part {
 			if n := a.before(at+part) - a.before(at); float64(n) > byChance && n > most {
 				most, start = n, at
