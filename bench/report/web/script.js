@@ -8,14 +8,13 @@
     return e;
   };
   const numbers = (text) => (text.match(/-?\d*\.?\d+/g) || []).map(Number);
-  // Points of a path made of M, l, and h with v: one for each value.
+  // Points of a path made of M, l, h, and h with v: one for each value.
   const points = (d) => {
     const out = [];
     let x = 0, y = 0;
-    for (const [, c, rest] of d.matchAll(/([Mlhv])([^A-Za-z]*)/g)) {
-      const n = numbers(rest);
-      if (c === "h") { x += n[0]; continue; } // of a step: its v follows
-      if (c === "M") [x, y] = n; else if (c === "v") y += n[0]; else { x += n[0]; y += n[1]; }
+    for (const [, c, rest] of d.matchAll(/([Mlh])([^Mlh]*)/g)) {
+      const n = numbers(rest); // In a step, the second number is that of its v.
+      if (c === "M") [x, y] = n; else { x += n[0]; y += n[1] ?? 0; }
       out.push([x, y]);
     }
     return out;

@@ -17,6 +17,8 @@ func trace(points [][2]float64, step bool) string {
 			d.WriteString("M" + dx + " " + dy)
 		case step:
 			d.WriteString("h" + dx + "v" + dy)
+		case y == lastY:
+			d.WriteString("h" + dx)
 		case y < lastY: // the minus sign separates the numbers
 			d.WriteString("l" + dx + dy)
 		default:
