@@ -340,6 +340,20 @@ func (j *Injector) endCrash(id smr.NodeID) {
 	}
 }
 
+// Cycle stops a replica and starts it again at once, for an orderly restart. It calls whileDown in between.
+// If a fault keeps the replica down, the end of that fault starts it.
+func (j *Injector) Cycle(id smr.NodeID, whileDown func()) error {
+	if j.down[cluster.ReplicaCrash][id] > 0 {
+		return nil
+	}
+	if err := j.StopReplica(id); err != nil {
+		return err
+	}
+	whileDown()
+	j.StartReplica(id)
+	return nil
+}
+
 // StopReplica stops a replica for an orderly restart. It stays down until [Injector.StartReplica],
 // even if a fault ends meanwhile.
 func (j *Injector) StopReplica(id smr.NodeID) error {
