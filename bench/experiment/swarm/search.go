@@ -3,6 +3,7 @@ package swarm
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -116,7 +117,7 @@ func (s *Search) Run(ctx context.Context) (*Tally, error) {
 				mu.Lock()
 				if err != nil {
 					if fault == nil && ctx.Err() == nil {
-						fault = err
+						fault = fmt.Errorf("%s seed %d: %w", s.Protocol.Name, seed, err)
 					}
 					mu.Unlock()
 					return

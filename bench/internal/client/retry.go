@@ -189,12 +189,13 @@ func (w *Worker) failOver(g *group, now smr.Time, rt *route, replica uint16) {
 // askRefuserAgain probes the next of the replicas that have refused a silent route. Such a probe cannot join a queue, so
 // it needs no backoff. Without a leader, nothing else tells the route that the replica has regained its quorum.
 func (w *Worker) askRefuserAgain(g *group, now smr.Time, rt *route) {
-	if !rt.silent || w.Routing.HasLeader() {
+	if !rt.silent || w.Routing.HasLeader() || now < rt.askAt {
 		return
 	}
 	for range g.replicas {
 		rt.askedAgain = rt.askedAgain%uint16(len(g.replicas)) + 1
 		if rt.refusers.Has(int(rt.askedAgain) - 1) {
+			rt.askAt = now + w.shortestPause() // A refusal can cause the next scan, so this could otherwise be a busy loop.
 			w.probe(g, now, rt, rt.askedAgain)
 			return
 		}

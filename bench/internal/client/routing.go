@@ -24,8 +24,9 @@ type route struct {
 	found   uint16   // valid while silent: the first other replica that has answered, or 0
 	leaveAt smr.Time // valid while found is not 0: when the route moves there
 
-	refusers   smr.Set // valid while silent: the replicas that have refused their latest probe
-	askedAgain uint16  // the one of them that was last probed out of turn
+	refusers   smr.Set  // valid while silent: the replicas that have refused their latest probe
+	askedAgain uint16   // the one of them that was last probed out of turn
+	askAt      smr.Time // the earliest time of the next such probe
 
 	retries *retries // shared by the routes of the group that have the same value of gets
 	gets    bool     // the route sends Gets that bypass the log
