@@ -32,7 +32,7 @@ func TestLongMisleadingComparisons(t *testing.T) {
 		},
 		"regions lose": {
 			"raft:leader=us-east-1 raft:leader=us-west-1 --rate 500/s -d 12s",
-			[]string{`LOSS response.\S+ in us-east-1 \+70%`, `us-east-1 70.5ms 120ms worse \+70%`, `eu-west-1 141ms 201ms worse \+43%`},
+			[]string{`LOSS the worst change is response.\S+ in us-east-1 \+70%`, `us-east-1 70.5ms 120ms worse \+70%`, `eu-west-1 141ms 201ms worse \+43%`},
 		},
 		"a rare kind of operation loses": {
 			"raft:read-mode=lease multipaxos epaxos --mix ycsb-b --rate 1k/s",
@@ -40,7 +40,7 @@ func TestLongMisleadingComparisons(t *testing.T) {
 		},
 		"the tail loses": {
 			"multipaxos mencius epaxos --mix ycsb-a --rate 500/s",
-			[]string{`epaxos: read.p50 -49% \(141ms to 72.5ms\) LOSS mencius: .* epaxos: \w+.p99`, "12 seeds", `read.p99 223ms \S+ worse \S+ \S+ worse \+4\d%`, `LEADER us-east-1 \(the default`},
+			[]string{`epaxos: the best change is read.p50 -49% \(141ms to 72.5ms\) LOSS mencius: .* epaxos: the worst change is \w+.p99`, "12 seeds", `read.p99 223ms \S+ worse \S+ \S+ worse \+4\d%`, `LEADER us-east-1 \(the default`},
 		},
 		"failovers": {
 			"raft multipaxos --fault crash_leader_at_2s_for_1s",

@@ -24,7 +24,7 @@ func TestLongHeadlines(t *testing.T) {
 	}{
 		"a fault hits the leader in some seeds": {
 			"raft epaxos --rate 500/s --fault crash_node_1_at_2s_for_1s",
-			[]string{`GAIN the best change is unavailable: \S+x lower \(8\S+ms to 1\S+ms\)`, `LOSS the worst change is response.max`, `LEADER HIT raft: a fault hit the leader in 3\d of 8\d runs \(mean outage 2\d\dms, otherwise 2\.`},
+			[]string{`GAIN the best change is unavailable \S+x lower \(8\S+ms to 1\S+ms\)`, `LOSS the worst change is response.max`, `LEADER HIT raft: a fault hit the leader in 3\d of 8\d runs \(mean outage 2\d\dms, otherwise 2\.`},
 		},
 		"the log is not durable": {
 			"raft raft:fsync=off --storage disk --sync-latency 2ms --rate 1k/s --pairs 6",
@@ -32,7 +32,7 @@ func TestLongHeadlines(t *testing.T) {
 		},
 		"fewer failures are tolerated": {
 			"raft:nodes=5 raft:nodes=3 multipaxos:q1=5,q2=1 --topology wan5 --pairs 6",
-			[]string{"failures tolerated: 2 for raft:nodes=5; 1 for raft:nodes=3; 0 for multipaxos:q1=5,q2=1", "raft:nodes=3: response.p50 -8%"},
+			[]string{"failures tolerated: 2 for raft:nodes=5; 1 for raft:nodes=3; 0 for multipaxos:q1=5,q2=1", "raft:nodes=3: the best change is response.p50 -8%"},
 		},
 		"two replicas share a region": {
 			"raft raft:replica-regions=us-east-1,us-west-1 --nodes 3 --topology wan5 --pairs 6",
@@ -44,7 +44,7 @@ func TestLongHeadlines(t *testing.T) {
 		},
 		"one side is overloaded": {
 			"raft mencius --bandwidth 10Mbit/s --rate 8k/s -d 2s --pairs 6",
-			[]string{"OVERLOADED raft in 6 of 6 runs", "GAIN throughput"},
+			[]string{"OVERLOADED raft in 6 of 6 runs", "GAIN the best change is throughput"},
 		},
 		"short timeouts are not free": {
 			"raft raft:election-timeout=30ms-60ms,heartbeat=10ms --rate 500/s --pairs 6",

@@ -13,7 +13,7 @@ import (
 // the regions that lose.
 func TestLongSweepVerdicts(t *testing.T) {
 	expectOutput(t, 0, sweepAcrossRegions("--over leader=us-east-1,us-west-1"),
-		"GAIN response.p50", "LOSS response.p50 in us-east-1", "in us-east-1 and eu-west-1", "means of 6 seeds", "few samples")
+		"GAIN the best change is response.p50", "LOSS the worst change is response.p50 in us-east-1", "in us-east-1 and eu-west-1", "means of 6 seeds", "few samples")
 	out := expectOutput(t, 0, strings.Fields("sweep --quiet --topology wan5 --over rate=150,200"), "The values of rate are not ranked.", "one seed")
 	if !strings.Contains(out, "223ms n/a") { // the p99 is known, and only the p99.9 is not
 		t.Errorf("the runs were not lengthened for the p99: %s", out)

@@ -66,8 +66,8 @@ func beginReport(f *result.File) (*doc.Document, []namedRun, error) {
 // overview returns a section with the conditions of several runs and their side-by-side table.
 func overview(runs []namedRun) doc.Section {
 	s := doc.Section{Title: protocolsOf(runs) + ", " + conditions(runs[0].file, false)}
-	s.Add(wording.LabeledLines("Schedule", doc.Plain, wording.Schedule(&runs[0].file.config)))
-	s.Add(sideBySide(runs), executionNote(runs), bottlenecks(runs))
+	schedule := wording.LabeledLines("Schedule", doc.Plain, wording.Schedule(&runs[0].file.config))
+	s.Add(sideBySide(runs), executionNote(runs), schedule, bottlenecks(runs))
 	if isRepeated(runs) {
 		s.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
 	}
