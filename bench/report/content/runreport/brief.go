@@ -200,6 +200,7 @@ func briefOverview(runs []namedRun) doc.Section {
 // notesOfRun returns the remarks that limit the meaning of a run's figures.
 func notesOfRun(r namedRun) []string {
 	notes := doc.Only[doc.Note](append(briefLatency(r), faultNotes(r.Run, false)...))
+	notes = slices.DeleteFunc(notes, func(n doc.Note) bool { return n == serviceNote }) // Its row is not shown here.
 	return lists.Map(notes, func(n doc.Note) string { return string(n) })
 }
 

@@ -203,6 +203,9 @@ var latencyColumns = []doc.Column{
 
 const blankNote = doc.Note("blank cells have too few samples")
 
+// serviceNote explains the row service of the table of latencies.
+const serviceNote = doc.Note("service is the response time without the wait before a command was sent")
+
 func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	if r.Latency.Response.Count == 0 {
 		return []doc.Block{doc.Facts{{Label: "Latency", Items: []string{"no command was acknowledged"}}}}
@@ -249,7 +252,7 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 		out = append(out, blankNote)
 	}
 	if showsService {
-		out = append(out, doc.Note("service is the response time without the wait before a command was sent"))
+		out = append(out, serviceNote)
 	}
 	if l := r.Latency.Read; l != nil && l.Min != nil && *l.Min == 0 && r.Network == config.NetworkSim && c.Cost == "" && l.Unanswered == 0 {
 		out = append(out, doc.Note("a latency of 0 means that the clients are next to the replica; work takes no time in a simulation without --cost"))
