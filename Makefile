@@ -200,10 +200,10 @@ peers: ## regenerate results/peers.md (100 minutes on a quiet machine)
 cluster: ## test a three-container cluster (skipped without Docker)
 	@GO='$(GO)' LDFLAGS='$(LDFLAGS)' .ci/cluster
 
-places: ## regenerate results/places.md (7 minutes on a quiet machine)
+places: ## regenerate results/failover.md (7 minutes on a quiet machine)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
 	-cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3 # or that on PATH
-	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./places -program ../../bin/consbench-peers -o ../../results/places.md $(PLACES)
+	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./places -program ../../bin/consbench-peers -o ../../results/failover.md $(PLACES)
 
 etcd: ## regenerate the tables in results/etcd.md (14 minutes on a quiet Linux machine; ONLY=disks, regions or restarts)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .

@@ -96,7 +96,7 @@ func withoutExec() config.Settings {
 func execSetting(command *string, group string) config.Setting {
 	return config.Setting{
 		Name: "exec", Group: group, FlagOnly: true, Kind: "command", Example: "./my-node", Var: command,
-		Help: "shell command that starts one node of your own implementation (see docs/exec.md). It runs as the protocol 'exec', in addition to any in --protocol",
+		Help: "shell command that starts one node of your own implementation (see docs/your-system/programs.md). It runs as the protocol 'exec', in addition to any in --protocol",
 	}
 }
 

@@ -93,7 +93,7 @@ func (k *gating) runSettings() config.Settings {
 		case "protocol":
 			s.DefaultHelp = "every protocol of the baselines, or of both revisions"
 		case "exec":
-			s.Group, s.Help = "Gate", "check the program that this shell command starts as a node, instead of a build of consbench (see docs/exec.md)"
+			s.Group, s.Help = "Gate", "check the program that this shell command starts as a node, instead of a build of consbench (see docs/your-system/programs.md)"
 		case "network":
 			s.Default = bench.NetworkInproc
 		case "duration":

@@ -32,7 +32,7 @@ func installedDirs(relative ...string) []string {
 }
 
 // manualMarker is a page that distinguishes the manual from the docs of another project.
-const manualMarker = "docs/node-protocol.md"
+const manualMarker = "docs/your-system/node-protocol.md"
 
 // manualDir returns the directory that holds the manual and the examples, or "" if there is none.
 func manualDir() string {

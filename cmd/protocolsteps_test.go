@@ -21,9 +21,9 @@ func (m *userModule) read(path string) string {
 	return string(text)
 }
 
-// followSteps writes the files and runs the commands of the numbered steps in docs/protocol.md.
+// followSteps writes the files and runs the commands of the numbered steps in docs/your-system/protocol-in-go.md.
 func (m *userModule) followSteps() {
-	_, section, _ := strings.Cut(m.read("../docs/protocol.md"), "\n## Steps\n")
+	_, section, _ := strings.Cut(m.read("../docs/your-system/protocol-in-go.md"), "\n## Steps\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, step := range regexp.MustCompile(`(?m)^\d+\. `).Split(section, -1) {
 		code := strings.Join(regexp.MustCompile(`(?m)^ {7}.*\n`).FindAllString(step, -1), "")
@@ -62,7 +62,7 @@ func (m *userModule) runTemplate(job string) {
 	m.must("rm", "gate.json", "gate.xml") // This fails unless the job has produced a verdict.
 }
 
-// TestIntegrationProtocolSteps follows docs/protocol.md, which includes checking the example core. It then
+// TestIntegrationProtocolSteps follows docs/your-system/protocol-in-go.md, which includes checking the example core. It then
 // gates the new repository in a clean checkout that has no access to the clone of consbench.
 func TestIntegrationProtocolSteps(t *testing.T) {
 	if testing.Short() {

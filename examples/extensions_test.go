@@ -29,7 +29,7 @@ func TestIntegrationEveryExtensionIsUsed(t *testing.T) {
 
 // documentedExtensions returns the sorted names in the table of extensions.
 func documentedExtensions(t *testing.T) (names []string) {
-	page, err := os.ReadFile("../docs/node-protocol.md")
+	page, err := os.ReadFile("../docs/your-system/node-protocol.md")
 	if err != nil {
 		t.Fatal(err)
 	}

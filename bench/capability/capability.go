@@ -6,7 +6,7 @@
 //
 // Settings, faults and metrics name the capabilities that they need, in packages config, fault and measure. Other
 // code asks [System.Has] or [System.Gap] instead of asking which backend runs. A test generates
-// docs/capabilities.md from the same declarations.
+// docs/your-system/what-works-where.md from the same declarations.
 package capability
 
 import "github.com/consbench/consbench/bench/smr"

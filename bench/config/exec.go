@@ -12,10 +12,10 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// execSetting names a program that speaks the protocol of docs/node-protocol.md.
+// execSetting names a program that speaks the protocol of docs/your-system/node-protocol.md.
 var execSetting = Setting{
 	Name: "exec", Group: "Cluster", FlagOnly: true,
-	Help: "shell command that starts one node of your own implementation, in any language (see docs/exec.md). It runs as the protocol 'exec', in addition to any in --protocol. The defaults are then --network inproc --keys 100 --size 8B",
+	Help: "shell command that starts one node of your own implementation, in any language (see docs/your-system/programs.md). It runs as the protocol 'exec', in addition to any in --protocol. The defaults are then --network inproc --keys 100 --size 8B",
 	Kind: "command", Example: "./my-node", DefaultHelp: "-",
 	Field:  func(c *Config) any { return &c.Exec },
 	Needs:  needsNothing,

@@ -14,7 +14,7 @@ import (
 var packetsSetting = Setting{
 	Name: "packets", Group: "Network", Key: "network.packets",
 	Help: "apply delay, loss, bandwidth and link faults to IP packets instead of whole messages, " +
-		"and use this TCP congestion control; a simulation models cubic, and a live run needs Linux (see docs/packets.md)",
+		"and use this TCP congestion control; a simulation models cubic, and a live run needs Linux (see docs/hardware/packet-loss.md)",
 	Kind: "none|cubic|bbr|reno", Common: []string{noPackets, "cubic", "bbr", "reno"},
 	Example: "cubic", Default: noPackets,
 	Field: func(c *Config) any { return (*congestionControl)(&c.Packets) },

@@ -263,7 +263,7 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 	}
 	names := systems(known)
 	if c.Elsewhere() && (!hasNetworks || len(names) == 0) {
-		v.refuse(true, asked, "this binary has no drivers for external clusters; use consbench-peers (see docs/systems.md)")
+		v.refuse(true, asked, "this binary has no drivers for external clusters; use consbench-peers (see docs/your-system/etcd-zookeeper-nats.md)")
 		return false
 	}
 	if c.System != "" && !slices.Contains(names, c.System) {

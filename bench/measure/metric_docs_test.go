@@ -13,10 +13,10 @@ var (
 	statisticName = regexp.MustCompile(`\.(p[\d.]+|min|mean|max)$`)
 )
 
-// TestManualDefinesEveryMetric checks that the tables of docs/metrics.md have exactly the metrics of
+// TestManualDefinesEveryMetric checks that the tables of docs/reports/metrics.md have exactly the metrics of
 // the registry. A row such as response.* defines the statistics that its section names.
 func TestManualDefinesEveryMetric(t *testing.T) {
-	page, err := os.ReadFile("../../docs/metrics.md")
+	page, err := os.ReadFile("../../docs/reports/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,14 +39,14 @@ func TestManualDefinesEveryMetric(t *testing.T) {
 		used[family] = true
 		switch section := sectionOf[family]; {
 		case section == "":
-			t.Errorf("docs/metrics.md has no row for %s", m.Name)
+			t.Errorf("docs/reports/metrics.md has no row for %s", m.Name)
 		case suffix != "" && !strings.Contains(section, "`"+suffix[1:]+"`"):
-			t.Errorf("docs/metrics.md does not list %s among the statistics of %s", suffix[1:], family)
+			t.Errorf("docs/reports/metrics.md does not list %s among the statistics of %s", suffix[1:], family)
 		}
 	}
 	for name := range sectionOf {
 		if !used[name] {
-			t.Errorf("docs/metrics.md defines %s, which is not in the registry", name)
+			t.Errorf("docs/reports/metrics.md defines %s, which is not in the registry", name)
 		}
 	}
 }

@@ -92,7 +92,7 @@ const (
 	snapshotPause = smr.Time(time.Second)
 )
 
-// currency follows which voters are current, by the definition of docs/metrics.md.
+// currency follows which voters are current, by the definition of docs/reports/metrics.md.
 type currency struct {
 	quorum []quorumPoint // the first is what a current voter must have
 	trends map[smr.NodeID]*trend

@@ -7,7 +7,7 @@ import (
 )
 
 // Codes of findings. A warning records what only the runner could observe, whereas a finding follows from the figures
-// of a run. Each code needs a row in findingSeverities, and docs/reading.md lists them too.
+// of a run. Each code needs a row in findingSeverities, and docs/reports/sections-and-warnings.md lists them too.
 const (
 	FindingNoCommands        WarningCode = "no_commands"        // the load was too light to send a command
 	FindingUnrecovered       WarningCode = "unrecovered"        // the run ended in an outage or a failover

@@ -2,7 +2,7 @@ package result
 
 import "github.com/consbench/consbench/bench/support/lists"
 
-// Lag describes how far the replicas were behind. The section "Replication lag" of docs/metrics.md defines its figures.
+// Lag describes how far the replicas were behind. The section "Replication lag" of docs/reports/metrics.md defines its figures.
 type Lag struct {
 	LagFigures
 

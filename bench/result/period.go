@@ -7,7 +7,7 @@ import (
 )
 
 // Period is a part of the measured period in which the same phase, faults and operations were in force. The
-// section "Periods" of docs/metrics.md defines its ends and its figures.
+// section "Periods" of docs/reports/metrics.md defines its ends and its figures.
 type Period struct {
 	// Names are the names that select exactly this period in a metric: before, during, after, phase1 and so on.
 	Names []string `json:"names,omitempty"`

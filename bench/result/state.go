@@ -1,6 +1,6 @@
 package result
 
-// GapKind says whether a [Gap] was an outage. The section "Outages" of docs/metrics.md has the rule.
+// GapKind says whether a [Gap] was an outage. The section "Outages" of docs/reports/metrics.md has the rule.
 type GapKind string
 
 // Kinds of gaps.

@@ -14,7 +14,7 @@ import (
 // but its code does not.
 type WarningCode string
 
-// Warning codes. Each needs a row in severities, and docs/reading.md lists them too.
+// Warning codes. Each needs a row in severities, and docs/reports/sections-and-warnings.md lists them too.
 const (
 	WarnPartial         WarningCode = "partial"          // the run was interrupted or aborted, or lost its records
 	WarnFewSamples      WarningCode = "few_samples"      // there were too few responses for some percentiles

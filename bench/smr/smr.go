@@ -248,7 +248,7 @@ type Protocol struct {
 	Service *ServiceType
 
 	// Command is set instead of New if each replica is a process that speaks the protocol of
-	// docs/node-protocol.md. It is the shell command that starts one. See [Exec].
+	// docs/your-system/node-protocol.md. It is the shell command that starts one. See [Exec].
 	Command string
 	// Upgrade takes the place of Command for the replicas that a run upgrades. It may be empty.
 	Upgrade string

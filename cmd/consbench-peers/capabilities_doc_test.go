@@ -16,11 +16,11 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-var updateManual = flag.Bool("update", false, "rewrite the table in docs/capabilities.md")
+var updateManual = flag.Bool("update", false, "rewrite the table in docs/your-system/what-works-where.md")
 
-// TestManualTable checks that the table at the end of docs/capabilities.md matches the declarations.
+// TestManualTable checks that the table at the end of docs/your-system/what-works-where.md matches the declarations.
 func TestManualTable(t *testing.T) {
-	const path = "../../docs/capabilities.md"
+	const path = "../../docs/your-system/what-works-where.md"
 	const heading = "|Flags, faults and metrics|Work with|No effect with|\n|---|---|---|\n"
 	raw, err := os.ReadFile(path)
 	must(t, err)

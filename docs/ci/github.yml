@@ -2,7 +2,7 @@
 # Copy it to .github/workflows/consbench.yml and edit the lines marked "your".
 #
 # If your go.mod replaces consbench with a local clone, run go mod vendor and commit vendor/,
-# because the runner has no such clone. See consbench's docs/protocol.md#steps.
+# because the runner has no such clone. See consbench's docs/your-system/protocol-in-go.md#steps.
 #
 # The "exact" job repeats the standard suite, which consbench gate --save PATH -p mine records in
 # baselines that you commit. Simulation is deterministic, so a slow or noisy runner

@@ -1,5 +1,5 @@
 // Command hashicorp-node is a key-value store on github.com/hashicorp/raft, with the library's own TCP
-// transport and log. Only the requests of clients pass through stdin and stdout, as docs/node-protocol.md defines.
+// transport and log. Only the requests of clients pass through stdin and stdout, as docs/your-system/node-protocol.md defines.
 //
 //	consbench run --exec bin/hashicorp-node --topology wan5 --rate 200/s
 package main

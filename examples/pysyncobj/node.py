@@ -3,7 +3,7 @@
 
     consbench check --exec examples/pysyncobj/node.py
 
-It needs Debian's python3-pysyncobj. docs/node-protocol.md defines its input and output.
+It needs Debian's python3-pysyncobj. docs/your-system/node-protocol.md defines its input and output.
 """
 
 from __future__ import annotations

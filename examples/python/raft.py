@@ -3,7 +3,7 @@
 
     consbench run --exec examples/python/raft.py --fault 'crash leader at 2s for 1s'
 
-It has no snapshots, membership changes or pre-vote. docs/node-protocol.md defines its
+It has no snapshots, membership changes or pre-vote. docs/your-system/node-protocol.md defines its
 input and output. The support for simulated time is in run_simulated and Node.__init__.
 """
 

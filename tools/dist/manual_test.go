@@ -41,8 +41,8 @@ func checkInstalled(t *testing.T, bin, manual string) {
 	plays(t, filepath.Join(bin, "consbench")) // without Go
 	for _, c := range []struct{ command, want string }{
 		{"./consbench --help", manual + "/docs/README.md\n"},
-		{"./consbench-peers run --help", manual + "/docs/exec.md\n"},
-		{"./consbench run --endpoints 127.0.0.1:1", manual + "/docs/systems.md\n"},
+		{"./consbench-peers run --help", manual + "/docs/your-system/programs.md\n"},
+		{"./consbench run --endpoints 127.0.0.1:1", manual + "/docs/your-system/etcd-zookeeper-nats.md\n"},
 		{"./consbench-peers run -p etcd -d 100ms", "\nCORRECT "},
 		{"./consbench-peers play -p etcd --html -", "simulator does not include etcd"},
 	} {

@@ -21,7 +21,7 @@ func read(t *testing.T, path string) string {
 
 // kubectl logs fails while init containers run, so the instructions must retry it.
 func TestLogsAreRetried(t *testing.T) {
-	for _, text := range []string{string(print(t, deploy.Kubernetes, options)), read(t, "docs/clusters.md")} {
+	for _, text := range []string{string(print(t, deploy.Kubernetes, options)), read(t, "docs/runs/processes-and-machines.md")} {
 		all, retried := strings.Count(text, "kubectl logs --follow"), strings.Count(text, "until kubectl logs --follow")
 		if all == 0 || retried != all {
 			t.Errorf("%d of %d kubectl logs commands are retried", retried, all)

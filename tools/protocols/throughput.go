@@ -49,11 +49,11 @@ func (n network) throughput(l *lab, replicas int, flags ...string) row {
 func throughput(l *lab) *study {
 	s := &study{
 		title: "Modelled throughput", file: "throughput", tables: newTables("cluster", "Throughput", "Throughput with `--batch 1`"),
-		method: "All replicas are in one data centre, and each has one CPU and one network interface. The [cost model](../docs/cost-model.md) is `" + cost.Recommended +
+		method: "All replicas are in one data centre, and each has one CPU and one network interface. The [cost model](../docs/hardware/cpu-cost.md) is `" + cost.Recommended +
 			"`, which assumes 10 Gbit/s, or [a copy with 100 Gbit/s](" + strings.TrimPrefix(fastModel, "results/") + "). " +
 			"1,024 clients send 256-byte commands without conflicts, and each keeps eight in flight to saturate the cluster. " +
 			"A single leader sends every command to all other replicas, so the gap between the protocols depends on the speed of its interface.\n\n" +
-			"Each figure is in millions of commands per second, has two significant digits, and is followed by its [bottleneck](../docs/cost-model.md#the-bottleneck). " +
+			"Each figure is in millions of commands per second, has two significant digits, and is followed by its [bottleneck](../docs/hardware/cpu-cost.md#the-bottleneck). " +
 			"The ranges cover only the seeds. The [error of the model](accuracy.md) is much larger. " +
 			"With this many commands in flight, the model can predict up to twice the throughput of a live run that is limited by CPU, and the error is largest for Mencius and EPaxos. " +
 			"Figures that are limited by CPU are therefore optimistic, and do not rank protocols that are within a factor of two. " +

@@ -309,7 +309,7 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 	if err := c.agree(c.nodes[id-1], answer.Extensions); err != nil {
 		return err
 	}
-	const lacks = "a node does not declare the extension %q (see docs/node-protocol.md), so "
+	const lacks = "a node does not declare the extension %q (see docs/your-system/node-protocol.md), so "
 	switch o := &c.opts; {
 	case o.Simulated && !c.Uses(Simulation):
 		c.refuse(lacks+"it cannot be simulated; without it, use run, check, elections, compare or gate --against, with --network inproc", Simulation)
@@ -324,7 +324,7 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 	case c.Uses(Transport) || c.Uses(Proxy):
 		c.checkTransport()
 	case o.Packets != "" && !o.Simulated:
-		c.refuse("--packets: a node declares neither %q nor %q (see docs/node-protocol.md), so it has no TCP connections "+
+		c.refuse("--packets: a node declares neither %q nor %q (see docs/your-system/node-protocol.md), so it has no TCP connections "+
 			"of its own; remove the flag%s", Transport, Proxy, c.orSimulate())
 	}
 	return nil

@@ -1,5 +1,5 @@
 // Package program is the backend for nodes in any language (--exec). Each replica is a process that
-// speaks the protocol of docs/node-protocol.md on its standard input and output. The processes can also be
+// speaks the protocol of docs/your-system/node-protocol.md on its standard input and output. The processes can also be
 // servers that a file describes (--server), which get the same requests through package described.
 //
 // One event loop routes all messages through a network of package netsim. In real time, two goroutines

@@ -190,10 +190,10 @@ func (c *Cluster) declareDescribed() {
 	switch {
 	case o.NeedsLeader && !d.FindsLeader && o.Nodes > 1:
 		c.refuse("%s does not say how to find the leader, so no fault can choose a leader or a follower; "+
-			"%s (see docs/describing.md); otherwise use run with a fault such as 'crash node 1 at 2s'", d.Path, d.leaderAdvice())
+			"%s (see docs/your-system/server-description.md); otherwise use run with a fault such as 'crash node 1 at 2s'", d.Path, d.leaderAdvice())
 	case o.NeedsNetwork && !c.usesCarrier():
 		c.refuseLinks(d.Path+" does not use {peer.advertised}, so the proxy cannot delay or cut the connections of the servers",
-			"add --packets cubic, or use that placeholder (see docs/describing.md)")
+			"add --packets cubic, or use that placeholder (see docs/your-system/server-description.md)")
 	default:
 		c.checkTransport()
 	}

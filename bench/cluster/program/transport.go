@@ -28,12 +28,12 @@ func (c *Cluster) dialAdvertised() string {
 	if c.servers != nil {
 		const others = "close any connection to another node's client port, such as one for joining, before the load"
 		if !c.servers.Advertises {
-			return "a server must reach the others at their peer ports, and " + others + " (see docs/describing.md)"
+			return "a server must reach the others at their peer ports, and " + others + " (see docs/your-system/server-description.md)"
 		}
 		return "a server must dial and announce only advertised addresses, such as {peer.advertised}, and " + others +
-			" (see docs/describing.md)"
+			" (see docs/your-system/server-description.md)"
 	}
-	return `a node must dial and announce only the addresses in "advertised" (see docs/node-protocol.md)`
+	return `a node must dial and announce only the addresses in "advertised" (see docs/your-system/node-protocol.md)`
 }
 
 // keepOpen is the advice for connections whose caller is unknown.
@@ -122,7 +122,7 @@ func (c *Cluster) checkTransport() {
 		c.refuse("cannot open loopback ports for the nodes: %w", c.noPorts)
 	case o.NeedsNetwork && !c.usesCarrier():
 		c.refuseLinks("the nodes use their own transport, which consbench cannot delay or cut",
-			`add --packets cubic, or use the extension "proxy" (see docs/node-protocol.md)`)
+			`add --packets cubic, or use the extension "proxy" (see docs/your-system/node-protocol.md)`)
 	case o.NeedsMessages != "" && o.Packets == "":
 		c.refuse("%s: the nodes use TCP connections, whose bytes cannot be lost, duplicated or reordered; "+
 			"add --packets cubic, or use a fault such as delay, slow, cut or isolate instead", o.NeedsMessages)
@@ -142,7 +142,7 @@ func (c *Cluster) checkRoute(by smr.NodeID) {
 		c.refuseLinks(fmt.Sprintf(format, c.proxy.Name(), by), c.dialAdvertised())
 	default:
 		c.refuseLinks(fmt.Sprintf("%v acknowledged a write before any node had sent a message through consbench", by),
-			`if the nodes use their own transport, use the extension "proxy" (see docs/node-protocol.md)`)
+			`if the nodes use their own transport, use the extension "proxy" (see docs/your-system/node-protocol.md)`)
 	}
 }
 

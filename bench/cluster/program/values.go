@@ -14,7 +14,7 @@ import (
 )
 
 // ErrNoSizedValues is the error of a run whose values are not integers, if its nodes support only those.
-var ErrNoSizedValues = fmt.Errorf("--size: a node does not declare the extension %q (see docs/node-protocol.md), "+
+var ErrNoSizedValues = fmt.Errorf("--size: a node does not declare the extension %q (see docs/your-system/node-protocol.md), "+
 	"so its values are integers; use --size 8B", SizedValues)
 
 // sizedValues is the state of the extension [SizedValues]. A value is a string that consists of the msg_id of its write

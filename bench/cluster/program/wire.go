@@ -159,7 +159,7 @@ func appendNumber(dst []byte, prefix string, n uint64) []byte {
 // Extension is an optional part of the node protocol.
 type Extension string
 
-// The extensions; see docs/node-protocol.md.
+// The extensions; see docs/your-system/node-protocol.md.
 const (
 	DataDir     Extension = "data_dir"
 	Status      Extension = "status"

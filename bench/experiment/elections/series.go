@@ -150,7 +150,7 @@ func (s *series) add(run *result.Run, count int, giveUp time.Duration) error {
 	for _, f := range failovers[:min(count, len(failovers))] {
 		if inTime(f.FirstCommit) == smr.Never && run.Warned(result.WarnGuessedLeader) {
 			return fmt.Errorf("%s: nothing was measured: no write succeeded within %s of a crash, and the crashed node was only "+
-				"guessed to be the leader; use the extension status to name it (see docs/node-protocol.md)",
+				"guessed to be the leader; use the extension status to name it (see docs/your-system/node-protocol.md)",
 				run.Protocol, workload.FormatDuration(giveUp))
 		}
 		missedPhase := f.FirstCommit != nil && (f.Detected == nil || f.Elected == nil || f.Announced == nil)

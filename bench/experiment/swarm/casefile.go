@@ -142,7 +142,7 @@ func parseFault(text string) (Fault, error) {
 		}
 	}
 	if f.scheduled(0).String() != s.String() {
-		return f, fmt.Errorf("a case cannot have the fault %q; docs/correctness.md#saved-cases lists the supported forms", text)
+		return f, fmt.Errorf("a case cannot have the fault %q; docs/experiments/check.md#saved-cases lists the supported forms", text)
 	}
 	return f, nil
 }

@@ -76,5 +76,5 @@
 // # Capacity
 //
 // [FindCapacities] is the search of --clients max, which a sweep also runs for each of its points.
-// docs/capacity.md describes the method.
+// docs/experiments/capacity.md describes the method.
 package sweep

@@ -8,7 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// This file divides the load among several consensus groups. See "Clients" in docs/groups.md.
+// This file divides the load among several consensus groups. See "Clients" in docs/runs/groups.md.
 
 // arrival is a request that has been assigned to a consensus group.
 type arrival struct {

@@ -1,5 +1,5 @@
 // Package collect computes the result of a run, including its warnings, from the data that the
-// run recorded. docs/metrics.md defines the figures. As there, L is the length of the measured period, and S is the
+// run recorded. docs/reports/metrics.md defines the figures. As there, L is the length of the measured period, and S is the
 // shortest response time.
 //
 // # The limit of an outage
@@ -65,7 +65,7 @@
 //
 // # Bottlenecks
 //
-// These rules complete docs/bottlenecks.md:
+// These rules complete docs/reports/bottlenecks.md:
 //
 //   - An open loop has kept up if it was not overloaded, and acknowledged at least 98% of its arrivals. In a period,
 //     the commands that can still be on their way at its end do not count.

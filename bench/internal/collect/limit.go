@@ -17,7 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Thresholds of the diagnosis, which docs/bottlenecks.md describes.
+// Thresholds of the diagnosis, which docs/reports/bottlenecks.md describes.
 const (
 	// exhausted is the utilization from which a resource is full. More load could then raise
 	// throughput by about a tenth at most.

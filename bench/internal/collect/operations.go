@@ -13,7 +13,7 @@ import (
 )
 
 // impact derives what the clients saw of the operations of a run. The section "Operations" of
-// docs/metrics.md defines the figures. All times are relative to the start of the measured period.
+// docs/reports/metrics.md defines the figures. All times are relative to the start of the measured period.
 type impact struct {
 	run       *result.Run
 	outages   []*measure.Outages // of all commands, and of each kind of command

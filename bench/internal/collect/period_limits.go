@@ -16,7 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// This file diagnoses each period, and chooses the one that stands for the run; see docs/bottlenecks.md.
+// This file diagnoses each period, and chooses the one that stands for the run; see docs/reports/bottlenecks.md.
 
 // The shortest times that are diagnosed. Each spans at least two updates of the replicas' counts.
 const (

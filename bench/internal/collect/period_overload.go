@@ -9,7 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// This file finds the times in which a cluster fell behind a varying load; see "Periods" in docs/metrics.md.
+// This file finds the times in which a cluster fell behind a varying load; see "Periods" in docs/reports/metrics.md.
 
 const (
 	overloadSlot     = smr.Time(100 * time.Millisecond) // the commands that are due in this time are judged together

@@ -14,7 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// This file divides the measured period into spans; see "Periods" in docs/metrics.md. All times are relative to the
+// This file divides the measured period into spans; see "Periods" in docs/reports/metrics.md. All times are relative to the
 // start of the measured period.
 
 // disturbance is one occurrence of a fault or an operation.

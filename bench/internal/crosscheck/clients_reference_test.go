@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// This file recomputes the figures of the clients from the definitions in docs/metrics.md. It must
+// This file recomputes the figures of the clients from the definitions in docs/reports/metrics.md. It must
 // not import any package of consbench.
 
 // figure is the value of a metric according to the reference.

@@ -6,7 +6,7 @@ import (
 )
 
 // This file recomputes the separate figures of reads and writes from the definitions in
-// docs/metrics.md. It must not import any package of consbench.
+// docs/reports/metrics.md. It must not import any package of consbench.
 
 // only returns the recording with either its Gets or its other commands.
 func (r *recording) only(gets bool) *recording {

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// This file recomputes the periods from the definitions in docs/metrics.md. It must not import any
+// This file recomputes the periods from the definitions in docs/reports/metrics.md. It must not import any
 // package of consbench.
 
 // piece is the time between two consecutive boundaries of periods.

@@ -14,7 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/smr/window"
 )
 
-// This file checks the kinds of messages against "Kinds of messages" in docs/metrics.md. It decodes no
+// This file checks the kinds of messages against "Kinds of messages" in docs/reports/metrics.md. It decodes no
 // protocol's headers. It knows a message's entries, what happened to them before, and its text in a transcript.
 
 // purpose is why an entry is sent, as far as the events show it.

@@ -116,7 +116,7 @@ func (d *decoder) decode() {
 	top := d.fields(root, "", topKeys)
 	for _, key := range []string{"start", "write", "read"} {
 		if top[key] == nil && root.Kind == yaml.MappingNode {
-			d.At(root, "", "the key %s is missing; see docs/describing.md", key)
+			d.At(root, "", "the key %s is missing; see docs/your-system/server-description.md", key)
 		}
 	}
 	d.items(top["ports"], "ports", func(n *yaml.Node, path string) { d.addPort(&d.Ports, n, path) })

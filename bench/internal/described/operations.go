@@ -108,7 +108,7 @@ func (d *Description) CheckSchedule(schedule []fault.Fault, nodes int) error {
 	var added []smr.NodeID
 	for _, f := range schedule {
 		if key := d.Lacks(f.Verb); key != "" {
-			return fmt.Errorf("%s: %s lacks the key %s; add it (see docs/describing.md), or remove the operation", f, d.Path, key)
+			return fmt.Errorf("%s: %s lacks the key %s; add it (see docs/your-system/server-description.md), or remove the operation", f, d.Path, key)
 		}
 		id := f.Joins()
 		if id != smr.None && (int(id) <= nodes || slices.Contains(added, id)) {

@@ -1,4 +1,4 @@
-// Package lag measures how far each replica is behind the others. docs/metrics.md defines the figures.
+// Package lag measures how far each replica is behind the others. docs/reports/metrics.md defines the figures.
 //
 // A [Log] holds samples of what each replica has applied. [Analyze] turns them into two curves: the most entries that
 // any replica had applied by each time, and the most that a quorum had. Both are interpolated between samples.

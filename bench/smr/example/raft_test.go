@@ -1,5 +1,5 @@
 // Package mine is a textbook Raft that shows how to implement [smr.Core] with elections, recovery
-// and snapshots. Copy this file to mine.go in your own module, as docs/protocol.md describes.
+// and snapshots. Copy this file to mine.go in your own module, as docs/your-system/protocol-in-go.md describes.
 //
 // It favors clarity over speed: it allocates for each entry, and waits for a follower's reply before
 // it sends more entries. It ignores Config.PreVote and Config.CheckQuorum.

@@ -67,7 +67,7 @@ func TestManualIndexesListEveryPage(t *testing.T) {
 }
 
 func TestManualNamesCommitsOnlyInFormats(t *testing.T) {
-	const formats = "docs/formats.md"
+	const formats = "docs/reports/file-formats.md"
 	t.Chdir(root)
 	if len(commitsIn(ReadPage(t, formats))) == 0 {
 		t.Errorf("%s names no commit", formats)

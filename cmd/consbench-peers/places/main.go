@@ -1,5 +1,5 @@
 // Command places measures failover in each setup that consbench supports, and writes
-// results/places.md. Run it with "make places".
+// results/failover.md. Run it with "make places".
 //
 // It kills the leader repeatedly in one process, in separate processes, on nodes and in a real etcd
 // cluster, and compares the times with those of a simulation.

@@ -1,4 +1,4 @@
-// Package node runs a solution of the Raft lab as a key-value store that speaks the protocol of docs/node-protocol.md.
+// Package node runs a solution of the Raft lab as a key-value store that speaks the protocol of docs/your-system/node-protocol.md.
 // It is compiled as a part of the lab's module, so it imports only the standard library.
 package node
 

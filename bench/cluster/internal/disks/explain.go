@@ -52,7 +52,7 @@ func (s *Set) Blame(id smr.NodeID, failure error) error {
 			"it failed after io_uring_setup was answered with ENOSYS"
 	case s.sawSync.Load() && !s.hasLostPower(id):
 		const advice = "If it fails only with disk faults or --sync-latency, a signal may have interrupted a sync " +
-			"that consbench intercepted (see docs/disks.md)."
+			"that consbench intercepted (see docs/your-system/power-loss.md)."
 		return fmt.Errorf("%w\n%s", failure, advice)
 	default:
 		return failure

@@ -126,7 +126,7 @@ func omissionOf(losses []*loss) (o result.Omission, has bool) {
 		add(crashes, "a node kept all its files, because %v", crashes[0].uncopied)
 	}
 	if partial := lists.Filter(losses, func(l *loss) bool { return len(l.inexact) > 0 }); len(partial) > 0 {
-		add(partial, "a file such as %q may have kept unsynced writes (see the limits in docs/disks.md)", partial[0].inexact[0])
+		add(partial, "a file such as %q may have kept unsynced writes (see the limits in docs/your-system/power-loss.md)", partial[0].inexact[0])
 	}
 	o.Reason = strings.Join(reasons, "; ")
 	return o, len(reasons) > 0

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// These limits bound how long a copy delays a sync, and the descriptors that a tracker uses. docs/disks.md states them.
+// These limits bound how long a copy delays a sync, and the descriptors that a tracker uses. docs/your-system/power-loss.md states them.
 const (
 	smallFile   = 64 << 10 // a file up to this size is copied at every sync
 	largestCopy = 16 << 20 // a file with up to this much data is copied while a stall is expected
