@@ -17,6 +17,7 @@
 //	stale.go     nodes whose reads may be stale
 //	values.go    values of any size
 //	audit.go     the gateway's own reads during a run
+//	explore.go   its further requests in a live search for bugs
 //	proof.go     the final write and reads
 //	terms.go     noticing that the term of a node has fallen
 //	failures.go  counting error answers, and advice for nodes that fail
@@ -30,7 +31,6 @@
 //	process.go   the streams of processes, and the pool of reusable ones
 //	pipes.go     moving lines to and from a process
 //	transport.go nodes that open their own connections, directly or through package proxy
-//	sockets.go   finding the node that owns a connection
 //	servers.go   the commands and the files of described servers
 //	forming.go   waiting until they form a cluster, and their time limits
 //	session.go   the requests to a described server, and polling its status

@@ -205,7 +205,8 @@ func (n *node) enter() {
 }
 
 // mayEnterAgain reports whether an added node that has exited gets another attempt. It may have asked a member that
-// did not know of it yet, or that a fault kept from answering.
+// did not know of it yet, or that a fault kept from answering. A node gets three attempts, and those that fail while a
+// fault is active do not count.
 func (n *node) mayEnterAgain() bool {
 	const attempts = 3
 	if !n.cluster.faulty() {

@@ -71,7 +71,8 @@ type trial struct {
 	statusTime, joinedTime time.Duration
 }
 
-// Findings are what a successful trial has shown.
+// Findings are what a successful trial has shown. PollLimit is three times as long as the requests of the section
+// status or joined took in the trial, but at least [Patience.Attempt].
 type Findings struct {
 	OnlyLeaderReads bool          // the other servers refuse reads
 	PollLimit       time.Duration // a time limit that suits the requests of the sections status and joined
