@@ -95,8 +95,9 @@
 //
 // A [Store] holds the logs of several consensus groups. [Separate] gives each group a log,
 // and [Multiplex] lets them share one. A shared log on disk has format 3. The first line of
-// its marker file states the number of groups. It has the segments and frames of format 2,
-// but no snapshot files, and each payload starts with a tag:
+// its marker file states the number of groups, and the log opens only with that number.
+// It has the segments and frames of format 2, but no snapshot files, and each payload
+// starts with a tag:
 //
 //		0       2      3       4
 //		+-------+------+-------+------+

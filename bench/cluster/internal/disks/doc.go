@@ -4,6 +4,9 @@
 // seccomp_unotify(2)). The call continues after a delay, or when a stall has ended. Writes are not intercepted.
 // Children inherit the filter, and it also covers statically linked programs.
 //
+// sync_file_range counts as a sync if it has the flag WAIT_AFTER, and in a run with a power loss also if it has
+// WAIT_BEFORE. Opening a pipe or a character device with O_SYNC is allowed, because it stores nothing.
+//
 // # Power loss
 //
 // A power loss takes four steps:
