@@ -71,10 +71,13 @@
 // Any simulation confirms both bounds in much longer runs (see find_confirm.go), whose length the
 // planner chooses (see planner.go). If only overload made the upper bound a miss, a long run and a
 // long probe can withdraw that verdict. The answer must hold in a long run in which neither the
-// backlog nor a limited lag keeps growing (see growth.go). Otherwise the search continues below it.
+// backlog nor a limited lag keeps growing (see growth.go). Otherwise the search continues below it,
+// with longer runs. It cannot lengthen them if the user has set the duration, or if there are faults or
+// a limit on a total. If something kept growing, it then lowers the answer until a long run holds.
 //
 // # Capacity
 //
 // [FindCapacities] is the search of --clients max, which a sweep also runs for each of its points.
-// docs/experiments/capacity.md describes the method.
+// docs/experiments/capacity.md describes the method. The manual and the reports call its short runs
+// search runs, and the code calls them probes.
 package sweep
