@@ -18,6 +18,7 @@
 // A membership change is requested again until it is in force, so it survives a change of leader. A
 // transfer is requested only once, because each attempt pauses the clients. With several groups, the
 // operator asks whole nodes to hand over, and each group checks its own target; see [replica.Eviction].
+// Such an operation fails if no group moves for about three maximum election timeouts.
 //
 // Described servers change one member at a time, so a replacement is promoted before the old replica is removed.
 // Their backend repeats a request that they refuse for now; see [cluster.Dispatcher].

@@ -106,6 +106,9 @@
 // The write of a read-modify-write is the client's next request in a closed loop. In an open loop, it takes the
 // first arrival after the response to the read, so another client may send it.
 //
+// Load generators in separate processes cannot share one sequence of inserts. In a workload with inserts, each of
+// them therefore inserts into and reads from its own share of the keys.
+//
 // With --conflicts, there is by default the hot key and one key for each command that can be in flight. A closed
 // loop gets 16 keys for each such command, up to 100,000, and there are always at least 1,000.
 //
