@@ -1,6 +1,6 @@
 // Package collect computes the result of a run, including its warnings, from the data that the
-// run recorded. docs/reports/metrics.md defines the figures. As there, L is the length of the measured period, and S is the
-// shortest response time.
+// run recorded. docs/reports/metrics.md defines the figures. Below, L is the length of the measured period, and S is
+// the shortest response time.
 //
 // # The limit of an outage
 //

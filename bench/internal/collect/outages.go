@@ -48,8 +48,8 @@ func (r *Run) seenBy(workers []*client.Record, length smr.Time) observation {
 	return seen
 }
 
-// outagesIn returns the gaps in an observation. The section "Unavailability" of docs/reports/metrics.md
-// defines how the two ends of the period are treated.
+// outagesIn returns the gaps in an observation. The section "Gaps at the ends of a run" of
+// docs/contributing/validation.md defines how the two ends of the period are treated.
 func (r *Run) outagesIn(seen observation, length smr.Time) *measure.Outages {
 	all, shortest, ended := seen.gaps, seen.shortest, seen.ended
 	first := smr.Never

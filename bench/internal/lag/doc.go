@@ -13,6 +13,13 @@
 // silence, it counts as not current. Otherwise it is unobserved, as are all replicas once their positions have been
 // renumbered. The figures assume the best about an unobserved replica, and are marked as lower bounds.
 //
+// A described server is silent when its status is over two polls and half a second old, and a server of an external
+// cluster after two failed polls. Its start, a fault that stops or isolates it, or an election after a failure explains
+// a silence until 2.5 s later.
+//
+// Positions count as renumbered if that of a running program or described server falls, or if such a server
+// acknowledges writes as the leader at a lower position than it had before.
+//
 // # Replicas that keep falling behind
 //
 // The test looks at the last span in which a voter was in service but not current. That span must last until the end
