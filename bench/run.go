@@ -104,7 +104,7 @@ func (o Options) runAll(
 		}
 		identity := result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep}
 		identity.SkippedSettings = skipped
-		if failure := recordError(file, identity, err); failure != nil {
+		if failure := recordError(file, identity, cfg.NameOf(name), err); failure != nil {
 			failures = append(failures, failure)
 		}
 		if file.Interrupted {
@@ -122,7 +122,7 @@ func (o Options) runAll(
 
 // recordError records in file that run ended with err, which may be nil. It returns the error, with the
 // protocol's name, unless that is an interruption or a finding about the cluster.
-func recordError(file *result.File, run result.Run, err error) (failure error) {
+func recordError(file *result.File, run result.Run, name string, err error) (failure error) {
 	if err == nil {
 		return nil
 	}
@@ -139,7 +139,7 @@ func recordError(file *result.File, run result.Run, err error) (failure error) {
 	case isStall:
 		run.Stalled = stall.Phase
 	default:
-		failure = fmt.Errorf("%s: %w", run.Protocol, err)
+		failure = fmt.Errorf("%s: %w", name, err)
 		run.Error = failure.Error()
 	}
 	file.Runs = append(file.Runs, run)

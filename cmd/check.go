@@ -166,7 +166,7 @@ func (k *checking) settings() config.Settings {
 		fileSetting(&k.save, "save", "case.json", "save the failing case to this file instead of PROTOCOL-SEED.json"),
 		verboseSetting(&k.verbose, "also show the speed of a simulated search, and how many commands, faults and crashes it had"),
 		switchSetting(&k.reach, "reach",
-			"list the pairs of features and faults that no case combined, and fail unless every coverage probe is reached. A probe is a code path that the protocol's author marked as one that tests must run"),
+			"list the pairs of features and faults that no case combined, and fail unless the runs reach every code path that the protocol's author marked as one that tests must run"),
 	}
 }
 
@@ -304,7 +304,7 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 			fmt.Fprintf(k.stdout, "REPLAY      %s\n", replayLine(p, tally.Warned[0]))
 		}
 		if missing := tally.Missing(); k.reach && len(missing) > 0 && tally.Failed == nil {
-			errs = append(errs, failed(fmt.Errorf("%s: %d coverage probes were not reached in %s seeds, so that code is untested; run more seeds", p.Name, len(missing), workload.Count(tally.Seeds))))
+			errs = append(errs, failed(fmt.Errorf("%s: %d marked code paths were not reached in %s seeds, so that code is untested; run more seeds", nameOf(p), len(missing), workload.Count(tally.Seeds))))
 		}
 		if tally.Failed != nil {
 			saver := k.saver(p, tally.Failed, replayLine(p, tally.Failed.Seed), k.shrink)

@@ -294,8 +294,7 @@ func (k *comparing) outcome(file *result.Comparison, rerun []string) *outcome {
 // judgeComparison returns the exit status of a comparison and the errors that explain it.
 func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 	p := problems{}
-	sides := lists.FlatMap(c.PerScenario(), func(c *result.Comparison) []result.Side { return c.Sides })
-	for _, s := range sides {
+	for _, s := range lists.FlatMap(c.PerScenario(), namedSides) {
 		for i := range s.Samples {
 			p.addSafety(s.Name, &s.Samples[i])
 		}
@@ -322,15 +321,24 @@ func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 	return p.exit(signalled)
 }
 
+// namedSides returns copies of the sides of c, with the names that the report gives them.
+func namedSides(c *result.Comparison) []result.Side {
+	sides := slices.Clone(c.Sides)
+	for i := range sides {
+		sides[i].Name = finding.SideName(c, i)
+	}
+	return sides
+}
+
 // addUncompared reports a comparison in which no pair of runs succeeded, with the first error of each side.
 func (p problems) addUncompared(c *result.Comparison) {
 	if slices.ContainsFunc(c.Against, func(a result.Against) bool { return a.Pairs > 0 }) {
 		return
 	}
 	failed := func(s result.Sample) bool { return s.Status == result.Failed && !s.Aborted && s.Unhealthy == "" }
-	for _, s := range c.Sides {
+	for _, s := range namedSides(c) {
 		if i := slices.IndexFunc(s.Samples, failed); i >= 0 {
-			p.add(result.OutcomeFailed, "%s: %s", s.Name, s.Samples[i].Detail)
+			p.add(result.OutcomeFailed, "%s: %s", s.Name, strings.TrimPrefix(s.Samples[i].Detail, s.Name+": "))
 		}
 	}
 	p.add(result.OutcomeFailed, "nothing could be compared")

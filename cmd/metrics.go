@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
@@ -187,7 +188,9 @@ func writeMetrics(w io.Writer, metrics []measure.Metric) error {
 	var text strings.Builder
 	for _, m := range metrics {
 		kind := "exact in simulation"
-		if !m.Exact {
+		needs := measure.Needs(m.Name)
+		isSimulated := needs == nil || needs.On(capability.Simulation)
+		if !m.Exact || !isSimulated {
 			kind = "measured"
 		}
 		better := m.Better.String() + " is better"

@@ -167,7 +167,11 @@ func (p *progress) clear() {
 // known.
 func describe(u bench.Update, bar bool) string {
 	const cells = 20
-	parts := []string{u.Protocol, string(u.Phase)}
+	phase := string(u.Phase)
+	if u.Phase == bench.Draining { // For users, only the operation is called a drain.
+		phase = "cooling down"
+	}
+	parts := []string{u.Protocol, phase}
 	if u.Of > 0 {
 		elapsed := round(u.Elapsed) + " of " + round(u.Of)
 		if u.Phase == bench.Electing {

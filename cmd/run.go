@@ -281,26 +281,28 @@ func frozenPeers(r *result.Run) string {
 // judge returns the exit status for a result and the errors that explain it.
 func judge(file *result.File, interrupted bool, signalled int) (int, []error) {
 	p := problems{}
+	cfg, _ := config.Read(file.Config) // Without one, each protocol keeps its own name.
 	for i := range file.Runs {
 		r := &file.Runs[i]
+		name := cfg.NameOf(r.Protocol)
 		p.addDiagnosis(r)
 		if r.Health.Worse() {
-			p.add(result.OutcomeUnhealthy, "%s: UNHEALTHY: %s", r.Protocol, r.Health.Advice())
+			p.add(result.OutcomeUnhealthy, "%s: UNHEALTHY: %s", name, r.Health.Advice())
 		}
 		switch r.Outcome() {
 		case result.OutcomeAborted:
-			p.add(r.Outcome(), "%s: ABORTED: %s", r.Protocol, r.Aborted)
+			p.add(r.Outcome(), "%s: ABORTED: %s", name, r.Aborted)
 		case result.OutcomeFailed:
-			p.add(r.Outcome(), "%s: %s", r.Protocol, r.Error)
+			p.add(r.Outcome(), "%s: %s", name, strings.TrimPrefix(r.Error, name+": "))
 		case result.OutcomeUndecided:
-			p.add(r.Outcome(), "%s: UNDECIDED: some correctness checks could not be completed%s", r.Protocol, frozenPeers(r))
+			p.add(r.Outcome(), "%s: UNDECIDED: some correctness checks could not be completed%s", name, frozenPeers(r))
 		case result.OutcomeIncorrect:
 			violated := lists.Filter(r.Verdict.Checks, result.Check.Violated)
 			names := lists.Map(violated, result.Check.Title)
-			p.add(r.Outcome(), "%s: INCORRECT: %s", r.Protocol, strings.Join(names, ", "))
+			p.add(r.Outcome(), "%s: INCORRECT: %s", name, strings.Join(names, ", "))
 		}
 	}
-	if errs := missed(file.Expectations); len(p) == 0 && len(errs) > 0 {
+	if errs := missed(&cfg, file.Expectations); len(p) == 0 && len(errs) > 0 {
 		return exitGate, errs
 	}
 	if len(p) == 0 && (interrupted || file.Interrupted) {

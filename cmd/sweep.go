@@ -218,13 +218,15 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 	count, first := map[string]int{}, map[string]string{} // by status
 	var none []error
 	p := problems{}
+	base, _ := config.Read(s.Config) // Without one, each protocol keeps its own name.
 	for _, c := range s.Curves {
+		name := base.NameOf(c.Protocol)
 		for _, point := range c.Points {
 			for _, sample := range point.Samples {
 				runs++
-				p.addSafety(c.Protocol, &sample.Sample)
+				p.addSafety(name, &sample.Sample)
 				if count[sample.Status]++; count[sample.Status] == 1 {
-					first[sample.Status] = fmt.Sprintf("%s, %s %s, seed %d: %s", c.Protocol, s.Over[0].Setting, point.Value, sample.Seed, sample.Detail)
+					first[sample.Status] = fmt.Sprintf("%s, %s %s, seed %d: %s", name, s.Over[0].Setting, point.Value, sample.Seed, sample.Detail)
 				}
 			}
 		}
@@ -233,7 +235,7 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 			if c.Points[0].Value != c.Found.Above {
 				text = fmt.Sprintf("no tested value of %s meets", s.Over[0].Setting)
 			}
-			none = append(none, fmt.Errorf("%s: %s the objective", c.Protocol, text))
+			none = append(none, fmt.Errorf("%s: %s the objective", name, text))
 		}
 	}
 	if n := count[result.Undecided]; n > 0 && (len(s.Objective) == 0 || count[result.Good] == 0) {

@@ -55,6 +55,7 @@ open loop    Commands arrive at a rate (--rate), whether or not earlier ones wer
 closed loop  Each of the --clients waits for a response before it sends again.
 simulated    No real time passes, and a seed always gives the same figures. Work
              takes no time unless --cost names a model of a CPU, such as epyc.
+cool-down    The wait for outstanding responses after the measured period.
 current      A replica is current if it runs and is not behind the others.
 
 The labels of reports (consbench help METRIC defines each figure):
@@ -75,7 +76,8 @@ EXPECTED     Whether each --threshold was met.
 GAIN, LOSS   The largest changes for the better and for the worse in a comparison.
 LEADER HIT   In how many runs of a comparison a fault hit the leader.
 MODEL        What the simulation leaves out, if that could change the answer.
-PLACES       How many rare code paths of a protocol the runs of check reached.
+PLACES       How many of the code paths that are marked as rare check reached.
+PAIRS        How many pairs of settings and faults check combined in one run.
 RERUN        The command that repeats the experiment.
 
 To see these concepts step by step, run consbench explain, or

@@ -18,7 +18,7 @@ var (
 
 func TestCheckIsClean(t *testing.T) {
 	out := consbench(t, 0, "check", "--exec", python(t, pythonSource), "--seeds", *checkSeeds, "--shrink=false")
-	if !bytes.Contains(out, []byte("SKIPPED    logs, sessions and recovery")) {
+	if !bytes.Contains(out, []byte("SKIPPED    the contents of the logs")) {
 		t.Errorf("the report does not list the skipped checks:\n%s", out)
 	}
 }

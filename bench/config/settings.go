@@ -151,7 +151,8 @@ func (s *Setting) InWords(c *Config) string {
 	case s.DefaultHelp == "" || s.DefaultHelp == "-":
 		return "none"
 	}
-	return s.DefaultHelp
+	usual, _, _ := strings.Cut(s.DefaultHelp, ";") // The rest describes the defaults under other flags.
+	return usual
 }
 
 // meansUnset reports whether a value only shows that the setting has none.

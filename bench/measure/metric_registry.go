@@ -19,10 +19,10 @@ var registry = func() []Metric {
 		define("floor", PerSecond, Neither, false, CommandRate, Detail, "Copy-only upper bound: the throughput of replicas that only copy, acknowledge and apply commands, with the same network, disk, replica count, clients and payloads as the live run. It is the faster of two short measurements, one before and one after the run. It is not measured with --rate, faults, delays or several groups, or for runs shorter than a second."),
 		define("throughput/floor", Count, Higher, false, Other, Detail, "Throughput as a fraction of the copy-only upper bound. It shows how much of the machine's capacity remains after the overhead of the protocol and its implementation."),
 		define("offered", Count, Neither, true, CommandCount, Detail, "Commands that were due in the measured period: acknowledged + refused + timed out + unknown."),
-		define("acknowledged", Count, Higher, true, CommandCount, Detail, "Offered commands that were acknowledged by the end of the drain."),
+		define("acknowledged", Count, Higher, true, CommandCount, Detail, "Offered commands that were acknowledged by the end of the cool-down."),
 		define("refused", Count, Lower, true, FailureCount, FailedCommands, "Offered commands that were never acknowledged and whose last attempt was rejected by a replica."),
-		define("timed_out", Count, Lower, true, FailureCount, FailedCommands, "Offered commands that were never submitted to a replica by the end of the drain."),
-		define("unknown", Count, Lower, true, FailureCount, FailedCommands, "Offered commands that were submitted to a replica but had no response by the end of the drain."),
+		define("timed_out", Count, Lower, true, FailureCount, FailedCommands, "Offered commands that were never submitted to a replica by the end of the cool-down."),
+		define("unknown", Count, Lower, true, FailureCount, FailedCommands, "Offered commands that were submitted to a replica but had no response by the end of the cool-down."),
 		define("late", Count, Lower, true, FailureCount, Detail, "Commands acknowledged after their deadline. They count towards latency but not towards goodput."),
 		define("retried", Count, Lower, true, FailureCount, Detail, "Resubmissions of commands, not counting the first attempt of each."),
 		define("duplicates", Count, Lower, true, FailureCount, Detail, "Commands that appeared in the log again but were not applied again."),
@@ -133,7 +133,7 @@ var registry = func() []Metric {
 		define("node_cpu/op", Nanoseconds, Lower, false, Cost, ResourceUse, "User and system CPU time of all nodes of --exec and their "+
 			"child processes in the measured period, per acknowledged read or write. Only live runs on Linux have it."),
 		define("node_peak_rss", Bytes, Lower, false, Cost, ResourceUse, "Highest peak resident set size of any one node of --exec, from "+
-			"its start to the end of the drain. The peaks of a node's processes are added up. Only live runs on "+
+			"its start to the end of the cool-down. The peaks of a node's processes are added up. Only live runs on "+
 			"Linux have it."),
 	)
 }()

@@ -16,6 +16,8 @@ type Gate struct {
 	MergeBase   bool        `json:"merge_base,omitempty"`  // Revision is the merge base with Against, which has moved on
 	Interrupted bool        `json:"interrupted,omitempty"` // ended early by a signal: rows are missing
 
+	Program string `json:"program,omitempty"` // what reports call the protocol exec: the file of --exec or --server
+
 	Unchanged []string `json:"unchanged_baselines,omitempty"` // the files that --update did not need to write
 
 	Outdated []string `json:"outdated_baselines,omitempty"` // the files from which this build differs

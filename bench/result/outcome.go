@@ -94,6 +94,14 @@ func (c Check) Title() string {
 	return c.Name
 }
 
+// Title returns what reports call the omitted check. Result files keep [Omission.Check].
+func (o Omission) Title() string {
+	if o.Check == "logs, sessions and recovery" {
+		return "the contents of the logs"
+	}
+	return o.Check
+}
+
 // filesNote names the evidence folder, or the logs of an older result, as the end of a sentence.
 func (v *Verdict) filesNote() string {
 	if v.Evidence != "" {

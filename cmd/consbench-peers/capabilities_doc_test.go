@@ -95,7 +95,7 @@ var backendNames = []struct {
 	{"programs", capability.Programs},
 	{"simulated programs", capability.SimulatedProgram},
 	{"live programs", capability.LiveProgram},
-	{"servers", capability.External},
+	{"external clusters", capability.External},
 	{"`--start`", capability.StartedServers},
 	{"`--endpoints`", capability.ExistingServers},
 }

@@ -23,7 +23,7 @@ func TestLongReportsNameTheLimit(t *testing.T) {
 		command      string
 		want, absent []string
 	}{
-		{"run", []string{"BOTTLENECK the 64 clients; for capacity, use --clients max", "--network tcp, or with the CPU model --cost epyc"}, nil},
+		{"run", []string{"BOTTLENECK the 64 clients; for capacity, use --clients max", "--network tcp or --cost epyc (a simulated AMD EPYC CPU)"}, nil},
 		{fullWindow, []string{"BOTTLENECK the window of 8MiB (full ", "raise --window"}, nil},
 		{fullWindow + " --window 64MiB", []string{"BOTTLENECK the run kept up with the offered rate"}, nil},
 		{

@@ -48,7 +48,7 @@ func TestDoubtfulPeaks(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectOutput(t, 0, words("report peak.json"),
-		"Peak throughput was at least", "may be higher, because the memory was full", "A probe of raft reached 9,000/s")
+		"Peak throughput was at least", "may be higher, because the memory was full", "A search run of raft reached 9,000/s")
 }
 
 // runPeak runs --clients max with the given flags, and saves the result in path.

@@ -14,7 +14,7 @@ func TestCheckCountersNeedVerbose(t *testing.T) {
 			t.Errorf("check must print %q with --verbose, and only then:\n%s", label, full)
 		}
 	}
-	if !strings.Contains(brief, "rare code paths") || !strings.Contains(brief, "\n NEVER ") {
+	if !strings.Contains(brief, "code paths that the developers marked") || !strings.Contains(brief, "\n NEVER ") {
 		t.Errorf("check does not count what it missed:\n%s", brief)
 	}
 }

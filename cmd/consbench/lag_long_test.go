@@ -37,14 +37,14 @@ func TestLongReportsOfLag(t *testing.T) {
 			`caught up 1\d\dms after its restart at 6.00s, but that was a snapshot without state; --keys, --size and --read-ratio 0% give it a size`,
 		}, nil},
 		"catch-up from the log": {restart + "--retain 64MiB", []string{
-			`\(n2 had caught up 3\.[5-8]\ds after its restart at 6.00s`,
+			`\(n2 was up to date 3\.[5-8]\ds after its restart at 6.00s`,
 		}, []string{"snapshot", "falling behind"}},
 		"failure during the catch-up": {restart + "--retain 64MiB --fault 'crash node 1 at 8300ms'", []string{
 			`for [89]\d\dms, because commits waited for n2 to catch up`,
 		}, nil},
 		"new member": {"--keys 100000 --size 1000B --read-ratio 0% --rate 500/s --bandwidth 200Mbit/s --leader 1 -d 6s " +
 			"--fault 'crash node 3 at 500ms; replace node 3 at 1s'",
-			[]string{`kept up with the offered rate \(a link was 2% busy\)`, `n4 had caught up 4\.\d+s after it joined`},
+			[]string{`kept up with the offered rate \(a link was 2% busy\)`, `n4 was up to date 4\.\d+s after it joined`},
 			[]string{"little or no room", "without state"}},
 		"catch-up on a modelled interface": {"--cost epyc --keys 100000 --size 1000B --read-ratio 0% --rate 500/s -d 2s " +
 			"--fault 'add node 4 at 500ms'", []string{`kept up with the offered rate`}, []string{"little or no room"}},

@@ -6,7 +6,7 @@ import (
 
 func TestLastGapOfSlowPeriodIsNoOutage(t *testing.T) {
 	const run = "run --like etcd --sync-latency 2ms --rate 500/s --fault 'disk slow 50ms leader at 2s for 2s'"
-	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median", "which is no outage"), "an outage", "the outage", "no command was acknowledged")
+	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median", "no outage, only the longest ordinary pause"), "an outage", "the outage", "no command was acknowledged")
 }
 
 func TestSeveralRunsNameAnOutageOfWrites(t *testing.T) {
@@ -46,6 +46,6 @@ func TestBacklogOutlastsItsCause(t *testing.T) {
 	mustMatch(t, runLine(t, 0, "run --apply-latency 2ms "+phases), `BOTTLENECK the state machine \(\d+% busy\) from 2.0\ds to 6`)
 
 	report := runLine(t, 0, "run --size 1KB --bandwidth 300KB/s --rate 200/s -d 8s --fault 'slow 50KB/s leader at 1s for 3s'",
-		"rom 1.00s to 4.00s", "hile a backlog drained after 4.00s")
+		"rom 1.00s to 4.00s", "hile a backlog cleared after 4.00s")
 	lacks(t, report, "4.00s on")
 }

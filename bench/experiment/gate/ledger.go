@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -52,6 +53,9 @@ func (g *ledger) finish() *result.Gate {
 // conclude is like finish, and adds the warnings of the runs and what the gate has covered.
 func (g *ledger) conclude(o *Options) *result.Gate {
 	g.RunWarnings = g.runWarnings.Counts()
+	if o.Exec != "" {
+		g.Program = config.NameOfProgram(o.Exec)
+	}
 	if !o.Update {
 		g.noteOutdated()
 	}

@@ -34,7 +34,7 @@ func whyGrowing(p *result.SweepPoint, run *result.Run, objective []stat.Threshol
 	// Clients repeat late commands, so some overtake others. Most response times then stay level while the backlog grows.
 	isMostlyLate := cfg.Rate > 0 && 2*run.Commands.Late > run.Commands.Offered
 	if isMostlyLate && endsAbove(responses, unqueued) {
-		return "most commands were late, and the backlog never drained"
+		return "most commands were late, and the backlog never cleared"
 	}
 	if run.Lag == nil || !slices.ContainsFunc(objective, limitsLag) {
 		return ""

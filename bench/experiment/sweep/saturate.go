@@ -49,7 +49,7 @@ type IncorrectProbe struct {
 
 func (e *IncorrectProbe) Error() string {
 	rerun := strings.Join(config.Command("run", config.RerunFlags(e.Config)), " ")
-	return fmt.Sprintf("a probe of --clients max was INCORRECT: %s; repeat it with %s", e.File.Runs[0].Reason(), rerun)
+	return fmt.Sprintf("a search run of --clients max was INCORRECT: %s; repeat it with %s", e.File.Runs[0].Reason(), rerun)
 }
 
 // Unwrap returns the [result.OutcomeError] of the probe.
@@ -336,11 +336,11 @@ func (s *capacitySearch) runProbe(ctx context.Context, cfg bench.Config) (*resul
 	case isRefused:
 		return nil, fmt.Errorf("%s is not possible (%w)", load, refusal)
 	case err != nil:
-		return nil, fmt.Errorf("the probe with %s failed (%w)", load, err)
+		return nil, fmt.Errorf("the search run with %s failed (%w)", load, err)
 	}
 	run := &file.Runs[0]
 	if run.Err() != nil || run.Latency.Response.Mean == nil {
-		return nil, fmt.Errorf("the probe with %s has no valid result (%s)", load, cmp.Or(run.Reason(), "no response"))
+		return nil, fmt.Errorf("the search run with %s has no valid result (%s)", load, cmp.Or(run.Reason(), "no response"))
 	}
 	return run, nil
 }

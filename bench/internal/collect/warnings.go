@@ -152,7 +152,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		warn(result.WarnReplicaStopped, "n%d stopped, and no scheduled fault explains it: %s", s.Node, s.Why)
 	}
 	if n := l.Unanswered(); n > 0 {
-		warn(result.WarnUnanswered, "%s of %s commands were never acknowledged: they rank above all others, "+
+		warn(result.WarnUnanswered, "%s of %s commands were never acknowledged: they count as slower than all others, "+
 			"so the mean, the maximum and any percentile among them are lower bounds",
 			workload.Count(n), workload.Count(l.Issued))
 	}

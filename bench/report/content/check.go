@@ -79,7 +79,8 @@ func counters(t *result.Search) doc.Facts {
 func covered(t *result.Search, detail CheckDetail) (facts doc.Facts) {
 	all, missing := t.Probes, t.Unreached
 	if all > 0 {
-		facts = append(facts, doc.Fact{Label: "Places", Items: []string{fmt.Sprintf("the runs reached %d of the %d rare code paths that are marked", all-len(missing), all)}})
+		reached := fmt.Sprintf("the runs executed %d of the %d code paths that the developers marked as hard to reach", all-len(missing), all)
+		facts = append(facts, doc.Fact{Label: "Places", Items: []string{reached}})
 	}
 	if detail.Probes {
 		for _, p := range missing {
@@ -89,7 +90,8 @@ func covered(t *result.Search, detail CheckDetail) (facts doc.Facts) {
 		untested := fmt.Sprintf("reached, and so untested: %d; more --seeds reach more, and --verbose lists them", len(missing))
 		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{untested}})
 	}
-	pairs := fmt.Sprintf("the runs tried %d of the %d combinations of two settings or faults", t.Pairs-len(t.UnreachedPairs), t.Pairs)
+	pairs := fmt.Sprintf("%d of the %d possible pairs of settings and faults, such as a crash with message loss, occurred together in a run",
+		t.Pairs-len(t.UnreachedPairs), t.Pairs)
 	facts = append(facts, doc.Fact{Label: "Pairs", Items: []string{pairs}})
 	if detail.Pairs && len(t.UnreachedPairs) > 0 {
 		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{doc.List(t.UnreachedPairs...)}})

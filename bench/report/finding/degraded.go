@@ -129,7 +129,7 @@ func periodText(r *result.Run, i int) string {
 	case p.Occurrences > 1:
 		return "in " + doc.Plural(p.Occurrences, "period") + " " + span
 	case p.Until >= r.Measured && p.State == result.StateDraining:
-		return "while a backlog drained after " + doc.Seconds(p.From)
+		return "while a backlog cleared after " + doc.Seconds(p.From)
 	case p.Until >= r.Measured:
 		return sinceText(r, i)
 	}

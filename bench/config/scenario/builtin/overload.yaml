@@ -1,4 +1,4 @@
-doc: The load rises to three times the capacity of the links and then falls. The backlog must drain.
+doc: The load rises to three times the capacity of the links and then falls. The backlog must clear.
 outcome: response.p99
 protocols: [raft, multipaxos]
 workload:

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -203,6 +204,9 @@ func phases(all []result.ElectionSetting, s *result.ElectionSetting) []doc.Block
 	if s.OnlyFirstCommit() {
 		parts = []string{"the other phases and the rounds could not be observed"}
 	}
+	if !measure.Enough(s.Trials, .99) {
+		parts = append(parts, "blank percentiles need more trials")
+	}
 	if s.Trials < s.Config.Trials {
 		parts = append(parts, "only "+doc.Plural(s.Trials, "trial"))
 	}
@@ -262,7 +266,7 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 		parts[1] = doc.And(lists.Map(several, strconv.Itoa)) + " servers"
 	}
 	allOwnTimers := !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return !s.OwnTimers() })
-	if onlySizesDiffer(all) && !allOwnTimers {
+	if shareTimeout(all) && !allOwnTimers {
 		parts = append(parts, "election timeout "+workload.FormatRange(c.ElectionMin, c.ElectionMax))
 	}
 	if c.Down > 0 {

@@ -1,6 +1,7 @@
 package gatereport
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -72,7 +73,7 @@ func (g *report) withOmissions(opening string) string {
 		return opening
 	}
 	var omissions []string
-	if slices.ContainsFunc(c.OmittedFeatures, isFailoverOfProgram) {
+	if slices.ContainsFunc(c.OmittedFeatures, g.isFailoverOfProgram) {
 		omissions = append(omissions, "failover was not judged")
 	}
 	if g.Verdict == result.GatePass && !c.CPUTime {
@@ -92,8 +93,8 @@ func (g *report) withOmissions(opening string) string {
 	return strings.TrimSpace(strings.Replace(opening+" ", ". ", conjunction+doc.And(omissions)+". ", 1))
 }
 
-func isFailoverOfProgram(f result.GateFeature) bool {
-	return f.Name == result.FeatureFailover && slices.Contains(f.Protocols, smr.ExecName)
+func (g *report) isFailoverOfProgram(f result.GateFeature) bool {
+	return f.Name == result.FeatureFailover && slices.Contains(f.Protocols, cmp.Or(g.Program, smr.ExecName))
 }
 
 // untimed returns the covered protocols whose CPU time was not judged.
@@ -123,7 +124,7 @@ func NotCovered(g *result.Gate) string {
 	if g.Coverage == nil {
 		return ""
 	}
-	return strings.ReplaceAll(strings.Join(omitted(g.Coverage), "; "), "\u00a0", " ")
+	return strings.ReplaceAll(strings.Join(omitted(withProgramName(g).Coverage), "; "), "\u00a0", " ")
 }
 
 // coverage says what a gate did and did not check.

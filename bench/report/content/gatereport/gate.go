@@ -40,6 +40,7 @@ func (s source) first() *result.GateRow { return s[0][0] }
 func (s source) isExact() bool { return s.first().Layer == result.LayerExact }
 
 func newReport(g *result.Gate) *report {
+	g = withProgramName(g)
 	var sources lists.Groups[[2]string, run]
 	for _, rows := range lists.GroupBy(lists.Pointers(g.Rows), finding.RunOf) {
 		sources.Add([2]string{rows.Key.Layer, rows.Key.Source}, rows.Values)

@@ -48,7 +48,7 @@ func briefRun(named namedRun) doc.Section {
 		return run(named)
 	}
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
-	s.Add(slices.Concat(throughput(c, r), unavailable(r), atRisk(r), slowSnapshots(r), fastPath(c, r), slowestGroup(r),
+	s.Add(slices.Concat(throughput(c, r), unavailable(c, r), atRisk(r), slowSnapshots(r), fastPath(c, r), slowestGroup(r),
 		doc.Labeled("Staleness", staleness(r)...), syncModel(c, r)))
 	s.Add(briefLatency(named)...)
 	s.Add(responseBySize(named)...)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -27,9 +28,9 @@ func applied(r *result.Run) int { return lists.Count(r.Faults, wasApplied) }
 func wasApplied(f result.Fault) bool { return f.Skipped == "" }
 
 // faults describes the injected faults and how the cluster recovered.
-func faults(r *result.Run) []doc.Block {
+func faults(c *config.Config, r *result.Run) []doc.Block {
 	out := append(faultTable(r, listed), faultNotes(r, true)...)
-	facts := append(unavailable(r), atRisk(r)...)
+	facts := append(unavailable(c, r), atRisk(r)...)
 	if wait := longestWait(r); wait != "" {
 		facts.Add("Worst wait", wait+": the longest response time; the clients of a failed replica can wait while others are served")
 	}
@@ -120,7 +121,7 @@ func heldSyncs(faults []result.Fault) string {
 }
 
 // unavailable returns the longest outage, or nil if there was neither an outage nor a reason for one.
-func unavailable(r *result.Run) doc.Facts {
+func unavailable(c *config.Config, r *result.Run) doc.Facts {
 	f, known := values.Of(r, "unavailable")
 	if !known || f.Value == 0 && len(values.Changes(r)) == 0 {
 		return nil
@@ -129,17 +130,17 @@ func unavailable(r *result.Run) doc.Facts {
 	if f.AtLeast {
 		text += "; a gap was still open at the end"
 	} else if r.Downtime != nil && r.Downtime.Outages == 0 {
-		text = wording.Time(f) + " at most with commands waiting and none answered" + inOneGroup(r) + ", which is no outage"
+		text = wording.Time(f) + ": no outage, only the longest ordinary pause between responses" + inOneGroup(r)
 	}
 	facts := doc.Labeled("Unavailable", text)
 	if writes, longer := longerWriteOutage(r); longer {
 		facts.Add("No writes", wording.Time(writes)+": the longest time without an acknowledged write")
 	}
-	return append(facts, downtime(r)...)
+	return append(facts, downtime(c, r)...)
 }
 
 // downtime returns the sum of the outages, or nil if the longest gap already shows it.
-func downtime(r *result.Run) doc.Facts {
+func downtime(c *config.Config, r *result.Run) doc.Facts {
 	total, known := values.Of(r, "downtime")
 	if !known || r.Downtime.Outages < 2 {
 		return nil
@@ -155,7 +156,7 @@ func downtime(r *result.Run) doc.Facts {
 		text += "; commands were queueing, so some may be waits for large batches"
 	}
 	if r.Availability != nil {
-		text += "; " + doc.Fraction.Format(*r.Availability) + " of the commands were answered within --timeout"
+		text += "; " + doc.Fraction.Format(*r.Availability) + " of the commands were answered within " + doc.Short(int64(c.Timeout))
 	}
 	return doc.Labeled("Downtime", text)
 }
@@ -163,7 +164,7 @@ func downtime(r *result.Run) doc.Facts {
 // gapsAbove says which gaps of r count as downtime.
 func gapsAbove(r *result.Run) string {
 	lowest, highest := doc.Duration(float64(r.Downtime.Limit)), doc.Duration(float64(r.Downtime.HighestLimit))
-	text := "the gaps above " + lowest
+	text := "the gaps that are too long for a normal response (above " + lowest + ")"
 	if lowest != highest {
 		text = "the gaps above a limit that ranges from " + lowest + " to " + highest + " with the usual response time"
 	}
@@ -175,10 +176,9 @@ func gapsAbove(r *result.Run) string {
 }
 
 // longerWriteOutage returns the outage of the writes, and whether answered reads hide it in the overall figure.
-// A key-value workload has a table with both kinds instead.
 func longerWriteOutage(r *result.Run) (writes values.Figure, longer bool) {
 	writes, known := values.Of(r, "write.unavailable")
-	return writes, known && r.WriteOutage != nil && outage.Outlasts(int64(writes.Value), r.Unavailable, int64(outage.Pause))
+	return writes, known && outage.Outlasts(int64(writes.Value), r.Unavailable, int64(outage.Pause))
 }
 
 func livelocks(r *result.Run) (facts doc.Facts) {

@@ -106,6 +106,9 @@ func recoveryNotes(r *result.Run, verbose bool) (notes []doc.Block) {
 		}
 		notes = append(notes, doc.Note(text))
 	}
+	if !verbose {
+		all = lists.Filter(all, func(recovery result.LagRecovery) bool { return !repeatsOperation(r, recovery) })
+	}
 	shown, among := all, ""
 	if len(all) > few {
 		byLength := func(a, b result.LagRecovery) int { return cmp.Compare(a.Took, b.Took) }
@@ -113,9 +116,9 @@ func recoveryNotes(r *result.Run, verbose bool) (notes []doc.Block) {
 		among = fmt.Sprintf(" (the longest of %d recoveries)", len(all))
 	}
 	for _, recovery := range shown {
-		state := "had caught up"
+		state := "was up to date"
 		if recovery.AtLeast {
-			state = "had still not caught up"
+			state = "was still behind"
 		}
 		text := fmt.Sprintf("%v %s %s after %s at %s%s", smr.NodeID(recovery.Node), state, timeToRecover(r, recovery),
 			recoveryEvents[recovery.Cause], doc.Seconds(recovery.At), among)
@@ -125,6 +128,21 @@ func recoveryNotes(r *result.Run, verbose bool) (notes []doc.Block) {
 		notes = append(notes, doc.Note(text))
 	}
 	return notes
+}
+
+// repeatsOperation reports whether an operation already shows the length of a recovery as its catch-up. The two are
+// measured in different ways, so they count as equal if they are within the resolution of the lag.
+func repeatsOperation(r *result.Run, recovery result.LagRecovery) bool {
+	if recovery.AtLeast || recovery.Stateless {
+		return false
+	}
+	return slices.ContainsFunc(r.Operations, func(o result.Operation) bool {
+		if o.Status != result.OperationDone || o.CatchUp == nil || cmp.Or(o.With, o.Node) != recovery.Node {
+			return false
+		}
+		during := *o.At <= recovery.At && recovery.At <= *o.Until
+		return during && max(recovery.Took-o.CatchUp.Time, o.CatchUp.Time-recovery.Took) <= r.Lag.Resolution
+	})
 }
 
 // joinedWithoutState returns a sentence if a new member's catch-up was a snapshot without state, and otherwise "".
@@ -249,7 +267,7 @@ func lagKey(panels []doc.Panel) string {
 
 func riskSpan(s result.LagSpan) doc.Span {
 	text := doc.Seconds(s.From) + " to " + doc.Seconds(s.Until)
-	return doc.Span{From: float64(s.From), To: float64(s.Until), Sign: '!', Name: "one more failure would leave no current quorum", Text: text}
+	return doc.Span{From: float64(s.From), To: float64(s.Until), Sign: '!', Name: "one more failure would leave no quorum of up-to-date replicas", Text: text}
 }
 
 // lagCurves returns the curves of the replicas with the highest lag, in the order of their IDs.

@@ -49,10 +49,24 @@ func periodBlocks(named namedRun, limit int) []doc.Block {
 	}
 	t.Compact()
 	out := []doc.Block{t, notShown(len(r.Periods) - len(shown))}
+	if lacksSomeP99(shown, latencies) {
+		out = append(out, doc.Note("a p99 is blank if its period has fewer than 1,000 commands"))
+	}
 	if sampled {
 		out = append(out, doc.Note("the run had too many commands to keep them all, so the periods rest on a random sample"))
 	}
 	return slices.Concat(out, operationBlocks(r, shown), versionBlocks(r, latencies))
+}
+
+// lacksSomeP99 reports whether a column of p99s that narrow terminals show has both figures and blank cells.
+func lacksSomeP99(periods []result.Period, latencies []periodColumn) bool {
+	return slices.ContainsFunc(latencies, func(column periodColumn) bool {
+		known := lists.Count(periods, func(p result.Period) bool {
+			l := p.NamedLatency(column.latency)
+			return l != nil && l.P99 != nil
+		})
+		return column.statistic == "p99" && column.Optional < doc.WideOnly && 0 < known && known < len(periods)
+	})
 }
 
 // periodTable returns an empty table with the columns of [periodRow].
@@ -175,7 +189,7 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 		title = columns.Clip(conditions[len(conditions)-1], periodLabelWidth) // the one that began last
 	}
 	if p.Occurrences > 1 { // Outages can divide one fault, so this is not the number of its repetitions.
-		conditions = append(conditions, doc.Plural(p.Occurrences, "separate span")+" added up")
+		conditions = append(conditions, "the total of "+doc.Plural(p.Occurrences, "span")+", the first from "+doc.Seconds(p.From))
 	}
 	details := strings.Join(conditions, ", ")
 	label = details

@@ -32,7 +32,7 @@ func TestPeriodLabelOfOutage(t *testing.T) {
 func TestPeriodLabelOfDividedFault(t *testing.T) {
 	period := result.Period{InForce: []string{"restart n1"}, Occurrences: 2}
 	_, note := periodLabel(&config.Config{}, new(result.Run), &period)
-	if want := "restart n1, 2 separate spans added up"; note != want {
+	if want := "restart n1, the total of 2 spans, the first from 0.00s"; note != want {
 		t.Errorf("the note is %q, want %q", note, want)
 	}
 }

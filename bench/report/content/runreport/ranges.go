@@ -44,7 +44,7 @@ func rangesOfRuns(runs []namedRun) string {
 		gap = reads + " for reads and " + writes + " for writes"
 	}
 	if gap != "" {
-		text += " The longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
+		text += " With injected faults, the longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
 	}
 	return text
 }

@@ -109,7 +109,7 @@ func run(named namedRun) doc.Section {
 	s.Add(regions(r), generators(r))
 	s.Add(groupTables(r)...)
 	s.Add(periodBlocks(named, allPeriods)...)
-	s.Add(faults(r)...)
+	s.Add(faults(c, r)...)
 	s.Add(slowMoments(named)...)
 	s.Add(endpoints(r)...)
 	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))
@@ -258,7 +258,7 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 		out = append(out, doc.Note("a latency of 0 means that the clients are next to the replica; work takes no time in a simulation without --cost"))
 	}
 	if l := &r.Latency.Response; l.Incomplete() {
-		out = append(out, doc.Note("> marks a lower bound: "+unknownTimes(l)))
+		out = append(out, doc.Note("> marks a lower bound, because "+unknownTimes(l)))
 	}
 	if c.Rate == 0 && delayedClients(c, r) {
 		out = append(out, doc.Note("closed-loop clients send nothing during an outage, so the quantiles understate the delay that an outage causes; use --rate to keep sending"))
@@ -287,7 +287,7 @@ func unknownTimes(l *result.Latency) string {
 	if waiting := l.RankedLast - l.Unanswered; waiting > 0 {
 		kinds = append(kinds, doc.Plural(int(waiting), "command")+" that waited in the unfinished outage")
 	}
-	return "the highest ranks go to " + doc.And(kinds)
+	return "the true response time is unknown for " + doc.And(kinds)
 }
 
 // serviceDiffers reports whether service times differ visibly from response times. They are never

@@ -197,7 +197,7 @@ func failures(runs []namedRun) (out []doc.Block) {
 		if runs[i].Error != "" || len(runs[i].Faults) == 0 {
 			continue
 		}
-		for _, b := range faults(runs[i].Run) {
+		for _, b := range faults(&runs[i].file.config, runs[i].Run) {
 			if t, ok := b.(*doc.Table); ok {
 				if len(runs) > 1 {
 					t.Title, t.Folded = runs[i].name, len(runs) > wording.MaxNamed
@@ -250,7 +250,7 @@ func runDetails(r *namedRun) doc.Section {
 	s.Add(slowMoments(*r)...)
 	s.Add(groupTables(r.Run)...)
 	s.Add(lagTables(r.Run)...)
-	s.Add(slices.Concat(doc.Only[doc.Facts](faults(r.Run))...))
+	s.Add(slices.Concat(doc.Only[doc.Facts](faults(c, r.Run))...))
 	s.Add(costs(c, &r.file.Environment, r.Run))
 	return s
 }

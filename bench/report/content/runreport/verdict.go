@@ -95,12 +95,20 @@ func correct(r namedRun, text string) doc.Facts {
 // omissions names the checks that were skipped or sampled.
 func omissions(runs []namedRun) (out doc.Facts) {
 	for _, extent := range []string{result.OmissionSkipped, result.OmissionSampled} {
-		out.Add(" "+extent, mergeTexts(runs, func(r namedRun) []string {
+		checks := mergeTexts(runs, func(r namedRun) []string {
 			omitted := lists.Filter(r.Verdict.Omissions, func(o result.Omission) bool { return o.Extent == extent })
-			return lists.Map(omitted, func(o result.Omission) string { return o.Check })
-		})...)
+			return lists.Map(omitted, result.Omission.Title)
+		})
+		if len(checks) > 0 {
+			out.Add(" "+extent, omissionsInWords[extent]+strings.Join(checks, "; "))
+		}
 	}
 	return out
+}
+
+// omissionsInWords introduces the checks that were omitted to some extent.
+var omissionsInWords = map[string]string{
+	result.OmissionSkipped: "not checked: ", result.OmissionSampled: "checked only in part: ",
 }
 
 // verdictWord returns the verdict of a run as one word.
@@ -172,7 +180,7 @@ func checks(runs []namedRun) []doc.Block {
 			t.Rows = append(t.Rows, []doc.Cell{doc.Words(runs[i].name), doc.Words(k.Title()), word, doc.Words(detail)})
 		}
 		for _, o := range runs[i].Verdict.Omissions {
-			t.Rows = append(t.Rows, []doc.Cell{doc.Words(runs[i].name), doc.Words(o.Check), doc.Words(o.Extent), doc.Words(o.Reason)})
+			t.Rows = append(t.Rows, []doc.Cell{doc.Words(runs[i].name), doc.Words(o.Title()), doc.Words(o.Extent), doc.Words(o.Reason)})
 		}
 	}
 	if len(t.Rows) == 0 {

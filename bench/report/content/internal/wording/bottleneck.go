@@ -192,7 +192,7 @@ func loadRemedy(c *config.Config, b *result.Bottleneck) string {
 	case c.Groups > 1 || c.Exec != "": // They have no cost model.
 		return advice + " and add --network tcp"
 	}
-	return advice + " with --network tcp, or with the CPU model --cost epyc"
+	return advice + ", and add " + waysToSpendCPUTime
 }
 
 // useDiagnose replaces the advice if the observations of a simulation do not single out one cause.

@@ -117,7 +117,7 @@ func (all Peaks) Caveats() doc.Facts {
 	for _, p := range lists.Filter(all, func(p Peak) bool { return p.isMeasured() && !p.isUncertain() }) {
 		if probed := p.Search.Chosen().Throughput; stat.Summarize(p.Throughputs).Median < unsteadyShare*probed {
 			unsteady = append(unsteady,
-				"A probe of "+p.Name+" reached "+doc.Number(doc.FourDigits(probed))+"/s with the same clients, so its peak varies.")
+				"A search run of "+p.Name+" reached "+doc.Number(doc.FourDigits(probed))+"/s with the same clients, so its peak varies.")
 		}
 	}
 	bounded := lists.Filter(all, func(p Peak) bool { return p.Search.IsLowerBound() })

@@ -17,7 +17,10 @@ import (
 const NotThrifty = "With 3 replicas, a conflict can cost our EPaxos a second round trip. The paper's thrifty variant always commits in one."
 
 // addCPUTime is the advice for a simulation that lacks CPU time.
-const addCPUTime = "Add the CPU model --cost epyc, or use --network tcp."
+var (
+	waysToSpendCPUTime = doc.Keep("--network tcp") + " or " + doc.Keep("--cost epyc") + " (a simulated AMD EPYC CPU)"
+	addCPUTime         = "Add " + waysToSpendCPUTime + "."
+)
 
 // ClassicPaxos returns a sentence if a reader might take paxos for the counterpart of raft, and otherwise "".
 func ClassicPaxos(protocols []string) string {
@@ -48,7 +51,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.Disturbed:            "Other programs kept the CPUs busy during {n} of {all} runs.",
 	finding.NotInterleaved:       "The runs of {sides} were not interleaved with the others, so changes in the machine's speed may look like differences.",
 	finding.StaleReads:           "The reads of {sides} are not linearizable.",
-	finding.NoConflicts:          "No commands conflict, which is the best case for {sides}; see --conflicts and --mix.",
+	finding.NoConflicts:          "No commands conflict (share a key), which is the best case for {sides}; try --conflicts 2%.",
 	finding.EmptySnapshots:       "With {sides}, a replica caught up by a snapshot without state, which shortens the time at risk; --keys, --size and --read-ratio 0% give it a size.",
 	finding.NotThrifty:           NotThrifty,
 	finding.Pipes:                "Only the messages of {sides} pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Neither are differences in response time that this could explain. Live runs show round trips only with --topology, or --delay 5ms or more.",

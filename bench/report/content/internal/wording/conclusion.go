@@ -1,7 +1,6 @@
 package wording
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -79,8 +78,16 @@ func largestChanges(sides []finding.Side) doc.Facts {
 		perSide("Cause", sides, decisiveWinners),
 		perSide("Added cost", sides, func(s finding.Side) string { return ChangeText(s.Cost) }),
 		perSide("Saved cost", sides, func(s finding.Side) string { return ChangeText(s.Saving) }),
-		perSide("No verdict", sides, func(s finding.Side) string { return cmp.Or(ChangeText(s.Doubt), Briefly(s.Open)) }),
+		perSide("No verdict", sides, undecided),
 	)
+}
+
+// undecided describes the largest change of a side that has no verdict, or else names the rows without one.
+func undecided(s finding.Side) string {
+	if s.Doubt == nil {
+		return Briefly(s.Open)
+	}
+	return ChangeText(s.Doubt) + ", which may be chance"
 }
 
 // decisiveWinners says so if the latency of a side differs only where it elected a leader in another region.
@@ -225,7 +232,7 @@ func LeaderHits(sides []finding.Side) doc.Facts {
 		return text
 	})
 	if slices.ContainsFunc(sides, func(s finding.Side) bool { return s.LeaderHits.Mixed() }) {
-		facts.Add("", "Except for elections, even a maximum is a mean over both kinds of run.")
+		facts.Add("", "Each figure below averages all runs, hit or not. Election times average only the runs with an election.")
 	}
 	return facts
 }

@@ -75,6 +75,13 @@ func Legend(rows []finding.Row, runs Runs) string {
 	if slices.ContainsFunc(rows, hidesCapacity) {
 		text += "; not ranked: this throughput is not the capacity"
 	}
+	isIncomparable := func(c finding.Cell) bool { return c.Line != nil && c.Line.Verdict == result.NotComparable }
+	omitsTripToLeader := func(r finding.Row) bool {
+		return r.Metric.Kind == measure.ReplicaLatency && slices.ContainsFunc(r.Cells, isIncomparable)
+	}
+	if slices.ContainsFunc(rows, omitsTripToLeader) {
+		text += "; not comparable: this time leaves out the client's trip to a leader, which only one side needs"
+	}
 	return text
 }
 

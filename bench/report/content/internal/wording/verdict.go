@@ -129,7 +129,11 @@ func Losses(lines []*result.Line) string {
 		if onlyRegional := len(regional) == len(g.Values); onlyRegional {
 			place = "in " + Briefly(regional) + ", "
 		}
-		places.Add(place, g.Key)
+		name := g.Key
+		if strings.HasPrefix(name, "allocs/") {
+			name += " (memory allocations)"
+		}
+		places.Add(place, name)
 	}
 	losses := lists.Map(places, func(g lists.Group[string, string]) string { return g.Key + strings.Join(g.Values, ", ") })
 	return strings.Join(losses, "; ")

@@ -59,7 +59,7 @@ func Omitted(list []result.Omission) (out doc.Facts) {
 		if o.Extent == result.OmissionSampled {
 			label = " sampled"
 		}
-		out = append(out, doc.Fact{Label: label, Items: []string{o.Check + ": " + o.Reason}})
+		out = append(out, doc.Fact{Label: label, Items: []string{o.Title() + ": " + o.Reason}})
 	}
 	return out
 }

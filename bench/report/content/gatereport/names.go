@@ -1,0 +1,49 @@
+package gatereport
+
+import (
+	"strings"
+
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// withProgramName returns a copy of g in which the protocol exec has the name of its program. Result files and
+// exports keep the name exec, because scripts rely on it.
+func withProgramName(g *result.Gate) *result.Gate {
+	if g.Program == "" {
+		return g
+	}
+	rename := func(name string) string { // of a protocol, or of a run such as exec/3/sim
+		if protocol, _, _ := strings.Cut(name, "/"); protocol == smr.ExecName {
+			return g.Program + strings.TrimPrefix(name, protocol)
+		}
+		return name
+	}
+	named := *g
+	named.Rows = lists.Map(g.Rows, func(r result.GateRow) result.GateRow {
+		r.Protocol, r.Run = rename(r.Protocol), rename(r.Run)
+		return r
+	})
+	named.Skipped = lists.Map(g.Skipped, func(s result.GateSkip) result.GateSkip {
+		s.Run = rename(s.Run)
+		return s
+	})
+	named.Unmeasured = lists.Map(g.Unmeasured, rename)
+	if g.Conditions != nil {
+		conditions := *g.Conditions
+		conditions.Protocol = rename(conditions.Protocol)
+		named.Conditions = &conditions
+	}
+	if g.Coverage != nil {
+		coverage := *g.Coverage
+		coverage.Protocols = lists.Map(coverage.Protocols, rename)
+		coverage.CPUTimeProtocols = lists.Map(coverage.CPUTimeProtocols, rename)
+		coverage.OmittedFeatures = lists.Map(coverage.OmittedFeatures, func(f result.GateFeature) result.GateFeature {
+			f.Protocols = lists.Map(f.Protocols, rename)
+			return f
+		})
+		named.Coverage = &coverage
+	}
+	return &named
+}
