@@ -4,7 +4,7 @@ TOOL    := $(GO) tool -modfile=tools/linters/go.mod
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
 LDFLAGS := -s -w -X github.com/consbench/consbench/bench.Version=$(VERSION)
 FUZZTIME ?= 60s
-PLACES  ?= # flags of cmd/consbench-peers/places, such as -elections 20
+FAILOVER ?= # flags of cmd/consbench-peers/places, such as -elections 20
 DIST    ?= # flags of tools/dist, such as -only linux/amd64
 CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 PREFIX  ?= /usr/local
@@ -22,10 +22,10 @@ SPEED   ?= # flags of tools/speed, such as -budget 40m
 export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
 export CGO_ENABLED ?= 0
 
-.PHONY: accuracy help run build install test long integration examples libraft short race lint lint-python api vuln fuzz
-.PHONY: bench soak speed prerelease figure16 kill conformance overlay mutants gate-trial exec-trial library-trial live-trial table
-.PHONY: docs cluster browser pages peers places etcd protocols groups disk pictures everywhere dist clean
-.PHONY: check gofmt concurrent-packages
+.PHONY: accuracy help run build install test long integration examples short race lint lint-python api vuln fuzz
+.PHONY: bench soak speed prerelease kill conformance overlay mutants gate-trial exec-trial library-trial live-trial table
+.PHONY: docs cluster browser pages peers failover etcd groups disk pictures everywhere dist clean
+.PHONY: check gofmt concurrent-packages program figures figures-unchanged
 
 help: ## print this list
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -163,7 +163,7 @@ speed: ## compare live throughput with the revision AGAINST (20 minutes)
 
 prerelease: ## run the checks that are too slow for CI (several hours)
 	$(GO) test -C tools/dist -vet=off -count=1 -timeout 2h .
-	$(MAKE) -j1 --keep-going ALL=1 long integration race examples exec-trial \
+	$(MAKE) -j1 --keep-going ALL=1 figures-unchanged long integration race examples exec-trial \
 	  fuzz browser gate-trial library-trial conformance everywhere speed
 
 kill: ## kill and restart replica processes 1,000 times for each protocol (70 minutes)
@@ -183,9 +183,6 @@ endif
 accuracy: ## compare the cost model with live runs of all protocols (6 minutes)
 	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run TestAccuracy ./bench/experiment/calibrate -calibrate.accuracy
 
-figure16: ## reproduce Figure 16 of the Raft paper
-	$(GO) run ./cmd/consbench elections --figure16
-
 docs: pictures ## regenerate the output and pictures shown in the docs
 	$(GO) test -vet=off -tags long -count=1 ./cmd/consbench -run 'TestLongDocs|TestIntegrationGuides' -update
 	$(GO) test -C cmd/consbench-peers -vet=off -count=1 -run TestManualTable . -update
@@ -200,31 +197,47 @@ peers: ## regenerate results/peers.md (100 minutes on a quiet machine)
 cluster: ## test a three-container cluster (skipped without Docker)
 	@GO='$(GO)' LDFLAGS='$(LDFLAGS)' .ci/cluster
 
-places: ## regenerate results/failover.md (7 minutes on a quiet machine)
+failover: ## regenerate results/failover.md (7 minutes on a quiet machine)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
 	-cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3 # or that on PATH
-	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./places -program ../../bin/consbench-peers -o ../../results/failover.md $(PLACES)
+	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./places -program ../../bin/consbench-peers -o ../../results/failover.md $(FAILOVER)
 
 etcd: ## regenerate the tables in results/etcd.md (14 minutes on a quiet Linux machine; ONLY=disks, regions or restarts)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
 	cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3
 	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./predictions -program ../../bin/consbench-peers -o ../../results/etcd.md -only '$(ONLY)'
 
-protocols: ## regenerate results/protocols.md (4 minutes)
+program:
 	$(GO) build -o bin/consbench ./cmd/consbench
-	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -commit '$(VERSION)'
 
-groups: ## regenerate the figures of results/groups.md (10 minutes; ONLY='cpu|idle' selects some)
-	$(GO) build -o bin/consbench ./cmd/consbench
-	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -commit '$(VERSION)' -groups -only '$(ONLY)'
+FIGURES := excerpts figure16 protocols packets disk groups libraft
+generate = cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../..
+update-excerpts = $(GO) test -vet=off -tags long -count=1 ./cmd/consbench -update
 
-disk: ## regenerate the figures of results/disk.md (2 minutes; needs fio, except with ONLY=tail)
-	$(GO) build -o bin/consbench ./cmd/consbench
-	cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../.. -commit '$(VERSION)' -disk -only '$(ONLY)'
+figures: $(addprefix figures-,$(or $(strip $(ONLY)),$(FIGURES))) ## regenerate the simulated figures in results/ (11 CPU minutes; ONLY='packets disk' selects some)
 
-libraft: bin/libraft-node ## regenerate results/libraft.md (2 minutes)
-	$(GO) build -o bin/consbench ./cmd/consbench
+figures-excerpts:
+	$(update-excerpts) -run TestLongDocs/results
+
+figures-figure16:
+	$(update-excerpts) -run TestLongDocs/results/elections/figure16 -docs.slow
+
+figures-libraft: program bin/libraft-node
 	python3 examples/libraft/results.py
+
+figures-%: program
+	$(generate) -only '^$*$$'
+
+figures-unchanged:
+	$(MAKE) figures ONLY=
+	@changed=$$(git status --porcelain results) || exit; \
+	  test -z "$$changed" || { echo "these figures differ from the committed ones:"; echo "$$changed"; exit 1; }
+
+groups: program ## measure the live figures of results/groups.md (10 minutes on a quiet machine; ONLY='cpu|idle' selects some)
+	$(generate) -target groups -commit '$(VERSION)' -only '$(ONLY)'
+
+disk: program ## measure the live figures of results/disk.md (a minute on a quiet machine; needs fio)
+	$(generate) -target disk -commit '$(VERSION)'
 
 browser: ## test the HTML pages (skipped without a browser)
 	cd tools/browser && $(GO) test -count=1 -timeout 1h .

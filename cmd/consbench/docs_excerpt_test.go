@@ -68,6 +68,23 @@ func steady(text string) string {
 	return blanks.ReplaceAllString(allocations.ReplaceAllString(text, ""), " ")
 }
 
+// dependsOnMachine reports whether text has a part that steady removes.
+func dependsOnMachine(text string) bool {
+	return machine.MatchString(text) || allocations.MatchString(text)
+}
+
+func TestDependsOnMachine(t *testing.T) {
+	for text, want := range map[string]bool{
+		"LATENCY 1ms\n":                 false,
+		"LATENCY 1ms\nMACHINE 2 CPUs\n": true,
+		"SAVED COST allocs/op -16%\n":   true,
+	} {
+		if got := dependsOnMachine(text); got != want {
+			t.Errorf("%q: got %v, want %v", text, got, want)
+		}
+	}
+}
+
 // TestSteady checks that steady removes only machine-dependent figures.
 func TestSteady(t *testing.T) {
 	const a = "LATENCY 1ms\nPER COMMIT 0.0007 allocations   4 messages\n\nMACHINE x, 2 CPUs,\n        y\nFLOORS 20ns\n   3us\nRERUN run\n"

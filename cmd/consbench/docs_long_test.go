@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"flag"
 	"os"
 	"regexp"
 	"strings"
@@ -22,8 +23,14 @@ import (
 //	```
 var shown = regexp.MustCompile("(?m)^<!-- consbench (.*?): from (.*?)(?: until (.*?))? -->\n```\n(?s:.*?)^```$")
 
+// slowPage has output that takes too long for CI. make figures regenerates it, and make prerelease checks it.
+const slowPage = "results/elections/figure16.md"
+
+var slowDocs = flag.Bool("docs.slow", false, "include "+slowPage+" in TestLongDocs")
+
 // TestLongDocs checks that the output in the documentation matches what simulated runs print, except
-// for machine-dependent figures. make docs regenerates it.
+// for machine-dependent figures. make docs regenerates it. Output in results/ must have no such figures, so that
+// regenerating it changes a page only if a simulated figure has changed.
 func TestLongDocs(t *testing.T) {
 	t.Chdir("../..")
 	t.Setenv("COLUMNS", "80")
@@ -45,9 +52,16 @@ func TestLongDocs(t *testing.T) {
 			if strings.Count(page, "\n<!-- consbench ") != len(shown.FindAllString(page, -1)) {
 				t.Error(`some output is not checked: its comment needs ": from TEXT", and a fenced block must follow`)
 			}
+			if path == slowPage && !*slowDocs {
+				t.Skip("needs -docs.slow")
+			}
 			updatePage(t, path, shown.ReplaceAllStringFunc(page, func(block string) string {
 				m := shown.FindStringSubmatch(block)
-				return checkExcerpt(t, block, run(t, m[1]), m[2], m[3])
+				block = checkExcerpt(t, block, run(t, m[1]), m[2], m[3])
+				if strings.HasPrefix(path, "results/") && dependsOnMachine(block) {
+					t.Errorf("this excerpt depends on the machine; change its limits:\n%s", block)
+				}
+				return block
 			}))
 		})
 	}

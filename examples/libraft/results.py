@@ -1,4 +1,4 @@
-"""Measures libraft and the built-in Raft, and writes results/libraft.md. Run it with make libraft."""
+"""Measures libraft and the built-in Raft, and writes results/libraft.md. Run it with make figures ONLY=libraft."""
 
 import json
 import pathlib
@@ -22,33 +22,45 @@ def row(*cells: str) -> str:
     return "| " + " | ".join(cells) + " |"
 
 
+def require_slower(medians: dict[str, int], situation: str) -> None:
+    """Stop if the medians contradict the first sentence of the page."""
+    if medians["libraft"] <= medians["built-in"]:
+        raise SystemExit(f"results.txt says that libraft is slower {situation}, but the medians are {medians}")
+
+
 def failover_rows() -> Iterator[str]:
     for pre_vote, flag in (("on", "--pre-vote"), ("off", "")):
+        medians = {}
         for name, side in SIDES.items():
             result = consbench(f"{ELECTIONS} {side} {flag}")["settings"][0]
             if result["unfinished"]:
                 raise SystemExit(f"{name}: {result['unfinished']} trials did not finish")
             phases = result["phases"]
             commit = phases["first_commit"]
+            medians[name] = commit["p50_ns"]
             times = [phases["detected"]["p50_ns"]]
             times += [commit[key + "_ns"] for key in ("p50", "p90", "p99", "max", "mean")]
             yield row(pre_vote, name, *(f"{ns / 1e6:.0f}ms" for ns in times), f"{result['split_vote_rate']:.1%}")
+        require_slower(medians, f"with pre-vote {pre_vote}")
 
 
 def load_rows() -> Iterator[str]:
     for load in LOADS:
+        medians = {}
         for name, side in SIDES.items():
             run = consbench(f"{RUN} {side} {load}")["runs"][0]
             times = [run["latency_ns"]["response"][key] for key in ("p50", "p90", "max")]
+            medians[name] = times[0]
             costs = [run["per_commit"][key] for key in ("messages", "fsyncs")]
             yield row(f"`{load}`", name, *(f"{ns / 1e6:.1f}ms" for ns in times), *(f"{cost:.2f}" for cost in costs))
+        if load.startswith("--rate"):
+            require_slower(medians, f"at {load}")
 
 
 version = subprocess.check_output(["dpkg-query", "-W", "-f=${Version}", "libraft-dev"], text=True)
 if not version.startswith("0.15.0-"):
     raise SystemExit(f"results.txt explains the results of libraft 0.15.0; revise it for {version}")
-commit = subprocess.check_output(["git", "rev-parse", "--short", "HEAD"], text=True).strip()
 page = pathlib.Path(__file__).with_suffix(".txt").read_text().format(
-    version=version, commit=commit, elections=ELECTIONS, run=RUN,
+    version=version, elections=ELECTIONS, run=RUN,
     failovers="\n".join(failover_rows()), loads="\n".join(load_rows()))
 pathlib.Path("results/libraft.md").write_text(page)

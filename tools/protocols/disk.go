@@ -5,17 +5,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/support/child"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// diskPage is the page whose tables "make disk" regenerates.
 const diskPage = "results/disk.md"
 
 const (
@@ -26,33 +23,6 @@ const (
 
 	diskRounds = 3
 )
-
-// diskPart is a part of diskPage and the function that returns its Markdown.
-type diskPart struct {
-	name    string
-	measure func(*lab) string
-}
-
-// writeDisk regenerates the parts of diskPage whose names match only.
-func writeDisk(run runner, only *regexp.Regexp, commit string) error {
-	parts := []diskPart{{"tail", diskTail}, {"live", diskAgainstLive}}
-	parts = lists.Filter(parts, func(p diskPart) bool { return only.MatchString(p.name) })
-	if len(parts) == 0 {
-		return fmt.Errorf("-only: %q matches neither tail nor live", only)
-	}
-	for _, p := range parts {
-		l := newLab(run)
-		figures := p.measure(l) + "\nThese figures are from commit " + commit + ".\n\n"
-		if l.err != nil {
-			return l.err
-		}
-		start := "<!-- make disk writes the figures: " + p.name + " -->\n"
-		if err := replaceBetween(diskPage, start, "<!-- end of the figures -->\n", figures); err != nil {
-			return err
-		}
-	}
-	return nil
-}
 
 // diskTail measures the response times of each protocol on tailedDisk, with one, three and five replicas.
 func diskTail(l *lab) string {

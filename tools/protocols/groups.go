@@ -1,16 +1,12 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// groupsPage is the page whose plots and tables "make groups" regenerates.
 const groupsPage = "results/groups.md"
 
 // groupSweep is a study of Raft against the number of groups.
@@ -34,34 +30,34 @@ type metric struct {
 	unit        doc.Unit
 }
 
-var groupSweeps = []groupSweep{
-	{
+var (
+	activeGroups = groupSweep{
 		file: "active", title: "Active groups", flags: "--clients 4096 --warmup 1s -d 500ms", counts: []int{1, 2, 16, 256, 4096}, rounds: 3,
 		curves:  []curve{{"in process", "--network inproc"}, {"TCP", "--network tcp"}, {"TCP and disk", "--network tcp --storage disk"}},
 		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"P99 response time", "response.p99", doc.Nanoseconds}},
-	},
-	{
+	}
+	groupCPU = groupSweep{
 		file: "cpu", title: "One client per group", flags: "--network inproc --warmup 1500ms -d 500ms", counts: []int{1, 256, 4096}, rounds: 3,
 		curves:   []curve{{"in process", "--clients N"}},
 		metrics:  []metric{{"CPU time per command", "cpu/commit", doc.Nanoseconds}, {"Throughput", "throughput", doc.PerSecond}},
 		relative: true,
-	},
-	{
+	}
+	idleGroups = groupSweep{
 		file: "idle", title: "Idle groups", flags: "--active-groups 2 --clients 4096 --warmup 1s -d 500ms", counts: []int{2, 1000, 10000}, rounds: 3,
 		curves:  []curve{{"awake", "--network tcp"}, {"sleeping", "--network tcp --sleep"}},
 		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"P99 response time", "response.p99", doc.Nanoseconds}},
-	},
-	{
+	}
+	groupLogs = groupSweep{
 		file: "logs", title: "Shared and separate logs", flags: "--network tcp --storage disk --clients 4096 --warmup 2s -d 800ms", counts: []int{2, 4, 16, 64, 256}, rounds: 5,
 		curves:  []curve{{"shared", "--group-log shared"}, {"separate", "--group-log separate"}},
 		metrics: []metric{{"Throughput", "throughput", doc.PerSecond}, {"Commands per sync", "commands/sync", doc.One}},
-	},
-	{
+	}
+	groupRecovery = groupSweep{
 		file: "recovery", title: "Recovery", flags: "--rate 1k/s --warmup 100ms -d 2s", fault: "crash node 1 at 200ms", counts: []int{3, 30, 300, 3000}, rounds: 15,
 		curves:  []curve{{"1 ms delay", "--delay 1ms"}, {"10 ms delay", "--delay 10ms"}},
 		metrics: []metric{{"Recovery of the last group", "groups.recovery.last", doc.Nanoseconds}, {"Recovery of the median group", "groups.recovery.median", doc.Nanoseconds}},
-	},
-}
+	}
+)
 
 // run measures every point once in each round, so that a change in the machine's speed affects all of them.
 func (g *groupSweep) run(l *lab) *study {
@@ -116,23 +112,12 @@ func relativeToFirstRow(t *table) *table {
 	return ratios
 }
 
-// writeGroups runs the sweeps whose files match only, and writes their plots and their parts of groupsPage.
-func writeGroups(run runner, only *regexp.Regexp, commit string) error {
-	sweeps := lists.Filter(groupSweeps, func(g groupSweep) bool { return only.MatchString(g.file) })
-	if len(sweeps) == 0 {
-		return fmt.Errorf("-only: %q matches no figure; use the names in results/groups", only)
+// measure runs the sweep, writes its plot, and returns its section of groupsPage.
+func (g *groupSweep) measure(l *lab) string {
+	s := g.run(l)
+	if l.err != nil {
+		return ""
 	}
-	for _, g := range sweeps {
-		l := newLab(run)
-		s := g.run(l)
-		if l.err != nil {
-			return l.err
-		}
-		figures := s.figures("groups") + "\nThese figures are from commit " + commit + ".\n\n"
-		err := replaceBetween(groupsPage, "<!-- make groups writes the figures: "+s.file+" -->\n", "<!-- end of the figures -->\n", figures)
-		if err := errors.Join(err, s.writePlot("results/groups")); err != nil {
-			return err
-		}
-	}
-	return nil
+	l.fail(s.title, s.writePlot("results/groups"))
+	return s.figures("groups")
 }

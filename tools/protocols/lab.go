@@ -35,9 +35,12 @@ func binary(path string) runner {
 	}
 }
 
-// commandLine returns the shell command for a run. No flag of a study contains a quote.
-func commandLine(flags []string) string {
-	words := []string{"consbench run"}
+// commandLine returns the shell command for a run.
+func commandLine(flags []string) string { return "consbench run " + shellWords(flags) }
+
+// shellWords joins flags, and quotes those with spaces. No flag of a study contains a quote.
+func shellWords(flags []string) string {
+	var words []string
 	for _, f := range flags {
 		if strings.Contains(f, " ") {
 			f = "'" + f + "'"

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/support/atomicfile"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 //go:embed introduction.txt
@@ -33,14 +34,31 @@ func writeFastModel() error {
 	return os.WriteFile(fastModel, append(data, '\n'), 0o644)
 }
 
-// write writes the page and its plots. The first study is the decision.
-func write(studies []*study, commit string) error {
-	for _, s := range studies {
-		if err := s.writePlot("results/protocols"); err != nil {
-			return err
-		}
+// protocolsPage runs all studies, writes their plots, and returns the text of results/protocols.md.
+func protocolsPage(l *lab) string {
+	l.fail(fastModel, writeFastModel())
+	studies := runStudies(l)
+	if l.err != nil {
+		return ""
 	}
-	return atomicfile.WriteFile("results/protocols.md", []byte(page(studies, commit)))
+	for _, s := range studies {
+		l.fail(s.title, s.writePlot("results/protocols"))
+	}
+	return page(studies)
+}
+
+// runStudies runs all studies, in the order in which the page shows them.
+func runStudies(l *lab) (studies []*study) {
+	sections := []func(*lab) *study{
+		decision, placement, regions, commitOrder, load, conflicts, reads, throughput,
+		differences, againstModel, menciusExperiment, epaxosExperiment,
+	}
+	for _, f := range sections {
+		s := f(l)
+		s.commands, l.commands = lists.Unique(l.commands), nil
+		studies = append(studies, s)
+	}
+	return studies
 }
 
 // replaceBetween replaces the text between two lines of a file.
@@ -69,11 +87,11 @@ func (s *study) writePlot(dir string) error {
 	return atomicfile.WriteFile(dir+"/"+s.file+".svg", []byte(svg.String()))
 }
 
-// page returns the text of the page. It names the commit that was measured.
-func page(studies []*study, commit string) string {
+// page returns the text of the page. The first study is the decision.
+func page(studies []*study) string {
 	var b strings.Builder
 	b.WriteString(introduction + studies[0].figures("protocols"))
-	fmt.Fprintf(&b, "\n## Method\n\n`make protocols` measured commit `%s` and wrote this page.\n%s", commit, commonMethod)
+	b.WriteString("\n## Method\n\n" + commonMethod)
 	for _, s := range studies[1:] {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n%s", s.title, s.method, s.figures("protocols"))
 	}

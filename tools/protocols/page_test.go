@@ -6,7 +6,7 @@ import (
 	"errors"
 	"io"
 	"os"
-	"regexp"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -69,13 +69,24 @@ func TestPlotsAreWellFormed(t *testing.T) {
 }
 
 func TestBadRunWritesNoPage(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.MkdirAll(filepath.Dir(fastModel), 0o755); err != nil {
+		t.Fatal(err)
+	}
 	for name, run := range map[string]runner{
 		"failed":     func([]string) ([]result.Run, error) { return nil, errors.New("exit status 3") },
 		"no runs":    func([]string) ([]result.Run, error) { return nil, nil },
 		"no figures": func([]string) ([]result.Run, error) { return []result.Run{{Protocol: "epaxos"}}, nil },
 	} {
-		if _, err := runStudies(run); err == nil || writeGroups(run, regexp.MustCompile(""), "test") == nil {
-			t.Errorf("%s: no error", name)
+		for _, p := range lists.Filter(parts, func(p part) bool { return p.target == simulated }) {
+			old := p.startMarker() + endMarker
+			if err := os.WriteFile(p.page, []byte(old), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			err := p.write(run, "")
+			if now, _ := os.ReadFile(p.page); err == nil || string(now) != old {
+				t.Errorf("%s, %s: got the error %v and the page\n%s", name, p.name, err, now)
+			}
 		}
 	}
 }
@@ -114,7 +125,7 @@ func TestPageHasTheCurrentTexts(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !strings.HasPrefix(string(page), introduction) || !strings.Contains(string(page), commonMethod) {
-		t.Error("results/protocols.md lacks introduction.txt or method.txt; run make protocols")
+		t.Error("results/protocols.md lacks introduction.txt or method.txt; run make figures ONLY=protocols")
 	}
 }
 

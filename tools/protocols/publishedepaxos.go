@@ -79,16 +79,15 @@ func (l *lab) epaxosOnOneKey() []reproduction {
 			"Ours asks all peers, and waits for distant votes while they could still complete the fast path. " +
 			"In CA, the two rounds then take 118 + 85 or 156 + 85 ms instead of 85 + 85 ms. Our median commit latency is " + commit(five) +
 			", whereas the figure shows 155 to 165 ms at the three American sites. Execution also waits for the commits of dependencies, which are delayed in the same way. " +
-			"With `choosePath` changed to start the second round once a majority has answered and one vote differs, this row is 318 ms, within the published range. " +
-			"The gain depends on the set-up: in wan5 at 1,000/s on one key, that change lowers the median by 1% and raises the p99 by 44%. " +
-			"These figures are from a separate build, and `make protocols` does not regenerate them.",
+			"Starting the second round as soon as a majority has answered would shorten these commits, but can raise the p99 " +
+			"([see the differences](#how-the-implementations-differ-from-the-papers)).",
 	}
 	secondRound := explanation{
 		title: "Second round", from: 0, to: 1.5,
 		text: "With three replicas (CA, VA and EU), the paper's EPaxos asks one peer and always commits in one round trip, which its left graph shows as 90 to 95 ms. " +
 			"Ours asks both peers, and needs a second round if both add a dependency. In these runs, " + doc.Share.Format(fastPath.Median) +
 			" of the commands take the fast path, and the median commit latency is " + commit(three) + ". " +
-			"Distant votes account for part of the difference: the separate build commits in 170 ms, which is two round trips, and responds in 213 ms.",
+			"Distant votes account for part of the difference.",
 	}
 	return []reproduction{
 		{name: "Mencius 100%", published: span{low: 274, high: 296}, ours: l.latency("response.p50", mencius)},

@@ -63,6 +63,11 @@ func (c cell) text(unit doc.Unit) string {
 		format = func(v float64) string { return millions(v) + "M/s" }
 		between = func(low, high float64) string { return millions(low) + "-" + format(high) }
 	}
+	return c.formatted(format, between)
+}
+
+// formatted is like text, with the given formats for a value and for a range.
+func (c cell) formatted(format func(float64) string, between func(low, high float64) string) string {
 	if format(c.Min) == format(c.Max) {
 		return format(c.Median)
 	}
