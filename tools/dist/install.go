@@ -2,12 +2,15 @@ package main
 
 import (
 	"compress/gzip"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -45,11 +48,37 @@ func install(prefix, version string) error {
 	if err != nil {
 		return err
 	}
+	if err := removeMovedPages(filepath.Join(prefix, "share/consbench"), r.manual); err != nil {
+		return err
+	}
 	if err := writeFiles(prefix, r.installed(b, "site-functions")); err != nil {
 		return err
 	}
 	for _, program := range b.programs {
 		fmt.Println("installed", filepath.Join(prefix, "bin", program.name))
+	}
+	return nil
+}
+
+// removeMovedPages removes the pages of an earlier installation in dir that manual does not have. It takes their names
+// from the installed indexes, so that it removes no file of the user's.
+func removeMovedPages(dir string, manual []file) error {
+	for _, folder := range []string{"docs", "results"} {
+		index, err := os.ReadFile(filepath.Join(dir, folder, "README.md"))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		for _, match := range link.FindAllStringSubmatch(string(index), -1) {
+			page := path.Join(folder, match[1])
+			isPage := strings.HasPrefix(page, folder+"/") && path.Ext(page) == ".md"
+			isCurrent := slices.ContainsFunc(manual, func(f file) bool { return f.name == page })
+			if !isPage || isCurrent {
+				continue
+			}
+			if err := os.Remove(filepath.Join(dir, page)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err
+			}
+		}
 	}
 	return nil
 }

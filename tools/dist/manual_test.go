@@ -86,3 +86,22 @@ func checkTemplates(t *testing.T, archive, unpacked string) {
 		}
 	}
 }
+
+func TestInstallRemovesOnlyMovedPages(t *testing.T) {
+	dir := t.TempDir()
+	index := "[moved](old.md#a), [kept](kept.md), [already removed](gone.md), [outside](../NOTES.md)"
+	installed := []file{{"docs/README.md", 0o644, []byte(index)}}
+	for _, name := range []string{"docs/old.md", "docs/kept.md", "docs/mine.md", "NOTES.md"} {
+		installed = append(installed, file{name, 0o644, nil})
+	}
+	if err := writeFiles(dir, installed); err != nil {
+		t.Fatal(err)
+	}
+	if err := removeMovedPages(dir, []file{{name: "docs/README.md"}, {name: "docs/kept.md"}}); err != nil {
+		t.Fatal(err)
+	}
+	got, err := sourceFiles(dir)
+	if want := strings.Fields("NOTES.md docs/README.md docs/kept.md docs/mine.md"); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q and error %v, want %q", got, err, want)
+	}
+}

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// TestLongFigure16 checks every range with 1,000 trials; make figure16 uses 10,000.
+// TestLongFigure16 checks every range with 1,000 trials; make figures uses 10,000.
 func TestLongFigure16(t *testing.T) {
 	trials := map[int]int{}
 	for i := range 10 {

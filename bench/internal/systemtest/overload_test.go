@@ -120,7 +120,7 @@ func TestFlowOverload(t *testing.T) {
 }
 
 // TestFlowOverloadWithCompetingProposers overloads basic Paxos as TestFlowOverload does, but spreads
-// the clients over all replicas. It logs the figures that results/overload.md quotes.
+// the clients over all replicas.
 func TestFlowOverloadWithCompetingProposers(t *testing.T) {
 	var runs, allUsed, allRepeated float64
 	leastUsed, mostRepeated := math.Inf(1), 0.0

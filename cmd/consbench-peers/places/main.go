@@ -1,5 +1,5 @@
 // Command places measures failover in each setup that consbench supports, and writes
-// results/failover.md. Run it with "make places".
+// results/failover.md. Run it with "make failover".
 //
 // It kills the leader repeatedly in one process, in separate processes, on nodes and in a real etcd
 // cluster, and compares the times with those of a simulation.
@@ -53,7 +53,7 @@ type outcome struct {
 
 func main() {
 	path := flag.String("program", "", "`path` of the consbench-peers binary (required)")
-	out := flag.String("o", "places.md", "output `file`")
+	out := flag.String("o", "failover.md", "output `file`")
 	dir := flag.String("dir", "", "`directory` for on-disk logs; its device determines the sync latency")
 	elections := flag.Int("elections", 200, "number of leaders to kill in each setup, one per second")
 	only := flag.String("only", "", "measure only the simulation and the setups whose names contain this `text`")
