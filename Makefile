@@ -53,6 +53,8 @@ check: ## run the checks before a commit (BASE=main includes the commits since m
 	@GO='$(GO)' MAKE='$(MAKE_COMMAND)' BASE='$(strip $(BASE))' .ci/check
 
 # make check and make lint run go vet, so the test targets skip it.
+# Each simulation frees its heap. If Go returned those pages at once, the next one would have to fault them in again.
+test: export GODEBUG := madvdontneed=0,$(GODEBUG)
 test: ## run the unit tests, scripts, golden files and a few random seeds
 	$(GO) test -vet=off -p $(PARALLEL) ./...
 

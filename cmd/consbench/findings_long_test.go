@@ -64,3 +64,50 @@ func TestLongShorterOutageIsNoWinIfClientsStillWait(t *testing.T) {
 		"epaxos has the shorter outage, but the longest wait", "leader-crash response.max")
 	lacks(t, text, "epaxos wins in the")
 }
+
+func TestLongOpeningOfRuns(t *testing.T) {
+	const leases = "--rate 500/s --read-ratio 90% --read-mode lease --sync-latency 1ms "
+	for name, c := range map[string]struct {
+		flags, want string
+		wrong       []string
+	}{
+		"collapse that the p99 hides": {"--size 4KiB -d 3s --fault 'slow 1MB/s leader at 2s'",
+			`^From 2.00s on, throughput was \d{3}/s instead of 3\d,\d{3}/s`, []string{"no command was acknowledged"}},
+		"collapse that ends": {"--clients 4 -d 2s --fault 'delay 10ms all at 500ms for 1s'",
+			`^From 0.50s to 1.50s, throughput was 1\d\d/s instead of`, nil},
+		"change in several runs": {"-p raft,multipaxos --rate 500/s -d 6s --fault 'delay 50ms all at 4s'",
+			`^With raft.*multipaxos, from 4.\d+s on, the median response time was 102ms instead of 1.9`, nil},
+		"change in many runs": {"-p raft,paxos,mencius --rate 300/s -d 2s --fault 'delay 20ms all at 1s'",
+			`^With raft, paxos and mencius \(shown for mencius\), [^,]*, the median [^,]* In these 3 simulated runs`, []string{"CPU time is not"}},
+		"change in repeated runs": {"--repeat 3 --rate 500/s -d 2s --fault 'delay 5ms all at 1s'",
+			`^With raft[^,]*, from 1.00s on, the median response time was \S+ instead of \S+ In these 3 simulated runs`, nil},
+		"ordinary gap at the end": {leases + "--fault 'disk slow 100ms all at 2s'",
+			`^From 2.00s on, the median response time of writes was 15\dms`, []string{"not recovered", "had not ended"}},
+		"outage of the writes alone": {"--rate 500/s -d 2s --read-ratio 90% --read-mode stale --sync-latency 1ms --fault 'disk stall all at 1s'",
+			`^The cluster had not recovered`, nil},
+		"ordinary gap": {"--cost epyc -d 1s --fault 'cpu slow 4x node 3 at 0s'",
+			`^Three simulated .* kept responding`, []string{"no command was acknowledged", "during an outage"}},
+		"short outage": {"--rate 1k/s -d 1s --fault 'pause leader at 500ms for 30ms'",
+			`^Three simulated .* no command was acknowledged for [23]\d\.\dms`, nil},
+		"timeout shorter than a delay": {livelocked + " --rate 1k/s",
+			`livelock .* too short .* raise --election-timeout to 565ms-1.13s`, []string{"raise --rate", "kept up"}},
+		"recommended timeout": {livelocked + " --election-timeout 565ms-1.13s",
+			`no command was acknowledged for \d`, []string{"livelock", "too short"}},
+		"sparse recording": {"--rate-file 'every 1s: 0.1 0.2'",
+			`^No command was sent, .* raise --rate-scale`, []string{"No command was acknowledged", "--diagnose"}},
+		"sparse phases": {"--phase 'steady 0.1/s for 2s'", `^No command was sent, .* in --phase`, nil},
+		"threshold without commands": {"--rate 0.1/s --threshold 'refused<=0'",
+			`uncertain, because no command was sent`, []string{"--diagnose"}},
+		"outage that keeps clients from sending": {"--clients 1 --think-time 1us -d 1s --fault 'crash all at 0s'",
+			`had not recovered`, []string{"No command was sent"}},
+		"changed settings": {"-d 100ms --clients 2 --batch 1 --pre-vote=false --gogc 200",
+			`256B payload, --batch 1, --pre-vote=false, seed 42`, nil},
+		"equal histograms": {"-d 100ms", `COMMIT AND RESPONSE share count \d`, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := runLine(t, 0, "run --quiet "+c.flags)
+			mustMatch(t, text, c.want)
+			lacks(t, text, c.wrong...)
+		})
+	}
+}

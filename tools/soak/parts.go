@@ -103,7 +103,7 @@ func allRows() []row {
 		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 100, 1000, 100},
 		{"measurements/risk", systemTests, "TestRiskPredictsTheOutage", sampleFlags, 400, 2000, 1000},
 		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1, 1},
-		{"capacity", "bench/experiment/sweep", "TestCapacityOfDrawnSimulations", sampleFlags, 30, 200, 15},
+		{"capacity", "bench/experiment/sweep", "TestLongCapacityOfDrawnSimulations", sampleFlags, 30, 200, 15},
 		{"peaks", "bench/experiment/sweep", "TestLongPeaksHold", sampleFlags, 25, 200, 8},
 		{"searches", "cmd/consbench", "TestLongSearchesHold", sampleFlags, 9, 100, 8},
 		{"assessment", "cmd/consbench", "TestLongAssessmentsAreConsistent", sampleFlags, 200, 2000, 300},

@@ -10,7 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// This file derives workloads from the table of verbs. TestSuiteCoversTheVerbs checks what their runs did.
+// This file derives workloads from the table of verbs. TestLongSuiteCoversTheVerbs checks what their runs did.
 
 // faultLoad lets a replica catch up from the log after a short fault. While a fault lasts, it fills the window and
 // the retained log several times, and a stalled disk comes to count as hung. Two failovers delay well under a tenth of

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/bench/wal"
 )
 
@@ -239,7 +240,8 @@ func TestRelationGapsFollowArrivals(t *testing.T) {
 // TestRelationBurstTakesItsBacklog checks that, without faults, no command of a burst is retried, and that the last one
 // waits about as long as the window needs for all of them. The burst is larger than a replica's queues.
 func TestRelationBurstTakesItsBacklog(t *testing.T) {
-	eachRelationCase(t, protocols, 1, func(c *relationCase) {
+	tested := protocols[:sample.Size(1, len(protocols))] // Each takes about a second.
+	eachRelationCase(t, tested, 1, func(c *relationCase) {
 		const size, window = 128 << 10, 8 << 20
 		commands := oneOf(c.flowCase, 400, 800)
 		c.set("size", fmt.Sprintf("%dB", size))
