@@ -14,6 +14,7 @@ import (
 // Event is the start or the end of a fault or an operation, or the end of an outage.
 type Event struct {
 	Protocol string        // name of the protocol that is running
+	Name     string        // what reports call it, which for a program is the name of its file
 	At       time.Duration // since the start of the measured period
 	Text     string        // for people; its words may change
 }
@@ -43,7 +44,7 @@ func (r *runner) emit(at smr.Time, text string) {
 		secrets := r.cfg.Secrets(os.Environ())
 		text = secrets.Redact(text)
 	}
-	r.options.Events(Event{Protocol: r.protocol.Name, At: time.Duration(at), Text: text})
+	r.options.Events(Event{Protocol: r.protocol.Name, Name: r.report.last.Name, At: time.Duration(at), Text: text})
 }
 
 // watchOutages starts to look for gaps that are too long to be the wait for an ordinary response. Such a gap

@@ -26,6 +26,7 @@ type Progress func(Update)
 // Update is one progress report.
 type Update struct {
 	Protocol      string // name of the protocol that is running
+	Name          string // what reports call it, which for a program is the name of its file
 	Phase         Phase
 	Elapsed, Of   time.Duration // time spent in this phase, and its length or limit, on the run's clock
 	Acknowledged  uint64        // commands acknowledged so far in the measured period
@@ -78,7 +79,7 @@ func (r *reporter) measuring(elapsed, of smr.Time, acknowledged uint64, leader s
 }
 
 func (r *reporter) send(u Update) {
-	u.Protocol = r.last.Protocol
+	u.Protocol, u.Name = r.last.Protocol, r.last.Name
 	r.last, r.sent = u, time.Now()
 	r.progress(u)
 }

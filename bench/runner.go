@@ -65,7 +65,7 @@ func newRunner(cfg *Config, p smr.Protocol, o Options, progress Progress) *runne
 		options:   o,
 		backend:   chooseBackend(cfg, &p),
 		started:   time.Now(),
-		report:    reporter{progress: progress, last: Update{Protocol: p.Name}},
+		report:    reporter{progress: progress, last: Update{Protocol: p.Name, Name: cfg.NameOf(p.Name)}},
 		measured:  measure.NewPeriod(),
 		series:    measure.NewSeries(smr.Time(cfg.Duration), seriesStep(cfg)),
 		proposals: cfg.Proposals(),

@@ -3,6 +3,7 @@
 package cmd
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -96,7 +97,7 @@ func (p *progress) printEvents() {
 	}
 	for _, e := range p.held {
 		at := workload.FormatDuration(e.At.Round(time.Millisecond))
-		p.printLine(p.w, e.Protocol+"  at "+at+"  "+e.Text)
+		p.printLine(p.w, cmp.Or(e.Name, e.Protocol)+"  at "+at+"  "+e.Text)
 	}
 	p.held = p.held[:0]
 }
@@ -171,7 +172,7 @@ func describe(u bench.Update, bar bool) string {
 	if u.Phase == bench.Draining { // For users, only the operation is called a drain.
 		phase = "cooling down"
 	}
-	parts := []string{u.Protocol, phase}
+	parts := []string{cmp.Or(u.Name, u.Protocol), phase}
 	if u.Of > 0 {
 		elapsed := round(u.Elapsed) + " of " + round(u.Of)
 		if u.Phase == bench.Electing {

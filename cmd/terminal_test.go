@@ -152,13 +152,14 @@ func TestProgressEvents(t *testing.T) {
 	}
 	now = now.Add(plainEvery)
 	p.update(detailed)
-	report(bench.Event{Protocol: "raft", At: time.Minute, Text: "second"})
+	report(bench.Event{Protocol: "exec", Name: "a.py", At: time.Minute, Text: "second"})
 	p.columns = 70
+	detailed.Protocol, detailed.Name = "exec", "a.py"
 	p.update(detailed)
 	want := "raft  at 1s  first\n" +
 		"raft  measuring  2.3s of 5s  23,456 commands, 10,023/s  p99 2.50ms  leader n2\n" +
-		"raft  at 1m  second\n" +
-		"\rraft  measuring  2.3s of 5s  10,023/s  p99 2.50ms  leader n2\x1b[K"
+		"a.py  at 1m  second\n" +
+		"\ra.py  measuring  2.3s of 5s  10,023/s  p99 2.50ms  leader n2\x1b[K"
 	if got := out.String(); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
