@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -90,6 +91,8 @@ func page(done []measured) *doc.Document {
 		d.Sections = append(d.Sections, doc.Section{Title: m.name, Name: "Details of each configuration", Folded: true, Blocks: []doc.Block{m.table()}})
 	}
 	where := content.MeasuredOn(&last.Environment, nil)
+	modes, _ := os.ReadFile("/sys/kernel/mm/transparent_hugepage/enabled") // Only Linux has it.
+	where.Add(hugePages(string(modes)))
 	disturbed, runs := 0, 0
 	for _, m := range done {
 		d, n := m.Disturbed()
@@ -103,6 +106,17 @@ func page(done []measured) *doc.Document {
 			"A blank means that the value is unknown or that no run was valid.")}},
 		doc.Section{Title: "Setup", Blocks: []doc.Block{setup}}, where)
 	return d
+}
+
+// hugePages names the kernel's mode for transparent huge pages, given a list such as "always [madvise] never".
+// The Go heap gets huge pages only in the mode always, and the libraries gain more from them than raft does.
+func hugePages(modes string) doc.Facts {
+	_, rest, _ := strings.Cut(modes, "[")
+	mode, _, found := strings.Cut(rest, "]")
+	if !found {
+		return nil
+	}
+	return doc.Labeled("Transparent huge pages", mode)
 }
 
 // usually describes a property of the first cell, and names the cells in which it differs.

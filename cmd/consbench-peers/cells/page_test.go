@@ -233,3 +233,12 @@ func TestChecksumBound(t *testing.T) {
 		}
 	}
 }
+
+func TestHugePages(t *testing.T) {
+	if got := hugePages("always [madvise] never\n"); len(got) != 1 || got[0].Items[0] != "madvise" {
+		t.Errorf("got %v, want the mode madvise", got)
+	}
+	if got := hugePages(""); got != nil {
+		t.Errorf("got %v for a kernel without the setting, want nothing", got)
+	}
+}
