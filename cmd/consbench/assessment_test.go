@@ -57,7 +57,7 @@ func TestDowntimeAndAvailability(t *testing.T) {
 	const pauses = "run -d 10s --timeout 500ms --election-timeout 2s-4s --fault 'pause all every 2s for 1s' "
 	const open = pauses + "--rate 100/s --arrival constant "
 	runLine(t, 99, open+"--threshold 'unavailable<=1.1s' --threshold 'downtime<=2s' --threshold 'availability>=99.9%'",
-		"missed 2 of 3 expectations", "DOWNTIME 4.00s: the sum of 4 outages, which are the gaps that are too long for a normal response (above 7.20ms); 79.6% of the commands")
+		"missed 2 of 3 expectations", "DOWNTIME 4.00s: the sum of 4 outages, which are the gaps above 7.20ms (at least three times a normal commit); 79.6% of the commands")
 	runLine(t, 0, open+"--threshold 'downtime<=4.1s' --threshold 'availability>=79%' --threshold 'availability<=0.81'")
 	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "in a closed loop; use --rate")
 }
@@ -66,7 +66,7 @@ func TestDowntimeAndAvailability(t *testing.T) {
 func TestDowntimeFollowsTheDelaysInForce(t *testing.T) {
 	const run = "run --topology 'a b 2ms; a far 140ms; b far 140ms' --client-regions a --leader a --rate 20/s --arrival constant " +
 		"--election-timeout 2s-4s --fault 'pause all at 1s for 100ms' --threshold 'downtime>=100ms' --threshold 'downtime<=105ms'"
-	runLine(t, 0, run, "the downtime counts the gaps that are too long for a normal response (above 6.00ms)")
+	runLine(t, 0, run, "the downtime counts the gaps above 6.00ms")
 	runLine(t, 0, run+" --fault 'crash node 2 at 2s'", "a limit that ranges from 6.00ms to 420ms")
 	runLine(t, 0, run+" --fault 'delay 80ms all at 2s for 300ms; disk slow 90ms all at 3s for 1s'")
 }

@@ -17,7 +17,7 @@ func TestLongOrdinaryReportsSayWhatWasMeasured(t *testing.T) {
 	runLine(t, 0, "sweep --over nodes=3,5 -d 1s --repeat 1 --rate 50/s --fault 'crash leader at 200ms'",
 		"simulated with 1ms +-0.2ms delay", "Faults: crash leader at 200ms")
 
-	runLine(t, 0, "run -d 500ms", "Three simulated Raft replicas answered", "not the cluster's capacity", "no outage, only the longest ordinary pause")
+	runLine(t, 0, "run -d 500ms", "Three simulated Raft replicas answered", "not the cluster's capacity", "no outage, only the longest ordinary wait")
 	runLine(t, 0, "run --rate 1k/s --fault 'crash leader at 2s for 1s' --threshold 'p99<=1s'",
 		"Three simulated Raft replicas answered all 4,779 commands (random arrivals at about 1,000/s).",
 		"When the leader (n3) crashed at 2.00s, clients waited for 201ms.", "met response.p99<=1s with 147ms")

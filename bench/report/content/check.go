@@ -87,7 +87,8 @@ func covered(t *result.Search, detail CheckDetail) (facts doc.Facts) {
 			facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{p.Name + ": " + p.Meaning}})
 		}
 	} else if len(missing) > 0 {
-		untested := fmt.Sprintf("reached, and so untested: %d; more --seeds reach more, and --verbose lists them", len(missing))
+		untested := fmt.Sprintf("reached, and so untested: %d, such as %q; more --seeds reach more, and --verbose lists them",
+			len(missing), missing[0].Meaning)
 		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{untested}})
 	}
 	pairs := fmt.Sprintf("%d of the %d possible pairs of settings and faults, such as a crash with message loss, occurred together in a run",

@@ -216,6 +216,9 @@ func phases(all []result.ElectionSetting, s *result.ElectionSetting) []doc.Block
 	if s.Unfinished > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %s unfinished after %s", s.Unfinished, doc.Plural(s.Trials, "trial"), doc.Short(int64(s.Config.GiveUp))))
 	}
+	if isLast := s == &all[len(all)-1]; isLast && !s.OnlyFirstCommit() {
+		parts = append(parts, wording.Announced)
+	}
 	return []doc.Block{t, doc.Note(strings.Join(parts, "; "))}
 }
 

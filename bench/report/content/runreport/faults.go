@@ -130,7 +130,7 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 	if f.AtLeast {
 		text += "; a gap was still open at the end"
 	} else if r.Downtime != nil && r.Downtime.Outages == 0 {
-		text = wording.Time(f) + ": no outage, only the longest ordinary pause between responses" + inOneGroup(r)
+		text = wording.Time(f) + ": no outage, only the longest ordinary wait for the next response" + inOneGroup(r)
 	}
 	facts := doc.Labeled("Unavailable", text)
 	if writes, longer := longerWriteOutage(r); longer {
@@ -164,7 +164,7 @@ func downtime(c *config.Config, r *result.Run) doc.Facts {
 // gapsAbove says which gaps of r count as downtime.
 func gapsAbove(r *result.Run) string {
 	lowest, highest := doc.Duration(float64(r.Downtime.Limit)), doc.Duration(float64(r.Downtime.HighestLimit))
-	text := "the gaps that are too long for a normal response (above " + lowest + ")"
+	text := "the gaps above " + lowest + " (at least three times a normal commit)"
 	if lowest != highest {
 		text = "the gaps above a limit that ranges from " + lowest + " to " + highest + " with the usual response time"
 	}
@@ -243,6 +243,9 @@ func list(r *result.Run, limit int) []doc.Block {
 	}
 	t.Compact()
 	out := []doc.Block{t}
+	if slices.ContainsFunc(t.Columns, func(c doc.Column) bool { return c.Name == "announced" }) {
+		out = append(out, doc.Note(wording.Announced))
+	}
 	if unfinished {
 		out = append(out, unfinishedNote)
 	}

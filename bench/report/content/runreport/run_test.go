@@ -109,8 +109,8 @@ func TestStorageGolden(t *testing.T) {
 			s.Add(note)
 		}
 	}
-	if len(s.Blocks) != 2+len(f.Runs[0].Faults) {
-		t.Fatalf("notes %q, want two on the latency table and one for each stopped replica", s.Blocks)
+	if len(s.Blocks) != 3+len(f.Runs[0].Faults) {
+		t.Fatalf("notes %q, want two on the latency table, one on the faults and one for each stopped replica", s.Blocks)
 	}
 	for _, fact := range storage {
 		s.Add(doc.Facts{fact})

@@ -15,7 +15,7 @@ import (
 var partNames = [result.NumParts]struct{ column, phrase string }{
 	result.PartClient:    {"client wait", "waiting in the client"},
 	result.PartReplica:   {"replica wait", "waiting at the replica"},
-	result.PartCommit:    {"consensus", "consensus"},
+	result.PartCommit:    {"consensus", "waiting for a quorum"},
 	result.PartExecution: {"execution", "ordered execution"},
 	result.PartRest:      {"travel, retries", "travel and retries"},
 }

@@ -52,6 +52,9 @@ func (l Layout) Table(sides []finding.Side, rows []finding.Row) *doc.Table {
 	return t
 }
 
+// Announced explains the one phase of an election whose name does not explain itself.
+const Announced = "announced: all running replicas have heard from the new leader"
+
 // Runs describes the runs behind each figure of a table.
 type Runs struct {
 	Fewest, Most int  // Fewest may be 0 if all figures have the same number of runs
@@ -80,7 +83,7 @@ func Legend(rows []finding.Row, runs Runs) string {
 		return r.Metric.Kind == measure.ReplicaLatency && slices.ContainsFunc(r.Cells, isIncomparable)
 	}
 	if slices.ContainsFunc(rows, omitsTripToLeader) {
-		text += "; not comparable: this time leaves out the client's trip to a leader, which only one side needs"
+		text += "; not comparable: this latency starts at a replica, so it would hide a client's trip to a distant leader"
 	}
 	return text
 }

@@ -120,6 +120,9 @@ func nameLosses(f *finding.Comparison, of func(finding.Side) []*result.Line) doc
 	return doc.Bad.Labeled("Also worse", items...)
 }
 
+// costsInWords explains the costs whose names are not plain words.
+var costsInWords = map[string]string{"allocs": " (memory allocations)", "log_bytes": " (written to all logs)"}
+
 // Losses names the metrics of lines, and the regions of those that are not worse over all clients.
 func Losses(lines []*result.Line) string {
 	var places lists.Groups[string, string] // the metrics, by the regions in which they are worse
@@ -129,11 +132,8 @@ func Losses(lines []*result.Line) string {
 		if onlyRegional := len(regional) == len(g.Values); onlyRegional {
 			place = "in " + Briefly(regional) + ", "
 		}
-		name := g.Key
-		if strings.HasPrefix(name, "allocs/") {
-			name += " (memory allocations)"
-		}
-		places.Add(place, name)
+		cost, _, _ := strings.Cut(g.Key, "/")
+		places.Add(place, g.Key+costsInWords[cost])
 	}
 	losses := lists.Map(places, func(g lists.Group[string, string]) string { return g.Key + strings.Join(g.Values, ", ") })
 	return strings.Join(losses, "; ")
