@@ -100,7 +100,7 @@ func TestIntegrationGateBuildsEachCheckout(t *testing.T) {
 		expectOutput(t, status, append(words("gate --against HEAD --seeds 1"+briefSimulation), "--build", build, "--exec", command), want)
 	}
 	const build, node = "cp raft.py built.py", "python3 built.py"
-	gate(0, build, "cd . && LEVEL=info "+node, "exec on sim")
+	gate(0, build, "cd . && LEVEL=info "+node, "built.py on sim")
 	gate(1, "echo syntax error; false", node, "the working tree does not build: syntax error")
 	gate(2, "", node, "does not name a program in the checkout")
 	gate(2, "", "python3 "+os.Getenv("EXAMPLE"), "use a relative path")

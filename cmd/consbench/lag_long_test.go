@@ -34,7 +34,7 @@ func TestLongReportsOfLag(t *testing.T) {
 		"lossy region": {"--topology 'a b 20ms; a c 70ms; b c 80ms' --packets cubic --loss 0.5% --size 2KiB --rate 300/s -d 30s",
 			[]string{`^Replica n3 in c keeps falling behind.* limited by TCP's congestion control`}, nil},
 		"empty snapshot": {restart, []string{
-			`caught up 1\d\dms after its restart at 6.00s, but that was a snapshot without state; --keys, --size and --read-ratio 0% give it a size`,
+			`n2 was up to date 1\d\dms after its restart at 6.00s, but that was a snapshot without state; --keys, --size and --read-ratio 0% give it a size`,
 		}, nil},
 		"catch-up from the log": {restart + "--retain 64MiB", []string{
 			`\(n2 was up to date 3\.[5-8]\ds after its restart at 6.00s`,
