@@ -71,6 +71,14 @@ func TestDowntimeFollowsTheDelaysInForce(t *testing.T) {
 	runLine(t, 0, run+" --fault 'delay 80ms all at 2s for 300ms; disk slow 90ms all at 3s for 1s'")
 }
 
+// Each fault raises the limit of an outage above the length of the failover.
+func TestFailoverOfASlowClusterIsDowntime(t *testing.T) {
+	const run = "run -d 3s --leader 1 --delay 3ms --rate 200/s --fault 'crash node 1 at 1s' --threshold 'downtime>=100ms' "
+	for _, slow := range []string{"delay 90ms node 1 at 1s", "delay 90ms node 1 at 500ms", "disk slow 2s all at 900ms for 1us"} {
+		runLine(t, 0, run+"--fault '"+slow+"'", "the longest time without an acknowledgement")
+	}
+}
+
 func TestBatchesOfAClosedLoopAreNoDowntime(t *testing.T) {
 	const run = "run -d 3s --size 1KiB --clients 256 "
 	for _, limit := range []string{"--bandwidth 10Mbit/s", "--disk-bandwidth 2MB/s", "--apply-latency 200us"} {

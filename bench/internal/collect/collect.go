@@ -120,13 +120,13 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		run.Latency.Read = new(ranked(times.Read, r.unfinished.reads))
 		run.Latency.Write = new(ranked(times.Write, r.unfinished.writes))
 	}
-	r.gapLimits = r.newOutageLimits(run)
 	writeOutage, writeGaps := r.writeOutage()
 	run.WriteOutage = writeOutage
 	stalls := cmp.Or(ofWrites, outages) // reads can succeed while nothing is committed
 	run.Livelocks = r.livelocks(stalls)
 	r.addQuorumRecoveries(run.Faults, cmp.Or(ofWrites, writeGaps, outages))
 	elections := r.elections(run, ledger.Terms)
+	r.gapLimits = r.newOutageLimits(run)
 	responses := r.responses()
 	r.operations(run, responses, outages, ofReads, ofWrites)
 	periods := r.addPeriods(run, &ledger, responses, stalls)

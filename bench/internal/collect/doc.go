@@ -5,7 +5,8 @@
 // # The limit of an outage
 //
 // A gap is an outage if it is longer than three rounds plus the round trip from the farthest client to its server. Each end
-// of the gap has its own limit, and the higher one applies.
+// of the gap has its own limit, and the higher one applies. If the successor of a failed leader was elected during the gap,
+// the limit is at most that at the start of the run.
 //
 // A round is the time in which the leader makes a command of the mean size durable on its fastest replication quorum and
 // applies it, without any queue. It includes the delays and the jitter of the links, their bandwidth, the median sync, the cost

@@ -29,6 +29,7 @@ type outageLimits struct {
 	known    map[limitKey]smr.Time
 
 	before, after []smr.NodeID // by interval of the series: the nearest leaders that were seen, or None
+	failovers     []smr.Time   // the ascending times at which the successors of failed leaders were elected
 }
 
 // limitKey identifies the conditions that decide a limit.
@@ -39,7 +40,7 @@ type limitKey struct {
 	anyReplica bool       // clients may wait for a replica that the quorum does not need
 }
 
-// newOutageLimits returns the limits of run, which must have its series and its latencies.
+// newOutageLimits returns the limits of run, which must have its series, its latencies, its faults and its elections.
 func (r *Run) newOutageLimits(run *result.Run) *outageLimits {
 	l := &outageLimits{Run: r, run: run, least: outage.LeastLimit(r.Config), known: map[limitKey]smr.Time{}}
 	isModelled := r.Config.Network == config.NetworkSim && r.Config.Packets == "" && run.Covers(result.AspectInternals)
@@ -58,6 +59,7 @@ func (r *Run) newOutageLimits(run *result.Run) *outageLimits {
 	}
 	slices.Sort(l.changes)
 	l.findLeaders()
+	l.findFailovers()
 	return l
 }
 
@@ -118,8 +120,35 @@ func (l *outageLimits) findLeaders() {
 }
 
 // of returns the limit for a gap, which is the higher of those at its ends. writes says that no reads were waiting.
+// During a failover, the clients wait for an election and not for a slow commit, so the limit of the run's start applies
+// if it is lower.
 func (l *outageLimits) of(g measure.Gap, writes bool) smr.Time {
-	return max(l.at(g.From, writes), l.at(g.To-1, writes))
+	limit := max(l.at(g.From, writes), l.at(g.To-1, writes))
+	if l.hasFailover(g) {
+		return min(limit, l.at(0, writes))
+	}
+	return limit
+}
+
+// hasFailover reports whether the successor of a failed leader was elected during a gap.
+func (l *outageLimits) hasFailover(g measure.Gap) bool {
+	next := passed(l.failovers, g.From)
+	return next < len(l.failovers) && l.failovers[next] <= g.To
+}
+
+// findFailovers sets l.failovers.
+func (l *outageLimits) findFailovers() {
+	for _, e := range l.run.Elections {
+		if e.Crash != nil && e.Elected != nil {
+			l.failovers = append(l.failovers, smr.Time(*e.Elected))
+		}
+	}
+	for _, f := range l.run.Faults {
+		if f.Resumed != nil { // The system hides its elections, so only the end of the failover is known.
+			l.failovers = append(l.failovers, smr.Time(*f.Resumed))
+		}
+	}
+	slices.Sort(l.failovers)
 }
 
 // at returns the limit at a time since the start of the measured period.

@@ -127,9 +127,11 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 		return nil
 	}
 	text := wording.Time(f) + ": the longest time without an acknowledgement" + inOneGroup(r)
+	hadNoOutage := r.Downtime != nil && r.Downtime.Outages == 0
+	hadFailover := len(r.Failovers()) > 0 // It can be shorter than the limit of an outage, but is no ordinary wait.
 	if f.AtLeast {
 		text += "; a gap was still open at the end"
-	} else if r.Downtime != nil && r.Downtime.Outages == 0 {
+	} else if hadNoOutage && !hadFailover {
 		text = wording.Time(f) + ": no outage, only the longest ordinary wait for the next response" + inOneGroup(r)
 	}
 	facts := doc.Labeled("Unavailable", text)
