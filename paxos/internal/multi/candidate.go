@@ -29,11 +29,14 @@ type phase1 struct {
 }
 
 // timeout handles an expired election timer. It starts a pre-vote or a campaign. A former voter
-// always starts with a pre-vote, because it will usually be dismissed.
+// always starts with a pre-vote, because it will usually be dismissed. So does a replica that was
+// dismissed but has not yet learned the change. Otherwise it would raise its promise at every timeout,
+// and could depose each leader that tries to send it the log.
 func (m *MultiPaxos) timeout(now smr.Time) {
 	if m.votes(m.self) {
 		m.event(now, smr.TimedOut, m.promised, smr.None)
-		if !m.cfg.PreVote {
+		missesItsRemoval := m.commit < m.warned
+		if !m.cfg.PreVote && !missesItsRemoval {
 			m.campaign(now)
 			return
 		}

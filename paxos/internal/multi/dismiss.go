@@ -10,6 +10,7 @@ import (
 type dismissalState struct {
 	settled   uint64 // the newest membership chosen up to this slot is settled (see isSettled)
 	dismissed uint64 // the memberships chosen below this slot no longer need this replica as a voter
+	warned    uint64 // a dismissal said that this replica is not a voter after this slot
 }
 
 // votes reports whether the replica at position i is a voter now or in a chosen epoch to come.
@@ -80,6 +81,7 @@ func (m *MultiPaxos) stepDismiss(now smr.Time, in *message) {
 	if !m.cfg.Reconfigures {
 		return
 	}
+	m.warned = max(m.warned, in.known)
 	if in.flags&flagSettled != 0 {
 		m.settled = max(m.settled, in.known)
 		m.dismissed = max(m.dismissed, in.known+1)
