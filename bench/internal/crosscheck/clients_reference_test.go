@@ -94,7 +94,10 @@ func (r *recording) stoppedWaiting(c command) int64 { return min(c.answered, c.a
 // region or of one of the given kinds was unfinished. true stands for the reads.
 func (r *recording) endsInOutage(kinds ...bool) bool {
 	inForce := func(f fault) bool { return f.to >= r.period || f.action == "clock jump" }
-	ofKind := func(gets bool) bool { return r.hasReads && r.only(gets).unavailable().mustBeBound }
+	ofKind := func(gets bool) bool {
+		longest := r.only(gets).unavailable() // It is unknown if the run has no command of that kind.
+		return r.hasReads && longest.known && longest.mustBeBound
+	}
 	ofAll := r.unavailable().mustBeBound
 	for worker := range r.run.Regions {
 		ofAll = ofAll || r.run.Nearest && r.ofWorker(worker).unavailable().mustBeBound
