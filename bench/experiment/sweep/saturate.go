@@ -82,6 +82,8 @@ type capacitySearch struct {
 	config bench.Config // of the probes, except for their clients and their length
 	probes []result.CapacityProbe
 
+	proposers int // the replicas among which the clients are divided; 0 unless a probe has shown that they are
+
 	planner    planner
 	eventRates map[int]float64      // simulated events per second, by the clients of the probe
 	workRates  map[int]float64      // likewise for the work; see planner
@@ -172,7 +174,7 @@ func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool
 		best = s.best().Throughput
 	}
 	earlierBest := best // before the previous step
-	for ; ; clients *= clientStep {
+	for ; ; clients = s.evenlyDivided(clients * clientStep) {
 		p, err := s.probe(ctx, clients)
 		if err != nil {
 			return saturated, err
@@ -191,6 +193,16 @@ func (s *capacitySearch) climb(ctx context.Context, clients int) (saturated bool
 		earlierBest = best
 		best, saturated = max(best, p.Throughput), flat
 	}
+}
+
+// evenlyDivided returns the nearest number of clients that gives each proposer equally many, if there are enough for all.
+// Mencius and EPaxos are slower with uneven shares, so a step to such a number could look flat below the peak.
+func (s *capacitySearch) evenlyDivided(clients int) int {
+	if s.proposers == 0 || clients < s.proposers {
+		return clients
+	}
+	each := (clients + s.proposers/2) / s.proposers
+	return each * s.proposers
 }
 
 // maySendInStep reports whether the commands of a probe may have passed through the cluster together, which leaves
@@ -230,7 +242,9 @@ func (s *capacitySearch) refine(ctx context.Context) error {
 // halve adds a probe in the middle of two others, unless their clients are too close for their throughputs to differ.
 func (s *capacitySearch) halve(ctx context.Context, low, high result.CapacityProbe) (halved bool, err error) {
 	middle := int(math.Round(math.Sqrt(float64(low.Clients) * float64(high.Clients))))
-	if middle == low.Clients || float64(low.Clients) >= (1-result.CapacityMargin(s.virtual))*float64(high.Clients) {
+	middle = s.evenlyDivided(middle)
+	isBetween := low.Clients < middle && middle < high.Clients
+	if !isBetween || float64(low.Clients) >= (1-result.CapacityMargin(s.virtual))*float64(high.Clients) {
 		return false, nil
 	}
 	_, err = s.probe(ctx, middle)
@@ -297,6 +311,9 @@ func (s *capacitySearch) measure(ctx context.Context, clients int, duration time
 	run, err := s.runProbe(ctx, cfg)
 	if err != nil {
 		return p, err
+	}
+	if run.Nearest && cfg.Topology == "" { // With a topology, the regions decide the shares.
+		s.proposers = cfg.Nodes
 	}
 	s.eventRates[clients] = float64(run.Totals.Events) / cfg.Duration.Seconds()
 	s.workRates[clients] = workOf(run, &cfg) / cfg.Duration.Seconds()

@@ -21,8 +21,14 @@ func TestLongCapacityOfDrawnSimulations(t *testing.T) {
 	resources := []result.Resource{result.ResourceLink, result.ResourceApply, result.ResourceInterface, result.ResourceCPU}
 	misses := sample.Share{Name: "four times the clients add less than 10%", Limit: 0.05}
 	pinned := map[string][]uint64{
-		"epaxos":  {35123400004}, // 64 clients saturate the links in their probe, but not in the final run.
-		"mencius": {35123400025}, // Two steps in a row add 9% each, and the next one adds 16%.
+		"epaxos": {
+			35123400004, // 64 clients saturate the links in their probe, but not in the final run.
+			38943100020, // 16 clients, which three replicas share unevenly, stay 6% below the peak.
+		},
+		"mencius": {
+			35123400025, // Two steps in a row add 9% each, and the next one adds 16%.
+			22393600001, // 8, 16 and 64 clients all stay 12% below the peak of 24.
+		},
 	}
 	sampled := sample.Seeds(sample.Size(1, 2))
 	for i, p := range protocols {
