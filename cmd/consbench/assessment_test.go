@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"testing"
 )
 
@@ -76,6 +77,14 @@ func TestFailoverOfASlowClusterIsDowntime(t *testing.T) {
 	const run = "run -d 3s --leader 1 --delay 3ms --rate 200/s --fault 'crash node 1 at 1s' --threshold 'downtime>=100ms' "
 	for _, slow := range []string{"delay 90ms node 1 at 1s", "delay 90ms node 1 at 500ms", "disk slow 2s all at 900ms for 1us"} {
 		runLine(t, 0, run+"--fault '"+slow+"'", "the longest time without an acknowledgement")
+	}
+}
+
+// The slow syncs end by themselves just after the run, so it has the same assessment as a longer one.
+func TestSlowCommitAtTheEndIsNoStall(t *testing.T) {
+	report := unwrapped(printedBy(t, "run -d 3s --rate 1k/s --sync-latency 2ms --fault disk_slow_2s_all_at_1s_for_400ms"))
+	if !strings.Contains(report, "no outage") || strings.Contains(report, "not recovered") {
+		t.Errorf("the report has an outage: %s", report)
 	}
 }
 

@@ -36,6 +36,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -140,10 +141,17 @@ func failoverTime(run *result.Run, cfg *config.Config) int64 {
 // counts whatever the timeouts are.
 func stall(run *result.Run, cfg *config.Config) string {
 	length := finalOutage(run)
-	if length < min(failoverTime(run, cfg), run.Measured/2) {
+	if length < min(failoverTime(run, cfg), run.Measured/2) || endsInOrdinaryGap(run) {
 		return ""
 	}
 	return result.StallEvidence + workload.FormatDuration(time.Duration(length).Round(time.Millisecond))
+}
+
+// endsInOrdinaryGap reports whether the wait at the end of a run is known to be no outage, but only a slow commit.
+func endsInOrdinaryGap(run *result.Run) bool {
+	atEnd := lists.Filter(run.Gaps, func(g result.Gap) bool { return g.Of == "" && g.From < run.Measured && run.Measured <= g.Until })
+	mayBeOutage := func(g result.Gap) bool { return g.Kind != result.GapOrdinary || g.AtLeast }
+	return len(atEnd) > 0 && !slices.ContainsFunc(atEnd, mayBeOutage)
 }
 
 // lostLeader reports whether a run had elections and ended without a leader.
