@@ -1,7 +1,6 @@
 package main
 
 import (
-	"strings"
 	"testing"
 )
 
@@ -82,10 +81,8 @@ func TestFailoverOfASlowClusterIsDowntime(t *testing.T) {
 
 // The slow syncs end by themselves just after the run, so it has the same assessment as a longer one.
 func TestSlowCommitAtTheEndIsNoStall(t *testing.T) {
-	report := unwrapped(printedBy(t, "run -d 3s --rate 1k/s --sync-latency 2ms --fault disk_slow_2s_all_at_1s_for_400ms"))
-	if !strings.Contains(report, "no outage") || strings.Contains(report, "not recovered") {
-		t.Errorf("the report has an outage: %s", report)
-	}
+	const run = "run -d 3s --rate 1k/s --sync-latency 2ms --fault 'disk slow 2s all at 1s for 400ms'"
+	runLine(t, 0, run, "BOTTLENECK the run kept up with the offered rate", "UNAVAILABLE 2.00s: no outage")
 }
 
 func TestBatchesOfAClosedLoopAreNoDowntime(t *testing.T) {
