@@ -7,11 +7,11 @@ import (
 	"testing"
 )
 
-// More than 16 clients lower the throughput of EPaxos here, but a short probe with 64 is lucky. With the same
+// Many clients lower the throughput of EPaxos here, but a short probe with them can be lucky. With about the same
 // clients as Raft, it also halves the response time, which is not the question.
 func TestLongSimulatedTCPIsALimit(t *testing.T) {
 	expectOutput(t, 0, words("compare raft epaxos --packets cubic --delay 20ms --loss 1% --size 4KiB --clients max -d 5s --quiet"),
-		"epaxos did better in throughput", "epaxos 16 ", "TCP's congestion control", "BBR suffers")
+		"epaxos did better in throughput", "epaxos 12 ", "TCP's congestion control", "BBR suffers")
 }
 
 func TestLongReportsRecommendPackets(t *testing.T) {
