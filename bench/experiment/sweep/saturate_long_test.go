@@ -27,7 +27,7 @@ func TestLongCapacityOfDrawnSimulations(t *testing.T) {
 		},
 		"mencius": {
 			35123400025, // Two steps in a row add 9% each, and the next one adds 16%.
-			22393600001, // 8, 16 and 64 clients all stay 12% below the peak of 24.
+			22393600001, // 8, 16 and 64 clients each reach less than 90% of the throughput of 24.
 		},
 	}
 	sampled := sample.Seeds(sample.Size(1, 2))
