@@ -98,8 +98,10 @@ func (r *reference) compare(metrics []measure.Metric, now []sample, level float6
 			gain := max(0, mean(now, "throughput")/before-1) // More commands per second need more frames.
 			allowance = gain * mean(old, j.metric.Name)
 		}
-		tolerance := r.tolerance(j.metric) + allowance + r.lostBatching(j.metric, old, now)
-		j.decide(tolerance, r.margin(j.metric)+allowance, adjusted[i], level)
+		shift := r.shiftedLag(j.metric, old, now)
+		tolerance := r.tolerance(j.metric) + allowance + r.lostBatching(j.metric, old, now) + math.Abs(shift)
+		margin := r.margin(j.metric) + allowance + max(0, shift)
+		j.decide(tolerance, margin, adjusted[i], level)
 	}
 	return all
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -130,6 +131,37 @@ func (r *reference) servingTime(samples []sample) float64 {
 	perLongest := float64(all) / float64(r.run.Unavailable)
 	duration := float64(r.config.Duration)
 	return max(duration-perLongest*mean(samples, "unavailable"), duration/2) // The limit keeps the rise below 100%.
+}
+
+// shiftedLag returns the part of a change in the lag that an opposite change in the outage explains, and 0 for other
+// metrics. A failed leader starts to lag when its successor commits, so a faster failover raises its lag by the time saved.
+func (r *reference) shiftedLag(m measure.Metric, old, now []sample) float64 {
+	if m.Name != "lag.max" || !r.hasOutage() || !failedReplicaRuns(r.config) {
+		return 0
+	}
+	saved := meanOutage(old) - meanOutage(now)
+	rise := mean(now, m.Name) - mean(old, m.Name)
+	switch {
+	case saved > 0 && rise > 0:
+		return min(saved, rise)
+	case saved < 0 && rise < 0:
+		return max(saved, rise)
+	}
+	return 0
+}
+
+// meanOutage returns the mean of the longest outages. It includes those of the writes, because reads may continue.
+func meanOutage(samples []sample) float64 {
+	return max(mean(samples, "unavailable"), mean(samples, "write.unavailable"))
+}
+
+// failedReplicaRuns reports whether the target of a fault keeps running or returns. Only then does it have a lag.
+func failedReplicaRuns(c *bench.Config) bool {
+	schedule, _ := c.Schedule() // Validate reports its errors.
+	return slices.ContainsFunc(schedule, func(f fault.Fault) bool {
+		heals := f.For > 0 || f.UntilHealed
+		return heals || !f.Verb.Stops()
+	})
 }
 
 // margin returns the harm that the seeds must rule out for a metric to be equal, in the unit of the metric.

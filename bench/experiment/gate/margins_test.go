@@ -1,0 +1,48 @@
+package gate
+
+import (
+	"testing"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+)
+
+func TestLagThatTheOutageExplains(t *testing.T) {
+	const isolation = "isolate leader at 1s for 1s"
+	type figures struct{ outage, writeOutage, lag float64 } // in milliseconds
+	samplesWith := func(f figures) (all []sample) {
+		for seed := range DefaultSeeds {
+			scale := 1e6 + 100*float64(seed) // The seeds differ slightly.
+			all = append(all, sample{
+				"unavailable":       {Value: f.outage * scale},
+				"write.unavailable": {Value: f.writeOutage * scale},
+				"lag.max":           {Value: f.lag * scale},
+			})
+		}
+		return all
+	}
+	old := figures{outage: 300, writeOutage: 400, lag: 600}
+	for _, c := range []struct {
+		name, fault string
+		now         figures
+		want        meaning
+	}{
+		{"a faster failover", isolation, figures{100, 200, 800}, result.JudgedEqual},
+		{"only writes resume sooner", isolation, figures{300, 300, 700}, result.JudgedEqual},
+		{"a slower failover", isolation, figures{500, 600, 400}, result.JudgedEqual},
+		{"more lag than the time saved", isolation, figures{100, 200, 860}, result.JudgedWorse},
+		{"more lag alone", isolation, figures{300, 400, 660}, result.JudgedWorse},
+		{"both are worse", isolation, figures{500, 600, 660}, result.JudgedWorse},
+		{"both are better", isolation, figures{100, 200, 540}, result.JudgedBetter},
+		{"the leader returns", "crash leader at 1s for 1s", figures{100, 200, 800}, result.JudgedEqual},
+		{"the leader stays down", "crash leader at 1s", figures{100, 200, 800}, result.JudgedWorse},
+	} {
+		config := plainRun([]string{"raft"}, "duration", "3s", "fault", c.fault)
+		baseline := reference{config: &config, run: new(result.Run), samples: samplesWith(old)}
+		metrics := []measure.Metric{measure.Lookup("lag.max")}
+		judgements := baseline.compare(metrics, samplesWith(c.now), significance, true)
+		if got := judgements[0].verdict; got != c.want {
+			t.Errorf("%s: the lag is %s, want %s", c.name, got, c.want)
+		}
+	}
+}
