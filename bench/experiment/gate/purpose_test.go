@@ -74,6 +74,7 @@ var purposes = map[string][]purpose{
 	"two-crashes":      {failsOver, restarts(6)},
 	"partition":        {failsOver, dropsMessages},
 	"full-window":      {failsOver, has("response.p99>=200ms")},
+	"lossy-transfer":   {dropsMessages, has("operation.not_done<=0"), has("operation.duration>=50ms")},
 	"failed-transfer":  {has("operation.not_done>=1"), answersAll},
 	"yielding-learner": {installsSnapshot, has("operation.not_done<=0")},
 	"hung-disks":       {installsSnapshot, has("unavailable<=1s")},

@@ -150,6 +150,10 @@ var featureWorkloads = []Workload{
 	},
 
 	{Name: "transfer", flags: "--rate 2k/s --duration 2s --fault transfer to follower every 200ms"},
+	{ // With about 100 transfers, nearly every seed loses each message of a transfer at least once.
+		Name:  "lossy-transfer",
+		flags: "--rate 500/s --loss 5% --duration 20s --fault transfer to follower every 200ms",
+	},
 	{
 		Name: "failed-transfer", faults: smr.Cuts, warnings: []result.WarningCode{result.WarnOperation},
 		flags: "--leader 1 --rate 500/s --delay 5ms --duration 1s " +
