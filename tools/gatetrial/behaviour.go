@@ -102,7 +102,8 @@ var behaviourChanges = []change{
 			replace("raft/replicate.go", "run, next := c.log.w.Run(", "if lo <= p.backlog { limit = min(limit, 4096) }; run, next := c.log.w.Run("),
 	},
 	{
-		name: "spare-follower-late", area: raftArea, kind: roundTrip, harm: `replication lag|time at risk|catch.up`,
+		name: "spare-follower-late", area: raftArea, kind: roundTrip,
+		harm: `replication lag|time at risk|catch.up|operation\.duration`, // A rolling restart waits for that follower.
 		what: "in a cluster of five, the last follower takes only every hundredth commit index from appends with entries",
 		pairs: replace("raft/follower.go", "c.commitTo(now, min(m.commit, a.matched))",
 			"if c.cfg.ID != 5 || a.matched == m.prevIndex || m.commit%100 == 0 { c.commitTo(now, min(m.commit, a.matched)) }"),
