@@ -158,7 +158,7 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 		"cluster": {"127.0.0.1:7000,127.0.0.1:7010,127.0.0.1:7020", "a:1"}, "load": {"127.0.0.1:7100", "a:1,127.0.0.1:7100"}, "certs": {"certs"}, "insecure": {"true"},
 		"listen": {"127.0.0.1:7000", "[::1]:7"}, "rate": {"10k/s", "7/m", "1234567/s", "3/h", "0.1M/s"}, "clients": {"1", "64", "1024"},
 		"arrival": {"poisson", "constant"}, "inflight": {"1", "64", "3"}, "size": {"0", "1B", "256B", "64KiB"}, "keys": {"0", "12"}, "check": {"linearizable"}, "verify-all": {"true", "false"},
-		"duration": {"1ns", "90s", "1h30m"}, "warmup": {"0", "3s"}, "timeout": {"1s", "1ms"},
+		"duration": {"1ns", "90s", "1h30m"}, "warmup": {"0", "3s"}, "timeout": {"1s", "1ms"}, "outage-limit": {"0s", "1s"},
 		"election-timeout": {"150ms-300ms", "1s", "12ms-24ms"}, "heartbeat": {"1ms", "50ms"}, "pre-vote": {"true", "false"}, "check-quorum": {"true", "false"},
 		"packets": {"none", "cubic"}, "think-time": {"0", "1ms", "0s-2ms"},
 		"like": {"etcd"}, "blocking-sync": {"true", "false"}, "db-sync-interval": {"0", "1s"}, "disk-bandwidth": {"0", "1MB/s"}, "client-delay": {"0", "1ms"},

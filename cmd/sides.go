@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
@@ -362,6 +363,7 @@ func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 	if err != nil {
 		return compare.Side{}, cmp.Or(notASide(path), withSideAdvice(path, err))
 	}
+	overload.Upgrade(file)
 	cfg, err := config.Read(file.Config)
 	if err != nil {
 		return compare.Side{}, fmt.Errorf("%s: config: %w", path, err)

@@ -63,7 +63,8 @@ THROUGHPUT   Commands answered per second. goodput counts only those that were
              answered within --timeout.
 BOTTLENECK   What kept the throughput from being higher.
 UNAVAILABLE  The longest time in which clients waited and none was answered.
-DOWNTIME     The sum of all such times that were long enough to be outages.
+DOWNTIME     The sum of such times that were outages, for the worst-served
+             clients. --outage-limit sets the length of an outage.
 AT RISK      The time in which one more failure would have stopped the cluster.
 LATENCY      response is what a client waits in all. service leaves out its wait
              before sending, and commit is the part spent on replication.

@@ -115,6 +115,8 @@ type Config struct {
 	Drain    time.Duration `json:"drain_ns"`
 	Timeout  time.Duration `json:"timeout_ns"` // deadline by which a response counts towards goodput
 
+	OutageLimit time.Duration `json:"outage_limit_ns,omitempty"` // a longer gap is an outage; 0 means that the limit is measured
+
 	Batch      int `json:"batch"`       // maximum commands per log entry
 	BatchBytes int `json:"batch_bytes"` // maximum bytes per log entry
 	Window     int `json:"window"`      // maximum bytes of entries in flight at a leader

@@ -521,6 +521,14 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Except: except(idleTrials),
 	},
 	{
+		Name: "outage-limit", Group: "Workload", Key: "workload.outage-limit",
+		Help:    "longest time without an acknowledgement that does not count as downtime",
+		Example: "1s", Default: "0s", DefaultHelp: "3 times the typical response time, and at least 50ms",
+		Field:  func(c *Config) any { return &c.OutageLimit },
+		Needs:  needsNothing,
+		Except: except(idleTrials),
+	},
+	{
 		Name: "election-timeout", Group: "Timers", Key: "timers.election-timeout",
 		Help:    "range from which election timeouts are drawn at random",
 		Example: "150ms-300ms", Default: "150ms-300ms", DefaultHelp: "150ms-300ms; with --topology, 4 to 8 times the default heartbeat",

@@ -135,6 +135,8 @@ func (c *Config) validateWorkload(v *validation) {
 	v.refuse(c.Duration <= 0 || tooLong, "duration", "%s is out of range: use 1ns to 24h", duration(c.Duration))
 	v.refuse(c.Warmup < 0 || c.Warmup > time.Hour, "warmup", "%v is out of range: use 0s to 1h", duration(c.Warmup))
 	v.refuse(c.Timeout <= 0, "timeout", "%v is not a valid deadline; it must be positive", duration(c.Timeout))
+	v.refuse(c.OutageLimit != 0 && c.OutageLimit < time.Millisecond, "outage-limit",
+		"%v is too short; use at least 1ms, or omit it to derive the limit from the response times", duration(c.OutageLimit))
 	v.refuse(c.Batch < 1 || c.Batch > maxBatchCommands, "batch", "%d is out of range: use 1 (no batching) to %d commands", c.Batch, maxBatchCommands)
 	v.refuse(c.Retain < 0 || int64(c.Retain) > 8<<30, "retain", "%v is out of range: use 0B to 8GiB", workload.Size(c.Retain))
 }

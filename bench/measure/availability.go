@@ -202,8 +202,9 @@ func (a *Availability) prune() {
 // Outages is the unavailability of a run.
 type Outages struct {
 	gaps       []Gap
-	ofGroups   bool // the gaps include those of single groups, so their ends are not sorted
-	unfinished Gap  // the gap that is only a lower bound; empty if there is none
+	labeled    []GroupGap // see [Outages.ByGroup]
+	ofGroups   bool       // the gaps include those of single groups, so their ends are not sorted
+	unfinished Gap        // the gap that is only a lower bound; empty if there is none
 	// Resolution is the length above which all gaps are known. Shorter gaps may have been dropped
 	// to save memory. It is 0 if none were dropped.
 	Resolution smr.Time
@@ -310,6 +311,9 @@ func (o *Outages) End(t smr.Time) {
 	for i := range o.gaps {
 		o.gaps[i].To = min(o.gaps[i].To, t)
 	}
+	for i := range o.labeled {
+		o.labeled[i].To = min(o.labeled[i].To, t)
+	}
 }
 
 // MarkUnfinished marks the gap that was open just before t as an outage that had not ended.
@@ -375,5 +379,5 @@ func (o *Outages) Gaps(atLeast smr.Time) []Gap {
 
 // Bytes returns the memory of the stored intervals.
 func (a *Availability) Bytes() int64 {
-	return SliceBytes(a.kept) + lists.SumOf(a.settled, SliceBytes) + SliceBytes(a.OfGroups.List) + SliceBytes(a.Shared.List)
+	return SliceBytes(a.kept) + lists.SumOf(a.settled, SliceBytes) + a.OfGroups.bytes() + a.Shared.bytes()
 }

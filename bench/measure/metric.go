@@ -142,7 +142,9 @@ func (m Metric) IsShare() bool {
 //	8  counts every gap above a stated limit as downtime; it also ranks unanswered commands, and those of
 //	   an unfinished outage, above all others, and times the reads and writes of a program's default
 //	   load separately, which package values decides too
-const Definitions = 8
+//	9  measures the limit of an outage, gives downtime for the worst-served clients, and counts the commands of an
+//	   unfinished outage as unanswered in availability; package values decides which runs and periods that affects
+const Definitions = 9
 
 // Corrected reports whether the definition of a metric has changed since the given version of
 // [Definitions].
@@ -151,7 +153,7 @@ func Corrected(name string, since int) bool {
 	family, statistic, _ := strings.Cut(name, ".")
 	switch family {
 	case "downtime":
-		return since < 8
+		return since < 9
 	case "commands/sync":
 		return since < 7
 	case "messages/commit", "wire_bytes/commit", "catch_up/commit":

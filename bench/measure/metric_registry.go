@@ -35,11 +35,13 @@ var registry = func() []Metric {
 	m = append(m, latencyMetrics()...)
 	m = append(m, define("unavailable", Nanoseconds, Lower, true, LongestGap, Outage, "Longest interval in which clients were waiting but no command was acknowledged, in the measured period. A late response also ends the interval, because it counts towards throughput. An outage that had not ended makes it a lower bound. With several groups, it is the longest such interval of any one group."))
 	m = append(m,
-		define("downtime", Nanoseconds, Lower, true, Other, Detail, "Total length of the gaps between acknowledgements "+
-			"that exceed a limit of about three times the time of one unqueued command, and at least 50ms in a live run. "+
-			"It includes the gaps of reads, of writes or of one group alone. Gaps that overlap count once."),
+		define("downtime", Nanoseconds, Lower, true, Other, Detail, "Total length of the outages of the worst-served clients: "+
+			"all, the readers, the writers, or those of one region or one group. An outage is a gap between acknowledgements "+
+			"that is longer than --outage-limit, or else than 3 times the typical response time (at least 50ms, and at most "+
+			"--timeout), or one in which a fault had stopped the leader or removed the quorum."),
 		define("availability", Fraction, Higher, true, Other, Detail, "Share of the offered commands that were acknowledged "+
-			"within --timeout. It is unknown in a closed loop, whose clients send nothing during an outage."),
+			"within --timeout. Those that waited in an outage that had not ended count as unanswered, which makes it a lower "+
+			"bound. It is unknown in a closed loop, whose clients send nothing during an outage."),
 	)
 	for _, k := range []struct{ name, where string }{{"read", ""}, {"write", ", in a workload that also has reads"}} {
 		only := ", but counts only " + k.name + "s" + k.where + "."

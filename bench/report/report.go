@@ -48,7 +48,7 @@ func JSON(w io.Writer, file any) error { return result.Write(w, file) }
 
 // Table writes a text report of file. It has a section for each run, a side-by-side table if there are
 // several runs, a description of the machine, and the rerun command. It returns an error if the
-// configuration in file cannot be read or writing fails.
+// configuration in file cannot be read or writing fails. It adds the states and the outages that an older file lacks.
 func Table(w io.Writer, file *result.File, o Options) error {
 	d, err := runreport.Run(file, o.Rerun)
 	if err != nil {

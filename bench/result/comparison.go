@@ -64,6 +64,14 @@ func (c *Comparison) SideName(i int) string {
 	return name
 }
 
+// HasRegionalOutage reports whether a region lost service alone in a run of c. The longest gaps of the whole cluster do not
+// show that, so the downtime takes their place in the answer.
+func (c *Comparison) HasRegionalOutage() bool {
+	return slices.ContainsFunc(c.Sides, func(s Side) bool {
+		return slices.ContainsFunc(s.Samples, func(s Sample) bool { return s.RegionalOutage })
+	})
+}
+
 // SharedSource returns the scenario or file that the names of all sides start with, as in leader-crash:raft and
 // leader-crash:epaxos. It returns "" if there is none.
 func (c *Comparison) SharedSource() string {
@@ -252,8 +260,11 @@ type Sample struct {
 	Overload string `json:"overload,omitempty"` // the evidence that the run was overloaded or never recovered from a fault
 	Stalled  bool   `json:"stalled,omitempty"`  // Overload describes the long outage in which the run ended
 
-	// OrdinaryGap is the longest time without an acknowledgement that was no outage in this run. Older files lack it.
-	OrdinaryGap int64 `json:"ordinary_gap_ns,omitempty"`
+	// These are as in [Run]. Older files lack them.
+	OrdinaryGap   int64 `json:"ordinary_gap_ns,omitempty"`
+	LongestOutage int64 `json:"longest_outage_ns,omitempty"`
+
+	RegionalOutage bool `json:"regional_outage,omitempty"` // one region lost service while others did not
 
 	UntilHealed bool `json:"until_healed,omitempty"` // an outage ended only when its fault did
 

@@ -104,10 +104,14 @@ type Gap struct {
 	From    int64  `json:"from_ns"`
 	Until   int64  `json:"until_ns"`
 	Of      string `json:"of,omitempty"`       // "reads" or "writes" if it considers only those
+	Region  string `json:"region,omitempty"`   // set if it considers only the clients of one region
 	AtLeast bool   `json:"at_least,omitempty"` // it had not ended
 
 	Kind GapKind `json:"kind,omitempty"` // absent in older files
 }
+
+// Clients returns the clients that saw the gap.
+func (g Gap) Clients() Clients { return Clients{Of: g.Of, Region: g.Region} }
 
 // Length returns the length of the gap in nanoseconds.
 func (g Gap) Length() int64 { return g.Until - g.From }

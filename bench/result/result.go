@@ -211,6 +211,14 @@ type Run struct {
 	Downtime      *Downtime `json:"downtime,omitempty"`
 	Availability  *float64  `json:"availability,omitempty"` // the share of the offered commands that were answered in time
 
+	// AvailabilityAtLeast marks Availability as a lower bound, because the run ended before the timeout of an unanswered command.
+	AvailabilityAtLeast bool `json:"availability_at_least,omitempty"`
+
+	// LongestOutage is the longest outage of any clients, or 0. OrdinaryGap is the length up to which the longest gaps of
+	// this run, such as Unavailable, are no outages. It serves those who have only these lengths, such as comparisons.
+	LongestOutage int64 `json:"longest_outage_ns,omitempty"`
+	OrdinaryGap   int64 `json:"ordinary_gap_ns,omitempty"`
+
 	PerCommit    PerCommit     `json:"per_commit"`
 	PerOperation *PerOperation `json:"per_operation,omitempty"` // only if the workload has reads and something was acknowledged
 	Heap         *Heap         `json:"heap,omitempty"`          // retained memory; nil if it was not measured

@@ -1,14 +1,22 @@
 package result
 
+import (
+	"cmp"
+	"strconv"
+)
+
 // GapKind says whether a [Gap] was an outage. The section "Outages" of docs/reports/metrics.md has the rule.
 type GapKind string
 
 // Kinds of gaps.
 const (
 	GapOrdinary    GapKind = "ordinary"    // it is no outage, and the only kind that is not downtime
-	GapMinor       GapKind = "minor"       // an outage that does not stand out from the response times or from the other gaps
-	GapOutage      GapKind = "outage"      // any other outage that is not GapUnscheduled
+	GapOutage      GapKind = "outage"      // any outage that is not GapUnscheduled
 	GapUnscheduled GapKind = "unscheduled" // a long outage that no fault, operation or cold start explains
+
+	// GapMinor occurs only in files with metric definitions before version 9. It is a gap above a modeled limit that did
+	// not stand out from the response times.
+	GapMinor GapKind = "minor"
 )
 
 // Interrupts reports whether a gap of this kind is an event of its own, whose cause reports look for.
@@ -26,14 +34,50 @@ const (
 	StateDraining   State = "draining"   // a period acknowledged more than it was offered, because a backlog shrank
 )
 
-// Downtime is the time in which the cluster had an outage.
+// Unsteady reports whether a run with this state was overloaded or stalled, so that its latencies depend on its length.
+func (s State) Unsteady() bool { return s == StateOverloaded || s == StateStalled }
+
+// Downtime is the time in which the worst-served clients had an outage. Files with metric definitions before version 9
+// add up the outages of all clients.
 type Downtime struct {
 	Total   int64 `json:"total_ns"`
-	Outages int   `json:"outages"`            // those that overlap count as one
-	AtLeast bool  `json:"at_least,omitempty"` // a gap had not ended
+	Outages int   `json:"outages"`
+	AtLeast bool  `json:"at_least,omitempty"` // a gap of any clients had not ended
 
-	// A gap counts if it is longer than the limit at its time. These are the lowest and the highest limit of the run.
-	// Files with metric definitions before version 8 lack them.
+	Clients *Clients `json:"clients,omitempty"` // nil if there was no outage, and in older files
+
+	// A gap counts if it is longer than the limit at its time. These are the lowest and the highest limit of Clients, or
+	// of any clients if there was no outage. Files with metric definitions before version 8 lack them.
 	Limit        int64 `json:"limit_ns,omitempty"`
 	HighestLimit int64 `json:"highest_limit_ns,omitempty"`
+
+	// BelowLimit is the part of Outages that counts only because a fault had stopped the leader or removed the quorum.
+	BelowLimit int `json:"below_limit,omitempty"`
+}
+
+// Clients selects some clients of a run. The zero value selects all.
+type Clients struct {
+	Of     string `json:"of,omitempty"` // "reads" or "writes"
+	Region string `json:"region,omitempty"`
+	Group  int    `json:"group,omitempty"` // counted from 1
+}
+
+// Includes reports whether all clients of other belong to c.
+func (c Clients) Includes(other Clients) bool {
+	return (c.Of == "" || c.Of == other.Of) && (c.Region == "" || c.Region == other.Region) && (c.Group == 0 || c.Group == other.Group)
+}
+
+// String names the clients, as in "the writers in eu-west-1".
+func (c Clients) String() string {
+	if c == (Clients{}) {
+		return "all clients"
+	}
+	name := "the " + cmp.Or(map[string]string{"reads": "readers", "writes": "writers"}[c.Of], "clients")
+	if c.Group > 0 {
+		name += " of group " + strconv.Itoa(c.Group)
+	}
+	if c.Region != "" {
+		name += " in " + c.Region
+	}
+	return name
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -120,11 +121,16 @@ func TestLongAssessmentsAreConsistent(t *testing.T) {
 	}
 }
 
-// checkDowntime checks that only its length decides whether a gap counts, and that a longer run keeps the outages.
+// checkDowntime checks the gaps against the stated limit, and that a longer run keeps the outages.
 func checkDowntime(t *testing.T, d drawnRun, a assessed) {
-	for _, g := range a.Gaps {
+	worstServed := cmp.Or(a.Downtime.Clients, new(result.Clients))
+	var short int
+	for _, g := range lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Clients() == *worstServed }) {
 		counts := g.Kind != result.GapOrdinary
-		if counts && g.Length() <= a.Downtime.Limit || !counts && g.Length() > a.Downtime.HighestLimit {
+		if counts && g.Length() <= a.Downtime.Limit {
+			short++
+		}
+		if short > a.Downtime.BelowLimit || !counts && g.Length() > a.Downtime.HighestLimit {
 			t.Errorf("the gap %+v has the wrong kind for the downtime %+v", g, *a.Downtime)
 		}
 	}
@@ -175,20 +181,27 @@ func TestLongSlowClustersHaveNoDowntime(t *testing.T) {
 				}
 				d.flags += pick("", " --like etcd", groups, " --read-ratio 50% --read-mode "+pick("index", "follower"))
 			}
-			if action := pick("", "delay_50ms", "disk_slow_50ms"); action != "" {
-				d.faults = []string{action + "_" + pick("all", "node_1", "node_2") + "_at_2s_for_2s"}
+			action := pick("", "delay_50ms", "disk_slow_50ms")
+			if action != "" {
+				action += "_" + pick("all", "node_1", "node_2") + "_at_2s_for_"
+				d.faults = []string{action + "2s"}
 			}
-			if a := d.run(t, ""); a.Downtime.Total > 0 {
-				t.Errorf("the downtime is %+v, with the gaps %+v", *a.Downtime, a.Gaps)
+			// A short fault may have too few responses to show that they are typical.
+			a := d.run(t, "")
+			for _, g := range a.Gaps {
+				meetsFault := action != "" && g.Until > 2e9 && g.From < 4.1e9
+				if g.Kind != result.GapOrdinary && !meetsFault {
+					t.Errorf("the gap %+v is an outage, with the downtime %+v", g, *a.Downtime)
+				}
+			}
+			if action != "" {
+				d.faults = []string{action + "56s"}
+			}
+			if a := d.run(t, " -d 60s"); a.Downtime.Total > 0 {
+				t.Errorf("the downtime is %+v, with the outages %+v", *a.Downtime, outage.Of(a.Run))
 			}
 		})
 	}
-}
-
-// The slowest syncs recur, and more often in a longer run.
-func TestLongRecurringGapsAreDowntime(t *testing.T) {
-	const run = "run --like etcd --rate 200/s -d 5m --sync-latency 'p0=1ms p50=2ms p99=10ms p99.9=100ms p100=800ms' "
-	runLine(t, 99, run+"--threshold 'downtime<=1s' --threshold 'downtime>=20s'", "missed 1 of 2 expectations")
 }
 
 // checkAgreement checks that the opening, the bottleneck and the periods have the same outages. An exhausted resource

@@ -57,7 +57,7 @@ func TestDowntimeAndAvailability(t *testing.T) {
 	const pauses = "run -d 10s --timeout 500ms --election-timeout 2s-4s --fault 'pause all every 2s for 1s' "
 	const open = pauses + "--rate 100/s --arrival constant "
 	runLine(t, 99, open+"--threshold 'unavailable<=1.1s' --threshold 'downtime<=2s' --threshold 'availability>=99.9%'",
-		"missed 2 of 3 expectations", "DOWNTIME 4.00s: the sum of 4 outages, which are the gaps above 7.20ms (at least three times a normal commit); 79.6% of the commands")
+		"missed 2 of 3 expectations", "DOWNTIME 4.00s in 4 outages of all clients, counting gaps above 50.0ms; 79.6% of all commands")
 	runLine(t, 0, open+"--threshold 'downtime<=4.1s' --threshold 'availability>=79%' --threshold 'availability<=0.81'")
 	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "in a closed loop; use --rate")
 }
@@ -66,9 +66,9 @@ func TestDowntimeAndAvailability(t *testing.T) {
 func TestDowntimeFollowsTheDelaysInForce(t *testing.T) {
 	const run = "run --topology 'a b 2ms; a far 140ms; b far 140ms' --client-regions a --leader a --rate 20/s --arrival constant " +
 		"--election-timeout 2s-4s --fault 'pause all at 1s for 100ms' --threshold 'downtime>=100ms' --threshold 'downtime<=105ms'"
-	runLine(t, 0, run, "the downtime counts the gaps above 6.00ms")
-	runLine(t, 0, run+" --fault 'crash node 2 at 2s'", "a limit that ranges from 6.00ms to 420ms")
-	runLine(t, 0, run+" --fault 'delay 80ms all at 2s for 300ms; disk slow 90ms all at 3s for 1s'")
+	runLine(t, 0, run, "the downtime counts gaps above 50.0ms")
+	runLine(t, 0, run+" --fault 'crash node 2 at 2s'", "a limit that varied from 50.0ms to 420ms")
+	runLine(t, 0, run+" --fault 'delay 80ms all at 2s for 600ms; disk slow 90ms all at 3s for 1s'")
 }
 
 // Each fault raises the limit of an outage above the length of the failover.
@@ -79,10 +79,11 @@ func TestFailoverOfASlowClusterIsDowntime(t *testing.T) {
 	}
 }
 
-// The slow syncs end by themselves just after the run, so it has the same assessment as a longer one.
-func TestSlowCommitAtTheEndIsNoStall(t *testing.T) {
+// The slow syncs end by themselves just after the run. Their gap is a stall only if it is an outage.
+func TestSlowCommitAtTheEndIsAStallOnlyAboveTheLimit(t *testing.T) {
 	const run = "run -d 3s --rate 1k/s --sync-latency 2ms --fault 'disk slow 2s all at 1s for 400ms'"
-	runLine(t, 0, run, "BOTTLENECK the run kept up with the offered rate", "UNAVAILABLE 2.00s: no outage")
+	runLine(t, 0, run, "an outage had not ended", "DOWNTIME 2.00s in 1 outage")
+	runLine(t, 0, run+" --outage-limit 3s", "BOTTLENECK the run kept up with the offered rate", "UNAVAILABLE 2.00s: no outage")
 }
 
 func TestBatchesOfAClosedLoopAreNoDowntime(t *testing.T) {
@@ -96,7 +97,7 @@ func TestBatchesOfAClosedLoopAreNoDowntime(t *testing.T) {
 // A run keeps only some thousand of its shorter gaps.
 func TestShortOutagesOfALongRunCount(t *testing.T) {
 	const run = "run --rate 50/s --arrival constant -d 4m --fault 'pause all every 10s for 15ms' "
-	runLine(t, 0, run+"--threshold 'downtime>=345ms' --threshold 'downtime<=400ms'", "the sum of 23 outages")
+	runLine(t, 0, run+"--threshold 'downtime>=345ms' --threshold 'downtime<=400ms'", "in 23 outages")
 }
 
 // The commands after the crash are answered only because the cluster is healed at the end of the run.

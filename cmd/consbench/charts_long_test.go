@@ -4,8 +4,8 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"os"
-	"regexp"
 	"testing"
 
 	"github.com/consbench/consbench/bench/report/doc"
@@ -45,8 +45,11 @@ func TestLongChartsShowOutages(t *testing.T) {
 				return
 			}
 			mustMatch(t, texts, `n\d \(the leader\)`)
-			older := regexp.MustCompile(`"gaps": *\[[^\]]*\],|"downtime": *\{[^}]*\},`).ReplaceAll(bytesOf(t, "result.json"), nil)
-			if err := os.WriteFile("older.json", older, 0o600); err != nil || bytes.Contains(older, []byte(`"gaps"`)) {
+			older := savedResult[result.File](t, "result.json")
+			run := &older.Runs[0]
+			run.Gaps, run.Downtime, run.State, run.LongestOutage, run.OrdinaryGap = nil, nil, "", 0, 0
+			var data bytes.Buffer
+			if err := errors.Join(result.Write(&data, older), os.WriteFile("older.json", data.Bytes(), 0o600)); err != nil {
 				t.Fatalf("cannot write a file without gaps: %v", err)
 			}
 			runLine(t, 0, "report --verbose older.json", label)

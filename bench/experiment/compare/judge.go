@@ -76,7 +76,8 @@ func against(c *result.Comparison, base, side int) result.Against {
 	reads := b.offers(0, "read") && b.offers(1, "read")
 	isKey := func(d *draft) bool {
 		isAsked := slices.Contains(c.Metrics, d.Metric)
-		return isAsked || d.Region != "" || measure.IsKeyFor(d.Metric, reads) || slices.Contains(result.OutageTails, d.Metric)
+		showsRegionalOutage := d.Metric == "downtime" && c.HasRegionalOutage()
+		return isAsked || showsRegionalOutage || d.Region != "" || measure.IsKeyFor(d.Metric, reads) || slices.Contains(result.OutageTails, d.Metric)
 	}
 	var drafts []*draft
 	for _, m := range measure.Metrics() {
@@ -130,10 +131,12 @@ func (b *both) asked(usual []*draft) (drafts []*draft) {
 // qualify withdraws the verdict of a line that would not mean what it says.
 func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	l := &d.Line
+	better := d.metric.Better
 	if l.Metric == availability {
 		showAvailabilities(l)
+		better = measure.Higher
 	}
-	allowForBounds(l, d.metric.Better, d.bounded)
+	allowForBounds(l, better, d.bounded)
 	dependsOnShares := d.metric.Statistic == measure.Percentile || d.metric.Statistic == measure.Mean
 	unranked := ""
 	switch {

@@ -16,7 +16,6 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
-	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -183,9 +182,9 @@ func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 	if s.Status != result.Good {
 		return s
 	}
-	state, evidence := overload.Judge(run, cfg)
-	s.Overload, s.Stalled = evidence, state == result.StateStalled
-	s.OrdinaryGap = outage.Ordinary(cfg, run)
+	s.Overload, s.Stalled = run.StateEvidence, run.State == result.StateStalled
+	s.OrdinaryGap, s.LongestOutage = run.OrdinaryGap, run.LongestOutage
+	s.RegionalOutage = len(outage.Regional(run)) > 0
 	s.Findings = slices.DeleteFunc(finding.Serious(cfg, run), func(f result.Finding) bool {
 		// Verdicts depend on Overload, so reports state these findings from there.
 		return f.Code == result.FindingOverloaded || f.Code == result.FindingUnrecovered && s.Stalled

@@ -25,10 +25,9 @@ func goalOf(c *config.Config, r *result.Run) (metric string, least float64) {
 		f, _ := values.Of(r, metric)
 		return f.Value
 	}
-	state, _ := overload.Judge(r, c)
 	shortfall := overload.OfferedRate(r)/r.Throughput - 1
 	switch {
-	case state == result.StateOverloaded && shortfall > 1-overload.KeepsUp:
+	case r.State == result.StateOverloaded && shortfall > 1-overload.KeepsUp:
 		return "throughput", min(leastGain, shortfall/2) // No change can gain more than the shortfall.
 	case r.Limit.Is(result.ResourceOutage) && value("write.unavailable") > 0:
 		return "write.unavailable", leastGain

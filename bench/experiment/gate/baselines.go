@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -161,6 +162,7 @@ func readRuns(o *Options, path string) (Source, error) {
 	if err != nil {
 		return Source{}, err
 	}
+	overload.Upgrade(file)
 	s := Source{Name: path, File: file}
 	if s.Config, err = stored(file, o.Protocols); err != nil {
 		return s, fmt.Errorf("%s: %w", path, err)

@@ -7,7 +7,6 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -86,9 +85,8 @@ func catchesUpFromLog(_ *bench.Config, r *result.Run) bool {
 }
 
 // overloaded reports whether the load, and not a fault, has overloaded the cluster.
-func overloaded(c *bench.Config, r *result.Run) bool {
-	state, _ := overload.Judge(r, c)
-	fellBehind := state == result.StateOverloaded || len(r.Overloads) > 0
+func overloaded(_ *bench.Config, r *result.Run) bool {
+	fellBehind := r.State == result.StateOverloaded || len(r.Overloads) > 0
 	return fellBehind && len(r.Faults) == 0
 }
 

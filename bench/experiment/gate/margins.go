@@ -11,7 +11,6 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -101,10 +100,7 @@ func (r *reference) tolerance(m measure.Metric) float64 {
 
 // hasOutage reports whether the runs have an outage. A baseline has only the longest gap of each later seed.
 func (r *reference) hasOutage() bool {
-	if r.run.Downtime != nil && len(outage.Of(r.config, r.run)) > 0 {
-		return true
-	}
-	return mean(r.samples, "unavailable") > float64(outage.Ordinary(r.config, r.run))
+	return r.run.LongestOutage > 0 || mean(r.samples, "unavailable") > float64(r.run.OrdinaryGap)
 }
 
 // lostBatching returns the rise in a cost per command that shorter outages explain, which adds to its tolerance. The

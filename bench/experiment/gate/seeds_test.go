@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/gatereport"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -44,6 +45,7 @@ func (b *fakeBuild) run(ctx context.Context, c bench.Config) (*result.File, erro
 	})(ctx, c)
 	file.Schema, file.Started = result.Schema, "2025-01-02T03:04:05Z"
 	file.Environment.Definitions = measure.Definitions
+	overload.Upgrade(file)
 	return file, err
 }
 

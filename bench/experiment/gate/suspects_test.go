@@ -38,7 +38,7 @@ func TestSuspectsGetMoreSeeds(t *testing.T) {
 
 func TestOnlyAnOutageWidensTheMarginOfATail(t *testing.T) {
 	for gap, want := range map[float64]float64{10e6: 0.75e6, 200e6: 30e6} {
-		old := reference{config: &crashRun, run: new(result.Run)}
+		old := reference{config: &crashRun, run: &result.Run{OrdinaryGap: 50e6}}
 		old.samples = []sample{{"write.p99": {Value: 5e6}, "unavailable": {Value: gap}}}
 		if got := old.margin(measure.Lookup("write.p99")); got != want {
 			t.Errorf("with a longest gap of %g ns, the margin is %g ns, want %g", gap, got, want)

@@ -11,7 +11,6 @@ import (
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -125,7 +124,7 @@ func (b *boundSearch) runLong(ctx context.Context, v Value, duration time.Durati
 	case p.Incorrect > 0:
 		b.refute(v, long)
 		return long, &result.OutcomeError{Outcome: result.OutcomeIncorrect, Reason: p.Samples[0].Detail}
-	case p.Undecided > 0 && overload.Evidence(run, configOf(p)) != "": // The backlog was too large to drain after the run.
+	case p.Undecided > 0 && run.State.Unsteady(): // The backlog was too large to drain after the run.
 		long.isGrowing = true
 		return long, nil
 	case p.Good == 0:

@@ -20,7 +20,7 @@ const probeHeadroom = 0.01
 // do, because only a probe tests the headroom.
 func (r *runner) needsProbe(run *result.Run, cfg *bench.Config, rep int) bool {
 	hasOneRate := cfg.Rate > 0 && !cfg.LoadVaries()
-	isOpen := overload.Evidence(run, cfg) == "" && (rep >= longRep || !overload.Decisive(run, cfg))
+	isOpen := !run.State.Unsteady() && (rep >= longRep || !overload.Decisive(run, cfg))
 	return r.virtual && hasOneRate && isOpen && (len(r.o.Objective) > 0 || overload.Suspected(run, cfg))
 }
 
@@ -53,7 +53,7 @@ func (r *runner) probeOverload(ctx context.Context, of subject, s *result.SweepS
 	}
 	switch probe.Outcome() {
 	case result.OutcomeCorrect:
-		s.Overload = overload.Evidence(probe, &c)
+		s.Overload = probe.StateEvidence
 		if s.Overload != "" && c.Rate > cfg.Rate {
 			s.Overload += fmt.Sprintf(" in a test with %g%% more load", 100*probeHeadroom)
 		}

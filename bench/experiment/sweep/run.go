@@ -411,13 +411,13 @@ func (r *runner) sample(ctx context.Context, of subject, cfg *bench.Config, j jo
 		r.mu.Unlock()
 	}
 	run, err := r.execute(ctx, of, *cfg)
-	if stretch && r.virtual && err == nil && overload.Evidence(run, cfg) != "" && cfg.Duration < overload.Settling(run) {
+	if stretch && r.virtual && err == nil && run.State.Unsteady() && cfg.Duration < overload.Settling(run) {
 		// One slow command can look like growth in so short a run, and would end the search far too early.
 		cfg.Duration = min(roundUp(overload.Settling(run).Seconds(), longestSimulated), leastFactor*cfg.Duration)
 		run, err = r.execute(ctx, of, *cfg)
 	}
 	const retries = 2 // the first estimate may rest on very few samples
-	for try := 0; try < retries && stretch && err == nil && run.Err() == nil && overload.Evidence(run, cfg) == ""; try++ {
+	for try := 0; try < retries && stretch && err == nil && run.Err() == nil && !run.State.Unsteady(); try++ {
 		longer := sampledDuration(run, cfg, r.o.Objective)
 		if try == 0 { // The rate of a closed loop was not known before.
 			longer = max(longer, r.sustainedDuration(cfg, compare.LoadOf(run, cfg)))

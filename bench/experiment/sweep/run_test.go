@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 )
 
 var protocols = builtin.Protocols()
@@ -165,6 +166,7 @@ func fake(capacity float64, cfg *bench.Config) *result.File {
 	p99 := int64(4.6 * mean)
 	r.Latency.Response = result.Latency{Mean: &mean, P99: &p99}
 	r.Totals.Commits = 1
+	r.State, r.StateEvidence = overload.Judge(&r, cfg)
 	return &result.File{Environment: result.Environment{Go: "go1"}, Runs: []result.Run{r}}
 }
 

@@ -185,7 +185,7 @@ func (w *Worker) abandon(g *group, now smr.Time, n int, session uint32, seq uint
 		w.kinds.giveUp(false, now, o.intended, o.first)
 		g.stats.giveUp(now, o.intended)
 	}
-	w.answered(g, now, false, 1, false)
+	w.answered(g, now, g.slots[n].intended, false, 1, false)
 	if w.writeGaps != nil {
 		w.writeEnded(g.slots[n].op, now, false)
 	}

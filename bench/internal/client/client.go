@@ -56,6 +56,8 @@ type Options struct {
 	Operations bool
 	// OutageLimit is the length above which the worker must keep every gap. With 0, it keeps those above 50 ms.
 	OutageLimit smr.Time `json:",omitzero"`
+	// HighestOutageLimit is the length above which a gap may be an outage, however slow the responses are.
+	HighestOutageLimit smr.Time `json:",omitzero"`
 
 	Groups  command.Groups `json:",omitzero"`
 	PerLoop bool           `json:",omitzero"` // worker i runs on worker loop i, and prefers the groups of that loop
@@ -199,6 +201,7 @@ type Worker struct {
 	held     uint16   // the replica whose box is locked, or 0; it is released before another group runs
 	batch    int      // the commands sent under that lock; at most maxHold
 	ledger   Ledger
+	sums     *measure.IntervalSums
 	members  members
 
 	mixer    *mixer // nil unless the workload is a key-value workload
@@ -263,6 +266,7 @@ func NewWorker(o Options, p Parts) *Worker {
 			w.ledger.ByOperation = &ByOperation{measure.NewCommandTimes(p.Histogram), measure.NewCommandTimes(p.Histogram)}
 		}
 	}
+	w.sums = w.newSums(nodes)
 	for _, gaps := range append(availabilities(w.Gaps, w.kinds), w.writeGaps) {
 		if gaps != nil && o.OutageLimit > 0 {
 			gaps.KeepOutages(o.OutageLimit, o.Workers > 1)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -297,7 +298,7 @@ func TestReadModifyWriteUpdatesTheKeyThatItRead(t *testing.T) {
 func TestInsertsReplaceTheOldestRecord(t *testing.T) {
 	for oneProcess, want := range map[bool][]uint32{true: {1, 2, 3, 4, 5, 1, 2, 3}, false: {1, 3, 2, 5, 1, 4, 3, 5}} {
 		o := Options{Workers: 2, Sessions: 2, Inflight: 1, Keys: 5, OneProcess: oneProcess, Mix: workload.Mix{Writes: workload.Insert, Keys: workload.Latest}}
-		p := Parts{Control: new(Control)}
+		p := Parts{Control: new(Control), Series: measure.NewSeries(1, 1).Worker()}
 		var workers [2]*Worker
 		for o.Worker = range workers {
 			workers[o.Worker] = NewWorker(o, p)

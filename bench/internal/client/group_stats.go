@@ -31,6 +31,7 @@ func (s *GroupStats) giveUp(now, intended smr.Time) {
 type openGap struct {
 	requests int // those that are queued or in a slot
 	since    smr.Time
+	shortest smr.Time // the shortest response time before this gap, or 0
 }
 
 // The classes of requests, in the order of [availabilities].
@@ -77,12 +78,16 @@ func (g *group) asked(get bool, n int, intended smr.Time) {
 	}
 }
 
-// answered records that n requests of g were acknowledged or abandoned.
-func (w *Worker) answered(g *group, now smr.Time, get bool, n int, acknowledged bool) {
+// answered records that n requests of g were acknowledged or abandoned. The last of them was due at intended.
+func (w *Worker) answered(g *group, now, intended smr.Time, get bool, n int, acknowledged bool) {
 	for _, class := range classesOf(get) {
-		g.gaps[class].requests -= n
-		if acknowledged || g.gaps[class].requests == 0 {
+		gap := &g.gaps[class]
+		gap.requests -= n
+		if acknowledged || gap.requests == 0 {
 			w.endGap(g, class, now, acknowledged)
+		}
+		if acknowledged && (gap.shortest == 0 || now-intended < gap.shortest) {
+			gap.shortest = now - intended
 		}
 	}
 }
@@ -90,8 +95,13 @@ func (w *Worker) answered(g *group, now smr.Time, get bool, n int, acknowledged 
 // endGap records the current gap of a class in g, and starts the next one.
 func (w *Worker) endGap(g *group, class int, now smr.Time, acknowledged bool) {
 	from := w.Measured.From()
+	record := func(in *measure.GroupGaps, gap measure.Gap) {
+		gap = measure.Gap{From: gap.From - from, To: gap.To - from}
+		in.Add(gap)
+		in.Keep(measure.GroupGap{Gap: gap, Group: uint32(g.number)}, w.ordinaryGap(g.gaps[class].shortest))
+	}
 	if now >= from && class < len(w.classGaps) {
-		w.classGaps[class].OfGroups.Add(measure.Gap{From: g.gaps[class].since - from, To: now - from})
+		record(&w.classGaps[class].OfGroups, measure.Gap{From: g.gaps[class].since, To: now})
 	}
 	g.gaps[class].since = now
 	if class >= len(g.shared) {
@@ -99,8 +109,14 @@ func (w *Worker) endGap(g *group, class int, now smr.Time, acknowledged bool) {
 	}
 	gap, ended := g.shared[class].answer(now, acknowledged, g.gaps[class].requests == 0)
 	if ended && now >= from {
-		w.classGaps[class].Shared.Add(measure.Gap{From: gap.From - from, To: gap.To - from})
+		record(&w.classGaps[class].Shared, gap)
 	}
+}
+
+// ordinaryGap returns a length that is below the limit of an outage for a group with the given shortest response time.
+// Across regions, almost every command would otherwise leave a gap that must be kept.
+func (w *Worker) ordinaryGap(shortest smr.Time) smr.Time {
+	return max(w.OutageLimit, min(2*shortest, w.HighestOutageLimit))
 }
 
 // countInGroup adds the responses of w.streak to the statistics of g.
@@ -112,5 +128,5 @@ func (w *Worker) countInGroup(g *group, now smr.Time, due []measure.Batch) {
 			g.stats.add(now-d.Start, d.N)
 		}
 	}
-	w.answered(g, now, w.streak.get, n, true)
+	w.answered(g, now, due[len(due)-1].Start, w.streak.get, n, true)
 }

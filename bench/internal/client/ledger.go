@@ -53,6 +53,12 @@ type Counts struct {
 	Throughput  uint64 // acknowledged in the shifted interval, whenever they were intended
 	Goodput     uint64 // the part of Throughput that met the deadline
 	Superfluous uint64 // duplicate responses
+
+	// These count the commands that were acknowledged after the faults had been healed; see [Worker.isDrained].
+	DrainedInTime uint64 // they met their deadline
+	DrainedEarly  uint64 // their deadline had not passed at the end of the measured period
+
+	GivenUpEarly uint64 // unanswered, because the run ended before their deadline
 }
 
 // Unanswered returns the number of commands that were never acknowledged.
@@ -99,6 +105,39 @@ func newLedger(histogram func() *measure.Histogram) Ledger {
 // isDrained reports whether a response at now may be due to the healing of the faults at the end of the measured period.
 func (w *Worker) isDrained(now smr.Time) bool { return w.Divided > 0 && now >= w.Measured.To() }
 
+// newSums returns empty sums of the response times.
+func (w *Worker) newSums(nodes int) *measure.IntervalSums {
+	kinds := 1
+	if w.kinds != nil || w.writeGaps != nil {
+		kinds = 2
+	}
+	switch {
+	case w.Groups.Many():
+		return w.Series.NewSums(len(w.groups), kinds*len(w.groups))
+	case kinds == 1 && !w.UsesAllReplicas():
+		return w.Series.NewSums(nodes+1, 1)
+	}
+	return w.Series.NewSums(nodes+1, kinds*nodes)
+}
+
+// sourceOf returns the [measure.IntervalSum.Source] of the responses of a replica in g.
+func (w *Worker) sourceOf(g *group, replica uint16) int {
+	if w.agenda != nil {
+		return g.number
+	}
+	return min(int(replica), len(g.replicas))
+}
+
+// countDrained counts drained commands, of which inTime met their deadline.
+func (w *Worker) countDrained(due []measure.Batch, inTime uint64) {
+	w.ledger.DrainedInTime += inTime
+	for _, d := range due {
+		if d.Start+w.Timeout >= w.Measured.To() {
+			w.ledger.DrainedEarly += uint64(d.N)
+		}
+	}
+}
+
 // keepDetails makes the worker record what is needed to measure single periods and operations.
 func (w *Worker) keepDetails() {
 	w.ledger.Log = measure.NewResponseLog(w.Divided)
@@ -116,7 +155,7 @@ func (w *Worker) keepDetails() {
 // RecordedBytes returns the memory of the statistics that grow during a run.
 func (w *Worker) RecordedBytes() int64 {
 	l := &w.ledger
-	bytes := l.Log.Bytes() + w.Gaps.Bytes() + l.Response.GrownBytes() + l.Service.GrownBytes()
+	bytes := l.Log.Bytes() + w.Gaps.Bytes() + w.sums.Bytes() + l.Response.GrownBytes() + l.Service.GrownBytes()
 	bytes += lists.SumOf(l.BySize, measure.CommandTimes.GrownBytes)
 	if w.kinds != nil {
 		for _, k := range []*Kind{&w.kinds.Read, &w.kinds.Write} {
@@ -138,6 +177,9 @@ func (l *Ledger) Add(m *Ledger) {
 	l.Throughput += m.Throughput
 	l.Goodput += m.Goodput
 	l.Superfluous += m.Superfluous
+	l.DrainedInTime += m.DrainedInTime
+	l.DrainedEarly += m.DrainedEarly
+	l.GivenUpEarly += m.GivenUpEarly
 	l.OldestDue = min(l.OldestDue, m.OldestDue)
 	l.Terms = append(l.Terms, m.Terms...)
 	l.Response.Merge(m.Response)
@@ -170,7 +212,7 @@ func (w *Worker) Ledger(until smr.Time) Ledger {
 			if w.kinds != nil {
 				get = w.unservedKind(end, w.next)
 			}
-			l.giveUp(get || w.unservedReads(w.next), end, w.next, smr.Never)
+			w.giveUpAtEnd(&l, get || w.unservedReads(w.next), end, w.next, smr.Never)
 			w.unservedBySize(get, end, w.next)
 			l.Issued++
 			l.TimedOut++
@@ -192,7 +234,7 @@ func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
 		if o.state == free || !o.measured {
 			continue
 		}
-		l.giveUp(w.countsAsRead(o.op), end, o.intended, o.first)
+		w.giveUpAtEnd(l, w.countsAsRead(o.op), end, o.intended, o.first)
 		g.stats.giveUp(end, o.intended)
 		w.kinds.giveUp(o.op == command.Get, end, o.intended, o.first)
 		if l.BySize != nil {
@@ -210,13 +252,21 @@ func (w *Worker) giveUpAll(g *group, l *Ledger, end smr.Time) {
 	}
 	for _, a := range g.queue.Items() {
 		if w.Measured.Has(a.intended) {
-			l.giveUp(a.get || w.unservedReads(a.intended), end, a.intended, smr.Never)
+			w.giveUpAtEnd(l, a.get || w.unservedReads(a.intended), end, a.intended, smr.Never)
 			w.unservedBySize(a.get, end, a.intended)
 			g.stats.giveUp(end, a.intended)
 			w.kinds.giveUp(a.get, end, a.intended, smr.Never)
 			l.Issued++
 			l.TimedOut++
 		}
+	}
+}
+
+// giveUpAtEnd is [Ledger.giveUp] for a command that was still waiting when the worker ended.
+func (w *Worker) giveUpAtEnd(l *Ledger, reads bool, end, intended, sent smr.Time) {
+	l.giveUp(reads, end, intended, sent)
+	if intended+w.Timeout > end {
+		l.GivenUpEarly++
 	}
 }
 

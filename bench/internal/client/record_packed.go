@@ -2,6 +2,7 @@ package client
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/packed"
@@ -31,6 +32,7 @@ func (r *Record) Append(dst []byte) []byte {
 	dst = packed.Append(dst, r.Shortest)
 	dst = packed.Append(dst, r.Ended)
 	dst = r.Gaps.Append(dst)
+	dst = packed.AppendList(dst, r.Sums)
 	if r.Kinds != nil {
 		dst = r.Kinds.Read.append(dst)
 		dst = r.Kinds.Write.append(dst)
@@ -60,8 +62,10 @@ func (r *Record) appendGroups(dst []byte) []byte {
 		dst = packed.Append(dst, g.Stats)
 	}
 	for _, a := range availabilities(r.Gaps, r.Kinds) {
-		dst = packed.AppendList(dst, a.OfGroups.List)
-		dst = packed.AppendList(dst, a.Shared.List)
+		for _, gaps := range []*measure.GroupGaps{&a.OfGroups, &a.Shared} {
+			dst = packed.AppendList(dst, gaps.List)
+			dst = packed.AppendList(dst, gaps.Labeled)
+		}
 		dst = packed.AppendList(dst, a.Shortest)
 	}
 	return dst
@@ -75,8 +79,10 @@ func (r *Record) readGroups(in *packed.Reader, o *Options) {
 		r.Groups = append(r.Groups, g)
 	}
 	for _, a := range availabilities(r.Gaps, r.Kinds) {
-		a.OfGroups.List = packed.List[measure.Gap](in, nil)
-		a.Shared.List = packed.List[measure.Gap](in, nil)
+		for _, gaps := range []*measure.GroupGaps{&a.OfGroups, &a.Shared} {
+			gaps.List = packed.List[measure.Gap](in, nil)
+			gaps.Labeled = packed.List[measure.GroupGap](in, nil)
+		}
 		a.Shortest = packed.List[smr.Time](in, nil)
 	}
 }
@@ -141,6 +147,8 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 	in.Read(&r.Shortest)
 	in.Read(&r.Ended)
 	r.Gaps = measure.ReadAvailability(in)
+	r.Sums = packed.List[measure.IntervalSum](in, nil)
+	in.Refuse(slices.ContainsFunc(r.Sums, func(s measure.IntervalSum) bool { return s.Count == 0 }))
 	if o.Mix.HasReads() {
 		r.Kinds = new(Kinds)
 		r.Kinds.Read.read(in)

@@ -88,6 +88,7 @@ func (w *Worker) count(g *group, now smr.Time) {
 		shift = &w.shifts[r.from][classOf(r.get)]
 	}
 	var n, late, throughput, goodput uint64
+	var total smr.Time
 	for _, d := range due {
 		response := now - d.Start
 		k := uint64(d.N)
@@ -97,6 +98,7 @@ func (w *Worker) count(g *group, now smr.Time) {
 			*shift = min(*shift, response)
 		}
 		n += k
+		total += response * smr.Time(k)
 		if response > w.Timeout {
 			late += k
 		}
@@ -111,6 +113,9 @@ func (w *Worker) count(g *group, now smr.Time) {
 	if r.measured {
 		w.ledger.Acknowledged += n
 		w.ledger.Late += late
+		if drained {
+			w.countDrained(due, n-late)
+		}
 		w.ledger.Response.Acknowledged(drained).RecordSince(now, due)
 		w.ledger.Service.Acknowledged(drained).RecordN(now-r.first, int(n))
 		if w.ledger.ByOperation != nil {
@@ -141,6 +146,7 @@ func (w *Worker) count(g *group, now smr.Time) {
 	}
 	if measuring {
 		w.Series.Acknowledged(from, now, due)
+		w.sums.Add(now-from, w.sourceOf(g, r.from), r.get || r.reads, total, n)
 	}
 	w.served = max(w.served, served)
 }

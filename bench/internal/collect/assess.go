@@ -1,9 +1,9 @@
 package collect
 
 import (
-	"cmp"
 	"slices"
 
+	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
@@ -12,27 +12,25 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// This file assesses a run once: it classifies the gaps, and sets the state of the run and of each period.
+// This file assesses a run once: it sets the downtime, the availability, and the state of the run and of each period.
 
 // assess adds the gaps, the downtime, the availability and the states to run, whose other figures must be complete.
-// reads, writes and periods may be nil.
-func (r *Run) assess(run *result.Run, all, reads, writes *measure.Outages, periods *divider) {
-	gaps := slices.Concat(r.classified(run, all, ""), r.classified(run, reads, "reads"), r.classified(run, writes, "writes"))
-	run.Gaps = r.worthStoring(run, gaps)
-
-	if c := &run.Commands; c.Offered > 0 {
-		run.Downtime = r.downtime(gaps)
-		if r.Config.Rate > 0 { // A closed loop sends nothing during an outage.
-			run.Availability = new(float64(c.Acknowledged-c.Late) / float64(c.Offered))
-		}
+// periods may be nil.
+func (r *Run) assess(run *result.Run, l *client.Ledger, periods *divider) {
+	run.Gaps = r.storedGaps(run)
+	downtime := r.downtime()
+	outage.Summarize(run, downtime.Limit)
+	if run.Commands.Offered > 0 {
+		run.Downtime = downtime
+		r.addAvailability(run, l)
 	}
 	run.State, run.StateEvidence = overload.Judge(run, r.Config)
 
 	if periods == nil {
 		return
 	}
-	// A pooled period does not show the end of each outage that it has, so some of those may count as minor.
-	periods.outages = outage.Joined(slices.Concat(timesOf(lists.Filter(gaps, interrupts)), periods.outages))
+	all := lists.FlatMap(r.services, func(s service) []measure.Gap { return s.outages })
+	periods.outages = outage.Joined(slices.Concat(all, periods.outages))
 	if r.Config.Rate > 0 {
 		periods.backlogs = periods.responses.Waits(periods.unqueued)
 	}
@@ -41,76 +39,26 @@ func (r *Run) assess(run *result.Run, all, reads, writes *measure.Outages, perio
 	}
 }
 
-// downtime adds up the gaps that are not ordinary.
-func (r *Run) downtime(gaps []result.Gap) *result.Downtime {
-	down := outage.Joined(timesOf(lists.Filter(gaps, isOutage)))
-	lowest, highest := r.gapLimits.span()
-	return &result.Downtime{
-		Total: int64(totalLength(down)), Outages: len(down), Limit: int64(lowest), HighestLimit: int64(highest),
-		AtLeast: slices.ContainsFunc(gaps, func(g result.Gap) bool { return g.AtLeast }),
+// addAvailability sets the availability of an open loop. A closed loop has none, because it sends nothing during an outage.
+func (r *Run) addAvailability(run *result.Run, l *client.Ledger) {
+	if r.Config.Rate == 0 {
+		return
 	}
-}
-
-// classified returns the gaps of o that may be outages or that had not ended, with their kinds. o may be
-// nil, and of is the value of [result.Gap.Of].
-func (r *Run) classified(run *result.Run, o *measure.Outages, of string) []result.Gap {
-	if o == nil {
-		return nil
+	inTime, undecided := l.Acknowledged-l.Late, l.GivenUpEarly
+	if r.unfinished.any() { // The drained commands may have been answered only because the faults were healed.
+		inTime -= l.DrainedInTime
+		undecided += l.DrainedEarly
 	}
-	long := min(2*r.shortestResponse(), r.gapLimits.least) // The only response may have waited for an outage.
-	times := outage.Outermost(lists.Filter(o.Gaps(0), func(g measure.Gap) bool { return g.Length() >= long || o.IsUnfinished(g) }))
-	gaps := lists.Map(times, func(g measure.Gap) result.Gap {
-		return result.Gap{From: int64(g.From), Until: int64(g.To), Of: of, AtLeast: o.IsUnfinished(g)}
-	})
-	// Failovers can repeat too, so a gap of an election timeout is usual only if the delays of the run explain it.
-	longestUsual := smr.Time(max(r.Config.ElectionMin, overload.Unqueued(run, r.Config)))
-	usual := outage.Usual(times, r.scheduledTimes(run.Operations))
-	limit := func(g measure.Gap) smr.Time { return r.gapLimits.of(g, of == "writes") }
-	outage.Classify(r.Config, run, gaps, limit, func(g measure.Gap) smr.Time { return min(usual(g), longestUsual) })
-	return gaps
+	run.Availability = new(float64(inTime) / float64(l.Issued))
+	run.AvailabilityAtLeast = undecided > 0
 }
 
 // shortestResponse returns the shortest response time, or 0 if there was no response.
 func (r *Run) shortestResponse() smr.Time {
-	if shortest := r.seenBy(r.Clients.Records(), r.To-r.From).shortest; shortest != smr.Never {
+	if shortest := r.seenBy(allClients).shortest; shortest != smr.Never {
 		return shortest
 	}
 	return 0
-}
-
-func isOutage(g result.Gap) bool   { return g.Kind != result.GapOrdinary }
-func interrupts(g result.Gap) bool { return g.Kind.Interrupts() }
-
-func timesOf(gaps []result.Gap) []measure.Gap { return lists.Map(gaps, outage.TimeOf) }
-
-// spareGaps is the number of gaps of all commands, of reads or of writes that a result can have besides one for each
-// fault and operation.
-const spareGaps = 500
-
-// worthStoring returns the outages, the other long gaps, and the longest gap of each fault and operation.
-func (r *Run) worthStoring(run *result.Run, gaps []result.Gap) (stored []result.Gap) {
-	reported := map[int64]bool{}
-	for _, f := range run.Faults {
-		reported[f.Unavailable] = true
-	}
-	for _, op := range run.Operations {
-		if op.Pause != nil {
-			reported[*op.Pause] = true
-		}
-	}
-	long := int64(outage.Shortest(r.Config, r.shortestResponse()))
-	gaps = lists.Filter(gaps, func(g result.Gap) bool { return isOutage(g) || g.Length() >= long || reported[g.Length()] })
-	most := spareGaps + len(run.Faults) + len(run.Operations)
-	for _, group := range lists.GroupBy(gaps, func(g result.Gap) string { return g.Of }) {
-		kept := group.Values
-		if len(kept) > most {
-			slices.SortStableFunc(kept, func(a, b result.Gap) int { return cmp.Compare(b.Length(), a.Length()) })
-			kept = kept[:most]
-			slices.SortFunc(kept, func(a, b result.Gap) int { return cmp.Compare(a.From, b.From) })
-		}
-		stored = append(stored, kept...)
-	}
-	return stored
 }
 
 // stateOf returns the state of p, which consists of the spans of d with the given indexes.

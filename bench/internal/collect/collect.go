@@ -64,8 +64,10 @@ type Run struct {
 
 	inFlight   float64 // commands, mean over the measured period
 	regions    []result.Region
+	gaps       map[clientSet]*measure.Outages
 	unfinished unfinishedOutages
 	gapLimits  *outageLimits
+	services   []service
 	lags       *lag.Analysis // nil if the lag is unknown
 
 	generators []cluster.GeneratorStatus // the load generators in other processes
@@ -76,8 +78,11 @@ type Run struct {
 // Result computes the result. It consumes the clients' ledgers, so it can be called only once.
 func (r *Run) Result(verdict result.Verdict) *result.Run {
 	length := r.To - r.From
-	outages := r.outages(length)
-	r.unfinished = r.findUnfinished(outages)
+	r.gaps = r.observe()
+	outages := r.gaps[allClients]
+	r.gapLimits = r.newOutageLimits()
+	r.services = r.judgeGaps()
+	r.unfinished = r.findUnfinished()
 	ledger := r.ledger()
 	totals := r.After.Totals
 	totals.Sub(&r.Before.Totals)
@@ -115,21 +120,23 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	r.addFailed(run.Series, ledger.Unanswered())
 	addRecorded(run, r.Outcome.Recorded)
 	r.addLag(run)
-	ofReads, ofWrites := r.readsAndWrites(run)
+	r.readsAndWrites(run)
 	if times := ledger.ByOperation; times != nil {
 		run.Latency.Read = new(ranked(times.Read, r.unfinished.reads))
 		run.Latency.Write = new(ranked(times.Write, r.unfinished.writes))
 	}
-	writeOutage, writeGaps := r.writeOutage()
-	run.WriteOutage = writeOutage
-	stalls := cmp.Or(ofWrites, outages) // reads can succeed while nothing is committed
+	run.WriteOutage = r.writeOutage()
+	committing := allClients
+	if run.Writes != nil { // reads can succeed while nothing is committed
+		committing = allWriters
+	}
+	stalls := r.gaps[committing]
 	run.Livelocks = r.livelocks(stalls)
-	r.addQuorumRecoveries(run.Faults, cmp.Or(ofWrites, writeGaps, outages))
+	r.addQuorumRecoveries(run.Faults, cmp.Or(r.gaps[allWriters], outages))
 	elections := r.elections(run, ledger.Terms)
-	r.gapLimits = r.newOutageLimits(run)
 	responses := r.responses()
-	r.operations(run, responses, outages, ofReads, ofWrites)
-	periods := r.addPeriods(run, &ledger, responses, stalls)
+	r.operations(run, responses, outages, r.gaps[allReaders], r.gaps[allWriters])
+	periods := r.addPeriods(run, &ledger, responses, committing)
 	run.Distributions = r.distributions(elections, run)
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) && run.Covers(result.AspectInternals) {
 		totals.Commits += run.Reads.Acknowledged // the state machine cannot tell a read from its retries
@@ -153,7 +160,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	if r.Outcome.AddFacts != nil {
 		r.Outcome.AddFacts(run)
 	}
-	r.assess(run, outages, ofReads, cmp.Or(ofWrites, writeGaps), periods)
+	r.assess(run, &ledger, periods)
 	run.TCP = r.tcpFigures(run)
 	r.addLimitsOfLag(run)
 	run.Limit = r.withUnscheduledOutages(run, r.limit(run, periods))

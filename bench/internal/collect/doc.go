@@ -2,32 +2,10 @@
 // run recorded. docs/reports/metrics.md defines the figures. Below, L is the length of the measured period, and S is
 // the shortest response time.
 //
-// # The limit of an outage
-//
-// A gap is an outage if it is longer than three rounds plus the round trip from the farthest client to its server. Each end
-// of the gap has its own limit, and the higher one applies. If the successor of a failed leader was elected during the gap,
-// the limit is at most that at the start of the run.
-//
-// A round is the time in which the leader makes a command of the mean size durable on its fastest replication quorum and
-// applies it, without any queue. It includes the delays and the jitter of the links, their bandwidth, the median sync, the cost
-// model, and all faults that slow these down. Replicas that are down, cut off or stalled are not in the quorum. A sync counts
-// twice in Paxos, and if it blocks the replica or a database shares the disk, as with --like etcd. The clients of a closed loop send
-// together, so one of its rounds carries all their commands, as far as they fit into an entry and, for the disk, the window.
-//
-// If there is no single known leader, the limit is the highest of the replicas that led groups at the start or at the end,
-// or else of all running ones. If clients use the nearest replica, as in Mencius, EPaxos and follower reads, a round includes
-// every replica that can be reached.
-//
-// The settings do not describe all delays of a live run, of a program or of --packets. There, the limit is at least three
-// times the response time in the fastest stretch of the series that has ten responses. That is the highest median of its
-// intervals, or the maximum of one with few responses, and at least the times of the fastest read and the fastest write.
-// For a gap of the writes alone, it is at most their median.
-//
 // # Outages that end a period
 //
-// An outage ends a period if it lasted at least 2S, and at least 100 ms or half the minimum election timeout. With groups
-// in regions, it must also last twice the longest round trip between replicas, because an ordinary response can take
-// that long. Overlapping gaps of several groups count as one, and a gap within another is ignored.
+// An outage of the writes, or of all commands if they have no separate results, ends a period if it lasted at least 100 ms
+// or half the minimum election timeout. Overlapping outages of several groups count as one, and one within another is ignored.
 //
 // A slow disk makes all gaps long, so the gap must also stand out. It must be more than twice as long as the fourth
 // longest gap that ended between the two scheduled boundaries around its start, and likewise around its end.

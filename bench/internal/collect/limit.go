@@ -130,12 +130,14 @@ func (r *Run) outageTime(run *result.Run) smr.Time {
 	if len(r.injected())+len(r.Operations) == 0 && !r.Config.Cold {
 		return 0
 	}
-	length := r.To - r.From
-	seen := r.seenBy(r.Clients.Records(), length)
+	seen := r.seenBy(allClients)
 	seen.together = true
-	gaps := r.classified(run, seen.within(measure.Gap{To: length}), "")
-	scheduled := lists.Filter(gaps, func(g result.Gap) bool { return interrupts(g) && outage.IsScheduled(r.Config, run, g) })
-	return totalLength(timesOf(scheduled))
+	outages := r.outagesOf(allClients)
+	ofCluster := lists.Filter(seen.within(measure.Gap{To: r.To - r.From}).Gaps(smr.Time(run.OrdinaryGap)), func(g measure.Gap) bool {
+		isOutage := len(intersection([]measure.Gap{g}, outages)) > 0
+		return isOutage && outage.IsScheduled(r.Config, run, result.Gap{From: int64(g.From), Until: int64(g.To)})
+	})
+	return totalLength(ofCluster)
 }
 
 // decide names the limit. A cluster that keeps up with an open loop is limited by the rate, however busy it is.

@@ -5,7 +5,6 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/inject"
-	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -28,29 +27,10 @@ func (seen observation) within(period measure.Gap) *measure.Outages {
 	return o
 }
 
-// outages returns the gaps in the acknowledgements of all commands, in a measured period of the given
-// length.
-func (r *Run) outages(length smr.Time) *measure.Outages {
-	seen := r.seenBy(r.Clients.Records(), length)
-	if r.Outcome.Probe != nil {
-		seen.gaps = append(seen.gaps, r.Outcome.Probe)
-	}
-	return r.outagesIn(seen, length)
-}
-
-// seenBy returns what the workers saw of all their commands.
-func (r *Run) seenBy(workers []*client.Record, length smr.Time) observation {
-	seen := observation{shortest: smr.Never, ended: length}
-	for _, w := range workers {
-		seen.gaps = append(seen.gaps, w.Gaps)
-		seen.shortest, seen.ended = min(seen.shortest, w.Shortest), max(seen.ended, w.Ended-r.From)
-	}
-	return seen
-}
-
 // outagesIn returns the gaps in an observation. The section "Gaps at the ends of a run" of
 // docs/contributing/validation.md defines how the two ends of the period are treated.
-func (r *Run) outagesIn(seen observation, length smr.Time) *measure.Outages {
+func (r *Run) outagesIn(seen observation) *measure.Outages {
+	length := r.To - r.From
 	all, shortest, ended := seen.gaps, seen.shortest, seen.ended
 	first := smr.Never
 	for _, a := range all {
@@ -127,24 +107,23 @@ type unfinishedOutages struct{ reads, writes bool }
 
 func (u unfinishedOutages) any() bool { return u.reads || u.writes }
 
-// findUnfinished returns the unfinished outages, given the gaps of all commands.
-func (r *Run) findUnfinished(all *measure.Outages) unfinishedOutages {
+// findUnfinished returns the unfinished outages of any clients. A region has few gaps, and by chance its last one may be
+// the longest, so that one counts only if it is an outage.
+func (r *Run) findUnfinished() (u unfinishedOutages) {
 	if !r.endsWithFault() {
-		return unfinishedOutages{}
+		return u
 	}
-	isUnfinished := func(o *measure.Outages) bool { return o != nil && o.Unfinished(0, smr.Never) }
-	records := r.Clients.Records()
-	_, ofWrites := r.writeOutage()
-	var ofReads *measure.Outages
-	if hasKinds(records) {
-		ofReads = r.outagesOfKind(records, readsOf, r.readProbe())
-		ofWrites = r.outagesOfKind(records, writesOf, r.Outcome.Probe)
+	add := func(clients clientSet, isUnfinished bool) {
+		u.reads = u.reads || isUnfinished && clients.kind != measure.OnlyWrites
+		u.writes = u.writes || isUnfinished && clients.kind != measure.OnlyReads
 	}
-	ofAll := isUnfinished(all)
-	for worker := range records {
-		ofAll = ofAll || isUnfinished(r.regionOutages(worker))
+	for clients, o := range r.gaps {
+		add(clients, clients.region == anyRegion && o.Unfinished(0, smr.Never))
 	}
-	return unfinishedOutages{reads: ofAll || isUnfinished(ofReads), writes: ofAll || isUnfinished(ofWrites)}
+	for _, s := range r.services {
+		add(s.clients, s.unfinished)
+	}
+	return u
 }
 
 // faultSince reports whether a fault began at t or later.

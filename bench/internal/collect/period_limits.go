@@ -333,7 +333,7 @@ func outside(times []measure.Gap) []measure.Gap {
 // withUnscheduledOutages returns the limit of a run whose diagnosis gave b. Outages that nothing scheduled come first,
 // unless b already names an outage or an exhausted resource.
 func (r *Run) withUnscheduledOutages(run *result.Run, b *result.Bottleneck) *result.Bottleneck {
-	gaps := outage.Unscheduled(r.Config, run)
+	gaps := outage.Unscheduled(run)
 	if len(gaps) == 0 || b.Saturated || b.Is(result.ResourceOutage) {
 		return b
 	}

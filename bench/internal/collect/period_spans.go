@@ -101,7 +101,7 @@ func (r *Run) scheduledTimes(operations []result.Operation) []smr.Time {
 
 // spans divides the measured period, and also returns its outages. It returns nil if the run had neither a varying
 // load nor disturbances.
-func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times *divider) ([]span, []measure.Gap) {
+func (r *Run) spans(operations []result.Operation, committing clientSet, times *divider) ([]span, []measure.Gap) {
 	length := r.To - r.From
 	waiting, phases := r.disturbances(operations), r.phaseStarts()
 	hasSchedule := len(waiting)+len(phases) > 0
@@ -121,8 +121,7 @@ func (r *Run) spans(operations []result.Operation, gaps *measure.Outages, times 
 	}
 	unique = boundaries(unique, length)
 
-	limit := func(g measure.Gap) smr.Time { return r.gapLimits.of(g, r.Config.Operations().HasWrites()) }
-	outages := outage.Dividing(gaps, scheduled, outage.Shortest(r.Config, times.shortest), limit)
+	outages := outage.Dividing(r.outagesOf(committing), r.gaps[committing], scheduled, outage.Shortest(r.Config))
 	for _, g := range lists.Pointers(outages) {
 		// An operation can end 1 ns into the next gap; see [impact.extend]. That instant must not become a span.
 		if slices.Contains(scheduled, g.To+1) {

@@ -36,9 +36,9 @@ type divider struct {
 	histogram  *measure.Histogram // reused, so that memory does not grow with the number of periods
 }
 
-// addPeriods adds the periods to run, which must already have its series and its operations. gaps are those of the
-// commands that need the log. responses is nil if the workers did not record them. The result is nil without periods.
-func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.Responses, gaps *measure.Outages) *divider {
+// addPeriods adds the periods to run, which must already have its series and its operations. The outages of the
+// committing clients end periods. responses is nil if the workers did not record them. The result is nil without periods.
+func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.Responses, committing clientSet) *divider {
 	if responses == nil {
 		return nil
 	}
@@ -51,7 +51,7 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 	}
 	d.resolution = max(d.resolution, 3*d.shortest) // Responses can come in one batch per round trip.
 	d.unqueued = max(d.resolution, smr.Time(overload.Unqueued(run, r.Config)))
-	if d.spans, d.outages = r.spans(run.Operations, gaps, d); d.spans == nil {
+	if d.spans, d.outages = r.spans(run.Operations, committing, d); d.spans == nil {
 		return nil
 	}
 	for _, g := range d.overloads {

@@ -1,8 +1,11 @@
 package collect
 
 import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -21,24 +24,17 @@ func (r *Run) region(worker int, l *client.Ledger) result.Region {
 	if r.Protocol.Routing() != smr.ToNearest {
 		return out
 	}
-	nearest := int64(smr.Never)
-	for i := range r.Config.Nodes {
-		nearest = min(nearest, roundTrip(smr.NodeID(i+1)))
-	}
-	out.ToReplica = &nearest
-	if o := r.regionOutages(worker); o != nil {
+	out.ToReplica = new(roundTrip(r.nearestReplica(worker)))
+	if o := r.gaps[allClients.inRegionOf(worker)]; l.Issued > 0 {
 		out.Unavailable, out.UnavailableAtLeast = new(int64(o.Longest())), o.Unfinished(0, smr.Never)
 	}
 	return out
 }
 
-// regionOutages returns the gaps that the clients of one worker saw. It returns nil unless they are those of one
-// region and use the nearest replica, because only then can they wait while the other regions are served.
-func (r *Run) regionOutages(worker int) *measure.Outages {
-	records := r.Clients.Records()[worker : worker+1]
-	if r.Config.Topology == "" || r.Protocol.Routing() != smr.ToNearest || records[0].Ledger.Issued == 0 {
-		return nil
-	}
-	length := r.To - r.From
-	return r.outagesIn(r.seenBy(records, length), length)
+// nearestReplica returns the first of the replicas with the shortest round trip to the clients of a worker.
+func (r *Run) nearestReplica(worker int) smr.NodeID {
+	m, at := r.Config.World(), r.Config.ClientPlaces()[worker]
+	return slices.MinFunc(cluster.Members(r.Config.Nodes), func(a, b smr.NodeID) int {
+		return cmp.Compare(r.Config.ClientTrip(m, at, m.Of(a)), r.Config.ClientTrip(m, at, m.Of(b)))
+	})
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/overload"
 )
 
@@ -13,7 +14,7 @@ import (
 // The commands that are due meanwhile are refused.
 func cutRun(from, until time.Duration) *result.Run {
 	const length, step = 30 * time.Second, 100 * time.Millisecond
-	gap := result.Gap{From: int64(from), Until: int64(until)}
+	gap := result.Gap{From: int64(from), Until: int64(until), Kind: result.GapOutage}
 	run := &result.Run{Network: config.NetworkTCP, Measured: int64(length), Unavailable: gap.Length(), Gaps: []result.Gap{gap}}
 	for at := time.Duration(0); at < length; at += step {
 		interval := result.Interval{T: int64(at)}
@@ -24,6 +25,7 @@ func cutRun(from, until time.Duration) *result.Run {
 		run.Commands.Offered += 10
 		run.Commands.Refused += 10 - interval.Acknowledged
 	}
+	outage.MarkUnscheduled(&config.Config{ElectionMax: 300 * time.Millisecond}, run, run.Gaps)
 	return run
 }
 

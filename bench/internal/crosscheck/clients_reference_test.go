@@ -98,11 +98,13 @@ func (r *recording) endsInOutage(kinds ...bool) bool {
 		longest := r.only(gets).unavailable() // It is unknown if the run has no command of that kind.
 		return r.hasReads && longest.known && longest.mustBeBound
 	}
-	ofAll := r.unavailable().mustBeBound
-	for worker := range r.run.Regions {
-		ofAll = ofAll || r.run.Nearest && r.ofWorker(worker).unavailable().mustBeBound
+	ofRegion := func(v verdict) bool {
+		concernsKinds := v.reads && slices.Contains(kinds, true) || v.writes && slices.Contains(kinds, false)
+		// Only the result can tell whether a possible interruption was one.
+		return concernsKinds && (v.unfinished || v.mayBeUnfinished && r.run.Downtime.AtLeast)
 	}
-	return slices.ContainsFunc(r.faults, inForce) && (ofAll || slices.ContainsFunc(kinds, ofKind))
+	isUnfinished := r.unavailable().mustBeBound || slices.ContainsFunc(kinds, ofKind) || slices.ContainsFunc(r.verdicts(), ofRegion)
+	return slices.ContainsFunc(r.faults, inForce) && isUnfinished
 }
 
 // ofWorker returns the recording without the commands of the other workers.
@@ -251,13 +253,15 @@ func (r *recording) outages() []span {
 }
 
 // outagesOfGroups returns the outages of each group, in the order of their starts.
-func (r *recording) outagesOfGroups() (all []span) {
+func (r *recording) outagesOfGroups() (all []gap) {
 	for group := range max(r.cfg.Groups, 1) {
 		part := *r
 		part.commands = slices.DeleteFunc(slices.Clone(r.commands), func(c command) bool { return c.group != group })
-		all = append(all, part.outages()...)
+		for _, o := range part.outages() {
+			all = append(all, gap{span: o, group: group})
+		}
 	}
-	slices.SortStableFunc(all, func(a, b span) int { return cmp.Compare(a.from, b.from) })
+	slices.SortStableFunc(all, func(a, b gap) int { return cmp.Compare(a.from, b.from) })
 	return all
 }
 
@@ -290,6 +294,7 @@ func (r *recording) asOneGroup() *recording {
 // gap is an outage as it counts towards unavailability.
 type gap struct {
 	span
+	group      int
 	unfinished bool
 }
 
@@ -331,7 +336,7 @@ func (r *recording) gaps() (out []gap) {
 	lastOutage := func(limit int64) (last span, long bool) {
 		for _, o := range outages {
 			if o.to = min(o.to, limit); o.from < r.period && r.period <= o.to && o.to-o.from > last.to-last.from {
-				last = o
+				last = o.span
 			}
 		}
 		usual := 2 * shortest
@@ -354,7 +359,7 @@ func (r *recording) gaps() (out []gap) {
 		to = max(to, last.to)
 	}
 	for _, o := range outages {
-		g := gap{span{o.from, min(o.to, to)}, unfinished && o == last}
+		g := gap{span{o.from, min(o.to, to)}, o.group, unfinished && o.span == last}
 		if g.from < g.to {
 			out = append(out, g)
 		}
@@ -371,17 +376,6 @@ func (r *recording) unavailable() figure {
 	}
 	f.mayBeBound = f.mustBeBound
 	return f
-}
-
-// availability returns the share of the offered commands that were answered in time.
-func (r *recording) availability() figure {
-	offered, inTime := r.offered(), 0
-	for _, c := range offered {
-		if c.answered != never && c.answered-c.due <= int64(r.cfg.Timeout) {
-			inTime++
-		}
-	}
-	return figure{value: float64(inTime) / float64(len(offered)), known: r.cfg.Rate > 0 && len(offered) > 0, tolerance: 1e-9}
 }
 
 // unavailableAfter returns the unavailability that is charged to fault i.

@@ -76,33 +76,38 @@ func TestMeasurements(t *testing.T) {
 
 // The situations that the drawn configurations must reach.
 const (
-	noResult           = "no result"
-	noResponse         = "no response in the measured period"
-	unansweredCommands = "unanswered commands"
-	unsentCommands     = "commands that were never sent"
-	finishedFailover   = "a failover"
-	unfinishedFailover = "a failover that did not finish"
-	harmlessFault      = "a fault that the leader survived"
-	needlessElection   = "a needless election"
-	undecided          = "the verdict UNDECIDED"
-	unansweredReads    = "unanswered reads"
-	readOnlyFailover   = "a failover in a run without writes"
-	weightedRegions    = "regions with weights"
-	weightedSizes      = "sizes with weights"
-	exactCommits       = "commit latencies that the reference knows exactly"
-	lateExecution      = "commands that waited between commit and execution"
-	neverExecuted      = "a decided command that its replica did not execute"
-	bothPaths          = "commits on both the fast and the slow path"
-	regionalOutage     = "a region with a longer outage than the cluster"
-	outagePeriod       = "a period that ends with an outage"
-	pooledPeriod       = "pooled periods"
-	combinedPeriod     = "a name for several periods"
+	noResult                = "no result"
+	noResponse              = "no response in the measured period"
+	unansweredCommands      = "unanswered commands"
+	unsentCommands          = "commands that were never sent"
+	finishedFailover        = "a failover"
+	unfinishedFailover      = "a failover that did not finish"
+	harmlessFault           = "a fault that the leader survived"
+	needlessElection        = "a needless election"
+	undecided               = "the verdict UNDECIDED"
+	unansweredReads         = "unanswered reads"
+	readOnlyFailover        = "a failover in a run without writes"
+	weightedRegions         = "regions with weights"
+	weightedSizes           = "sizes with weights"
+	exactCommits            = "commit latencies that the reference knows exactly"
+	lateExecution           = "commands that waited between commit and execution"
+	neverExecuted           = "a decided command that its replica did not execute"
+	bothPaths               = "commits on both the fast and the slow path"
+	regionalOutage          = "a region with a longer outage than the cluster"
+	exactDowntime           = "a downtime that the reference knows exactly"
+	shortInterruption       = "an outage below its limit"
+	partialDowntime         = "a downtime of only some clients"
+	overloadWithoutDowntime = "an overload without downtime"
+	outagePeriod            = "a period that ends with an outage"
+	pooledPeriod            = "pooled periods"
+	combinedPeriod          = "a name for several periods"
 )
 
 var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
 	unansweredReads, readOnlyFailover, weightedRegions, weightedSizes,
 	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
+	exactDowntime, shortInterruption, partialDowntime, overloadWithoutDowntime,
 	outagePeriod, pooledPeriod, combinedPeriod,
 	string(newEntry), string(repeatedEntry), string(missedEntry),
 	readsIn(smr.ReadLog), readsIn(smr.ReadIndex), readsIn(smr.ReadLease), readsIn(smr.ReadFollower), readsIn(smr.ReadStale),
@@ -152,7 +157,7 @@ func check(t *testing.T, flags []string, withCommands bool, changes ...func(*con
 		c.compare(c.counts())
 		c.compare(c.rates())
 		c.compare(c.latencies(c.offered(), c.endsInOutage(true, false)))
-		c.compare(figures{"unavailable": c.unavailable(), "availability": c.availability()})
+		c.compare(figures{"unavailable": c.unavailable()})
 		c.checkDowntime()
 		c.compare(c.kindFigures())
 		c.checkSizes()
@@ -190,8 +195,9 @@ func (c *checker) compare(reference figures) {
 	}
 }
 
-// checkDowntime checks that the downtime has every gap above the highest stated limit, and none below the lowest.
+// checkDowntime checks the downtime and the availability.
 func (c *checker) checkDowntime() {
+	c.compare(figures{"availability": c.availability()})
 	got := c.run.Downtime
 	if (got != nil) != (len(c.offered()) > 0) {
 		c.errorf("the downtime is %+v, with %d offered commands", got, len(c.offered()))
@@ -199,35 +205,32 @@ func (c *checker) checkDowntime() {
 	if got == nil {
 		return
 	}
-	gaps := c.gaps()
-	if c.hasReads {
-		gaps = slices.Concat(gaps, c.only(true).gaps(), c.only(false).gaps())
+	least, most, atLeast := c.downtime()
+	if got.Total < least || got.Total > most || got.AtLeast != atLeast {
+		c.errorf("the downtime is %+v, but the reference has %s to %s (lower bound: %v)", *got, ns(least), ns(most), atLeast)
 	}
-	slices.SortFunc(gaps, func(a, b gap) int { return cmp.Compare(a.from, b.from) })
-	above := func(limit int64) (total int64) {
-		var until int64
-		for _, g := range gaps {
-			if g.length() > limit && g.to > until {
-				total += g.to - max(g.from, until)
-				until = g.to
-			}
-		}
-		return total
+	if least == most && least > 0 {
+		c.saw(exactDowntime, true)
+		c.saw(shortInterruption, got.BelowLimit > 0)
+		c.saw(partialDowntime, *got.Clients != result.Clients{})
 	}
-	if least, most := above(got.HighestLimit), above(got.Limit); got.Total < least || got.Total > most {
-		c.errorf("the downtime is %+v, but the gaps above those limits last %s and %s", *got, ns(most), ns(least))
-	}
+	c.saw(overloadWithoutDowntime, c.run.State == result.StateOverloaded && most == 0)
 }
 
-// exceedsItsLimit reports whether a gap is an outage. The reference does not model the limit, so it takes the word of the
-// result for a gap between the lowest and the highest limit.
-func (r *recording) exceedsItsLimit(g gap) bool {
-	isOrdinary := func(stored result.Gap) bool {
-		ofWrites := stored.Of == "writes" || !r.hasReads || !r.hasWrites
-		return ofWrites && stored.Kind == result.GapOrdinary && stored.From == g.from && stored.Until == g.to
+// isOutage reports whether a gap of the writes, or of all commands if they are of one kind, is an outage. It takes the
+// word of the result for a gap under a possible interruption.
+func (r *recording) isOutage(g gap) bool {
+	of := ""
+	if r.hasReads && r.hasWrites {
+		of = "writes"
 	}
-	d := r.run.Downtime
-	return d == nil || g.length() > d.HighestLimit || g.length() > d.Limit && !slices.ContainsFunc(r.run.Gaps, isOrdinary)
+	isStored := func(stored result.Gap) bool {
+		return stored.Clients() == result.Clients{Of: of} && stored.Kind.Interrupts() && stored.From == g.from && stored.Until == g.to
+	}
+	return slices.ContainsFunc(r.verdicts(), func(v verdict) bool {
+		isTheirs := v.audience == audience{everyWorker, of == "", true}
+		return isTheirs && (slices.Contains(v.outages, g) || slices.Contains(v.doubtful, g) && slices.ContainsFunc(r.run.Gaps, isStored))
+	})
 }
 
 // checkFaults checks the unavailability that is charged to each fault.

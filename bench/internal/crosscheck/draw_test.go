@@ -54,6 +54,9 @@ func draw(seed uint64) []string {
 	if d.has("rate") && d.chance(.3) {
 		d.trace()
 	}
+	if d.chance(.1) {
+		d.set("outage-limit", d.time(d.trip/2, 4*d.scale))
+	}
 	return d.flags
 }
 

@@ -81,6 +81,7 @@ func TestGroupMeasurements(t *testing.T) {
 					c.compare(figures{name: f})
 				}
 			}
+			c.checkDowntime()
 			c.checkSizes()
 			c.checkFaults()
 			c.checkPeriods()

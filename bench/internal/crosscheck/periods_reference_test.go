@@ -64,19 +64,19 @@ func (r *recording) periodOutages(scheduled []int64) (outages []span) {
 		gaps = r.only(false).gaps()
 	}
 	slices.SortStableFunc(gaps, func(a, b gap) int { return cmp.Compare(b.length(), a.length()) })
-	least := max(min(int64(r.cfg.ElectionMin)/2, 100e6), 2*r.shortestResponse())
-	if r.cfg.Groups > 1 && r.cfg.Topology != "" {
-		least = max(least, 2*int64(r.cfg.Trip()))
-	}
-	isNested := func(g gap) bool {
-		contains := func(other gap) bool { return other.span != g.span && other.from <= g.from && g.to <= other.to }
+	least := min(int64(r.cfg.ElectionMin)/2, 100e6)
+	liesWithin := func(g gap, selected func(gap) bool) bool {
+		contains := func(other gap) bool {
+			return other.span != g.span && other.from <= g.from && g.to <= other.to && selected(other)
+		}
 		return slices.ContainsFunc(gaps, contains)
 	}
+	isNested := func(g gap) bool { return liesWithin(g, func(gap) bool { return true }) }
 	for _, g := range gaps {
 		if g.length() < least {
 			break
 		}
-		if isNested(g) || !r.exceedsItsLimit(g) {
+		if !r.isOutage(g) || liesWithin(g, r.isOutage) {
 			continue
 		}
 		standsOutAt := func(t int64) bool {

@@ -103,6 +103,8 @@ type recording struct {
 	steps         []step           // in order of time
 	faults        []fault          // those that were injected, in order of their start
 
+	judged []verdict // see [recording.verdicts]
+
 	log     proposalLog // with times since the cluster started
 	work    workLog     // likewise
 	traffic trafficLog  // likewise

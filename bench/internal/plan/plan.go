@@ -3,6 +3,7 @@
 package plan
 
 import (
+	"cmp"
 	"os"
 	"runtime"
 	"slices"
@@ -105,7 +106,8 @@ func (c Plan) ClientOptions(p *smr.Protocol) client.Options {
 		RetryAfter: max(smr.Time(c.ElectionMax), 5*smr.Time(c.Trip())+4*smr.Time(c.SlowSync())) + 2*smr.Time(c.ApplyLatency+c.ExtraWait()),
 		Routing:    p.Routing(), Spread: c.Proposers == "all", First: c.FirstLeader(),
 		Burst: c.burst(), Groups: c.GroupLayout(), PerLoop: c.workerPerLoop(),
-		Divided: c.Divided(), Operations: c.hasOperations(), OutageLimit: outage.LeastLimit(c.Config),
+		Divided: c.Divided(), Operations: c.hasOperations(),
+		OutageLimit: outage.Recorded(c.Config), HighestOutageLimit: smr.Time(cmp.Or(c.OutageLimit, c.Timeout)),
 	}
 	if p.Library != nil { // Its loops are not visible, so each group has its own command queues.
 		o.Workers, o.PerLoop, o.Groups.Loops = 1, false, o.Groups.Active

@@ -64,7 +64,7 @@ func TestLongBackoffOverTCP(t *testing.T) {
 func TestLongLateElectionOverTCP(t *testing.T) {
 	c := configFromFlags(t, strings.Fields("packets cubic delay 20ms rate 100/s duration 10s"))
 	c.Faults = []string{"partition {1} | {2} | {3} at 1s for 2s"}
-	if gaps := outage.Unscheduled(&c, runReplayable(t.Context(), t, c)); len(gaps) > 0 {
+	if gaps := outage.Unscheduled(runReplayable(t.Context(), t, c)); len(gaps) > 0 {
 		t.Errorf("the fault does not explain %+v", gaps)
 	}
 }

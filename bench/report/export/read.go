@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -104,7 +105,9 @@ func (d *Document) parse(data []byte) (err error) {
 	}
 	switch head.Schema {
 	case result.Schema, "":
-		d.Result, err = result.Parse(data)
+		if d.Result, err = result.Parse(data); err == nil {
+			overload.Upgrade(d.Result)
+		}
 	case result.ComparisonSchema:
 		d.Comparison, err = decode(data, checkComparison)
 	case result.GateSchema:

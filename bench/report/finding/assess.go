@@ -34,6 +34,8 @@ type Evidence struct {
 
 	Together int // of those events, the faults that began at the same time as the worst one, including that one
 
+	Clients result.Clients // those that had an outage, if the others were served
+
 	Subject string // names the fault, the replica or the period
 	Event   string // a clause that can replace Subject, such as "the leader (n1) crashed at 1.00s"; may be empty
 	Detail  string // a phrase with further evidence, or with the remedy

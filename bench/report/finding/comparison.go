@@ -511,6 +511,7 @@ func usualLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 	nearest := anyNearest(c)
 	lagging := slices.ContainsFunc(c.Sides, hasLaggingReplica)
 	clustered := slices.ContainsFunc(lists.Pointers(c.Sides), (*result.Side).Clustered)
+	regional := c.HasRegionalOutage()
 	lacksOutages := slices.ContainsFunc(c.Against, func(a result.Against) bool { return len(a.Lines) > 0 && !hasOutages(a) })
 	for i := range a.Lines {
 		l := &a.Lines[i]
@@ -521,6 +522,10 @@ func usualLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 			isKey = false
 		case a.Setting != "":
 			isKey = slices.Contains(keyTrialMetrics, l.Metric)
+		case l.Metric == "downtime":
+			isKey = regional
+		case regional && hidesRegions(l):
+			isKey = false
 		case l.Metric == "response.max": // the clients of one replica can wait although the cluster is available
 			isKey = faults && nearest
 		case l.Metric == "lag.max":

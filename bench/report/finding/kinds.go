@@ -81,6 +81,9 @@ var kinds = []kind{
 		case f.Count > 1:
 			when = fmt.Sprintf("after the worst of %d faults", f.Count)
 		}
+		if f.Clients != (result.Clients{}) {
+			return fmt.Sprintf("%s (%s), %s got no response for %s%s", when, f.Subject, f.Clients, timeText(f.Value), f.Detail)
+		}
 		return fmt.Sprintf("%s (%s), no command was acknowledged for %s%s", when, f.Subject, timeText(f.Value), f.Detail)
 	}},
 	{result.FindingSkippedFault, skippedFaults, func(f Finding) string {

@@ -121,7 +121,7 @@ func LimitOfReplica(b *result.Bottleneck) string {
 func WaitedForCatchUp(r *result.Run, from, until int64) string {
 	var longest result.Gap
 	for _, g := range r.Gaps {
-		if g.From < until && from < g.Until && g.Length() > longest.Length() {
+		if g.Region == "" && g.From < until && from < g.Until && g.Length() > longest.Length() {
 			longest = g
 		}
 	}

@@ -12,7 +12,7 @@ func errorAnswers(c *config.Config, r *result.Run) []Finding {
 	if !overload.ManyErrors(r) {
 		return nil
 	}
-	if state, _ := overload.Judge(r, c); len(c.Faults) > 0 && state != result.StateOverloaded {
+	if len(c.Faults) > 0 && r.State != result.StateOverloaded {
 		return nil
 	}
 	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: overload.Errors(r)}}}

@@ -38,6 +38,9 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 		if outage.Outlasts(int64(value("write.unavailable")), int64(gap.Value), int64(harmless)) {
 			names = append(names, "write.unavailable")
 		}
+		if slices.ContainsFunc(p.Samples, func(s result.SweepSample) bool { return s.RegionalOutage }) {
+			names = append(names, "downtime")
+		}
 		if p.Nearest && value("response.max") > harmless { // The clients of a failed replica wait while others do not.
 			names = append(names, "response.max")
 		}
@@ -46,15 +49,15 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 }
 
 // hadOutage reports whether a run had an outage or a failover after the start of a fault.
-func hadOutage(c *config.Config, r *result.Run, first *result.Fault) bool {
+func hadOutage(r *result.Run, first *result.Fault) bool {
 	followsFault := func(g result.Gap) bool { return g.Until > first.At && g.From < r.Measured }
-	return slices.ContainsFunc(outage.Of(c, r), followsFault) || len(r.Failovers()) > 0 || endsInOutage(c, r)
+	return slices.ContainsFunc(outage.Of(r), followsFault) || len(r.Failovers()) > 0 || endsInOutage(r)
 }
 
 // worstOutage finds the fault with the longest outage.
-func worstOutage(c *config.Config, r *result.Run) []Finding {
+func worstOutage(_ *config.Config, r *result.Run) []Finding {
 	faults := lists.Filter(r.Faults, wasInjected)
-	if len(faults) == 0 || r.Commands.Acknowledged == 0 || !hadOutage(c, r, &faults[0]) {
+	if len(faults) == 0 || r.Commands.Acknowledged == 0 || !hadOutage(r, &faults[0]) {
 		return nil
 	}
 	worst := slices.MaxFunc(faults, func(a, b result.Fault) int { return cmp.Compare(a.Unavailable, b.Unavailable) })
@@ -69,19 +72,40 @@ func worstOutage(c *config.Config, r *result.Run) []Finding {
 	} else if len(together) == 1 && hitOnlyLeader && !strings.Contains(worst.Target, "->") {
 		f.Subject = worst.Action + " " + worst.Target + ", the leader, at " + doc.Seconds(worst.At)
 	}
-	if gap, op := outageOfOperation(c, r, worst.Unavailable); op != nil {
+	if gap, op := outageOfOperation(r, worst.Unavailable); op != nil {
 		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
 		f.Count, f.Together, f.Subject, f.Event = 1, 1, OperationAt(op), ""
+	}
+	if gap, cause := regionalOutage(r, faults); cause != nil && float64(gap.Length()) > f.Value.Value {
+		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
+		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
+		f.Metrics, f.Subject, f.Event, f.Clients = []string{"downtime"}, FaultAt(cause), "", gap.Clients()
 	}
 	f.Detail += WaitedForCatchUp(r, f.From, r.Measured)
 	return []Finding{f}
 }
 
+// regionalOutage returns the longest outage of one region alone, and the last fault that began before its middle. That
+// fault is nil if there is no such outage.
+func regionalOutage(r *result.Run, faults []result.Fault) (gap result.Gap, cause *result.Fault) {
+	gaps := outage.Regional(r)
+	if len(gaps) == 0 {
+		return gap, nil
+	}
+	gap = outage.Longest(gaps)
+	for _, f := range lists.Pointers(faults) {
+		if f.At <= gap.From+gap.Length()/2 {
+			cause = f
+		}
+	}
+	return gap, cause
+}
+
 // outageOfOperation returns the longest outage and the operation during which it began, if the faults caused none.
 // ofFaults is the longest gap that is attributed to a fault.
-func outageOfOperation(c *config.Config, r *result.Run, ofFaults int64) (result.Gap, *result.Operation) {
-	outages := outage.Of(c, r)
+func outageOfOperation(r *result.Run, ofFaults int64) (result.Gap, *result.Operation) {
+	outages := outage.Of(r)
 	mayBeOfFault := func(g result.Gap) bool { return g.Length() <= 2*ofFaults } // It may have begun before the fault.
 	if len(outages) == 0 || slices.ContainsFunc(outages, mayBeOfFault) {
 		return result.Gap{}, nil
@@ -92,10 +116,10 @@ func outageOfOperation(c *config.Config, r *result.Run, ofFaults int64) (result.
 
 // unscheduledOutage finds the longest outage that no fault explains.
 func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
-	gaps := outage.Unscheduled(c, r)
+	gaps := outage.Unscheduled(r)
 	onlyInBottleneck := len(gaps) == 0 && r.Limit.Is(result.ResourceOutage) && worstOutage(c, r) == nil
 	if onlyInBottleneck && r.Network == config.NetworkSim { // In a live run, the machine may have caused a short one.
-		gaps = lists.Filter(outage.Of(c, r), func(g result.Gap) bool { return !outage.IsScheduled(c, r, g) })
+		gaps = lists.Filter(outage.Of(r), func(g result.Gap) bool { return !outage.IsScheduled(c, r, g) })
 	}
 	if len(gaps) == 0 {
 		return nil
@@ -106,6 +130,9 @@ func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
 	f.Count, f.Subject = len(gaps), cmp.Or(worst.Of, "commands")
 	if r.Groups != nil {
 		f.Subject += " of one group"
+	}
+	if worst.Region != "" {
+		f.Subject += " from " + worst.Region
 	}
 	return []Finding{f}
 }

@@ -48,9 +48,9 @@ func furtherOutcomes(c *result.Comparison, a *result.Against) []*result.Line {
 	if a.Setting != "" { // election trials have no clients
 		return nil
 	}
-	usual := usualLines(c, a)
+	usual, regional := usualLines(c, a), c.HasRegionalOutage()
 	return lists.Filter(lists.Pointers(a.Lines), func(l *result.Line) bool {
-		if !l.Ranked() || !measure.Lookup(l.Metric).IsOutcome() || IsPause(l, usual) {
+		if !l.Ranked() || !measure.Lookup(l.Metric).IsOutcome() || IsPause(l, usual) || regional && hidesRegions(l) {
 			return false
 		}
 		subject := subjectOf(l, usual)
@@ -62,6 +62,11 @@ func furtherOutcomes(c *result.Comparison, a *result.Against) []*result.Line {
 		}
 		return !slices.ContainsFunc(usual, standsFor)
 	})
+}
+
+// hidesRegions reports whether l compares gaps that an acknowledgement in any region ends.
+func hidesRegions(l *result.Line) bool {
+	return measure.Lookup(l.Metric).Kind == measure.LongestGap || strings.HasPrefix(l.Metric, "election.unavailable")
 }
 
 // subjectOf returns a name that the metrics of the same quantity share, such as "read" for read.p50 and read.max.
@@ -90,7 +95,7 @@ func factorOf(l *result.Line) float64 {
 // compare the same runs.
 func isOutage(l *result.Line, peers []*result.Line) bool {
 	if m := measure.Lookup(l.Metric); m.Concern != measure.Outage || m.Unit != measure.Nanoseconds {
-		return l.Metric == "election.unavailable"
+		return l.Metric == "election.unavailable" || l.Metric == "downtime"
 	}
 	var median float64
 	for _, peer := range peers {

@@ -23,14 +23,14 @@ import (
 const slowFactor = 10
 
 // unrecovered finds an outage or a failover that continued at the end of a complete run.
-func unrecovered(c *config.Config, r *result.Run) []Finding {
+func unrecovered(_ *config.Config, r *result.Run) []Finding {
 	f := Finding{Metrics: []string{"unavailable"}}
 	switch {
 	case r.Interrupted:
 		return nil
-	case endsInOutage(c, r):
+	case endsInOutage(r):
 		f.Detail = "an outage had not ended" + WaitedForCatchUp(r, r.Measured-1, r.Measured)
-	case endsInPartialOutage(c, r):
+	case endsInPartialOutage(r):
 		f.Detail = "some clients were still not being served"
 	case endsInFailover(r):
 		f.Detail = "a failover had not finished"
@@ -80,11 +80,10 @@ func overloaded(c *config.Config, r *result.Run) []Finding {
 	if c.Rate == 0 || r.Interrupted || unrecovered(c, r) != nil {
 		return nil
 	}
-	state, evidence := overload.Judge(r, c)
-	if state != result.StateOverloaded || overload.ManyErrors(r) {
+	if r.State != result.StateOverloaded || overload.ManyErrors(r) {
 		return nil
 	}
-	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: evidence}}}
+	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: r.StateEvidence}}}
 }
 
 // fellBehind finds the times in which a varying load overloaded the cluster. Its value is the longest response time of
@@ -135,38 +134,19 @@ func slowRecovery(c *config.Config, r *result.Run) []Finding {
 
 // endsInOutage reports whether a run ended in an outage. A lower bound for its longest gap does not prove that,
 // because the end of the run can also cut off an ordinary gap.
-func endsInOutage(c *config.Config, r *result.Run) bool {
-	state, _ := overload.Judge(r, c)
-	isOpen := func(g result.Gap) bool { return g.AtLeast && g.Of == "" }
+func endsInOutage(r *result.Run) bool {
+	isOpen := func(g result.Gap) bool { return g.AtLeast && g.Clients() == result.Clients{} }
 	clientsGaveUp := r.UnavailableAtLeast && len(r.Periods) == 0
-	return state == result.StateStalled || clientsGaveUp || slices.ContainsFunc(outage.Of(c, r), isOpen)
-}
-
-// isFinalOutage reports whether a gap of which only the length is known, and that was open at the end of a run, is more
-// than an ordinary one.
-func isFinalOutage(c *config.Config, r *result.Run, gap int64) bool {
-	last := r.NamedPeriod(measure.After)
-	return last == nil || last.Outage || gap > outage.Ordinary(c, r)
+	return r.State == result.StateStalled || clientsGaveUp || slices.ContainsFunc(outage.Of(r), isOpen)
 }
 
 // endsInPartialOutage reports whether an outage of one region, or of reads or writes alone, had not ended.
-func endsInPartialOutage(c *config.Config, r *result.Run) bool {
-	var open []int64 // the gaps that are lower bounds
-	for _, k := range []*result.Kind{r.Reads, r.Writes} {
-		// In a closed loop, a lower bound can also mean that the clients were waiting for the other kind.
-		if k != nil && k.UnavailableAtLeast && c.Rate > 0 {
-			open = append(open, k.Unavailable)
-		}
+func endsInPartialOutage(r *result.Run) bool {
+	isOpen := func(g result.Gap) bool { return g.AtLeast && g.Kind.Interrupts() }
+	isOpenInOlderFile := func(g result.Region) bool { // It has no gaps of regions.
+		return g.UnavailableAtLeast && g.Unavailable != nil && *g.Unavailable > r.OrdinaryGap
 	}
-	if o := r.WriteOutage; o != nil && o.UnavailableAtLeast && c.Rate > 0 {
-		open = append(open, o.Unavailable)
-	}
-	for _, g := range r.Regions {
-		if g.UnavailableAtLeast && g.Unavailable != nil {
-			open = append(open, *g.Unavailable)
-		}
-	}
-	return len(open) > 0 && isFinalOutage(c, r, slices.Max(open))
+	return slices.ContainsFunc(r.Gaps, isOpen) || slices.ContainsFunc(r.Regions, isOpenInOlderFile)
 }
 
 func endsInFailover(r *result.Run) bool {

@@ -44,7 +44,10 @@ func inScenario(row *result.ScenarioRow, side int) ScenarioResult {
 	}
 	c, lines := row.Comparison, lists.Pointers(a.Lines)
 	r.Ran, r.Pairs = true, a.Pairs
-	r.Change = changeIn(a, row.Outcome)
+	if c.HasRegionalOutage() && measure.Lookup(row.Outcome).Kind == measure.LongestGap {
+		r.Outcome = "downtime"
+	}
+	r.Change = changeIn(a, r.Outcome)
 	if r.Change != nil && r.Change.Metric.Kind == measure.LongestGap {
 		r.examineOutages(a)
 	}

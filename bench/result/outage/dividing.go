@@ -19,31 +19,21 @@ const (
 	usualRank = 4
 )
 
-// Shortest returns the length from which a gap can end a period. response is the shortest response time.
-func Shortest(c *config.Config, response smr.Time) smr.Time {
-	least := max(min(smr.Time(c.ElectionMin)/2, certain), 2*response)
-	if c.Groups > 1 && c.Topology != "" {
-		// A group with few commands is silent for a whole response time. For a distant client, that is a round trip to
-		// the leader and one to its quorum, which is far more than the shortest response of any group.
-		least = max(least, 2*smr.Time(c.Trip()))
-	}
-	return least
+// Shortest returns the length from which an outage can end a period.
+func Shortest(c *config.Config) smr.Time { return min(smr.Time(c.ElectionMin)/2, certain) }
+
+// Dividing returns the outages that end a period. They have at least the given length, and stand out from the gaps of the
+// same clients. The overlapping outages of several groups are joined, so the result is sorted by both ends.
+func Dividing(outages []measure.Gap, gaps *measure.Outages, scheduled []smr.Time, least smr.Time) []measure.Gap {
+	usual := usualGaps(Outermost(gaps.Gaps(least/2)), scheduled)
+	return Joined(lists.Filter(outages, func(g measure.Gap) bool { return g.Length() >= least && g.Length() > usual(g) }))
 }
 
-// Dividing returns the outages of at least the given length that are longer than [Usual] allows. The overlapping
-// outages of several groups are joined, so the result is sorted by both ends.
-func Dividing(gaps *measure.Outages, scheduled []smr.Time, least smr.Time, limit func(measure.Gap) smr.Time) []measure.Gap {
-	candidates := Outermost(gaps.Gaps(least / 2))
-	usual := Usual(candidates, scheduled)
-	divides := func(g measure.Gap) bool { return g.Length() >= least && g.Length() > max(usual(g), limit(g)) }
-	return Joined(lists.Filter(candidates, divides))
-}
-
-// Usual returns a function that gives the length up to which a gap does not stand out from the others, either in the
+// usualGaps returns a function that gives the length up to which a gap does not stand out from the others, either in the
 // interval of the schedule in which it begins or in the one in which it ends. A slow disk, for example, makes all gaps
-// long without causing an outage, and its last gap ends after the fault. scheduled holds the ascending boundaries of the
+// long, and its last gap ends after the fault. scheduled holds the ascending boundaries of the
 // intervals.
-func Usual(gaps []measure.Gap, scheduled []smr.Time) func(measure.Gap) smr.Time {
+func usualGaps(gaps []measure.Gap, scheduled []smr.Time) func(measure.Gap) smr.Time {
 	intervalBefore := func(t smr.Time) int {
 		n, _ := slices.BinarySearch(scheduled, t)
 		return n

@@ -8,48 +8,28 @@ import (
 )
 
 const (
-	// Rounds is the number of rounds of replication that an ordinary gap may last. Some protocols need two for a command,
-	// and the third is a margin.
-	Rounds = 3
+	// Responses is the number of typical response times that an ordinary gap may last. A command can wait for the
+	// previous batch and then take its own time, and the third is a margin.
+	Responses = 3
 
-	// Pause is the time for which a real machine may stop a run without any fault, so no shorter gap of a live run is an outage.
-	Pause = 50 * time.Millisecond
-
-	// simulatedPause takes its place in a simulation, where a command may take no time at all.
-	simulatedPause = time.Millisecond
+	// LeastLimit is the lowest measured limit. A real machine can stop a run for that long without any fault, and a
+	// simulation has the same limit, so that their downtimes can be compared.
+	LeastLimit = 50 * time.Millisecond
 )
 
-// LeastLimit returns a length up to which no gap in a run of c is an outage, wherever its leader is.
-func LeastLimit(c *config.Config) smr.Time {
-	if c.Network != config.NetworkSim {
-		return smr.Time(Pause)
+// Recorded returns the length above which the clients of a run of c must keep a gap, because it may be an outage. Under
+// a fault, that includes the gaps of a short interruption or of a fast failover.
+func Recorded(c *config.Config) smr.Time {
+	if c.OutageLimit > 0 {
+		return smr.Time(c.OutageLimit)
 	}
-	return max(smr.Time(simulatedPause), Rounds*(shortestTrip(c)+TypicalSync(c)))
-}
-
-// TypicalSync returns the median of the sync latency that c sets.
-func TypicalSync(c *config.Config) smr.Time {
-	if !c.Durable() {
-		return 0
-	}
-	return smr.Time(c.Syncs().Percentile(50))
-}
-
-// shortestTrip returns the shortest round trip between two replicas, or 0 if a commit needs none.
-func shortestTrip(c *config.Config) smr.Time {
-	if _, q2 := c.Quorums(); q2 < 2 {
-		return 0
-	}
-	world := c.World()
-	if world == nil {
-		return 2 * smr.Time(c.Delay)
-	}
-	shortest := smr.Never
-	for a := range smr.NodeID(c.Nodes) {
-		for b := range a {
-			from, to := world.Of(a+1), world.Of(b+1)
-			shortest = min(shortest, world.OneWay(from, to)+world.OneWay(to, from))
+	least := smr.Time(LeastLimit)
+	schedule, _ := c.Schedule() // The run has validated it.
+	for _, f := range schedule {
+		least = min(least, smr.Time(c.ElectionMin)/2)
+		if f.For > 0 {
+			least = min(least, smr.Time(f.For)/2)
 		}
 	}
-	return shortest
+	return max(least, smr.Time(time.Millisecond))
 }

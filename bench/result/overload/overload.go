@@ -68,12 +68,24 @@ func ConstantRate(cfg *config.Config) bool {
 // Stationary reports whether cfg offers the same open-loop load under the same conditions throughout.
 func Stationary(cfg *config.Config) bool { return ConstantRate(cfg) && len(cfg.Faults) == 0 }
 
-// Judge returns the state of a run of cfg. Unless that is steady, it also describes the evidence. It derives both from
-// the figures only if the run does not have them yet.
-func Judge(run *result.Run, cfg *config.Config) (state result.State, evidence string) {
-	if run.State != "" {
-		return run.State, run.StateEvidence
+// Upgrade completes the runs of an older file with their outages and their states, so that nothing has to judge them again.
+// It leaves a current file as it is.
+func Upgrade(f *result.File) {
+	cfg, _ := config.Read(f.Config) // The readers of a file report a damaged configuration themselves.
+	for _, run := range lists.Pointers(f.Runs) {
+		if run.Error != "" {
+			continue
+		}
+		outage.Upgrade(&cfg, run)
+		if run.State == "" {
+			run.State, run.StateEvidence = Judge(run, &cfg)
+		}
 	}
+}
+
+// Judge decides the state of a run of cfg, which [result.Run.State] then stores. Unless that is steady, it also describes
+// the evidence.
+func Judge(run *result.Run, cfg *config.Config) (state result.State, evidence string) {
 	if run.Commands.Offered == 0 || run.Measured <= 0 {
 		return result.StateSteady, ""
 	}
@@ -109,18 +121,12 @@ func Errors(run *result.Run) string {
 	return fmt.Sprintf("the nodes answered %s of %s commands with errors", workload.Count(c.Errors), workload.Count(c.Offered))
 }
 
-// Evidence returns only the evidence of [Judge].
-func Evidence(run *result.Run, cfg *config.Config) string {
-	_, evidence := Judge(run, cfg)
-	return evidence
-}
-
 // externalOutages returns the outages that count as faults, because something outside a live run may have caused them.
 func externalOutages(run *result.Run, cfg *config.Config) []result.Gap {
 	if cfg.Network == config.NetworkSim {
 		return nil
 	}
-	return outage.Unscheduled(cfg, run)
+	return outage.Unscheduled(run)
 }
 
 // CatchingUp reports whether the backlog of an open loop was shrinking after the last fault and its outage. The
@@ -149,7 +155,9 @@ func stall(run *result.Run, cfg *config.Config) string {
 
 // endsInOrdinaryGap reports whether the wait at the end of a run is known to be no outage, but only a slow commit.
 func endsInOrdinaryGap(run *result.Run) bool {
-	atEnd := lists.Filter(run.Gaps, func(g result.Gap) bool { return g.Of == "" && g.From < run.Measured && run.Measured <= g.Until })
+	atEnd := lists.Filter(run.Gaps, func(g result.Gap) bool {
+		return g.Clients() == result.Clients{} && g.From < run.Measured && run.Measured <= g.Until
+	})
 	mayBeOutage := func(g result.Gap) bool { return g.Kind != result.GapOrdinary || g.AtLeast }
 	return len(atEnd) > 0 && !slices.ContainsFunc(atEnd, mayBeOutage)
 }

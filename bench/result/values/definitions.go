@@ -3,6 +3,7 @@ package values
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -33,9 +34,9 @@ const sharedFaultGaps = 7
 // outage, rank above all others.
 const rankedLast = 8
 
-// fixedOutageLimit is the first version of [measure.Definitions] in which a gap ends a period only if the delays in force
-// do not explain it.
-const fixedOutageLimit = 8
+// measuredOutageLimit is the first version of [measure.Definitions] in which the limit of an outage is measured, every
+// region can have an unfinished outage, and availability leaves out the commands that waited in one.
+const measuredOutageLimit = 9
 
 // separateKinds is the first version of [measure.Definitions] in which the default load of programs and servers has the
 // latencies of reads and of writes.
@@ -54,7 +55,7 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 	if definitions < sharedFaultGaps && strings.HasPrefix(metric, "election.unavailable") && HasSimultaneousFaults(r) {
 		return true
 	}
-	if definitions < fixedOutageLimit && dependsOnOutageLimit(r, metric) {
+	if definitions < measuredOutageLimit && dependsOnOutageLimit(r, metric) {
 		return true
 	}
 	if definitions < separateKinds && r.WriteOutage != nil && isTimeOfOneKind(metric) {
@@ -73,12 +74,29 @@ func Redefined(r *result.Run, definitions int, metric string) bool {
 	return measure.Corrected(metric, definitions)
 }
 
-// dependsOnOutageLimit reports whether a metric of r covers a period, and one of its periods ends with a gap that regions
-// or a slowing fault may explain.
+// dependsOnOutageLimit reports whether a metric of r may change with the rules for outages.
 func dependsOnOutageLimit(r *result.Run, metric string) bool {
+	if metric == "availability" {
+		return hasUnknownTimes(r) || endsInRegionalOutage(r)
+	}
+	if isTimeOfCommands(metric) && endsInRegionalOutage(r) {
+		return true
+	}
+	// Only a gap that slow responses may explain can end a period under one limit and not under the other.
 	_, scope := measure.SplitRegion(metric)
-	hasDelays := len(r.Regions) > 0 || slices.ContainsFunc(r.Faults, func(f result.Fault) bool { return f.Amount != "" })
-	return measure.IsPeriod(scope) && hasDelays && slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
+	wasDismissed := func(g result.Gap) bool { return !g.Kind.Interrupts() && g.Length() > int64(50*time.Millisecond) }
+	slows := func(f result.Fault) bool { return f.Amount != "" }
+	mayBeSlow := len(r.Regions) > 0 || r.State.Unsteady() || len(r.Overloads) > 0 || slices.ContainsFunc(r.Faults, slows)
+	hasOutagePeriod := slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
+	return measure.IsPeriod(scope) && (mayBeSlow && hasOutagePeriod || slices.ContainsFunc(r.Gaps, wasDismissed))
+}
+
+// endsInRegionalOutage reports whether a region, its reads or its writes had an unfinished gap.
+func endsInRegionalOutage(r *result.Run) bool {
+	isUnfinished := func(k *result.Kind) bool { return k != nil && k.UnavailableAtLeast }
+	return slices.ContainsFunc(r.Regions, func(g result.Region) bool {
+		return g.UnavailableAtLeast || isUnfinished(g.Reads) || isUnfinished(g.Writes)
+	})
 }
 
 // isTimeOfCommands reports whether a metric summarizes the times for which clients waited for their commands.

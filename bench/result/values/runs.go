@@ -72,12 +72,12 @@ var ofRuns = func() map[string]ofRun {
 		"recovery.max":   recovery(func(took stat.Summary, _ uint64) float64 { return took.Max }),
 		"recovery.bytes": recovery(func(took stat.Summary, bytes uint64) float64 { return float64(bytes) / float64(took.Count) }),
 
-		"availability":       func(r *result.Run) (float64, bool) { return orUnknown(r.Availability) },
 		"needless_elections": needless,
 		"operation.not_done": operationsNotDone,
 	}
 	m := map[string]ofRun{
 		"restart.catch_up": restartCatchUp, "quorum.recovery": quorumRecovery, "unavailable": unavailable, "downtime": downtime,
+		"availability": availability,
 	}
 	for name, read := range exactly {
 		m[name] = func(r *result.Run) (Figure, bool) { return exact(read(r)) }
@@ -139,6 +139,11 @@ func downtime(r *result.Run) (Figure, bool) {
 		return Figure{}, false
 	}
 	return Figure{Value: float64(r.Downtime.Total), AtLeast: r.Downtime.AtLeast}, true
+}
+
+func availability(r *result.Run) (Figure, bool) {
+	share, known := orUnknown(r.Availability)
+	return Figure{Value: share, AtLeast: r.AvailabilityAtLeast}, known
 }
 
 // unavailable is the longest outage. It is unknown if no command was offered.

@@ -1,9 +1,10 @@
 """A key-value server for --server whose failover takes a given time.
 
-Usage: slow_server.py ID PORT SHARED SECONDS [forgets]
+Usage: slow_server.py ID PORT SHARED SECONDS [forgets | delays]
 
 The nodes share the directory SHARED, which has a file for each key and one that names the leader. A follower takes over
-when the leader has not touched that file for SECONDS. With "forgets", each node has its own values.
+when the leader has not touched that file for SECONDS. With "forgets", each node has its own values. With
+"delays", each write takes 150 ms.
 """
 
 import http.server
@@ -59,6 +60,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_PUT(self) -> None:
         value = self.rfile.read(int(self.headers["Content-Length"]))
+        if "delays" in sys.argv:
+            time.sleep(0.15)
         if leads():
             replace(values / self.path[1:], value)
             self.reply(200)

@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
@@ -230,6 +231,7 @@ func (b *Binary) runUnder(ctx context.Context, command, env, named []string, cfg
 	for i := range file.Runs {
 		file.Runs[i].SetClockStep(file.Environment.Floors.Clock)
 	}
+	overload.Upgrade(file)
 	return file, checkConfig(file, cfg, config.NamedIn(args))
 }
 

@@ -59,7 +59,7 @@ func outagesOfSides(c *result.Comparison, f *finding.Comparison) *doc.Figure {
 		for _, s := range c.Sides[i].Samples {
 			if length, known := s.Values[metric]; known && s.Status == result.Good {
 				lengths = append(lengths, length)
-				hasOutage = hasOutage || s.Faults > 0 && length > float64(cmp.Or(s.OrdinaryGap, int64(outage.Pause)))
+				hasOutage = hasOutage || s.Faults > 0 && length > float64(cmp.Or(s.OrdinaryGap, outage.OrdinaryAt(0)))
 				hasBound = hasBound || slices.Contains(s.AtLeast, metric)
 			}
 		}

@@ -95,7 +95,7 @@ func leftOutOf(x *result.Expectation, runs []namedRun) string {
 		ofRun = " of " + r.name
 	}
 	if x.Metric == "downtime" && r.Downtime != nil && r.Downtime.Limit > 0 {
-		return "the downtime" + ofRun + " counts " + gapsAbove(r.Run)
+		return "the downtime" + ofRun + " counts " + gapsAbove(&r.file.config, r.Downtime)
 	}
 	unknown := max(r.Latency.Response.RankedLast, r.Latency.Response.Unanswered)
 	if !x.Met || !measure.Lookup(x.Metric).IsLatency() || unknown == 0 {

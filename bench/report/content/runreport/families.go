@@ -142,6 +142,9 @@ func sideBySide(runs []namedRun) *doc.Table {
 	if slices.ContainsFunc(runs, func(r namedRun) bool { return lagIsNotable(r.Run) }) {
 		metrics = append(metrics, finding.MetricsNamed("lag.max", "at_risk")...)
 	}
+	if slices.ContainsFunc(runs, hadRegionalOutage) {
+		metrics = slices.Insert(metrics, slices.Index(metrics, measure.Lookup("unavailable"))+1, measure.Lookup("downtime"))
+	}
 	for _, m := range metrics {
 		if reads && strings.HasSuffix(m.Name, "/commit") { // the costs per operation replace them
 			continue

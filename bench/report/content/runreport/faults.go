@@ -127,12 +127,17 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 		return nil
 	}
 	text := wording.Time(f) + ": the longest time without an acknowledgement" + inOneGroup(r)
-	hadNoOutage := r.Downtime != nil && r.Downtime.Outages == 0
-	hadFailover := len(r.Failovers()) > 0 // It can be shorter than the limit of an outage, but is no ordinary wait.
-	if f.AtLeast {
+	switch d := r.Downtime; {
+	case f.AtLeast:
 		text += "; a gap was still open at the end"
-	} else if hadNoOutage && !hadFailover {
+	case d == nil || d.Outages > 0:
+	case len(r.Failovers()) == 0: // A failover can be shorter than the limit, but is no ordinary wait.
 		text = wording.Time(f) + ": no outage, only the longest ordinary wait for the next response" + inOneGroup(r)
+		fallthrough
+	default:
+		if d.Limit > 0 {
+			text += "; downtime counts " + gapsAbove(c, d)
+		}
 	}
 	facts := doc.Labeled("Unavailable", text)
 	if writes, longer := longerWriteOutage(r); longer {
@@ -141,38 +146,46 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 	return append(facts, downtime(c, r)...)
 }
 
-// downtime returns the sum of the outages, or nil if the longest gap already shows it.
+// downtime returns the sum of the outages with their limit, or nil if there was none.
 func downtime(c *config.Config, r *result.Run) doc.Facts {
 	total, known := values.Of(r, "downtime")
-	if !known || r.Downtime.Outages < 2 {
+	if !known || r.Downtime.Outages == 0 {
 		return nil
 	}
-	text := wording.Time(total) + ": the sum of " + doc.Plural(r.Downtime.Outages, "outage")
-	if r.Groups != nil {
-		text += " of any group"
+	d := r.Downtime
+	text := wording.Time(total) + " in " + doc.Plural(d.Outages, "outage") + worstServed(d)
+	if d.Limit > 0 {
+		text += ", counting " + gapsAbove(c, d)
 	}
-	if r.Downtime.Limit > 0 {
-		text += ", which are " + gapsAbove(r)
-	}
-	if median := r.Latency.Response.P50; median != nil && r.State == result.StateOverloaded && *median > r.Downtime.Limit {
-		text += "; commands were queueing, so some may be waits for large batches"
-	}
-	if r.Availability != nil {
-		text += "; " + doc.Fraction.Format(*r.Availability) + " of the commands were answered within " + doc.Short(int64(c.Timeout))
+	if share, known := values.Of(r, "availability"); known {
+		text += "; " + doc.Bound(doc.Fraction.Format(share.Value), share.AtLeast) + " of all commands were answered within " + doc.Short(int64(c.Timeout))
 	}
 	return doc.Labeled("Downtime", text)
 }
 
-// gapsAbove says which gaps of r count as downtime.
-func gapsAbove(r *result.Run) string {
-	lowest, highest := doc.Duration(float64(r.Downtime.Limit)), doc.Duration(float64(r.Downtime.HighestLimit))
-	text := "the gaps above " + lowest + " (at least three times a normal commit)"
-	if lowest != highest {
-		text = "the gaps above a limit that ranges from " + lowest + " to " + highest + " with the usual response time"
+// worstServed returns a phrase that names the clients of a downtime, or "" if they are not known.
+func worstServed(d *result.Downtime) string {
+	switch {
+	case d.Clients == nil:
+		return ""
+	case *d.Clients == result.Clients{}:
+		return " of " + d.Clients.String()
 	}
-	isOfOneKind := func(g result.Gap) bool { return g.Of != "" && g.Kind != result.GapOrdinary }
-	if slices.ContainsFunc(r.Gaps, isOfOneKind) {
-		text += ", including those of reads or writes alone"
+	return " of " + d.Clients.String() + ", who were served worst"
+}
+
+// gapsAbove says which gaps count as downtime.
+func gapsAbove(c *config.Config, d *result.Downtime) string {
+	lowest, highest := doc.Duration(float64(d.Limit)), doc.Duration(float64(d.HighestLimit))
+	text := "gaps above " + lowest
+	switch {
+	case c.OutageLimit > 0:
+		text += " (--outage-limit)"
+	case lowest != highest:
+		text = "gaps above a limit that varied from " + lowest + " to " + highest + " with the response time"
+	}
+	if d.BelowLimit > 0 {
+		text += ", and shorter ones without a leader or a quorum"
 	}
 	return text
 }
@@ -180,7 +193,7 @@ func gapsAbove(r *result.Run) string {
 // longerWriteOutage returns the outage of the writes, and whether answered reads hide it in the overall figure.
 func longerWriteOutage(r *result.Run) (writes values.Figure, longer bool) {
 	writes, known := values.Of(r, "write.unavailable")
-	return writes, known && outage.Outlasts(int64(writes.Value), r.Unavailable, int64(outage.Pause))
+	return writes, known && outage.Outlasts(int64(writes.Value), r.Unavailable, r.OrdinaryGap)
 }
 
 func livelocks(r *result.Run) (facts doc.Facts) {

@@ -40,6 +40,9 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 	if last == "unavailable" && slices.ContainsFunc(runs, func(r namedRun) bool { return r.WriteOutage != nil }) {
 		names = append(names, "write.unavailable")
 	}
+	if slices.ContainsFunc(runs, hadRegionalOutage) {
+		names = append(names, "downtime")
+	}
 	if slices.ContainsFunc(runs, func(r namedRun) bool { return partialOutages(r.Run) }) {
 		names = append(names, "response.max")
 	}

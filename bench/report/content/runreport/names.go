@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -26,6 +27,7 @@ type namedRun struct {
 func nameRuns(files []RunFile) []namedRun {
 	var out []namedRun
 	for i := range files {
+		overload.Upgrade(files[i].File)                                          // A program may pass an older file that it has loaded itself.
 		files[i].config.Saturate = slices.ContainsFunc(files[i].Runs, hadSearch) // The file stores only the chosen numbers.
 		for k := range files[i].Runs {
 			r := namedRun{Run: &files[i].Runs[k], file: &files[i], style: doc.Style(len(out) + 1)}

@@ -21,7 +21,7 @@ import (
 func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 	problems := wording.Sentences(append(alarms, sentences(runs, isProblem)...)...)
 	// The figures of several runs, and those of reads and writes, include their outages.
-	outagesStated := len(runs) > 1 || allHaveReads(runs)
+	outagesStated := len(runs) > 1 || allHaveReads(runs) && !hadRegionalOutage(runs[0])
 	remarks := sentences(runs, func(f finding.Finding) bool {
 		return !f.Stored && !f.Serious() && !(outagesStated && f.Code == result.FindingOutage)
 	})

@@ -14,7 +14,7 @@ import (
 func addOutages(f *doc.Figure, r namedRun) {
 	lane := doc.Lane{Name: "outage", Outages: true}
 	throughput := &f.Panels[0].Curves[0]
-	for _, g := range outage.Of(&r.file.config, r.Run) {
+	for _, g := range outage.Of(r.Run) {
 		if g.From >= r.Measured {
 			continue
 		}
@@ -22,12 +22,15 @@ func addOutages(f *doc.Figure, r namedRun) {
 		if g.Of != "" {
 			name = "no " + g.Of + " for "
 		}
+		if g.Region != "" {
+			name = g.Region + ": " + name
+		}
 		span := doc.Span{
 			From: float64(g.From), To: float64(g.Until), Text: "from " + doc.Seconds(g.From),
 			Name: name + doc.Bound(doc.Duration(float64(g.Length())), g.AtLeast) + inOneGroup(r.Run),
 		}
 		lane.Spans = append(lane.Spans, span)
-		if g.Of == "" && r.Groups == nil {
+		if g.Clients() == (result.Clients{}) && r.Groups == nil {
 			throughput.Zero = append(throughput.Zero, span)
 		}
 	}
@@ -37,16 +40,17 @@ func addOutages(f *doc.Figure, r namedRun) {
 	}
 }
 
+func hadRegionalOutage(r namedRun) bool { return len(outage.Regional(r.Run)) > 0 }
+
 // longWaits returns the times after a fault in which the clients of one replica waited while others were served.
 // The time series gives their lengths exactly, and their positions to within one interval.
 func longWaits(r namedRun) (spans []doc.Span) {
 	first := lists.Find(r.Faults, wasApplied)
-	if !partialOutages(r.Run) {
+	if !partialOutages(r.Run) || hadRegionalOutage(r) {
 		return nil
 	}
-	ordinary := outage.Ordinary(&r.file.config, r.Run)
 	for _, s := range r.Series {
-		if s.T < first.At || s.Longest == nil || !outage.Outlasts(*s.Longest, r.Unavailable, ordinary) {
+		if s.T < first.At || s.Longest == nil || !outage.Outlasts(*s.Longest, r.Unavailable, r.OrdinaryGap) {
 			continue
 		}
 		from := max(s.T-*s.Longest, first.At)

@@ -43,6 +43,9 @@ func rangesOfRuns(runs []namedRun) string {
 	if reads != "" && writes != "" { // Either kind can stop while the other is served.
 		gap = reads + " for reads and " + writes + " for writes"
 	}
+	if slices.ContainsFunc(runs, hadRegionalOutage) {
+		return text + " With injected faults, the downtime of the worst-served clients was " + rangeOf(runs, "downtime", wording.Time) + "."
+	}
 	if gap != "" {
 		text += " With injected faults, the longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
 	}

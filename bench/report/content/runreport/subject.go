@@ -3,6 +3,7 @@ package runreport
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
@@ -63,13 +64,21 @@ func whatWasAnswered(named namedRun) string {
 		return text + "."
 	}
 	k := &r.Commands
-	answered := doc.Count(k.Acknowledged) + " of " + doc.Plural(int(k.Offered), "command")
-	if k.Acknowledged == k.Offered {
-		answered = "all " + doc.Plural(int(k.Offered), "command")
+	// As in the percentiles, a command that waited in an unfinished outage is unanswered.
+	answered := min(k.Acknowledged, k.Offered-r.Latency.Response.RankedLast)
+	share := doc.Count(answered) + " of " + doc.Plural(int(k.Offered), "command")
+	if answered == k.Offered {
+		share = "all " + doc.Plural(int(k.Offered), "command")
 	}
-	text := subject + " answered " + answered + " (" + arrivals(c) + ")"
+	text := subject + " answered " + share + " (" + arrivals(c) + ")"
+	if r.Availability != nil {
+		inTime := uint64(math.Round(*r.Availability * float64(k.Offered)))
+		if inTime < answered {
+			text += ", " + doc.Count(answered-inTime) + " of them after the timeout of " + doc.Short(int64(c.Timeout))
+		}
+	}
 	const keptUp = 0.98 // The ends of the period explain a smaller difference.
-	if r.Throughput*time.Duration(r.Measured).Seconds() < keptUp*float64(k.Acknowledged) {
+	if r.Throughput*time.Duration(r.Measured).Seconds() < keptUp*float64(answered) {
 		text += ", but only " + throughput + " per second during the run"
 	}
 	return text + "."

@@ -1,0 +1,154 @@
+package collect
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// This file decides which gaps are outages, and finds the clients that had the most downtime.
+
+// service is what one set of clients got from one group.
+type service struct {
+	clients    clientSet
+	group      int
+	outages    []measure.Gap // sorted and disjoint
+	unfinished bool          // the last outage had not ended
+}
+
+func (s *service) downtime() smr.Time { return totalLength(s.outages) }
+
+// judgeGaps returns the service of each set of clients in each group, the largest sets first.
+func (r *Run) judgeGaps() (all []service) {
+	interrupted := r.findInterruptions()
+	for _, clients := range r.observedSets() {
+		if isOnlyRegion := clients.region != anyRegion && len(r.Clients.Records()) == 1; isOnlyRegion {
+			continue
+		}
+		o := r.gaps[clients]
+		byGroup := o.ByGroup()
+		for _, group := range slices.Sorted(maps.Keys(byGroup)) {
+			gaps := outage.Joined(slices.Clone(byGroup[group])) // Those of separate processes can overlap.
+			certain := longestIn(interrupted.of(clients, group), gaps)
+			s := service{clients: clients, group: group}
+			for _, g := range gaps {
+				byMeasuredRule := certain[g] || g.Length() > r.gapLimits.of(clients, group, g)
+				isOutage := byMeasuredRule
+				if r.Config.OutageLimit > 0 {
+					isOutage = g.Length() > smr.Time(r.Config.OutageLimit)
+				}
+				if isOutage {
+					s.outages = append(s.outages, g)
+				}
+				// A high --outage-limit must not hide that the end of the run has cut a gap short.
+				s.unfinished = s.unfinished || o.IsUnfinished(g) && (isOutage || byMeasuredRule)
+			}
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// outagesOf returns the outages of a set of clients in all groups, sorted by time. It leaves out one that lies within another.
+func (r *Run) outagesOf(clients clientSet) []measure.Gap {
+	own := lists.Filter(r.services, func(s service) bool { return s.clients == clients })
+	return outage.Outermost(lists.FlatMap(own, func(s service) []measure.Gap { return s.outages }))
+}
+
+// downtime returns the downtime of the worst-served clients. Without any outage, it has the limits of all clients.
+func (r *Run) downtime() *result.Downtime {
+	// A gap that only the healing of the faults has ended is unfinished even if it is still below its limit.
+	d := &result.Downtime{Limit: int64(smr.Never), AtLeast: r.unfinished.any()}
+	addLimits := func(clients clientSet, group int) {
+		lowest, highest := r.gapLimits.span(clients, group)
+		if fixed := smr.Time(r.Config.OutageLimit); fixed > 0 {
+			lowest, highest = fixed, fixed
+		}
+		d.Limit = min(d.Limit, int64(lowest))
+		d.HighestLimit = max(d.HighestLimit, int64(highest))
+	}
+	var worst service
+	for _, s := range r.services {
+		d.AtLeast = d.AtLeast || s.unfinished // These clients may yet become the worst-served ones.
+		if s.downtime() > worst.downtime() {
+			worst = s
+		}
+	}
+	if len(worst.outages) == 0 {
+		addLimits(allClients, anyGroup)
+		for _, s := range r.services {
+			addLimits(s.clients, s.group)
+		}
+		return d
+	}
+	addLimits(worst.clients, worst.group)
+	d.Total, d.Outages = int64(worst.downtime()), len(worst.outages)
+	d.Clients = new(r.describe(worst.clients, worst.group))
+	if r.Config.OutageLimit == 0 {
+		d.BelowLimit = lists.Count(worst.outages, func(g measure.Gap) bool {
+			return g.Length() <= r.gapLimits.of(worst.clients, worst.group, g)
+		})
+	}
+	return d
+}
+
+// spareGaps is the number of gaps of each set of clients that a result can have besides one for each fault and operation.
+const spareGaps = 500
+
+// storedGaps returns the outages of each set of clients. The sets that cover all regions also have their other long gaps,
+// the longest gap of each fault and operation, and any gap that had not ended.
+func (r *Run) storedGaps(run *result.Run) (stored []result.Gap) {
+	reported := map[smr.Time]bool{}
+	for _, f := range run.Faults {
+		reported[smr.Time(f.Unavailable)] = true
+	}
+	for _, op := range run.Operations {
+		if op.Pause != nil {
+			reported[smr.Time(*op.Pause)] = true
+		}
+	}
+	long := max(outage.Shortest(r.Config), 2*r.shortestResponse())
+	for _, clients := range r.observedSets() {
+		o := r.gaps[clients]
+		gapOf := func(g measure.Gap, kind result.GapKind) result.Gap {
+			c := r.describe(clients, anyGroup)
+			return result.Gap{From: int64(g.From), Until: int64(g.To), Of: c.Of, Region: c.Region, AtLeast: o.IsUnfinished(g), Kind: kind}
+		}
+		outages := r.outagesOf(clients)
+		gaps := lists.Map(outages, func(g measure.Gap) result.Gap { return gapOf(g, result.GapOutage) })
+		if clients.region == anyRegion {
+			others := lists.Filter(o.Gaps(0), func(g measure.Gap) bool { return g.Length() >= long || reported[g.Length()] || o.IsUnfinished(g) })
+			for _, g := range outage.Outermost(others) {
+				if !liesWithin(outages, g) {
+					gaps = append(gaps, gapOf(g, result.GapOrdinary))
+				}
+			}
+		}
+		stored = append(stored, longestGaps(gaps, spareGaps+len(run.Faults)+len(run.Operations))...)
+	}
+	outage.MarkUnscheduled(r.Config, run, stored)
+	return stored
+}
+
+// liesWithin reports whether one of the times contains g. The times must be sorted by both ends.
+func liesWithin(times []measure.Gap, g measure.Gap) bool {
+	i, _ := slices.BinarySearchFunc(times, g.To, func(t measure.Gap, end smr.Time) int { return cmp.Compare(t.To, end) })
+	return i < len(times) && times[i].From <= g.From
+}
+
+// longestGaps returns up to n gaps in the order of time. It prefers outages, and then long gaps.
+func longestGaps(gaps []result.Gap, n int) []result.Gap {
+	longerFirst := func(a, b result.Gap) int { return cmp.Compare(b.Length(), a.Length()) }
+	slices.SortStableFunc(gaps, longerFirst)
+	isOrdinary := func(g result.Gap) bool { return g.Kind == result.GapOrdinary }
+	gaps = slices.Concat(slices.DeleteFunc(slices.Clone(gaps), isOrdinary), lists.Filter(gaps, isOrdinary))
+	gaps = gaps[:min(n, len(gaps))]
+	slices.SortStableFunc(gaps, func(a, b result.Gap) int { return cmp.Compare(a.From, b.From) })
+	return gaps
+}

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/consbench/consbench/bench/report/export"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+)
+
+// The commands after the crash get a response in time, but only because the faults are healed after the run.
+func TestCommandsOfAnUnfinishedOutageAreUnanswered(t *testing.T) {
+	const flags = "--rate 500/s --timeout 5s --fault 'crash {1,2} at 2s'"
+	run, _ := runWithReport(t, flags, "answered 979 of 2,390 commands")
+	if f, _ := values.Of(run, "availability"); f != (values.Figure{Value: 979.0 / 2390, AtLeast: true}) {
+		t.Errorf("the availability is %+v", f)
+	}
+	if c := run.Commands; c.Acknowledged != c.Offered || c.Late != 0 {
+		t.Errorf("the counters have changed their meaning: %+v", c)
+	}
+	runLine(t, 99, "run "+flags+" --threshold 'availability>=99.99%'")
+}
+
+func TestAvailabilityIsExactIfEveryTimeoutHasPassed(t *testing.T) {
+	const phases = "--arrival constant --phase 'steady 100/s for 2s; pause for 2s' "
+	run, _ := runWithReport(t, phases+"--fault 'crash {1,2} at 1005ms'")
+	if f, _ := values.Of(run, "availability"); f.AtLeast || f.Value < 0.5 || f.Value > 0.51 {
+		t.Errorf("the availability is %+v, want exactly the commands of the first second", f)
+	}
+}
+
+func TestOutageLimitReplacesTheRule(t *testing.T) {
+	const crash = "--rate 200/s -d 2s --fault 'crash leader at 1s' "
+	if run, _ := runWithReport(t, crash+"--outage-limit 1s"); *run.Downtime != (result.Downtime{Limit: 1e9, HighestLimit: 1e9}) {
+		t.Errorf("a failover below the limit has the downtime %+v", *run.Downtime)
+	}
+	const distant = "--rate 2/s --arrival constant -d 5s --delay 10ms --jitter 0s "
+	if run, _ := runWithReport(t, distant+"--outage-limit 15ms"); run.Downtime.Outages < 9 {
+		t.Errorf("ten responses of 20ms have the downtime %+v", *run.Downtime)
+	}
+	// The outage is still below the limit when the run ends.
+	runLine(t, 99, "run --rate 200/s -d 2s --fault 'crash majority at 1800ms' --outage-limit 1s --threshold 'downtime<=1s'")
+
+	scenario := filepath.Join(t.TempDir(), "limit.yaml")
+	if err := os.WriteFile(scenario, []byte("workload:\n  outage-limit: 2s\n  rate: 100/s\n  duration: 1s\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if run, _ := runWithReport(t, "'"+scenario+"'"); run.Downtime.Limit != 2e9 {
+		t.Errorf("the scenario has the downtime %+v", *run.Downtime)
+	}
+}
+
+// The first release stored neither gaps nor states.
+func TestOlderRunsGetTheirOutagesWhenTheyAreLoaded(t *testing.T) {
+	path := stored + "store/runs/20261219T172916Z-raft+multipaxos-sim-bb304818288a.json"
+	file, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	loaded, err := export.Read(path, file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, run := range loaded.Result.Runs {
+		if run.State != result.StateSteady || run.LongestOutage != run.Unavailable || run.Downtime != nil {
+			t.Errorf("%s has the state %q, a longest outage of %dns instead of %dns, and the downtime %v",
+				run.Protocol, run.State, run.LongestOutage, run.Unavailable, run.Downtime)
+		}
+	}
+}
