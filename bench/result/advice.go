@@ -45,6 +45,10 @@ type Advice struct {
 	Etcd *AdvisedEtcd `json:"etcd,omitempty"`
 
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
+
+	// FailedRuns are those of the search for the maximum load, which counts their rates as too high. Any other run
+	// that fails ends the command without advice.
+	FailedRuns []FailedRuns `json:"failed_runs,omitempty"`
 }
 
 // RelevantChange is the smallest relative difference that counts as a reason to prefer a protocol.

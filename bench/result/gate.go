@@ -39,6 +39,9 @@ type Gate struct {
 	// short. Such a gate does not exit with status 0, even with --inconclusive warn.
 	Unmeasured []string `json:"unmeasured_protocols,omitempty"`
 
+	// FailedRuns names the runs that prevented a verdict, each once and without counts. Older files lack it.
+	FailedRuns []FailedRuns `json:"failed_runs,omitempty"`
+
 	// Warnings are complete sentences about problems that do not change the verdict.
 	Warnings []string `json:"warnings,omitempty"`
 

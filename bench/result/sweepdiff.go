@@ -16,6 +16,7 @@ type SweepDiff struct {
 	OnlyCurve [2][]string      `json:"only_curves"` // curves that are only in A and only in B
 
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
+	FailedRuns  []FailedRuns     `json:"failed_runs,omitempty"` // of both sweeps
 }
 
 // SweepCurveDiff compares a curve that is in both sweeps.

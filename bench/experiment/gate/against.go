@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench"
@@ -157,12 +156,4 @@ func (r *revisionGate) remove(b *revision.Binary) {
 // cannot exceed such limits, so nothing needs to run.
 func (r *revisionGate) onlyRelativeLimits() bool {
 	return r.Expect == nil && !slices.ContainsFunc(r.Thresholds, func(t stat.Threshold) bool { return !t.Relative })
-}
-
-// brokenRun wraps [ErrBroken] around the error of a run, unless the run was interrupted.
-func brokenRun(name string, err error) error {
-	if errors.Is(err, bench.ErrInterrupted) {
-		return err
-	}
-	return fmt.Errorf("%s: %w: %w", name, ErrBroken, err)
 }

@@ -97,7 +97,7 @@ func (t *Trials) Repeat(ctx context.Context, known []smr.Protocol, progress func
 	case errors.Is(err, bench.ErrInterrupted):
 		return nil, bench.ErrInterrupted
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w: %w", t.Name, ErrBroken, err)
+		return nil, brokenRun(t.Name, err)
 	}
 	for i := range fresh.Settings {
 		if p := fresh.Settings[i].Published; p != nil && !p.OK {

@@ -176,6 +176,7 @@ func Blame(g *result.Gate, err error) {
 	if (g.Verdict == result.GateBroken || g.Verdict == result.GateInconclusive) && g.Why == "" {
 		g.Why = briefReason(err)
 	}
+	g.FailedRuns = lists.Unique(append(g.FailedRuns, failedRuns(err)...))
 	g.Interrupted = g.Interrupted || errors.Is(err, bench.ErrInterrupted)
 }
 
@@ -239,7 +240,7 @@ func runChecked(ctx context.Context, name string, c bench.Config, run Runner, kn
 		}
 		return file, bench.ErrInterrupted
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w: %w", name, ErrBroken, err)
+		return nil, brokenRun(name, err)
 	}
 	return file, checkRuns(name, file)
 }
@@ -250,6 +251,9 @@ func checkRuns(name string, file *result.File) error {
 	var errs []error
 	for i := range file.Runs {
 		r := &file.Runs[i]
+		add := func(err error) {
+			errs = append(errs, runError{err, r.Name() + " (" + name + ")", r.Outcome().Status()})
+		}
 		switch o := r.Outcome(); {
 		case o == result.OutcomeIncorrect:
 			err := fmt.Errorf("%s: %s: %w", name, r.Name(), ErrIncorrect)
@@ -259,11 +263,11 @@ func checkRuns(name string, file *result.File) error {
 			if path := cmp.Or(r.Verdict.Evidence, r.Verdict.Trace); path != "" {
 				err = fmt.Errorf("%w; see %s", err, path)
 			}
-			errs = append(errs, err)
+			add(err)
 		case o == result.OutcomeUndecided:
-			errs = append(errs, fmt.Errorf("%s: %s: %w: %w: %s", name, r.Name(), ErrBroken, errUndecided, r.Reason()))
+			add(fmt.Errorf("%s: %s: %w: %w: %s", name, r.Name(), ErrBroken, errUndecided, r.Reason()))
 		case o == result.OutcomeFailed:
-			errs = append(errs, fmt.Errorf("%s: %s: %w: %s", name, r.Name(), ErrBroken, r.Error))
+			add(fmt.Errorf("%s: %s: %w: %s", name, r.Name(), ErrBroken, r.Error))
 		case o == result.OutcomeInterrupted || file.Interrupted:
 			if err := errors.Join(errs...); errors.Is(err, ErrIncorrect) {
 				return err // an interruption does not hide a violation in an earlier run

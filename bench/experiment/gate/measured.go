@@ -211,13 +211,14 @@ func (t *Trial) one(ctx context.Context, c bench.Config, side int) (_ *result.Fi
 	case ctx.Err() != nil || errors.Is(err, bench.ErrInterrupted):
 		return nil, bench.ErrInterrupted
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w: %w", name, ErrBroken, err)
+		return nil, brokenRun(name, err)
 	case len(file.Runs) != 1:
-		return nil, fmt.Errorf("%s: %w: the result has %d runs instead of one", name, ErrBroken, len(file.Runs))
+		return nil, brokenRun(name, fmt.Errorf("the result has %d runs instead of one", len(file.Runs)))
 	}
 	if err := checkRuns(name, file); err != nil {
 		if side == 0 && errors.Is(err, ErrIncorrect) {
 			err = fmt.Errorf("%w: %s", ErrBroken, strings.ReplaceAll(err.Error(), "\n", "; "))
+			err = runError{err, name, result.Incorrect}
 		}
 		return nil, err
 	}

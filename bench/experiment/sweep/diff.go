@@ -23,6 +23,8 @@ func Diff(a, b *result.Sweep, options []result.Difference) (*result.SweepDiff, e
 	d.Means = a.HasMeans() && b.HasMeans()
 	points := 0
 	for k, s := range both {
+		nameOf := func(c *result.SweepCurve) string { return s.CurveName(c) + " in sweep " + result.Letter(k) }
+		d.FailedRuns = append(d.FailedRuns, s.FailedRuns(nameOf)...)
 		for i := range s.Curves {
 			c := &s.Curves[i]
 			other := lists.Find(both[1-k].Curves, func(o result.SweepCurve) bool { return o.Protocol == c.Protocol && sameValue(o.At, c.At) })

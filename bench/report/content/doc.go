@@ -16,8 +16,8 @@
 // small reports, [Check], [Calibration] and [Machine], and the sections that say where a result came from,
 // [MeasuredOn] and [Origin]. It also has the tests that cover several reports or share their fixtures.
 //
-// A report of a result opens with its finding, and any caveat follows. An INCORRECT run is always the
-// finding.
+// A report of a result opens with its finding, and any caveat follows. Runs that gave no valid figures
+// come before the finding, and INCORRECT runs come first among them.
 //
 // The labels of facts and the titles of tables and figures are printed in capitals on a terminal.
 // Scripts search for them, so they must not change. Other text may be reworded, and code must not

@@ -133,7 +133,7 @@ func TestIncorrectIsTheFinding(t *testing.T) {
 	if d, err = sweepreport.Sweep(s, nil, false, nil); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := firstParagraph(t, d, 80), "The sweep had 1 INCORRECT run, starting with raft at clients 64."; got != want {
+	if got, want := firstParagraph(t, d, 80), "The run of raft at clients 64 was INCORRECT. The sweep has no valid results."; got != want {
 		t.Errorf("the sweep opens with %q, want %q", got, want)
 	}
 }

@@ -36,6 +36,8 @@ type Comparison struct {
 
 	Untried []Condition // the conditions that no side ran under
 
+	FailedRuns []result.FailedRuns // the runs that the answer leaves out
+
 	Caveats  []Caveat
 	Warnings []result.CountedWarning // of the runs that the answer rests on
 
@@ -116,6 +118,7 @@ func CompareBriefly(c *result.Comparison) *Comparison { return compare(c, true) 
 
 func compare(c *result.Comparison, brief bool) *Comparison {
 	f := &Comparison{Sides: make([]Side, len(c.Sides)), Warnings: c.CountWarnings(), Simulated: c.Exact}
+	f.FailedRuns = FailedRuns(c)
 	configs := make([]config.Config, len(c.Sides))
 	for i := range c.Sides {
 		configs[i] = configOf(&c.Sides[i])

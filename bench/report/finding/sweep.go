@@ -55,6 +55,7 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	f := &Sweep{Points: map[string][]*result.SweepPoint{}, Along: len(s.Curves) == 1 && len(s.Objective) == 0, Means: s.HasMeans()}
 	f.protocols = s.HasProtocols()
 	f.Warnings = s.CountWarnings(true)
+	f.FailedRuns = FailedRunsOfSweep(s)
 	f.Guaranteed = guaranteesOfPoints(namedPoints(s))
 	for _, group := range s.Groups() {
 		var names []string
@@ -171,6 +172,7 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 	f.Workload = slices.Compact(slices.Sorted(slices.Values(f.Workload)))
 	f.Guaranteed = guaranteesOfPoints(named)
 	f.Warnings = d.RunWarnings
+	f.FailedRuns = d.FailedRuns
 	f.fill(d.Exact, MetricsNamed("throughput", "response.p99"))
 	return f
 }

@@ -19,6 +19,7 @@ func (f *Sweep) headline(judged [][]*result.Line) *Comparison {
 	}
 	merged := &Comparison{GroupOf: map[*result.Line]string{}, Workload: f.Workload, Warnings: f.Warnings, Untried: f.Untried}
 	merged.MissesCapacity = f.MissesCapacity
+	merged.FailedRuns = f.FailedRuns
 	var points []*result.SweepPoint
 	for side := 1; side < len(f.Sides); side++ {
 		where := func(group string) string { return strings.TrimSpace(f.Sides[side].Name + " " + group) }

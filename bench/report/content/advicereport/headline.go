@@ -33,7 +33,7 @@ func (t *report) headline() []doc.Block {
 	if t.Regions == 2 {
 		text = wording.Sentences(twoSites, "With these two, "+strings.ToLower(text[:1])+text[1:])
 	}
-	text = wording.Sentences(text, t.diskProblem())
+	text = wording.Sentences(wording.FailedRuns(t.FailedRuns), text, t.diskProblem())
 	facts := doc.Labeled("Guarantees", doc.List(guarantees(best.Guarantees)...))
 	facts = append(facts, wording.LabeledLines("Why", doc.Plain, t.reasons())...)
 	if l := t.f.LargestLoss; l != nil {

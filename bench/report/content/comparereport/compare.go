@@ -113,7 +113,8 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	peaks := wording.PeaksOf(c.Sides, func(i int) string { return finding.SideName(c, i) })
 	headline := wording.Conclusion(f, peaks.Caveats()...)
 	headline[0] = doc.Finding(wording.Sentences(string(headline[0].(doc.Finding)), classicPaxos(c)))
-	top.Add(withDropped(c, wording.WithAsked(headline, f, finding.MetricsNamed(c.Metrics...), !c.Exact))...)
+	headline = withDropped(c, wording.WithAsked(headline, f, finding.MetricsNamed(c.Metrics...), !c.Exact))
+	top.Add(wording.StartWith(headline, wording.FailedRuns(f.FailedRuns), interruption(c))...)
 	top.Add(peaks.Figure())
 	headlineEnd := len(top.Blocks)
 	if len(f.Rows) > 0 {
@@ -131,6 +132,14 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 		return []doc.Section{top}
 	}
 	return append([]doc.Section{top}, comparisonDetails(c, f, detail)...)
+}
+
+// interruption returns a sentence if c was interrupted, and otherwise "".
+func interruption(c *result.Comparison) string {
+	if !c.Interrupted {
+		return ""
+	}
+	return "The comparison was interrupted."
 }
 
 func classicPaxos(c *result.Comparison) string {

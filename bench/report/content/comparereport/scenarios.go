@@ -89,14 +89,14 @@ func scenarioDetails(row result.ScenarioRow, detail Detail) doc.Section {
 	return s
 }
 
-// conclusion returns a paragraph for each later side, which says where it wins and loses against the first one.
+// conclusion names the failed runs. A paragraph for each later side then says where it wins and loses against the
+// first one.
 func (r *scenarioReport) conclusion() (blocks []doc.Block) {
-	for side := range r.Sides {
-		if r.Sides[side].Incorrect > 0 {
-			text := "At least one run of " + r.SideName(side) + " was INCORRECT. Only the other runs are compared."
-			blocks = append(blocks, doc.Finding(text))
-		}
+	failed := wording.FailedRuns(finding.FailedRuns(r.Comparison))
+	if failed != "" {
+		failed = wording.Sentences(failed, wording.OnlyOtherRuns)
 	}
+	blocks = append(blocks, doc.Finding(wording.Sentences(failed, interruption(r.Comparison))))
 	for side := 1; side < len(r.Sides); side++ {
 		blocks = append(blocks, doc.Finding(r.summary(side)))
 	}

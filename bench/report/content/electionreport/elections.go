@@ -48,7 +48,7 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	s.Add(trialsFigure(all))
 	s.Add(thresholds(e)...)
 	s.Add(wording.Interrupted(e.Interrupted))
-	opening := wording.Opening(wording.Sentences(missedThresholds(e), electionsFinding(all)), electionsCaveat(e))
+	opening := wording.Opening(wording.Sentences(missingTrials(e), missedThresholds(e), electionsFinding(all)), "")
 	protocols := lists.Distinct(all, func(s result.ElectionSetting) string { return s.Name() })
 	return &doc.Document{
 		Kind: "Elections", Title: doc.And(protocols), Keys: keysOfElections(e),
@@ -137,16 +137,22 @@ func onlySizesDiffer(all []result.ElectionSetting) bool {
 	return len(sizes(all)) > 1 && shareTimeout(all)
 }
 
-// electionsCaveat reports unfinished trials and an interruption.
-func electionsCaveat(e *result.Elections) (text string) {
+// missingTrials returns the sentences about unfinished trials and an interruption, which precede any figure.
+func missingTrials(e *result.Elections) (text string) {
+	var names []string
 	unfinished, trials := 0, 0
-	for i := range e.Settings {
-		unfinished, trials = unfinished+e.Settings[i].Unfinished, trials+e.Settings[i].Trials
+	for _, s := range lists.Pointers(e.Settings) {
+		if s.Unfinished > 0 {
+			names = append(names, shortSettingName(e.Settings, s))
+			unfinished += s.Unfinished
+			trials += s.Trials
+		}
 	}
 	if unfinished > 0 {
-		text = doc.Count(uint64(unfinished)) + " of " + doc.Plural(trials, "trial") + " did not finish within the time limit."
+		text = fmt.Sprintf("%s of %s of %s did not finish within the time limit.",
+			doc.Count(uint64(unfinished)), doc.Plural(trials, "trial"), wording.FirstFew(names))
 	}
-	if e.Interrupted && trials > 0 {
+	if e.Interrupted && len(e.Settings) > 0 {
 		text = wording.Sentences(text, "The command was interrupted, so some trials are missing.")
 	}
 	return text

@@ -147,7 +147,7 @@ const exactNote = doc.Note("an exact comparison uses simulated runs, which have 
 func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
-	top := wording.Opening(g.withOmissions(g.opening()), "")
+	top := wording.Opening(wording.Sentences(g.missingRuns(), g.withOmissions(g.opening())), "")
 	if paths := written(g.Gate); paths != nil {
 		top.Add(doc.Text(commitAdvice(paths)))
 	}
@@ -197,15 +197,29 @@ func (g *report) renewal() doc.Fact {
 	return doc.Fact{Label: label, Items: lists.Map(g.Renew, doc.Clean), Command: true}
 }
 
-// opening returns the first paragraph of the report of a gate.
+// missingRuns returns the sentences about failed runs and an interruption, which precede all other findings.
+func (g *report) missingRuns() string {
+	failed := wording.FailedRuns(g.FailedRuns)
+	switch {
+	case g.Verdict == result.GateIncorrect:
+		return cmp.Or(failed, g.harm())
+	case g.Verdict == result.GateInterrupted, g.Interrupted:
+		return wording.Sentences(failed, "The gate was interrupted.")
+	}
+	return failed
+}
+
+// opening returns the finding of a gate, or "" if [report.missingRuns] has said everything.
 func (g *report) opening() string {
 	if written(g.Gate) != nil {
 		return strings.TrimSpace(acceptance(g.Gate) + " " + g.harm())
 	}
+	if g.Verdict == result.GateIncorrect || g.Verdict == result.GateInterrupted && g.Failed == 0 {
+		return ""
+	}
 	// A harmless change does not explain why a gate has no verdict.
 	unexplained := g.found.NotWorse && !slices.Contains(
 		[]string{result.GatePass, result.GateFail, result.GateUpdated, result.GateInconclusive}, g.Verdict)
-	unexplained = unexplained || g.Verdict == result.GateInterrupted && g.Failed == 0
 	if harm := g.harm(); harm != "" && len(g.Tests) == 0 && !unexplained {
 		return harm
 	}

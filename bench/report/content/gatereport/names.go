@@ -29,6 +29,10 @@ func withProgramName(g *result.Gate) *result.Gate {
 		s.Run = rename(s.Run)
 		return s
 	})
+	named.FailedRuns = lists.Map(g.FailedRuns, func(f result.FailedRuns) result.FailedRuns {
+		f.Name = rename(f.Name)
+		return f
+	})
 	named.Unmeasured = lists.Map(g.Unmeasured, rename)
 	if g.Conditions != nil {
 		conditions := *g.Conditions

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // headline returns the blocks that open a report: a sentence, whatever limits the ranking, and the largest
@@ -26,23 +27,25 @@ func headline(f *finding.Sweep, unranked string, overloads doc.Facts) []doc.Bloc
 	return wording.Conclusion(f.Headline, limits...)
 }
 
-// sweepConclusion returns the one or two sentences that open the report of a sweep, or "" if a ranking opens it.
-func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
-	incorrect, good, first := 0, 0, ""
-	for _, c := range s.Curves {
-		for _, p := range c.Points {
-			if incorrect, good = incorrect+p.Incorrect, good+p.Good; p.Incorrect > 0 && first == "" {
-				first = finding.CurveName(s, &c) + " at " + s.Over[0].Setting + " " + p.Value
-			}
-		}
+// missingRuns returns the sentences about failed runs and an interruption, which precede any conclusion.
+func missingRuns(s *result.Sweep, f *finding.Sweep) string {
+	failed := wording.FailedRuns(f.FailedRuns)
+	if s.Interrupted && len(s.Objective) == 0 { // The conclusion of a search says how far it came.
+		return wording.Sentences(failed, "The sweep was interrupted.")
 	}
+	return failed
+}
+
+// sweepConclusion returns the one or two sentences that state the result of a sweep, or "" if a ranking does.
+func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
+	good := lists.SumOf(allPoints(s), func(p *result.SweepPoint) int { return p.Good })
 	switch {
-	case incorrect > 0:
-		return fmt.Sprintf("The sweep had %s, starting with %s.", doc.Plural(incorrect, "INCORRECT run"), first)
-	case good == 0 && s.Interrupted:
-		return "The sweep was interrupted before it had a result."
+	case good == 0 && s.Interrupted && len(s.Objective) > 0:
+		return "The search was interrupted before it had a result."
 	case good == 0:
 		return "The sweep has no valid results."
+	case hasIncorrectRuns(f):
+		return "No conclusion is drawn from the other runs."
 	case len(s.Objective) > 0:
 		return searchConclusion(s, f)
 	case !f.Along || f.Judged > 0 || f.FewRuns != nil || f.Workload != nil:
@@ -109,6 +112,10 @@ func boundsSoFar(c *result.SweepCurve) string {
 		return "below " + f.Above
 	}
 	return f.Value + " to " + f.Above
+}
+
+func hasIncorrectRuns(f *finding.Sweep) bool {
+	return slices.ContainsFunc(f.FailedRuns, func(r result.FailedRuns) bool { return r.Status == result.Incorrect })
 }
 
 func hasIncorrect(c *result.SweepCurve) bool {

@@ -31,7 +31,7 @@ func Diff(d *result.SweepDiff) *doc.Document {
 		notes = append(notes, "The sweeps were recorded with different versions of the metric definitions, so their knees, overloads and search results may differ for that reason alone. Run the older sweep again.")
 	}
 	var top, s doc.Section
-	top.Add(headline(f, text, nil)...)
+	top.Add(wording.StartWith(headline(f, text, nil), wording.FailedRuns(f.FailedRuns))...)
 	s.Add(diffTable(d, f), sweepLegend(f, d.Exact), append(facts, wording.Remarks(notes)...))
 	return &doc.Document{Title: "Sweeps over " + d.Setting, Sections: []doc.Section{top, s}}
 }

@@ -46,7 +46,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	if len(s.Objective) == 0 {
 		opening = wording.WithAsked(opening, &f.Comparison, metrics, !s.Exact)
 	}
-	top.Add(opening...)
+	top.Add(wording.StartWith(opening, missingRuns(s, f))...)
 	if len(metrics) == 0 {
 		metrics = curveMetrics(s)
 	}

@@ -27,8 +27,12 @@ func answer(f *finding.Comparison) string {
 	}
 	differing := lists.Filter(others, differs)
 	if len(differing) == 0 {
-		names := doc.And(FewOrCount(sideNames(others), MaxNamed, "other side"))
-		return opening + names + " " + withoutDifference(others, scope) + "."
+		var clauses []string
+		for _, g := range lists.GroupBy(others, isRanked) {
+			names := doc.And(FewOrCount(sideNames(g.Values), MaxNamed, "other side"))
+			clauses = append(clauses, names+" "+withoutDifference(g.Values, scope))
+		}
+		return opening + strings.Join(clauses, "; ") + "."
 	}
 	if len(others) > mostInSentence {
 		return opening + extremes(differing) + "."

@@ -19,8 +19,7 @@ func WithAsked(headline []doc.Block, f *finding.Comparison, asked []measure.Metr
 	if len(asked) == 0 || len(f.Rows) == 0 || !hasRuns || isIncorrect || slices.ContainsFunc(f.Warnings, invalidates) {
 		return headline
 	}
-	headline[0] = doc.Finding(Sentences(askedSentence(f, asked[0], live), string(headline[0].(doc.Finding))))
-	return headline
+	return StartWith(headline, askedSentence(f, asked[0], live))
 }
 
 // askedSentence gives each figure of a metric with its verdict or, if there are many, the lowest and the highest.

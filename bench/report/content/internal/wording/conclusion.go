@@ -13,9 +13,9 @@ import (
 )
 
 // Conclusion returns the headline of a comparison: one sentence, whatever limits the ranking, and the largest
-// changes of each side. Its first block is a [doc.Finding]. The caller may add limits of its own.
+// changes of each side. Its first block is a [doc.Finding]. The caller may add limits of its own, and must
+// start the headline with [FailedRuns].
 func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
-	incorrect := lists.Filter(f.Sides, func(s finding.Side) bool { return s.Incorrect })
 	others := f.Sides[1:]
 	names := doc.And(FewOrCount(sideNames(others), MaxNamed, "other side"))
 	limits := slices.Concat(doc.Facts(ownLimits), Limits(f))
@@ -27,10 +27,10 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 		workloads = "The sides have different workloads (--" + strings.Join(f.Workload, ", --") + ")."
 	}
 	switch {
-	case incorrect != nil:
-		return headline("At least one run of "+doc.And(sideNames(incorrect))+" was INCORRECT. Only the other runs are compared.", nil)
 	case len(f.Rows) == 0:
 		return headline("Nothing was compared, because no pair has a valid run on both sides.", nil)
+	case slices.ContainsFunc(f.Sides, func(s finding.Side) bool { return s.Incorrect }):
+		return headline(OnlyOtherRuns, nil)
 	case len(f.Workload) > 0 && lists.Count(others, isRanked) == 0:
 		return headline(workloads+" They are not ranked.", nil)
 	case slices.ContainsFunc(f.Warnings, invalidates) && lists.Count(others, isRanked) == 0:
@@ -46,8 +46,12 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 	if slices.ContainsFunc(limits, func(limit doc.Fact) bool { return limit.Label == guaranteesLabel }) {
 		guarantees = "Their guarantees differ."
 	}
-	changes := append(largestChanges(others), notTried(f)...)
-	return headline(Sentences(workloads, answer(f), guarantees, capacity), changes)
+	scope := ""
+	if len(f.FailedRuns) > 0 {
+		scope = OnlyOtherRuns
+	}
+	changes := append(largestChanges(f), notTried(f)...)
+	return headline(Sentences(scope, workloads, answer(f), guarantees, capacity), changes)
 }
 
 func sideNames(sides []finding.Side) []string {
@@ -61,12 +65,17 @@ func isIdentical(s finding.Side) bool {
 }
 
 // largestChanges returns the facts that name the largest changes of each side.
-func largestChanges(sides []finding.Side) doc.Facts {
+func largestChanges(f *finding.Comparison) doc.Facts {
+	sides := f.Sides[1:]
+	change := "change"
+	if len(f.FailedRuns) > 0 {
+		change = "change in the valid runs"
+	}
 	withWait := func(direction string, c *finding.Change) string {
 		if c == nil {
 			return ""
 		}
-		text := "the " + direction + " change is " + ChangeText(c)
+		text := "the " + direction + " " + change + " is " + ChangeText(c)
 		if c.Wait != nil {
 			text += ", with " + ChangeText(c.Wait)
 		}
