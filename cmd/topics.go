@@ -106,7 +106,9 @@ Actions:
                                the servers of --start lose unsynced writes
   pause TARGET                 suspend the replica; inbound messages queue up,
                                and are dropped when the queue is full
-  isolate TARGET               cut every link to and from the replica
+  isolate TARGET               cut the links between the replica and all others;
+                               like every fault on links, it leaves all clients
+                               connected, even those of an isolated region
   partition TARGET | TARGET    cut the links between the groups; a single group
                                is separated from all other replicas
   cut LINK                     cut one direction (->) or both (<->)

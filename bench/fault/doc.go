@@ -55,7 +55,8 @@
 //     fault ends, it restarts from its log.
 //   - pause: The replica stops processing events, but its clock keeps running. Inbound messages
 //     are queued, and dropped once the queue is full.
-//   - isolate: All links to and from the replica are cut, including those to other targets.
+//   - isolate: The links between the replica and all others are cut, including those to other targets. Like
+//     every fault on links, it does not affect the links of clients.
 //   - partition: The links between different groups are cut. A single group is separated from
 //     all other replicas. With several groups, a replica that is in none of them keeps its links.
 //   - cut: The link is cut in one direction (->) or in both (<->).

@@ -35,6 +35,7 @@ const (
 	FreeBandwidth                          // the sides differ in how many bytes they send, which takes no time
 	MessageLoss                            // the links lose whole messages instead of packets
 	OnlyCubic                              // the links lose packets, and the simulation has no other congestion control
+	ConnectedClients                       // a fault on the links between regions spares those of the clients
 	InstantRestarts                        // a simulated restart has no duration
 	HiddenByClosedLoop                     // the clients limit all sides, which differ in a setting for capacity
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
@@ -110,7 +111,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		out = append(out, modelLimits(configs, c.Sides)...)
 	} else {
 		add(DrawnSyncs, slices.ContainsFunc(configs, drawsSyncs))
-		out = append(out, LossCaveats(configs...)...)
+		out = append(out, LinkCaveats(configs...)...)
 	}
 	isFree := func(c Caveat) bool { return c.Kind == FreeSyncs || c.Kind == FreeWork || c.Kind == FreeGroupWork }
 	if !slices.ContainsFunc(out, isFree) { // Otherwise an open loop would not show the effect either.

@@ -15,7 +15,7 @@ func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
 		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
-		EmptySnapshots, InstantRestarts,
+		EmptySnapshots, InstantRestarts, ConnectedClients,
 	}, k)
 }
 
@@ -42,20 +42,7 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 	add(InstantRestarts, some(func(c config.Config) bool { return restartWithoutDuration(&c) != nil }))
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
-	return append(out, LossCaveats(configs...)...)
-}
-
-// LossCaveats returns the caveat about the way in which the links of configs lose data, if one applies. A user
-// who has chosen --packets for some side knows that message loss differs from it.
-func LossCaveats(configs ...config.Config) []Caveat {
-	lossy := lists.Filter(configs, func(c config.Config) bool { return c.HasRandomLoss() })
-	switch {
-	case len(lossy) == 0 || slices.ContainsFunc(lossy, func(c config.Config) bool { return c.RealPackets() }):
-		return nil
-	case slices.ContainsFunc(lossy, func(c config.Config) bool { return c.Packets != "" }):
-		return []Caveat{{Kind: OnlyCubic}}
-	}
-	return []Caveat{{Kind: MessageLoss}}
+	return append(out, LinkCaveats(configs...)...)
 }
 
 // waitsForDisk reports whether a leader's own disk delays its clients even if a quorum of followers is faster.

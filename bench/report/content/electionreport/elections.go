@@ -28,7 +28,7 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	var conditions doc.Facts
 	if len(all) > 0 {
 		conditions = append(electionConditions(all), seriesConditions(all)...)
-		top.Add(conditions, wording.LossModel(*all[0].Config.Place()))
+		top.Add(conditions, wording.LinkModel(*all[0].Config.Place()))
 		if all[0].Config.Place().SyncDistribution != nil {
 			top.Add(doc.Note(wording.DrawnSyncs))
 		}

@@ -67,7 +67,7 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	}
 	s := opening(runs, alarms, seeWarnings(runs))
 	s.Add(interruption(files, runs), followed(files))
-	s.Add(wording.LossModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...))
+	s.Add(wording.LinkModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...))
 	searched := peaks(runs)
 	s.Add(searched.Caveats(), searched.Table(), searched.Figure())
 	s.Add(diagnoses(runs)...)

@@ -43,6 +43,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.FreeBandwidth:        "Bandwidth is unlimited here, so the cost of sending more bytes is missing. Set --bandwidth.",
 	finding.MessageLoss:          "Whole messages are lost here. Packet loss can cost TCP far more; add --packets cubic.",
 	finding.OnlyCubic:            "This models Linux's default TCP, CUBIC. BBR suffers much less from random loss; measure it with run --network tcp --packets bbr.",
+	finding.ConnectedClients:     "Faults affect only the links between replicas. The clients of an affected region still reach all other regions, so a real network failure can be much worse for them.",
 	finding.InstantRestarts:      "A simulated shutdown and start take no time here. To keep a node down, add a duration, as in --fault 'restart all in turn at 2s for 3s'.",
 	finding.HiddenByClosedLoop:   "The closed loop hides the effect of --{setting}: its clients wait for responses and send together, so they never reach the capacity of a side. Use --rate, or --clients max.",
 	finding.LiveOnlySetting:      "--gogc and --verify-all do not affect simulated time. Use --network tcp to see what they cost.",
@@ -80,9 +81,9 @@ var caveats = map[finding.CaveatKind]string{
 	finding.UnlikeElections:      "\"consbench elections\" can give another ranking, because it measures an idle cluster, without pre-vote, whose client has no delay to the new leader.",
 }
 
-// LossModel says how the links of the configurations lose data. It is empty if that needs no caveat.
-func LossModel(configs ...config.Config) doc.Facts {
-	texts := lists.Map(finding.LossCaveats(configs...), func(c finding.Caveat) string { return caveats[c.Kind] })
+// LinkModel says what the links of the configurations leave out. It is empty if they need no caveat.
+func LinkModel(configs ...config.Config) doc.Facts {
+	texts := lists.Map(finding.LinkCaveats(configs...), func(c finding.Caveat) string { return caveats[c.Kind] })
 	return LabeledLines("Model", doc.Doubt, texts)
 }
 
