@@ -70,10 +70,11 @@ func evaluate(expected []scenario.Expected, file *result.File) (out []result.Exp
 }
 
 // missed returns an error for each expectation that was not met.
-func missed(cfg *config.Config, list []result.Expectation) (errs []error) {
-	for _, x := range list {
+func missed(cfg *config.Config, file *result.File) (errs []error) {
+	for _, x := range lists.Pointers(file.Expectations) {
 		if !x.Met {
-			errs = append(errs, fmt.Errorf("%s, seed %d: expected %s, %s", cfg.NameOf(x.Protocol), x.Seed, x.Threshold, runreport.Found(&x)))
+			errs = append(errs, fmt.Errorf("%s, seed %d: expected %s, found %s",
+				cfg.NameOf(x.Protocol), x.Seed, x.Threshold, runreport.Found(file, x)))
 		}
 	}
 	return errs

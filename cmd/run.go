@@ -302,7 +302,7 @@ func judge(file *result.File, interrupted bool, signalled int) (int, []error) {
 			p.add(r.Outcome(), "%s: INCORRECT: %s", name, strings.Join(names, ", "))
 		}
 	}
-	if errs := missed(&cfg, file.Expectations); len(p) == 0 && len(errs) > 0 {
+	if errs := missed(&cfg, file); len(p) == 0 && len(errs) > 0 {
 		return exitGate, errs
 	}
 	if len(p) == 0 && (interrupted || file.Interrupted) {

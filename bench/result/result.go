@@ -17,6 +17,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Schema names the format of [File].
@@ -56,6 +57,11 @@ type Expectation struct {
 	Value     *float64 `json:"value"`              // in the metric's unit; null if the run has no value for the metric
 	Met       bool     `json:"met"`                // false also if the run was not correct
 	AtLeast   bool     `json:"at_least,omitempty"` // Value is only a lower bound
+}
+
+// RunOf returns the run that x refers to, or nil if f does not have it.
+func (f *File) RunOf(x *Expectation) *Run {
+	return lists.Find(f.Runs, func(r Run) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
 }
 
 // Environment describes the build and the machine that produced a result.

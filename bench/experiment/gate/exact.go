@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -129,9 +130,13 @@ func Matches(sources []Source, thresholds []stat.Threshold, trials ...Trials) []
 			continue
 		}
 		found := slices.ContainsFunc(trials, func(s Trials) bool { return s.has(t.Metric.Name) })
+		reason := "" // why the first run without a value has none
 		for i := range sources {
 			for _, r := range sources[i].simulated() {
 				_, known := values.OfRun(r, t.Metric.Name)
+				if !known && reason == "" {
+					reason = ", because " + finding.WhyMissing(r, t.Metric.Name).Text()
+				}
 				found = found || known && (t.Metric.Exact || counted(t.Metric.Name))
 			}
 		}
@@ -143,7 +148,7 @@ func Matches(sources []Source, thresholds []stat.Threshold, trials ...Trials) []
 		case !t.Metric.Exact && !counted(t.Metric.Name):
 			errs = append(errs, fmt.Errorf("threshold %q matches nothing: %s is measured in wall-clock time and needs live runs with --against", t, t.Metric.Name))
 		default:
-			errs = append(errs, fmt.Errorf("threshold %q matches nothing: no simulated run has a value for %s", t, t.Metric.Name))
+			errs = append(errs, fmt.Errorf("threshold %q matches nothing: no simulated run has a value for %s%s", t, t.Metric.Name, reason))
 		}
 	}
 	return errs

@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Expect checks one of a scenario's expectations against a run. The expectation is not met if the
@@ -23,10 +23,13 @@ func Expect(r *result.Run, t stat.Threshold) result.Expectation {
 func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
 	for _, x := range s.evaluate(fresh) {
 		t, err := stat.ParseLimit(x.Threshold)
-		run := runFor(fresh, &x)
+		run := fresh.RunOf(&x)
 		c := &check{run: s.runID(run), metric: t.Metric, limit: limitOf(t), outcome: passIf(err == nil && x.Met)}
 		if c.failed() {
 			c.note = "an expectation of the scenario was not met"
+		}
+		if x.Value == nil {
+			c.note += ", because " + finding.WhyMissing(run, x.Metric).Text()
 		}
 		f := figures{new: found(&x)}
 		if i := indexOfRun(s.File, run); i >= 0 {
@@ -39,11 +42,6 @@ func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
 		checks = append(checks, c)
 	}
 	return checks
-}
-
-// runFor returns the run in file to which an expectation applies, or nil.
-func runFor(file *result.File, x *result.Expectation) *result.Run {
-	return lists.Find(file.Runs, func(r result.Run) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
 }
 
 // found returns the figure that an expectation was checked against, or nil if there was none.
@@ -71,7 +69,7 @@ func (s *Source) evaluate(fresh *result.File) (list []result.Expectation) {
 	}
 	for _, x := range s.File.Expectations {
 		t, err := stat.ParseLimit(x.Threshold) // Usable reports the error.
-		if run := runFor(fresh, &x); err == nil && run != nil {
+		if run := fresh.RunOf(&x); err == nil && run != nil {
 			list = append(list, Expect(run, t))
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -48,6 +49,8 @@ func (t *Trial) warmUp(ctx context.Context) (round time.Duration, _ error) {
 		problem := fmt.Sprintf("a live run of %v has no value for %s", workload.Duration(t.Config.Duration), name)
 		if isShort && isResponsePercentile(l.Metric) {
 			problem += fmt.Sprintf(", because it has too few commands; use --duration %v", workload.Duration(needed))
+		} else if name == "availability" && t.Config.Rate == 0 {
+			problem += ", because " + finding.MissingValue{Cause: finding.NoOpenLoop}.Text()
 		}
 		if t.hasDefaults {
 			return 0, classified{errors.New(problem), ErrNothing}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -224,6 +225,8 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 	for _, t := range objective {
 		m, known := p.Average(t.Metric.Name)
 		switch {
+		case !known && t.Metric.Name == "availability" && p.Offered == nil:
+			why = append(why, "availability has no value, because "+finding.MissingValue{Cause: finding.NoOpenLoop}.Text())
 		case !known || p.Values[p.StoredName(t.Metric.Name)].Count < p.Good:
 			why = append(why, t.Metric.Name+" has no value"+tooFew(t.Metric, p))
 		case !figure(t.Metric, m).Meets(t):

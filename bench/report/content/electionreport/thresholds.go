@@ -2,6 +2,7 @@ package electionreport
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -14,6 +15,8 @@ func Found(s *result.ElectionSetting, x *result.ElectionExpectation) string {
 	m := measure.Lookup(x.Metric)
 	switch {
 	case x.Value != nil:
+	case s.OnlyFirstCommit() && !strings.HasPrefix(x.Metric, "election.first_commit"):
+		return "no value; only the first commit was observed"
 	case m.Statistic == measure.Percentile && !measure.Enough(s.Trials, m.Quantile):
 		return "too few trials; raise --trials"
 	default:

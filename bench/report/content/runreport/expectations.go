@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -46,7 +47,7 @@ func expectations(file *result.File) []doc.Block {
 			uncertain = append(uncertain, reasons...)
 			first = doc.Cell{Text: "met, but uncertain", Tone: doc.Doubt}
 		}
-		row := []doc.Cell{first, doc.Words(c.NameOf(x.Protocol)), doc.Words(x.Threshold), doc.Words(Found(x))}
+		row := []doc.Cell{first, doc.Words(c.NameOf(x.Protocol)), doc.Words(x.Threshold), doc.Words(foundValue(x))}
 		if several {
 			row = append(row, doc.Words(strconv.FormatUint(x.Seed, 10)))
 		}
@@ -81,7 +82,25 @@ func expectations(file *result.File) []doc.Block {
 			f.Items = append(f.Items, note)
 		}
 	}
+	f.Items = append(f.Items, missingValues(file)...)
 	return []doc.Block{doc.Facts{f}, t}
+}
+
+// missingValues says why expectations have no value. It gives each reason once for each metric.
+func missingValues(file *result.File) []string {
+	type reason struct {
+		metric string
+		cause  finding.MissingCause
+	}
+	missing := lists.Filter(lists.Pointers(file.Expectations), func(x *result.Expectation) bool {
+		return x.Value == nil && file.RunOf(x) != nil
+	})
+	reasonOf := func(x *result.Expectation) reason {
+		return reason{x.Metric, finding.WhyMissing(file.RunOf(x), x.Metric).Cause}
+	}
+	return lists.Map(lists.GroupBy(missing, reasonOf), func(g lists.Group[reason, *result.Expectation]) string {
+		return g.Key.metric + " has " + Found(file, g.Values[0])
+	})
 }
 
 // leftOutOf says what the figure of an expectation does not show, or returns "".
@@ -121,35 +140,27 @@ func runOf(x *result.Expectation, runs []namedRun) *namedRun {
 
 // unjudged reports whether the run that x refers to did not pass its correctness checks.
 func unjudged(file *result.File, x *result.Expectation) bool {
-	return slices.ContainsFunc(file.Runs, func(r result.Run) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed && !r.Verdict.Correct })
+	r := file.RunOf(x)
+	return r != nil && !r.Verdict.Correct
 }
 
-// Found formats the measured value of an expectation, or explains why there is none.
-func Found(x *result.Expectation) string {
-	m := measure.Lookup(x.Metric)
-	medianFailover := m.Kind == measure.PerFailover && m.Quantile == 0.5 // one failover is enough
-	needsSamples := m.Statistic == measure.Percentile && !medianFailover
-	_, scope := measure.SplitRegion(x.Metric)
-	isLag := strings.HasPrefix(x.Metric, "lag.") || strings.HasPrefix(x.Metric, "at_risk")
-	switch {
-	case x.Value == nil && isLag && scope != "":
-		return "the lag was not observed, or no such period"
-	case x.Value == nil && isLag:
-		return "the lag was not observed"
-	case x.Value == nil && measure.IsPeriod(scope):
-		return "too few samples, or no such period"
-	case x.Value == nil && strings.HasPrefix(x.Metric, "operation.p99"):
-		return "no operation had 1,000 samples"
-	case x.Value == nil && strings.HasPrefix(x.Metric, "execution.p"):
-		return "too few samples, or the protocol has only commit latency"
-	case x.Value == nil && x.Metric == "availability":
-		return "unknown without commands or in a closed loop; use --rate, or limit downtime"
-	case x.Value == nil && needsSamples:
-		return "too few samples; run longer"
-	case x.Value == nil:
-		return "not measured in this run"
+// Found formats the measured value of an expectation of file, or explains why there is none.
+func Found(file *result.File, x *result.Expectation) string {
+	r := file.RunOf(x)
+	if x.Value != nil || r == nil {
+		return foundValue(x)
 	}
-	return doc.Bound(doc.Unit(m.Unit).Format(*x.Value), x.AtLeast)
+	return noValue + ", because " + finding.WhyMissing(r, x.Metric).Text()
+}
+
+const noValue = "no value"
+
+// foundValue is like [Found], but gives no reason, so that it fits in a table.
+func foundValue(x *result.Expectation) string {
+	if x.Value == nil {
+		return noValue
+	}
+	return doc.Bound(doc.Unit(measure.Lookup(x.Metric).Unit).Format(*x.Value), x.AtLeast)
 }
 
 // missed returns an alarm that lists the scenario expectations that were not met.
@@ -161,20 +172,22 @@ func missed(files []RunFile) doc.Facts {
 			x := &files[i].Expectations[k]
 			if n++; !x.Met && !unjudged(files[i].File, x) {
 				name := files[i].config.NameOf(x.Protocol)
-				what = append(what, name+" "+x.Threshold+", found "+Found(x)+tooLittleLoad(&files[i], x))
+				what = append(what, name+" "+x.Threshold+", found "+Found(files[i].File, x)+tooLittleLoad(&files[i], x))
 			}
 		}
 	}
 	if len(what) == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("%d of %s: %s", len(what), doc.Plural(n, "expectation"), strings.Join(what[:min(len(what), wording.MaxNamed)], ", "))
+	named := lists.Unique(what)
+	named = named[:min(len(named), wording.MaxNamed)]
+	text := fmt.Sprintf("%d of %s: %s", len(what), doc.Plural(n, "expectation"), strings.Join(named, "; "))
 	return doc.Facts{{Label: "Missed", Tone: doc.Bad, Alarm: true, Items: []string{text}}}
 }
 
 // tooLittleLoad returns a remark if no cluster could have met x, because the load was below its limit on the throughput.
 func tooLittleLoad(f *RunFile, x *result.Expectation) string {
-	r := lists.Find(f.Runs, func(r result.Run) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
+	r := f.RunOf(x)
 	limits, err := stat.ParseThreshold(x.Threshold)
 	isOfAllCommands := x.Metric == "throughput" || x.Metric == "goodput"
 	if r == nil || err != nil || !isOfAllCommands || !limits.AtLeast || f.config.Rate == 0 || r.Measured <= 0 {

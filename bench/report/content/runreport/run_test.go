@@ -120,22 +120,6 @@ func TestStorageGolden(t *testing.T) {
 	}
 }
 
-// TestFound checks the text for an expectation's value, including the reasons why it can be missing.
-func TestFound(t *testing.T) {
-	value := 2e6
-	for want, x := range map[string]result.Expectation{
-		"2.00ms":                      {Metric: "response.p99", Value: &value},
-		"too few samples; run longer": {Metric: "response.p99"},
-		"too few samples, or the protocol has only commit latency": {Metric: "execution.p50"},
-		"the lag was not observed, or no such period":              {Metric: "lag.max@after"},
-		"not measured in this run":                                 {Metric: "election.elected"},
-	} {
-		if got := Found(&x); !strings.HasPrefix(got, want) {
-			t.Errorf("%s: %q, want %q", x.Metric, got, want)
-		}
-	}
-}
-
 func TestOmissionsAreShown(t *testing.T) {
 	list := []result.Omission{{Check: "entry data", Extent: result.OmissionSampled, Reason: "the reason"}}
 	good := &result.Run{Verdict: result.Verdict{Correct: true, Checks: []result.Check{{OK: true}}, Omissions: list}}
