@@ -14,6 +14,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/elections"
 	"github.com/consbench/consbench/bench/report/content/electionreport"
 	"github.com/consbench/consbench/bench/result"
@@ -265,8 +266,10 @@ func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settin
 	}
 	file.Rerun = c.commandLine("elections", c.Flags())
 	var misses []error
-	if !file.Interrupted {
-		misses = evaluateTrials(c.expected(k.limits.thresholdsValue), file)
+	if expected := c.expected(k.limits.thresholdsValue); file.Interrupted {
+		file.Unjudged = lists.Distinct(expected, func(e scenario.Expected) string { return e.Threshold.String() })
+	} else {
+		misses = evaluateTrials(expected, file)
 	}
 	o := &outcome{file: file, document: electionreport.Elections(file, file.Rerun)}
 	if file.Interrupted {

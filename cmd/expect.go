@@ -58,7 +58,7 @@ func evaluate(expected []scenario.Expected, file *result.File) (out []result.Exp
 	for _, e := range expected {
 		for i := range file.Runs {
 			r := &file.Runs[i]
-			if len(e.Protocols) > 0 && !slices.Contains(e.Protocols, r.Protocol) || r.Error != "" || r.Interrupted {
+			if !appliesTo(e, r.Protocol) || !isComplete(r) {
 				continue
 			}
 			x := gate.Expect(r, e.Threshold)
@@ -67,6 +67,27 @@ func evaluate(expected []scenario.Expected, file *result.File) (out []result.Exp
 		}
 	}
 	return out
+}
+
+// unjudged returns the expectations that [evaluate] leaves out, because their run is incomplete or missing.
+func unjudged(expected []scenario.Expected, file *result.File) (out []result.Expectation) {
+	incomplete := lists.Filter(lists.Pointers(file.Runs), func(r *result.Run) bool { return !isComplete(r) })
+	incomplete = append(incomplete, lists.Pointers(file.MissingRuns())...)
+	for _, e := range expected {
+		t := e.Threshold
+		for _, r := range incomplete {
+			if appliesTo(e, r.Protocol) {
+				out = append(out, result.Expectation{Protocol: r.Protocol, Seed: r.Seed, Metric: t.Metric.Name, Threshold: t.String()})
+			}
+		}
+	}
+	return out
+}
+
+func isComplete(r *result.Run) bool { return r.Error == "" && !r.Interrupted }
+
+func appliesTo(e scenario.Expected, protocol string) bool {
+	return len(e.Protocols) == 0 || slices.Contains(e.Protocols, protocol)
 }
 
 // missed returns an error for each expectation that was not met.
@@ -151,7 +172,7 @@ const trialLimit = "election.first_commit.p99<=2s"
 func evaluateTrials(expected []scenario.Expected, file *result.Elections) (misses []error) {
 	for _, s := range lists.Pointers(file.Settings) {
 		for _, e := range expected {
-			if len(e.Protocols) > 0 && !slices.Contains(e.Protocols, s.Config.Protocol) {
+			if !appliesTo(e, s.Config.Protocol) {
 				continue
 			}
 			t := e.Threshold

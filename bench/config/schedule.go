@@ -122,6 +122,9 @@ func (c *Config) survives(all []fault.Fault) error {
 	return nil
 }
 
+// MaxRepeat is the largest valid [Config.Repeat].
+const MaxRepeat = 10_000
+
 // Repetitions returns the number of runs per protocol.
 func (c *Config) Repetitions() int { return max(1, c.Repeat) }
 

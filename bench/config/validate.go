@@ -60,7 +60,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	v = append(v, c.ValidateRegions()...)
 	v = append(v, c.validatePhases()...)
 	v = append(v, c.validateProposals()...)
-	v.refuse(c.Repeat < 0 || c.Repeat > 10_000, "repeat", "%d is out of range: use 1 to 10000", c.Repeat)
+	v.refuse(c.Repeat < 0 || c.Repeat > MaxRepeat, "repeat", "%d is out of range: use 1 to %d", c.Repeat, MaxRepeat)
 	v.refuse(c.Proposers != "one" && c.Proposers != "all", "proposers", "%q is not valid: use one or all", c.Proposers)
 	c.validateStorage(&v)
 	c.validateCost(&v)

@@ -27,7 +27,8 @@ type Elections struct {
 	Exit        int               `json:"exit"`            // exit status
 	Rerun       []string          `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
 
-	Expectations []ElectionExpectation `json:"expectations,omitempty"` // one for each --threshold and setting
+	Expectations []ElectionExpectation `json:"expectations,omitempty"`        // one for each --threshold and setting
+	Unjudged     []string              `json:"unjudged_thresholds,omitempty"` // those that an interruption left unchecked
 
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"` // the trials of one setting count as one run
 }

@@ -36,6 +36,10 @@ type File struct {
 	Expectations []Expectation `json:"expectations,omitempty"`
 	Rerun        []string      `json:"rerun,omitempty"` // command that repeats it, split into parts that must not be wrapped
 
+	// Unjudged holds the expectations that were not checked, because their run failed, was interrupted or did not take
+	// place. They have no value, and are not met. Older files lack it.
+	Unjudged []Expectation `json:"unjudged_expectations,omitempty"`
+
 	// Followed lists the defaults that changed because flags changed a scenario file or a result. Each has the value
 	// without those flags, and then the one that ran.
 	Followed []Difference `json:"followed,omitempty"`

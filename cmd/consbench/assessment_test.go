@@ -59,7 +59,7 @@ func TestDowntimeAndAvailability(t *testing.T) {
 	runLine(t, 99, open+"--threshold 'unavailable<=1.1s' --threshold 'downtime<=2s' --threshold 'availability>=99.9%'",
 		"missed 2 of 3 expectations", "DOWNTIME 4.00s in 4 outages of all clients, counting gaps above 50.0ms; 79.6% of all commands")
 	runLine(t, 0, open+"--threshold 'downtime<=4.1s' --threshold 'availability>=79%' --threshold 'availability<=0.81'")
-	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "in a closed loop; use --rate")
+	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "closed loop send nothing during an outage; use --rate")
 }
 
 // The round trip of the quorum is 2 ms while a leads, and 140 ms once b has crashed.

@@ -2,17 +2,22 @@ package main
 
 import "testing"
 
-// With a delay of 100 ms, Raft cannot keep a leader, so each of its runs fails.
+// With a delay of 100 ms, Raft cannot keep a leader, so each such run in these tests fails.
+
 const briefLoad = " --rate 100/s -d 300ms --quiet"
 
 func TestSweepsNameFailedRunsFirst(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const failed = `\AAll 6 runs of raft at delay 100ms failed\.`
 	prints(t, 0, "sweep --over delay=1ms,5ms,100ms -o a.json"+briefLoad, failed, `worst change in the valid runs`)
-	prints(t, 0, "sweep --over delay=1ms,100ms -p raft,epaxos --metrics p50 --repeat 6"+briefLoad, failed)
 	prints(t, 0, "report a.json", failed)
-	prints(t, 0, "export --to markdown a.json", `\A###.*\n\nAll 6 runs of raft at delay 100ms failed\.`)
+	prints(t, 0, "export --to markdown a.json", `^###.*\n\nAll 6 runs of raft at delay 100ms failed\.`)
 	prints(t, 0, "compare a.json a.json", `\AAll 12 runs of raft in sweep A at delay 100ms and`)
+}
+
+func TestSweepOfProtocolsNamesFailedRunsFirst(t *testing.T) {
+	const sweep = "sweep --over delay=1ms,100ms -p raft,epaxos --metrics p50 --repeat 1"
+	prints(t, 0, sweep+briefLoad, `\AThe run of raft at delay 100ms failed\.`)
 }
 
 func TestSearchNamesFailedRunsFirst(t *testing.T) {

@@ -18,7 +18,7 @@ expect: [p50@paris <= 30ms, p50@oslo<=45ms, p99@rome<=1s, epaxos: unavailable@os
 	}
 	prints(t, 99, "run s.yaml --verbose -p raft,epaxos",
 		`met +raft +response.p50@paris<=30ms +20.0ms`, `MISSED +raft +response.p50@oslo<=45ms +50.0ms`,
-		`MISSED +raft +response.p99@rome<=1s +too few samples`, `met +epaxos +unavailable@oslo<=1s`)
+		`MISSED +raft +response.p99@rome<=1s +no value`, `met +epaxos +unavailable@oslo<=1s`)
 
 	// The search must lengthen its runs until the region has enough samples for its p90.
 	const search = "sweep --topology regions.csv -d 1s --over clients=3..6 --find-max "

@@ -141,7 +141,7 @@ func (a *advisor) search(at configAt, from, to sweep.Value, limit stat.Threshold
 	if err != nil {
 		return nil, long, err
 	}
-	failed := s.FailedRuns(func(*result.SweepCurve) string { return "the search for the maximum load" })
+	failed := s.FailedRuns(s.CurveName)
 	a.advice.FailedRuns = append(a.advice.FailedRuns, failed...)
 	return &s.Curves[0], long, nil
 }

@@ -123,7 +123,7 @@ func Write(w io.Writer, name string, docs []Document, o Options) (notes []string
 	f, _ := find(name)
 	var out output
 	for i := range docs {
-		out.noteSkippedScenarios(&docs[i])
+		out.noteUnmeasured(&docs[i])
 	}
 	if err := f.write(&out, docs, o); err != nil {
 		return nil, err
@@ -140,20 +140,6 @@ type output struct {
 
 func (o *output) note(format string, args ...any) {
 	o.notes = append(o.notes, fmt.Sprintf(format, args...))
-}
-
-// noteSkippedScenarios adds a note for each side that did not run a scenario of a table.
-func (o *output) noteSkippedScenarios(d *Document) {
-	if d.Comparison == nil {
-		return
-	}
-	for _, row := range d.Comparison.Scenarios {
-		for _, reason := range lists.Unique(row.Unable) {
-			if reason != "" {
-				o.note("%s: %s was not run by all sides: %s", d.Name, row.Scenario, reason)
-			}
-		}
-	}
 }
 
 func (o *output) print(format string, args ...any) { fmt.Fprintf(o, format, args...) }

@@ -94,6 +94,7 @@ type comparedLine struct {
 type gateLine struct {
 	File string `json:"file"`
 	result.GateRow
+	GateVerdict string `json:"gate_verdict"` // of the whole gate, which may not pass although all of its rows do
 }
 
 // linesOf returns the lines that the csv and jsonl formats have for docs, which are all of one kind. zero is an
@@ -147,7 +148,7 @@ func writeJSONL(o *output, docs []Document, opt Options) error {
 
 // gateLines returns a line for each row of a gate.
 func gateLines(d *Document) []any {
-	return lists.Map(d.Gate.Rows, func(r result.GateRow) any { return gateLine{d.Name, r} })
+	return lists.Map(d.Gate.Rows, func(r result.GateRow) any { return gateLine{d.Name, r, d.Gate.Verdict} })
 }
 
 // metricLines returns a line for each run and metric, including the metrics of each region and named period.

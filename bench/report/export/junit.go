@@ -88,6 +88,9 @@ func writeJUnit(o *output, docs []Document, _ Options) error {
 		for j := range d.Result.Runs {
 			all.add(runSuite(d, &d.Result.Runs[j]))
 		}
+		for _, s := range missingSuites(d) {
+			all.add(s)
+		}
 	}
 	text, err := xml.MarshalIndent(all, "", "  ")
 	o.print("%s%s\n", xml.Header, text)
@@ -156,23 +159,58 @@ func environment(e *result.Environment) []junitProperty {
 	return properties("version", e.Version, "revision", e.Revision, "go", e.Go, "os", e.OS, "arch", e.Arch, "cpu", e.CPU)
 }
 
-func runSuite(d *Document, r *result.Run) junitSuite {
+// emptySuite returns the suite of a run without its cases, and the class of those cases.
+func emptySuite(d *Document, r *result.Run) (s junitSuite, class string) {
 	configName := d.Result.ConfigName(r)
-	class := r.Name() + junitSettings(configName) + repetition(r)
-	s := junitSuite{
+	class = r.Name() + junitSettings(configName) + repetition(r)
+	s = junitSuite{
 		Name: junitText(d.Name + ": " + class), Timestamp: junitTime(d.Result.Started), Time: junitSeconds(r.Wall),
 		Properties: append(properties(
 			"file", d.Name, "protocol", r.Protocol, "network", r.Network, "nodes", strconv.Itoa(r.Nodes),
 			"seed", strconv.FormatUint(r.Seed, 10), "rep", strconv.Itoa(r.Rep), "fingerprint", r.Fingerprint, "name", string(configName),
 		), environment(&d.Result.Environment)...),
 	}
+	return s, class
+}
+
+// missingSuites returns a suite with an error for each planned run that did not take place. An interruption is an
+// error even if it has affected no run.
+func missingSuites(d *Document) (suites []junitSuite) {
+	for _, r := range lists.Pointers(d.Result.MissingRuns()) {
+		s, class := emptySuite(d, r)
+		reason := "an earlier run left the cluster unhealthy"
+		if d.Result.Interrupted {
+			reason = "the command was interrupted"
+		}
+		s.addCase(class, "run").Error = problem("not run", "the run was not measured, because "+reason)
+		s.addUnjudged(class, d.Result, r)
+		suites = append(suites, s)
+	}
+	affectedRun := len(suites) > 0 || slices.ContainsFunc(d.Result.Runs, func(r result.Run) bool { return r.Interrupted })
+	if d.Result.Interrupted && !affectedRun {
+		s := junitSuite{Name: junitText(d.Name), Timestamp: junitTime(d.Result.Started), Time: "0"}
+		s.Properties = properties("file", d.Name)
+		s.addCase("consbench", "run").Error = problem(interrupted, "the command was interrupted")
+		suites = append(suites, s)
+	}
+	return suites
+}
+
+// addUnjudged adds a skipped case for each expectation that was not checked against r.
+func (s *junitSuite) addUnjudged(class string, file *result.File, r *result.Run) {
+	for _, x := range file.Unjudged {
+		if x.Protocol == r.Protocol && x.Seed == r.Seed {
+			s.addCase(class, "expected "+x.Threshold).Skipped = skippedBecause("not judged, because the run did not complete")
+		}
+	}
+}
+
+func runSuite(d *Document, r *result.Run) junitSuite {
+	s, class := emptySuite(d, r)
 	cfg, _ := config.Read(d.Result.Config) // A damaged one only hides some findings.
 	out := lists.Map(finding.Warnings(&cfg, r), func(w result.Warning) string { return doc.Clean(w.Text) })
 	for _, o := range r.Verdict.Omissions {
 		out = append(out, doc.Clean(o.Extent+": "+o.Check+": "+o.Reason))
-	}
-	if r.Interrupted && r.Aborted == "" && !r.Warned(result.WarnPartial) { // an aborted run has a case of its own
-		out = append(out, "interrupted: the run is shorter than requested")
 	}
 	s.Out = strings.Join(out, "\n")
 	one := func(name string) *junitCase { return s.addCase(class, name) }
@@ -189,7 +227,11 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 	}
 	if r.Error != "" {
 		one("run").Error = problem("failed", r.Error)
+		s.addUnjudged(class, d.Result, r)
 		return s
+	}
+	if r.Interrupted && r.Aborted == "" { // An aborted run has a case of its own.
+		one("run").Error = problem(interrupted, "the run was interrupted, so it is shorter than requested")
 	}
 	for _, c := range r.Verdict.Checks {
 		switch t := one(c.Name); {
@@ -199,6 +241,11 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 			t.Skipped = skippedBecause(c.Detail)
 		case !c.OK:
 			t.Error = problem(undecided, c.Detail)
+		}
+	}
+	for _, o := range r.Verdict.Omissions {
+		if o.Extent == result.OmissionSkipped {
+			one(o.Check).Skipped = skippedBecause(o.Reason)
 		}
 	}
 	for i := range d.Result.Expectations {
@@ -212,6 +259,7 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 			t.Failure = problem("expectation", "expected "+x.Threshold+", found "+runreport.Found(d.Result, x))
 		}
 	}
+	s.addUnjudged(class, d.Result, r)
 	switch status(r) {
 	case interrupted:
 		if len(r.Verdict.Checks) == 0 {

@@ -13,6 +13,7 @@ import (
 // gateSuites returns a suite for each layer, source and workload, with a case for each metric of a run. An
 // inconclusive metric fails if it made the gate fail. Otherwise it is skipped, as are intended changes,
 // warnings and what was not covered. A gate with a nonzero exit status always has a failure or an error.
+// An interruption, a failed run and a protocol that was not measured are errors, even beside a failure.
 func gateSuites(d *Document) (suites []junitSuite) {
 	g := d.Gate
 	strict := g.Verdict == inconclusive && g.Exit != 0
@@ -77,7 +78,19 @@ func gateSuites(d *Document) (suites []junitSuite) {
 	if omitted := gatereport.NotCovered(g); omitted != "" {
 		remark("not covered", omitted)
 	}
-	if !failed && (g.Exit != 0 || len(g.Rows) == 0) {
+	addError := func(name, kind, message string) {
+		failed = true
+		one("verdict", "gate", name).Error = problem(kind, message)
+	}
+	for _, f := range g.FailedRuns {
+		addError("run of "+f.Name, f.Status, "the run has no valid figures, because its status is "+f.Status)
+	}
+	for _, protocol := range g.Unmeasured {
+		addError("live runs of "+protocol, "not run", "the budget was too short to compare the live runs")
+	}
+	if g.Interrupted {
+		addError("verdict", interrupted, "the gate was interrupted, so metrics are missing")
+	} else if !failed && (g.Exit != 0 || len(g.Rows) == 0) {
 		c := one("verdict", "gate", "verdict")
 		if message := gatereport.Conclusion(g); g.Exit != 0 {
 			c.Error = problem(junitText(g.Verdict), message)

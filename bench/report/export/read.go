@@ -50,22 +50,23 @@ type header struct {
 	content     any
 	started     string
 	environment *result.Environment
+	interrupted bool
 }
 
 func (d *Document) header() header {
 	switch {
 	case d.Comparison != nil:
-		return header{Comparison, d.Comparison, d.Comparison.Started, &d.Comparison.Environment}
+		return header{Comparison, d.Comparison, d.Comparison.Started, &d.Comparison.Environment, d.Comparison.Interrupted}
 	case d.Gate != nil:
-		return header{Verdict, d.Gate, d.Gate.Started, &d.Gate.Environment}
+		return header{Verdict, d.Gate, d.Gate.Started, &d.Gate.Environment, d.Gate.Interrupted}
 	case d.Elections != nil:
-		return header{Elections, d.Elections, d.Elections.Started, &d.Elections.Environment}
+		return header{Elections, d.Elections, d.Elections.Started, &d.Elections.Environment, d.Elections.Interrupted}
 	case d.Sweep != nil:
-		return header{Sweep, d.Sweep, d.Sweep.Started, &d.Sweep.Environment}
+		return header{Sweep, d.Sweep, d.Sweep.Started, &d.Sweep.Environment, d.Sweep.Interrupted}
 	case d.Advice != nil:
-		return header{Advice, d.Advice, d.Advice.Started, &d.Advice.Environment}
+		return header{Advice, d.Advice, d.Advice.Started, &d.Advice.Environment, false}
 	}
-	return header{Result, d.Result, d.Result.Started, &d.Result.Environment}
+	return header{Result, d.Result, d.Result.Started, &d.Result.Environment, d.Result.Interrupted}
 }
 
 // Kind says what the document holds.

@@ -30,12 +30,12 @@ type sweepLine struct {
 	Overload  string   `json:"overload,omitempty"`
 	Met       *bool    `json:"met,omitempty"` // of a search
 	metricFields
-	Count     int     `json:"count"`
-	Q1        float64 `json:"q1"`
-	Median    float64 `json:"median"`
-	Q3        float64 `json:"q3"`
-	AtLeast   bool    `json:"at_least,omitempty"` // Median is only a lower bound
-	Undecided int     `json:"undecided,omitempty"`
+	Count     int      `json:"count"`
+	Q1        *float64 `json:"q1"` // this and the next two are null if Count is 0
+	Median    *float64 `json:"median"`
+	Q3        *float64 `json:"q3"`
+	AtLeast   bool     `json:"at_least,omitempty"` // Median is only a lower bound
+	Undecided int      `json:"undecided,omitempty"`
 	nameField
 
 	// Mean is what the report shows for several simulated runs. It is nil where the report shows the median.
@@ -43,7 +43,8 @@ type sweepLine struct {
 	MeanAtLeast bool     `json:"mean_at_least,omitempty"`
 }
 
-// sweepLines returns a line for each point that was run, and each metric that it has.
+// sweepLines returns a line for each point that was run, and each metric that it has. A point without a valid run has
+// one line, for its unknown throughput.
 func sweepLines(d *Document) (lines []any) {
 	s := d.Sweep
 	cfg, _ := config.Read(s.Config) // its network is blank if it does not say
@@ -59,11 +60,17 @@ func sweepLines(d *Document) (lines []any) {
 			if len(s.Over) > 1 {
 				line.Setting2, line.Value2 = s.Over[1].Setting, c.At
 			}
+			if p.Good == 0 && len(p.Samples) > 0 {
+				throughput := measure.Lookup("throughput")
+				line.metricFields = metricFieldsOf(throughput, s.Exact && throughput.Exact)
+				lines = append(lines, line)
+				continue
+			}
 			for _, m := range append(measure.Metrics(), unlistedMetrics(p)...) {
 				if v, known := p.Values[m.Name]; known {
 					line.metricFields = metricFieldsOf(m, s.Exact && m.Exact)
 					line.Count, line.AtLeast = v.Count, v.AtLeast
-					line.Q1, line.Median, line.Q3 = v.Q1, v.Median, v.Q3
+					line.Q1, line.Median, line.Q3 = &v.Q1, &v.Median, &v.Q3
 					mean, hasMean := p.Means[m.Name]
 					line.Mean = orNull(mean.Value, hasMean)
 					line.MeanAtLeast = mean.AtLeast

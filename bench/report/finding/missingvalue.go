@@ -124,7 +124,7 @@ func samplesFor(q float64) uint64 {
 
 // missingTexts has the words for each cause that has no counts.
 var missingTexts = map[MissingCause]string{
-	NotMeasured:        "this run did not measure it",
+	NotMeasured:        "it was not measured in this run",
 	NoSuchPeriod:       "the run has no such period",
 	NoSuchRegion:       "the run has no clients in that region",
 	NoCommands:         "no command was sent",

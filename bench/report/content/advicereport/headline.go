@@ -33,7 +33,7 @@ func (t *report) headline() []doc.Block {
 	if t.Regions == 2 {
 		text = wording.Sentences(twoSites, "With these two, "+strings.ToLower(text[:1])+text[1:])
 	}
-	text = wording.Sentences(wording.FailedRuns(t.FailedRuns), text, t.diskProblem())
+	text = wording.Sentences(t.failedRuns(), text, t.diskProblem())
 	facts := doc.Labeled("Guarantees", doc.List(guarantees(best.Guarantees)...))
 	facts = append(facts, wording.LabeledLines("Why", doc.Plain, t.reasons())...)
 	if l := t.f.LargestLoss; l != nil {
@@ -47,6 +47,14 @@ func (t *report) headline() []doc.Block {
 		facts.Add("Loss", loss)
 	}
 	return []doc.Block{doc.Finding(text), slices.Concat(facts, t.disk(), wording.Limits(&t.f.Comparison), wording.Qualifications(&t.f.Comparison))}
+}
+
+// failedRuns returns the sentences about the failed runs, or "" if there were none.
+func (t *report) failedRuns() string {
+	if len(t.FailedRuns) == 0 {
+		return ""
+	}
+	return wording.Sentences(wording.FailedRuns(t.FailedRuns), "The search for the maximum load counted that as a miss.")
 }
 
 // guarantees returns a phrase for each guarantee that is known.

@@ -48,12 +48,11 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	s.Add(trialsFigure(all))
 	s.Add(thresholds(e)...)
 	s.Add(wording.Interrupted(e.Interrupted))
-	opening := wording.Opening(wording.Sentences(missingTrials(e), missedThresholds(e), electionsFinding(all)), "")
 	protocols := lists.Distinct(all, func(s result.ElectionSetting) string { return s.Name() })
 	return &doc.Document{
 		Kind: "Elections", Title: doc.And(protocols), Keys: keysOfElections(e),
 		Conditions: lists.Map(conditions, func(f doc.Fact) string { return f.Text() }),
-		Sections:   []doc.Section{opening, top, s, content.MeasuredOn(&e.Environment, rerun)},
+		Sections:   []doc.Section{opening(e), top, s, content.MeasuredOn(&e.Environment, rerun)},
 	}
 }
 
@@ -66,6 +65,16 @@ func Summary(e *result.Elections, rerun []string) *doc.Document {
 		d.Keys = settings(e.Settings)
 	}
 	return content.Summary(d, nil)
+}
+
+// opening returns the first section. Missing trials precede the figures, except that unfinished trials are an expected
+// part of the published distributions.
+func opening(e *result.Elections) doc.Section {
+	finding := wording.Sentences(missedThresholds(e), electionsFinding(e.Settings))
+	if slices.ContainsFunc(e.Settings, isPublished) && !e.Interrupted {
+		return wording.Opening(finding, missingTrials(e))
+	}
+	return wording.Opening(wording.Sentences(missingTrials(e), finding), "")
 }
 
 // electionsFinding summarizes the trials: how many published distributions they match or, if there are
@@ -137,7 +146,7 @@ func onlySizesDiffer(all []result.ElectionSetting) bool {
 	return len(sizes(all)) > 1 && shareTimeout(all)
 }
 
-// missingTrials returns the sentences about unfinished trials and an interruption, which precede any figure.
+// missingTrials returns the sentences about unfinished trials and an interruption.
 func missingTrials(e *result.Elections) (text string) {
 	var names []string
 	unfinished, trials := 0, 0

@@ -41,6 +41,9 @@ func missedThresholds(e *result.Elections) string {
 
 // thresholds returns the outcome of each threshold in each setting.
 func thresholds(e *result.Elections) []doc.Block {
+	if len(e.Unjudged) > 0 {
+		return []doc.Block{doc.Doubt.Labeled("Expected", doc.And(e.Unjudged)+" could not be judged, because trials are missing")}
+	}
 	if len(e.Expectations) == 0 {
 		return nil
 	}

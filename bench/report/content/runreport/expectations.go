@@ -22,15 +22,19 @@ import (
 // correct prove nothing, so they meet no expectation.
 func expectations(file *result.File) []doc.Block {
 	list := file.Expectations
-	if len(list) == 0 {
+	c, _ := config.Read(file.Config) // The report has already read it.
+	unchecked := notJudged(&c, file)
+	switch {
+	case len(list) == 0 && len(unchecked) == 0:
 		return nil
+	case len(list) == 0:
+		return []doc.Block{doc.Doubt.Labeled("Expected", unchecked...)}
 	}
 	several := slices.ContainsFunc(list, func(x result.Expectation) bool { return x.Seed != list[0].Seed })
 	t := &doc.Table{Columns: []doc.Column{{}, {Name: "protocol", Words: true}, {Name: "expected", Words: true}, {Name: "found", Words: true}}}
 	if several {
 		t.Columns = append(t.Columns, doc.Column{Name: "seed", Optional: 1})
 	}
-	c, _ := config.Read(file.Config) // The report has already read it.
 	runs := nameRuns([]RunFile{{File: file, config: c}})
 	missed, void := 0, 0
 	var uncertain []string // the reasons to doubt the expectations that were met
@@ -58,7 +62,9 @@ func expectations(file *result.File) []doc.Block {
 	switch n := len(list); {
 	case missed == 0 && void > 0:
 	case missed == 0 && len(invalid) > 0: // no expectation applies to those runs, but the scenario did not pass
-		f.Items = []string{fmt.Sprintf("%d of %s met, but the run of %s is %s", n, doc.Plural(n, "expectation"), invalid[0].name, verdictWord(invalid[0].Run).Text)}
+		f.Items = []string{fmt.Sprintf("%d of %s met, but the run of %s is %s", n, doc.Plural(n+len(file.Unjudged), "expectation"), invalid[0].name, verdictWord(invalid[0].Run).Text)}
+	case missed == 0 && len(unchecked) > 0:
+		f.Tone, f.Items = doc.Doubt, []string{fmt.Sprintf("%d of %d expectations met", n, n+len(file.Unjudged))}
 	case missed == 0 && n == 1:
 		f.Tone, f.Items = doc.Good, []string{"the expectation was met"}
 	case missed == 0:
@@ -82,7 +88,7 @@ func expectations(file *result.File) []doc.Block {
 			f.Items = append(f.Items, note)
 		}
 	}
-	f.Items = append(f.Items, missingValues(file)...)
+	f.Items = slices.Concat(f.Items, missingValues(file), unchecked)
 	return []doc.Block{doc.Facts{f}, t}
 }
 
@@ -93,7 +99,7 @@ func missingValues(file *result.File) []string {
 		cause  finding.MissingCause
 	}
 	missing := lists.Filter(lists.Pointers(file.Expectations), func(x *result.Expectation) bool {
-		return x.Value == nil && file.RunOf(x) != nil
+		return !x.Met && x.Value == nil && file.RunOf(x) != nil && !unjudged(file, x)
 	})
 	reasonOf := func(x *result.Expectation) reason {
 		return reason{x.Metric, finding.WhyMissing(file.RunOf(x), x.Metric).Cause}

@@ -66,7 +66,7 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 		alarms = append(alarms, subject+" missed "+f.Items[0]+".")
 	}
 	s := opening(runs, alarms, seeWarnings(runs))
-	s.Add(interruption(files, runs), followed(files))
+	s.Add(interruption(files, runs), notRun(files), followed(files))
 	s.Add(wording.LinkModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...))
 	searched := peaks(runs)
 	s.Add(searched.Caveats(), searched.Table(), searched.Figure())

@@ -55,7 +55,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	invalid, unmet := invalidRuns(runs), missed(files)
 	top.Add(slices.Concat(invalid, unmet), safetyFacts(runs))
 	top.Add(opening(runs, nil, "").Blocks...)
-	top.Add(interruption(files, runs), followed(files))
+	top.Add(interruption(files, runs), notRun(files), followed(files))
 	top.Add(wording.LinkModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...))
 	top.Add(diagnoses(runs)...)
 	d.Problems = sentences(runs, func(f finding.Finding) bool { return isProblem(f) && f.Code.IsFinding() })
