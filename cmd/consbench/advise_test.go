@@ -71,3 +71,19 @@ func TestMaxLoadNamesEvenArrivals(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceNamesFailedRunsFirst(t *testing.T) {
+	data, err := os.ReadFile(savedReports + "advise-reads.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var a result.Advice
+	if err := json.Unmarshal(data, &a); err != nil {
+		t.Fatal(err)
+	}
+	a.FailedRuns = []result.FailedRuns{{Name: "raft at rate 1M/s", Status: result.Failed, Runs: 1, Of: 1}}
+	opening := fmt.Sprint(advicereport.Advice(&a, false).Blocks()[0])
+	if !strings.HasPrefix(opening, "The run of raft at rate 1M/s failed.") {
+		t.Errorf("the advice opens with %q", opening)
+	}
+}
