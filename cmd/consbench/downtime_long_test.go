@@ -49,6 +49,8 @@ func TestLongDowntimeOfKnownCases(t *testing.T) {
 			downtime{20 * time.Second, 60 * time.Second, 0}},
 		{"syncs above the timeout", "--like etcd --rate 200/s -d 12s --fault 'disk slow 500ms all at 2s for 8s'",
 			downtime{7 * time.Second, 8200 * ms, 7}},
+		{"batches above the timeout in an overload", "--disk-bandwidth 2MB/s --sync-latency 2ms --size 1KiB --rate 2500/s -d 20s",
+			downtime{4 * time.Second, 25 * time.Second, 0}},
 		{"a failover", "--rate 1k/s --fault 'crash leader at 2s for 1s'", downtime{100 * ms, 400 * ms, 1}},
 		{"repeated failovers", "--rate 1k/s -d 10s --fault 'crash leader every 500ms for 100ms'", downtime{19 * 100 * ms, 19 * 300 * ms, 19}},
 		{"a failover across regions", "--topology wan5 --rate 100/s -d 15s --fault 'crash leader at 5s'" + slow,

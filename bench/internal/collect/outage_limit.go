@@ -141,6 +141,8 @@ func (r *Run) newOutageLimits() *outageLimits {
 		if len(early) == 0 {
 			early = everyone.within(beforeFaults)
 		}
+		// Only the first intervals count, so that a growing backlog cannot lift the limit in a longer run.
+		early = early[:min(len(early), enoughIntervals)]
 		h.highest = smr.Never
 		if timeout := smr.Time(r.Config.Timeout); early.median() <= timeout {
 			h.highest = timeout

@@ -107,21 +107,24 @@ func (r *recording) newJudge() *judge {
 }
 
 // slowest returns the highest mean of each interval that starts within a time, among the selected clients.
-func (j *judge) slowest(within span, selected func(intervalKey) bool) []int64 {
+func (j *judge) slowest(within span, selected func(intervalKey) bool) (means []int64) {
 	highest := map[int64]int64{}
 	for key, mean := range j.means {
 		if within.has(key.from) && selected(key) {
 			highest[key.from] = max(highest[key.from], mean)
 		}
 	}
-	return slices.Sorted(maps.Values(highest))
+	for _, from := range slices.Sorted(maps.Keys(highest)) {
+		means = append(means, highest[from])
+	}
+	return means
 }
 
 // firstMedian returns the median of the first list that is not empty, or 0.
-func firstMedian(sorted ...[]int64) int64 {
-	for _, means := range sorted {
+func firstMedian(candidates ...[]int64) int64 {
+	for _, means := range candidates {
 		if len(means) > 0 {
-			return means[(len(means)-1)/2]
+			return slices.Sorted(slices.Values(means))[(len(means)-1)/2]
 		}
 	}
 	return 0
@@ -167,7 +170,9 @@ func (j *judge) ownLimit(a audience, group int, t int64) int64 {
 	if len(j.faults) > 0 {
 		early.to = j.faults[0].from
 	}
-	if timeout := int64(j.cfg.Timeout); firstMedian(j.slowest(early, own), j.slowest(early, anyone)) <= timeout {
+	firstThree := func(means []int64) []int64 { return means[:min(len(means), 3)] }
+	atStart := firstMedian(firstThree(j.slowest(early, own)), firstThree(j.slowest(early, anyone)))
+	if timeout := int64(j.cfg.Timeout); atStart <= timeout {
 		limit = min(limit, timeout)
 	}
 	limit = max(limit, leastLimit)
