@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -84,6 +85,12 @@ func TestLongOutageOfOneRegionIsCompared(t *testing.T) {
 	run, _ := runWithReport(t, "-p epaxos "+crash, "the clients in fra got no response for")
 	if d := run.Downtime; *d.Clients != (result.Clients{Region: "fra"}) || d.Total < 500e6 || d.Total > 700e6 {
 		t.Errorf("the downtime is %+v, want about 570ms in fra", *d)
+	}
+
+	// After a failover, a region waits longer for a distant leader, but the other regions have waited too.
+	const failover = "--topology 'a b 300ms; a c 300ms; b c 2ms' --leader a --rate 300/s -d 10s --fault 'crash leader at 2s'"
+	if run, _ := runWithReport(t, failover); len(outage.Regional(run)) > 0 || run.Downtime.Clients.Region != "a" {
+		t.Errorf("a failover has the downtime %+v, and the regional outages %+v", *run.Downtime, outage.Regional(run))
 	}
 
 	downtimeOf := func(flags string) (*result.Line, string) {

@@ -37,9 +37,15 @@ func Of(r *result.Run) []result.Gap {
 	})
 }
 
-// Regional returns the outages in which the clients of one region lost service while others did not.
+// Regional returns the outages in which the clients of one region lost service while others did not. A failover can keep
+// a distant region waiting for longer than the others, so the others must have been served for most of the time.
 func Regional(r *result.Run) []result.Gap {
-	return lists.Filter(Of(r), func(g result.Gap) bool { return g.Region != "" })
+	return lists.Filter(r.Gaps, func(part result.Gap) bool {
+		return part.Region != "" && !slices.ContainsFunc(r.Gaps, func(whole result.Gap) bool {
+			shared := min(whole.Until, part.Until) - max(whole.From, part.From)
+			return whole.Clients() == result.Clients{Of: part.Of} && 2*shared >= part.Length()
+		})
+	})
 }
 
 // Summarize sets [result.Run.LongestOutage] and [result.Run.OrdinaryGap] from the gaps of r. limit is the limit of an
