@@ -104,6 +104,9 @@ func (m Metric) IsOutcome() bool {
 	}
 }
 
+// IsGap reports whether m is the length of a time without an acknowledgement, which may or may not be an outage.
+func (m Metric) IsGap() bool { return m.Concern == Outage && m.Unit == Nanoseconds }
+
 // IsLatency reports whether m measures how long commands take.
 func (m Metric) IsLatency() bool { return m.Kind == ClientLatency || m.Kind == ReplicaLatency }
 

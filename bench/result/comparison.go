@@ -132,7 +132,7 @@ func (s *Side) Failovers() int {
 
 // Overloaded returns the number of good runs of s that were not in a steady state.
 func (s *Side) Overloaded() int {
-	return lists.Count(s.Samples, func(s Sample) bool { return s.Status == Good && s.Overload != "" })
+	return lists.Count(s.Samples, func(s Sample) bool { return s.Status == Good && s.state().Unsteady() })
 }
 
 // SkippedFaults returns how many of the faults that were scheduled for the good runs of s were not injected.
@@ -151,15 +151,18 @@ const StallEvidence = "no response in the last "
 // Stalled is the word with which reports mark such runs.
 const Stalled = "stalled"
 
-// IsStall reports whether the evidence in [Sample.Overload] is that of a stalled run. Only older files need it,
-// because they lack [Sample.Stalled].
-func IsStall(evidence string) bool { return strings.HasPrefix(evidence, StallEvidence) }
+// SetState stores the state of the run of s with its evidence, which is empty for [StateSteady].
+func (s *Sample) SetState(state State, evidence string) {
+	s.State, s.Overload, s.Stalled = state, evidence, state == StateStalled
+}
 
-// HasStalled reports whether the run of s ended in a long outage.
-func (s *Sample) HasStalled() bool { return s.Stalled || IsStall(s.Overload) }
+func (s *Sample) state() State { return stateOf(s.State, s.Stalled, s.Overload) }
+
+// HasStalled reports whether the run of s had [StateStalled].
+func (s *Sample) HasStalled() bool { return s.state() == StateStalled }
 
 // IsOverloaded reports whether the run of s had [StateOverloaded].
-func (s *Sample) IsOverloaded() bool { return s.Overload != "" && !s.HasStalled() }
+func (s *Sample) IsOverloaded() bool { return s.state() == StateOverloaded }
 
 // MostlyStalled reports whether most of the runs that [Side.Overloaded] counts ended in a long outage.
 func (s *Side) MostlyStalled() bool {
@@ -257,10 +260,11 @@ type Sample struct {
 
 	SkippedFaults int `json:"skipped_faults,omitempty"` // scheduled faults that were not injected; older files lack it
 
-	Overload string `json:"overload,omitempty"` // the evidence that the run was overloaded or never recovered from a fault
-	Stalled  bool   `json:"stalled,omitempty"`  // Overload describes the long outage in which the run ended
+	State    State  `json:"state,omitempty"`    // as in [Run]; only a good run has one
+	Overload string `json:"overload,omitempty"` // the evidence that the run was overloaded or stalled
+	Stalled  bool   `json:"stalled,omitempty"`  // State is [StateStalled]; for programs that are older than State
 
-	// These are as in [Run]. Older files lack them.
+	// These are as in [Run]. For an older file, [Upgrade] estimates OrdinaryGap, and LongestOutage is 0.
 	OrdinaryGap   int64 `json:"ordinary_gap_ns,omitempty"`
 	LongestOutage int64 `json:"longest_outage_ns,omitempty"`
 
@@ -382,7 +386,7 @@ type Line struct {
 	MeanB      *float64 `json:"mean_b,omitempty"`
 	Arithmetic bool     `json:"arithmetic,omitempty"`
 
-	// OrdinaryGap is the highest [Sample.OrdinaryGap] of the compared runs. Only the lines of outages have it.
+	// OrdinaryGap is the highest [Sample.OrdinaryGap] of the compared runs. Only the lines of gaps have it.
 	OrdinaryGap int64 `json:"ordinary_gap_ns,omitempty"`
 
 	// AllMessages is the ratio by which this difference alone changes the messages of all kinds. It is set for

@@ -22,7 +22,8 @@ const (
 // Interrupts reports whether a gap of this kind is an event of its own, whose cause reports look for.
 func (k GapKind) Interrupts() bool { return k != GapOrdinary && k != GapMinor }
 
-// State says whether the cluster served its load in a run or a period. It is empty in older files.
+// State says whether the cluster served its load in a run or a period. It is empty if the run has no figures, and
+// in older files until they are upgraded.
 type State string
 
 // States.

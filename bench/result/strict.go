@@ -10,8 +10,15 @@ import (
 type FormatError = strictjson.FormatError
 
 // Unmarshal is a strict version of json.Unmarshal. It rejects unknown and duplicate fields, and
-// missing fields that are not tagged omitempty. Errors are of type [FormatError].
-func Unmarshal(data []byte, v any) error { return strictjson.Unmarshal(data, v) }
+// missing fields that are not tagged omitempty. Errors are of type [FormatError]. It completes
+// an older file with [Upgrade].
+func Unmarshal(data []byte, v any) error {
+	if err := strictjson.Unmarshal(data, v); err != nil {
+		return err
+	}
+	Upgrade(v)
+	return nil
+}
 
 // wrong returns a [FormatError] for a value that has the right type but is invalid.
 func wrong(field, format string, args ...any) error {

@@ -69,7 +69,8 @@ type SweepPoint struct {
 	Values    map[string]Middle `json:"values"`             // by metric, over the good runs
 	Offered   *float64          `json:"offered_per_s"`      // mean offered rate; null for a closed loop
 	Backlog   *float64          `json:"backlog,omitempty"`  // mean number of commands that were due in the period but had no response at its end
-	Overload  string            `json:"overload,omitempty"` // the symptom of overload, if most runs were overloaded; otherwise empty
+	State     State             `json:"state,omitempty"`    // steady unless most good runs were not; empty without a good run
+	Overload  string            `json:"overload,omitempty"` // as in [Sample]
 	Stalled   bool              `json:"stalled,omitempty"`  // as in [Sample]
 	Busy      float64           `json:"busy,omitempty"`     // mean of [Bottleneck.Utilization], in simulation with a cost model
 	Power     *float64          `json:"power"`              // throughput divided by mean response time, in 1/s^2
@@ -109,6 +110,12 @@ type SweepSample struct {
 	Warnings []string `json:"warnings,omitempty"`
 
 	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning
+}
+
+// SetState is like [Sample.SetState].
+func (s *SweepSample) SetState(state State, evidence string) {
+	s.Sample.SetState(state, "") // A file stores only the outer evidence.
+	s.Overload = evidence
 }
 
 // SweepKnee identifies the point with the highest ratio of throughput to mean response time
@@ -222,10 +229,17 @@ func (p *SweepPoint) Side() Side {
 	return side
 }
 
-// HasStalled is like [Sample.HasStalled].
-func (p *SweepPoint) HasStalled() bool { return p.Stalled || IsStall(p.Overload) }
+// SetState is like [Sample.SetState].
+func (p *SweepPoint) SetState(state State, evidence string) {
+	p.State, p.Overload, p.Stalled = state, evidence, state == StateStalled
+}
 
-// Unsteadiness returns the word for what a non-empty Overload shows, which is "overload" or "stalled".
+func (p *SweepPoint) state() State { return stateOf(p.State, p.Stalled, p.Overload) }
+
+// HasStalled is like [Sample.HasStalled].
+func (p *SweepPoint) HasStalled() bool { return p.state() == StateStalled }
+
+// Unsteadiness returns the word for the state of a point that is not steady, which is "overload" or "stalled".
 func (p *SweepPoint) Unsteadiness() string {
 	if p.HasStalled() {
 		return Stalled
@@ -277,7 +291,7 @@ func (c *SweepCurve) Overloaded() (where string, first *SweepPoint) {
 		p := &c.Points[i]
 		switch {
 		case p.HasStalled():
-		case p.Overload != "":
+		case p.state() == StateOverloaded:
 			if first == nil {
 				first = p
 			}

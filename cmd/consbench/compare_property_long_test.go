@@ -270,7 +270,7 @@ func verdictsOf(c *result.Comparison) map[string]string {
 			lines = append(lines, &a.Regions[k])
 		}
 		for _, l := range lines {
-			if isAllocation := strings.HasPrefix(l.Metric, "allocs/"); !isAllocation && l.Ranked() && !finding.IsPause(l, lines) {
+			if isAllocation := strings.HasPrefix(l.Metric, "allocs/"); !isAllocation && l.Ranked() && !finding.IsPause(l) {
 				found[fmt.Sprint("side ", a.Side, " ", l.Metric, " ", l.Region)] = l.Verdict
 			}
 		}

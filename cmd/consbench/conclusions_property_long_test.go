@@ -84,7 +84,7 @@ func checkLosses(t *testing.T, lines []result.Line, report string) (losses int) 
 		return max(a.Value/b.Value, b.Value/a.Value)
 	}
 	for _, l := range lines {
-		if l.Verdict != "worse" || !observed.MatchString(l.Metric) || finding.IsPause(&l, lists.Pointers(lines)) {
+		if l.Verdict != "worse" || !observed.MatchString(l.Metric) || finding.IsPause(&l) {
 			continue
 		}
 		losses++

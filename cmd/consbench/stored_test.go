@@ -11,6 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/cmd"
 )
 
@@ -99,6 +102,44 @@ func TestStoredFiles(t *testing.T) {
 	}
 	if len(files) != 6 {
 		t.Errorf("%d files, want one of each kind and a live run", len(files))
+	}
+}
+
+// TestStoredExperimentsAreUpgraded checks that a program gets the states and the ordinary gaps that old files lack.
+func TestStoredExperimentsAreUpgraded(t *testing.T) {
+	load := func(name string, file any) {
+		data, err := os.ReadFile(stored + "store/runs/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := result.Unmarshal(data, file); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var comparison result.Comparison
+	var sweep result.Sweep
+	load("20261219T172919Z-compare-2f013435c676.json", &comparison)
+	load("20261219T172924Z-sweep-4920f2b8dc7a.json", &sweep)
+
+	const limit = int64(outage.LeastLimit) // All responses took a few milliseconds.
+	samples := slices.Concat(comparison.Sides[0].Samples, comparison.Sides[1].Samples)
+	for _, p := range sweep.Curves[0].Points {
+		samples = append(samples, p.Side().Samples...)
+		if p.State != result.StateSteady {
+			t.Errorf("the point %s has the state %q", p.Value, p.State)
+		}
+	}
+	if len(samples) != 4 {
+		t.Errorf("%d samples, want 4", len(samples))
+	}
+	for i, s := range samples {
+		if s.State != result.StateSteady || s.OrdinaryGap != limit {
+			t.Errorf("sample %d has the state %q and an ordinary gap of %d ns", i, s.State, s.OrdinaryGap)
+		}
+	}
+	gap := lists.Find(comparison.Against[0].Lines, func(l result.Line) bool { return l.Metric == "unavailable" })
+	if gap.OrdinaryGap != limit {
+		t.Errorf("the line of the longest gap has an ordinary gap of %d ns", gap.OrdinaryGap)
 	}
 }
 

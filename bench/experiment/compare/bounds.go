@@ -79,6 +79,6 @@ func allowForDefinitions(l *result.Line) {
 func dropRatio(l *result.Line) {
 	*l = result.Line{
 		Metric: l.Metric, Region: l.Region, Method: l.Method, Verdict: l.Verdict,
-		A: l.A, B: l.B, MeanA: l.MeanA, MeanB: l.MeanB, Arithmetic: l.Arithmetic,
+		A: l.A, B: l.B, MeanA: l.MeanA, MeanB: l.MeanB, Arithmetic: l.Arithmetic, OrdinaryGap: l.OrdinaryGap,
 	}
 }

@@ -305,7 +305,7 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 		d.metric.Better = measure.Lower
 		paired = [2][]float64{lists.Map(paired[0], complement), lists.Map(paired[1], complement)}
 	}
-	if m.Concern == measure.Outage {
+	if m.IsGap() {
 		d.OrdinaryGap = lists.MaxOf(b.pairs, func(p [2]*result.Sample) int64 { return max(p[0].OrdinaryGap, p[1].OrdinaryGap) })
 	}
 	switch n := len(paired[0]); {

@@ -33,7 +33,7 @@ func TestOverloadedSideHasNoLatencyVerdicts(t *testing.T) {
 	}
 
 	for i := range c.Sides[0].Samples[1:] {
-		c.Sides[0].Samples[i].Overload = ""
+		c.Sides[0].Samples[i].SetState(result.StateSteady, "")
 	}
 	compare.Judge(c)
 	if l := find(t, c.Against[0], "response.p50"); l.Verdict != "better" {
@@ -68,7 +68,7 @@ func TestWhichRunsAreOverloaded(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if s := compare.SampleOf(&file.Runs[0], &cfg, 0); s.Status != result.Good || (s.Overload != "") != test.want {
+		if s := compare.SampleOf(&file.Runs[0], &cfg, 0); s.Status != result.Good || s.State.Unsteady() != test.want {
 			t.Errorf("%s: the run is %s with the evidence %q, want overload: %v", name, s.Status, s.Overload, test.want)
 		}
 	}

@@ -182,12 +182,12 @@ func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 	if s.Status != result.Good {
 		return s
 	}
-	s.Overload, s.Stalled = run.StateEvidence, run.State == result.StateStalled
+	s.SetState(run.State, run.StateEvidence)
 	s.OrdinaryGap, s.LongestOutage = run.OrdinaryGap, run.LongestOutage
 	s.RegionalOutage = len(outage.Regional(run)) > 0
 	s.Findings = slices.DeleteFunc(finding.Serious(cfg, run), func(f result.Finding) bool {
-		// Verdicts depend on Overload, so reports state these findings from there.
-		return f.Code == result.FindingOverloaded || f.Code == result.FindingUnrecovered && s.Stalled
+		// Verdicts depend on the state, so reports state these findings from there.
+		return f.Code == result.FindingOverloaded || f.Code == result.FindingUnrecovered && s.State == result.StateStalled
 	})
 	s.Parts = run.Parts
 	s.EmptySnapshot = run.Lag != nil && slices.ContainsFunc(run.Lag.Recoveries, func(r result.LagRecovery) bool { return r.Stateless })

@@ -78,5 +78,5 @@ func (d *diagnoser) rank() {
 }
 
 func (d *diagnoser) endsOverload(t *trial) bool {
-	return d.Goal == "throughput" && t.config.Rate > 0 && t.Sample.Overload == "" && d.gain(t) >= d.LeastGain
+	return d.Goal == "throughput" && t.config.Rate > 0 && !t.Sample.State.Unsteady() && d.gain(t) >= d.LeastGain
 }

@@ -73,8 +73,9 @@ func sampleOf(run *result.Run, cfg *config.Config, pair int) result.Sample {
 	all := compare.SampleOf(run, cfg, pair)
 	s := result.Sample{
 		Pair: pair, Seed: all.Seed, Status: all.Status, Detail: all.Detail, Faults: all.Faults, Caused: all.Caused,
-		Overload: all.Overload, Stalled: all.Stalled, OrdinaryGap: all.OrdinaryGap, Findings: all.Findings, Limit: all.Limit,
+		OrdinaryGap: all.OrdinaryGap, Findings: all.Findings, Limit: all.Limit,
 	}
+	s.SetState(all.State, all.Overload)
 	if s.Status == result.Good {
 		s.Values = map[string]float64{}
 		for _, metric := range keptMetrics {

@@ -39,7 +39,7 @@ func (b *boundSearch) confirmWithSeeds(ctx context.Context) (fresh *result.Fresh
 	bounds := s.bounds()
 	if !r.isRandom(curve, bounds.best) && !r.isRandom(curve, bounds.above) {
 		s.meets = func(v Value) (bool, error) { return b.meetsInFull(ctx, v, r.o.Repeat) }
-		s.markStale(func(v Value) bool { return r.point(curve, v.Text).Overload != "" })
+		s.markStale(func(v Value) bool { return r.point(curve, v.Text).State.Unsteady() })
 		return nil, s.narrow()
 	}
 	affordable := int(batchBudget / r.workAt(curve, cmp.Or(bounds.best, bounds.above)))
@@ -107,7 +107,7 @@ func (r *runner) judgeFresh(curve int, v Value, runs int) *result.FreshRuns {
 // mustMiss reports whether a simulated point misses the objective, and would still miss it with the given number of
 // runs. More seeds change neither a run that is not good nor a load above the capacity.
 func (r *runner) mustMiss(p *result.SweepPoint, runs int) bool {
-	if p.Good < len(p.Samples) || p.Overload != "" && !p.HasStalled() {
+	if p.Good < len(p.Samples) || p.State == result.StateOverloaded {
 		return true
 	}
 	for _, t := range r.o.Objective {

@@ -22,7 +22,7 @@ func TestDiff(t *testing.T) {
 	a.Curves = append(a.Curves, swept("rate", "paxos", 1, "1k/s").Curves...)
 	a.Curves[0].Knee = &result.SweepKnee{Point: 1}
 	b.Curves[0].Knee = &result.SweepKnee{Point: 2, Edge: "last"} // where there may be none
-	a.Curves[0].Points[2].Overload = "it is"
+	a.Curves[0].Points[2].SetState(result.StateOverloaded, "it is")
 	b.Curves[0].Points[2].Good = 0
 	a.Curves[0].Found, b.Curves[0].Found = &result.SweepFound{Value: "9k/s"}, &result.SweepFound{}
 	d, err := Diff(a, b, []result.Difference{{Option: "delay", Values: []string{"1ms", "2ms"}}})

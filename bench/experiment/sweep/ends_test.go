@@ -64,7 +64,7 @@ func TestSearchConfirmsBothEnds(t *testing.T) {
 		if low > limit || high <= limit || high/low > 1.02 || found.IsUnconfirmed() || found.Doubts != "" {
 			t.Errorf("%s: found %+v, want bounds within 2%% around %d/s", name, found, limit)
 		}
-		if p := curve.PointAt(found.Value); p.Overload != "" || !*p.Met || curve.PointAt(found.Above).Why == "" {
+		if p := curve.PointAt(found.Value); p.State != result.StateSteady || !*p.Met || curve.PointAt(found.Above).Why == "" {
 			t.Errorf("%s: the points contradict the bounds %+v", name, found)
 		}
 	}
@@ -78,7 +78,7 @@ func TestSearchLeavesSpareCapacity(t *testing.T) {
 		f.Runs[0].Latency.Response.P50 = new(int64(time.Millisecond))
 		return f, nil
 	}
-	if s, _ := sweep.Run(t.Context(), o); s.Curves[0].Found.Value != "" || s.Curves[0].Points[0].Overload == "" {
+	if s, _ := sweep.Run(t.Context(), o); s.Curves[0].Found.Value != "" || s.Curves[0].Points[0].State != result.StateOverloaded {
 		t.Errorf("found %+v, want overload at 1k/s", s.Curves[0].Found)
 	}
 }

@@ -181,7 +181,7 @@ func (r *runner) tooLow(curve int, v Value) bool {
 // onlyOverloaded reports whether a value would have met the objective but for overload.
 func (r *runner) onlyOverloaded(curve int, v Value) bool {
 	p := r.point(curve, v.Text)
-	p.Overload = ""
+	p.SetState(result.StateSteady, "")
 	return r.whyMissed(&p, r.o.Objective) == ""
 }
 
@@ -235,7 +235,7 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 			why = append(why, t.Metric.Name+" would miss in a longer run, because a replica keeps falling behind")
 		}
 	}
-	if p.Overload != "" {
+	if p.State.Unsteady() {
 		why = append(why, p.Unsteadiness()+": "+p.Overload)
 	}
 	return strings.Join(why, ", ")

@@ -240,10 +240,10 @@ func (b *boundSearch) withdrawOverload(v Value) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	name, p := b.name(b.curve, v), b.file.Curves[b.curve].PointAt(v.Text)
-	b.sustained[name], b.probed[name] = true, ""
+	b.sustained[name], b.probed[name] = true, probeResult{state: result.StateSteady}
 	for _, s := range lists.Pointers(p.Samples) {
-		if !s.Stalled {
-			s.Overload = ""
+		if s.State == result.StateOverloaded {
+			s.SetState(result.StateSteady, "")
 		}
 	}
 	summarize(p, configOf(p))

@@ -22,7 +22,7 @@ const leastRise = 1.1
 // The verdict on an ordinary run tolerates a slow growth, because it must not report overload by chance. A search
 // prefers the lower value if it is in doubt, so this test has no such margin.
 func whyGrowing(p *result.SweepPoint, run *result.Run, objective []stat.Threshold) string {
-	if p.Overload != "" && !p.HasStalled() { // A repeating fault can end any run in an outage.
+	if p.State == result.StateOverloaded { // A repeating fault can end any run in an outage.
 		return "overload: " + p.Overload
 	}
 	responses := lists.Map(run.Series, func(i result.Interval) *int64 { return i.Longest })

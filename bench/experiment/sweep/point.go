@@ -16,9 +16,8 @@ import (
 func sampleOf(run *result.Run, cfg *bench.Config, rep int) result.SweepSample {
 	s := result.SweepSample{Sample: compare.SampleWithRegions(run, cfg, rep), Warnings: run.Warnings, WarningCodes: run.WarningCodes}
 	s.Seed = cfg.Seed
-	s.Overload = s.Sample.Overload
-	s.Sample.Overload = "" // A file stores only the outer fields.
-	s.Sample.Warnings, s.Sample.WarningCodes = nil, nil
+	s.SetState(s.State, s.Sample.Overload)
+	s.Sample.Warnings, s.Sample.WarningCodes = nil, nil // A file stores only the outer fields.
 	if s.Status == result.Good && run.Measured > 0 {
 		s.Offered = overload.OfferedRate(run)
 		s.Backlog = max(0, (s.Offered-run.Throughput)*float64(run.Measured)/1e9)
@@ -54,20 +53,15 @@ func summarize(p *result.SweepPoint, cfg *bench.Config) {
 	good := withStatus(result.Good)
 	p.Good, p.Incorrect, p.Undecided = len(good), len(withStatus(result.Incorrect)), len(withStatus(result.Undecided))
 	p.Failed = len(p.Samples) - p.Good - p.Incorrect - p.Undecided
-	p.Overload, p.Offered, p.Backlog, p.Power, p.Means, p.Busy = "", nil, nil, nil, nil, 0
-	p.Stalled = false
+	p.Offered, p.Backlog, p.Power, p.Means, p.Busy = nil, nil, nil, nil, 0
 	figures := map[string][]values.Figure{}
 	var offered, backlog, busy []float64
-	var overloaded []result.SweepSample
 	for _, s := range good {
 		for name := range s.Values {
 			f, _ := compare.FigureOf(&s.Sample, name)
 			figures[name] = append(figures[name], f)
 		}
 		offered, backlog, busy = append(offered, s.Offered), append(backlog, s.Backlog), append(busy, s.Busy)
-		if s.Overload != "" {
-			overloaded = append(overloaded, s)
-		}
 	}
 	clear(p.Values)
 	for name, all := range figures {
@@ -87,8 +81,13 @@ func summarize(p *result.SweepPoint, cfg *bench.Config) {
 	if p.Good > 0 {
 		p.Busy = mean(busy)
 	}
-	if 2*len(overloaded) > p.Good {
-		p.Overload, p.Stalled = overloaded[0].Overload, overloaded[0].Stalled
+	switch unsteady := lists.Filter(good, func(s result.SweepSample) bool { return s.State.Unsteady() }); {
+	case p.Good == 0:
+		p.SetState("", "")
+	case 2*len(unsteady) > p.Good:
+		p.SetState(unsteady[0].State, unsteady[0].Overload)
+	default:
+		p.SetState(result.StateSteady, "")
 	}
 	throughput, _ := p.Average("throughput")
 	if response, _ := p.Average("response.mean"); response.Value > 0 && !response.AtLeast {

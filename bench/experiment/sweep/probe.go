@@ -16,6 +16,12 @@ import (
 // tolerates a growth of 0.5%, and a cluster without spare capacity never drains the backlog of a burst or an outage.
 const probeHeadroom = 0.01
 
+// probeResult is the state that a probe found, with its evidence.
+type probeResult struct {
+	state    result.State
+	evidence string
+}
+
 // needsProbe reports whether a good run leaves open whether its rate is sustainable. The long runs of a search always
 // do, because only a probe tests the headroom.
 func (r *runner) needsProbe(run *result.Run, cfg *bench.Config, rep int) bool {
@@ -42,8 +48,8 @@ func (r *runner) probeFor(run *result.Run, cfg bench.Config, rep int) bench.Conf
 
 // probeOverload adds the state of a probe to s, which is the sample of run.
 func (r *runner) probeOverload(ctx context.Context, of subject, s *result.SweepSample, run *result.Run, cfg *bench.Config) error {
-	if evidence, known := r.earlierProbe(of.name, s.Pair); known {
-		s.Overload = evidence
+	if earlier, known := r.earlierProbe(of.name, s.Pair); known {
+		s.SetState(earlier.state, earlier.evidence)
 		return nil
 	}
 	c := r.probeFor(run, *cfg, s.Pair)
@@ -53,10 +59,11 @@ func (r *runner) probeOverload(ctx context.Context, of subject, s *result.SweepS
 	}
 	switch probe.Outcome() {
 	case result.OutcomeCorrect:
-		s.Overload = probe.StateEvidence
-		if s.Overload != "" && c.Rate > cfg.Rate {
-			s.Overload += fmt.Sprintf(" in a test with %g%% more load", 100*probeHeadroom)
+		evidence := probe.StateEvidence
+		if probe.State.Unsteady() && c.Rate > cfg.Rate {
+			evidence += fmt.Sprintf(" in a test with %g%% more load", 100*probeHeadroom)
 		}
+		s.SetState(probe.State, evidence)
 		r.saveProbe(of.name, s)
 	case result.OutcomeIncorrect:
 		*s = sampleOf(probe, &c, s.Pair)
@@ -64,7 +71,7 @@ func (r *runner) probeOverload(ctx context.Context, of subject, s *result.SweepS
 			"--arrival constant --rate %.10g/s --duration %s and no faults)",
 			c.Rate, workload.FormatDuration(c.Duration))
 	default:
-		s.Overload = "with constant arrivals, " + probe.Reason()
+		s.SetState(result.StateOverloaded, "with constant arrivals, "+probe.Reason())
 	}
 	return nil
 }
@@ -74,15 +81,15 @@ func (r *runner) saveProbe(point string, s *result.SweepSample) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if s.Pair == 0 {
-		r.probed[point] = s.Overload
+		r.probed[point] = probeResult{s.State, s.Overload}
 	}
 }
 
 // earlierProbe returns the saved result of a probe, if rep is a run that a search added. A probe has neither
 // random arrivals nor faults, so these runs need none of their own, unless they repeat a miss.
-func (r *runner) earlierProbe(point string, rep int) (evidence string, known bool) {
+func (r *runner) earlierProbe(point string, rep int) (earlier probeResult, known bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	evidence, known = r.probed[point]
-	return evidence, known && len(r.o.Objective) > 0 && rep >= r.o.Repeat && rep != missRep
+	earlier, known = r.probed[point]
+	return earlier, known && len(r.o.Objective) > 0 && rep >= r.o.Repeat && rep != missRep
 }

@@ -77,7 +77,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 	r.pilots = map[result.SweepPlace]*pilot{}
 	r.work = map[string]float64{}
 	r.planners, r.shortest = make([]planner, len(o.Curves)), make([]time.Duration, len(o.Curves))
-	r.probed, r.sustained = map[string]string{}, map[string]bool{}
+	r.probed, r.sustained = map[string]probeResult{}, map[string]bool{}
 	r.capacities = map[string]func() (*result.Capacity, error){}
 	r.limiter = parallel.NewLimiter(r.workers())
 	for _, a := range o.Over {
@@ -151,7 +151,7 @@ type runner struct {
 
 	// The work of the first run of each point, and what its probe found, by the name of the point.
 	work   map[string]float64
-	probed map[string]string
+	probed map[string]probeResult
 	// sustained has the names of the points whose verdict of overload a long run has disproved.
 	sustained map[string]bool
 
@@ -347,8 +347,8 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	if r.file.Environment.Go != "" && errors.Is(err, cluster.ErrUnhealthy) { // The problem appeared after an earlier run.
 		s.Unhealthy = err.Error()
 	}
-	if r.sustained[name] && rep < longRep && !s.Stalled {
-		s.Overload = ""
+	if r.sustained[name] && rep < longRep && s.State == result.StateOverloaded {
+		s.SetState(result.StateSteady, "")
 	}
 	p := point()
 	if p.Short { // The short run stayed until now, so that an interrupted search can report it.

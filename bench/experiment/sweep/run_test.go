@@ -179,7 +179,7 @@ func TestOverload(t *testing.T) {
 	}
 	c := run(t, o).Curves[0]
 	for _, p := range c.Points {
-		if got, want := p.Overload != "", *p.Number > 105_000; got != want {
+		if got, want := p.State == result.StateOverloaded, *p.Number > 105_000; got != want {
 			t.Errorf("%s: overload %q", p.Value, p.Overload)
 		}
 		if *p.Number == 150_000 && *p.Backlog != 100_000 { // 50,000/s for 2 s

@@ -114,7 +114,6 @@ func (d *Document) parse(data []byte) (err error) {
 	case result.GateSchema:
 		d.Gate = new(result.Gate)
 		err = result.Unmarshal(data, d.Gate)
-		d.Gate.Upgrade()
 	case result.ElectionsSchema:
 		d.Elections, err = result.ParseElections(data)
 	case result.SweepSchema:
@@ -140,15 +139,9 @@ func decode[T any](data []byte, check func(*T) error) (*T, error) {
 	return file, check(file)
 }
 
-// checkComparison validates the indexes that exports rely on, and converts the verdict "no cost" of
-// older files to its current name.
+// checkComparison validates the indexes that exports rely on.
 func checkComparison(c *result.Comparison) error {
 	for i, a := range c.Against {
-		for j := range a.Lines {
-			if l := &a.Lines[j]; l.Verdict == "no cost" {
-				l.Verdict = result.NotRanked
-			}
-		}
 		for _, side := range []int{a.Base, a.Side} {
 			if side < 0 || side >= len(c.Sides) {
 				return fmt.Errorf("against[%d]: there is no side %d", i, side)

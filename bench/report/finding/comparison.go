@@ -192,11 +192,10 @@ func SideOf(c *result.Comparison, i int) Side {
 	}
 	side.Skipped, side.Scheduled = s.SkippedFaults()
 	for _, sample := range s.Samples {
-		switch {
-		case sample.Status != result.Good || sample.Overload == "":
-		case sample.HasStalled():
+		switch sample.State {
+		case result.StateStalled:
 			side.Stalls = append(side.Stalls, sample.Overload)
-		default:
+		case result.StateOverloaded:
 			side.Overloads = append(side.Overloads, sample.Overload)
 		}
 	}
@@ -437,15 +436,13 @@ func (f *Comparison) onlyRanked(side int, outcomes []*result.Line) (metrics []st
 // withoutPauses returns the judged lines of a side, except those that rank the ordinary pauses between responses.
 // It marks the cells of those.
 func (f *Comparison) withoutPauses(side int, judged []*result.Line) []*result.Line {
-	pauses := lists.Filter(judged, func(l *result.Line) bool {
-		return l.Ranked() && IsPause(l, lists.Filter(judged, func(peer *result.Line) bool { return f.GroupOf[peer] == f.GroupOf[l] }))
-	})
+	isRankedPause := func(l *result.Line) bool { return l != nil && l.Ranked() && IsPause(l) }
 	for _, r := range f.Rows {
-		if cell := &r.Cells[side]; slices.Contains(pauses, cell.Line) {
+		if cell := &r.Cells[side]; isRankedPause(cell.Line) {
 			cell.Pause = true
 		}
 	}
-	return lists.Filter(judged, func(l *result.Line) bool { return !slices.Contains(pauses, l) })
+	return lists.Filter(judged, func(l *result.Line) bool { return !isRankedPause(l) })
 }
 
 // isOpen reports whether the data of a line is inconclusive.

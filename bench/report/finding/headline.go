@@ -76,9 +76,8 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 	}
 	rates := lists.Filter(overall, func(c *Change) bool { return c.Metric.Kind == measure.CommandRate })
 	outages := lists.Filter(overall, func(c *Change) bool {
-		peers := lists.Filter(lines, func(l *result.Line) bool { return f.GroupOf[l] == f.GroupOf[c.Line] })
 		ended := !c.Base.AtLeast && !c.Side.AtLeast
-		return ended && c.Factor() >= largeChange && isOutage(c.Line, peers)
+		return ended && c.Factor() >= largeChange && isOutage(c.Line)
 	})
 	switch {
 	case (overloaded || f.atPeak) && len(rates) > 0:

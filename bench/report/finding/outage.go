@@ -28,9 +28,7 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 			v, _ := p.Average(metric)
 			return v.Value
 		}
-		ordinary := lists.MaxOf(p.Samples, func(s result.SweepSample) int64 { return s.OrdinaryGap })
-		median := int64(max(value("response.p50"), value("write.p50")))
-		harmless := float64(cmp.Or(ordinary, outage.OrdinaryAt(median)))
+		harmless := float64(lists.MaxOf(p.Samples, func(s result.SweepSample) int64 { return s.OrdinaryGap }))
 		gap, _ := p.Average("unavailable")
 		if gap.Value > harmless || gap.AtLeast || value("election.unavailable") > 0 {
 			names = append(names, "unavailable")

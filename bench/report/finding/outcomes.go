@@ -1,13 +1,11 @@
 package finding
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -38,9 +36,8 @@ func deservesRow(l *result.Line) bool {
 }
 
 // IsPause reports whether l compares the ordinary pauses between responses, which follow from the response time.
-// peers are lines that compare the same runs.
-func IsPause(l *result.Line, peers []*result.Line) bool {
-	return measure.Lookup(l.Metric).Kind == measure.LongestGap && !isOutage(l, peers)
+func IsPause(l *result.Line) bool {
+	return measure.Lookup(l.Metric).Kind == measure.LongestGap && !isOutage(l)
 }
 
 // furtherOutcomes returns the outcomes in a that are better or worse, and that no usual line stands for.
@@ -50,12 +47,12 @@ func furtherOutcomes(c *result.Comparison, a *result.Against) []*result.Line {
 	}
 	usual, regional := usualLines(c, a), c.HasRegionalOutage()
 	return lists.Filter(lists.Pointers(a.Lines), func(l *result.Line) bool {
-		if !l.Ranked() || !measure.Lookup(l.Metric).IsOutcome() || IsPause(l, usual) || regional && hidesRegions(l) {
+		if !l.Ranked() || !measure.Lookup(l.Metric).IsOutcome() || IsPause(l) || regional && hidesRegions(l) {
 			return false
 		}
-		subject := subjectOf(l, usual)
+		subject := subjectOf(l)
 		standsFor := func(key *result.Line) bool {
-			other := subjectOf(key, usual)
+			other := subjectOf(key)
 			related := subject == other || subject == "response" && (other == "read" || other == "write")
 			similar := factorOf(l) <= muchLarger*factorOf(key)
 			return related && similar && key.Verdict == l.Verdict
@@ -70,15 +67,14 @@ func hidesRegions(l *result.Line) bool {
 }
 
 // subjectOf returns a name that the metrics of the same quantity share, such as "read" for read.p50 and read.max.
-// peers are lines that compare the same runs.
-func subjectOf(l *result.Line, peers []*result.Line) string {
+func subjectOf(l *result.Line) string {
 	m := measure.Lookup(l.Metric)
 	switch {
 	case m.Kind == measure.CommandRate:
 		return "throughput"
-	case m.Kind == measure.PerFailover, isOutage(l, peers):
+	case m.Kind == measure.PerFailover, isOutage(l):
 		return "outage"
-	case IsPause(l, peers):
+	case IsPause(l):
 		return "response"
 	}
 	family, _, _ := strings.Cut(m.Name, ".")
@@ -91,20 +87,11 @@ func factorOf(l *result.Line) float64 {
 	return c.Factor()
 }
 
-// isOutage reports whether l compares outages, and not the ordinary pauses between responses. peers are lines that
-// compare the same runs.
-func isOutage(l *result.Line, peers []*result.Line) bool {
-	if m := measure.Lookup(l.Metric); m.Concern != measure.Outage || m.Unit != measure.Nanoseconds {
+// isOutage reports whether l compares outages, and not the ordinary pauses between responses.
+func isOutage(l *result.Line) bool {
+	if !measure.Lookup(l.Metric).IsGap() {
 		return l.Metric == "election.unavailable" || l.Metric == "downtime"
 	}
-	var median float64
-	for _, peer := range peers {
-		m := measure.Lookup(peer.Metric)
-		if m.Kind == measure.ClientLatency && m.Quantile == 0.5 && peer.Region == "" {
-			median = max(median, peer.A.Median, peer.B.Median)
-		}
-	}
-	ordinary := cmp.Or(l.OrdinaryGap, outage.OrdinaryAt(int64(median)))
 	base, side := Values(l)
-	return max(base.Value, side.Value) > float64(ordinary)
+	return max(base.Value, side.Value) > float64(l.OrdinaryGap)
 }

@@ -42,7 +42,7 @@ func inScenario(row *result.ScenarioRow, side int) ScenarioResult {
 	if a == nil {
 		return r
 	}
-	c, lines := row.Comparison, lists.Pointers(a.Lines)
+	c := row.Comparison
 	r.Ran, r.Pairs = true, a.Pairs
 	if c.HasRegionalOutage() && measure.Lookup(row.Outcome).Kind == measure.LongestGap {
 		r.Outcome = "downtime"
@@ -55,7 +55,7 @@ func inScenario(row *result.ScenarioRow, side int) ScenarioResult {
 		m, _ := measure.Find(l.Metric)
 		shown := r.Change != nil && l == r.Change.Line || r.Wait != nil && l == r.Wait.Line
 		switch {
-		case shown, m.IsCost(), IsPause(l, lines):
+		case shown, m.IsCost(), IsPause(l):
 		case l.Verdict == stat.Better.String():
 			r.OtherLosses[0] = append(r.OtherLosses[0], l)
 		case l.Verdict == stat.Worse.String():
@@ -91,7 +91,7 @@ func (r *ScenarioResult) examineOutages(a *result.Against) {
 	l := r.Change.Line
 	winnerHasOwnClients := l.Verdict == stat.Better.String() && side.Nearest || l.Verdict == stat.Worse.String() && base.Nearest
 	switch {
-	case IsPause(l, lists.Pointers(a.Lines)) && r.Healed == [2]int{}:
+	case IsPause(l) && r.Healed == [2]int{}:
 		// Unlike a percentile, the mean shows a fault that affects any share of the commands.
 		r.Outcome = "response.mean"
 		r.Change = changeIn(a, r.Outcome)

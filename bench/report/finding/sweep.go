@@ -253,7 +253,7 @@ func (f *Sweep) usualMetrics(s *result.Sweep, throughput bool) []measure.Metric 
 	all := lists.FlatMap(f.Groups, func(group string) []*result.SweepPoint { return f.Points[group] })
 	all = lists.Filter(all, func(p *result.SweepPoint) bool { return p != nil })
 	var names []string
-	if throughput || slices.ContainsFunc(all, func(p *result.SweepPoint) bool { return p.Overload != "" }) {
+	if throughput || slices.ContainsFunc(all, func(p *result.SweepPoint) bool { return p.State.Unsteady() }) {
 		names = append(names, "throughput")
 	} else {
 		f.Omitted = append(f.Omitted, "throughput")

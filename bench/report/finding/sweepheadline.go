@@ -56,7 +56,7 @@ func pooledSide(name string, points []*result.SweepPoint) Side {
 	}
 	side := sideAlone(pooled)
 	side.Guarantees = Guarantees{Failures: Unknown, Regions: Unknown}
-	if slices.ContainsFunc(points, func(p *result.SweepPoint) bool { return p.Overload != "" }) {
+	if slices.ContainsFunc(points, func(p *result.SweepPoint) bool { return p.State.Unsteady() }) {
 		side.Overloads, side.Stalls = nil, nil // the report names the points instead
 	}
 	return side

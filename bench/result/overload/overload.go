@@ -71,6 +71,7 @@ func Stationary(cfg *config.Config) bool { return ConstantRate(cfg) && len(cfg.F
 // Upgrade completes the runs of an older file with their outages and their states, so that nothing has to judge them again.
 // It leaves a current file as it is.
 func Upgrade(f *result.File) {
+	result.Upgrade(f)
 	cfg, _ := config.Read(f.Config) // The readers of a file report a damaged configuration themselves.
 	for _, run := range lists.Pointers(f.Runs) {
 		if run.Error != "" {

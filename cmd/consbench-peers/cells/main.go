@@ -214,7 +214,9 @@ func (c *cell) kept(dir string, measure func() (*result.Comparison, error)) (*re
 	path := filepath.Join(dir, url.PathEscape(c.name)+".json")
 	if text, err := os.ReadFile(path); err == nil {
 		comparison := new(result.Comparison)
-		return comparison, json.Unmarshal(text, comparison)
+		err := json.Unmarshal(text, comparison)
+		result.Upgrade(comparison)
+		return comparison, err
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err

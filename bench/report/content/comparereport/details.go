@@ -1,7 +1,6 @@
 package comparereport
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,7 +14,6 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -59,7 +57,7 @@ func outagesOfSides(c *result.Comparison, f *finding.Comparison) *doc.Figure {
 		for _, s := range c.Sides[i].Samples {
 			if length, known := s.Values[metric]; known && s.Status == result.Good {
 				lengths = append(lengths, length)
-				hasOutage = hasOutage || s.Faults > 0 && length > float64(cmp.Or(s.OrdinaryGap, outage.OrdinaryAt(0)))
+				hasOutage = hasOutage || s.Faults > 0 && length > float64(s.OrdinaryGap)
 				hasBound = hasBound || slices.Contains(s.AtLeast, metric)
 			}
 		}

@@ -107,7 +107,7 @@ func diagnosisAnswer(d *result.Diagnosis, metrics []string) string {
 // consequences returns further sentences about the best change, each after a space.
 func consequences(d *result.Diagnosis, best *result.Intervention, metrics []string) (text string) {
 	const tail = "response.p99"
-	if d.Base.Sample.IsOverloaded() && best.Sample.Overload == "" {
+	if d.Base.Sample.IsOverloaded() && best.Sample.State == result.StateSteady {
 		text += " That ends the overload"
 		if d.Goal != tail && gainIn(d, best, tail) > sideEffect {
 			text += ", and " + movement(tail, figureIn(&d.Base, tail), figureIn(best, tail))

@@ -334,7 +334,7 @@ func pointsCaption(s *result.Sweep) string {
 func limitsThroughput(p *result.SweepPoint) bool {
 	closedLoop := p.Good > 0 && p.Offered == nil
 	unanswered := average(p, "acknowledged") < average(p, "offered")
-	return closedLoop || unanswered || p.Overload != ""
+	return closedLoop || unanswered || p.State.Unsteady()
 }
 
 // average returns the average of a metric over the runs of p, or 0 if they have no value for it.
@@ -380,7 +380,7 @@ func (s plotter) sweptCurves(i int, x position, metric string) []doc.Curve {
 			continue
 		}
 		text := s.pointText(p, metric)
-		if p.Overload == "" && len(over.X) == 0 {
+		if !p.State.Unsteady() && len(over.X) == 0 {
 			add(&sure, px, y, text)
 			if k := c.Knee; k != nil && k.Edge == "" && k.Point == j {
 				sure.Mark = len(sure.X)
@@ -418,7 +418,7 @@ func (s plotter) pointText(p *result.SweepPoint, metric string) string {
 	if p.Short {
 		text += ", short run"
 	}
-	if p.Overload != "" {
+	if p.State.Unsteady() {
 		text += ", " + p.Unsteadiness() + ": " + p.Overload
 	}
 	return text

@@ -284,7 +284,7 @@ func pointProblems(pt *result.SweepPoint) (words []string) {
 	case pt.Good == 0:
 		words = append(words, "not run")
 	}
-	if pt.Overload != "" {
+	if pt.State.Unsteady() {
 		words = append(words, strings.ToUpper(pt.Unsteadiness()))
 	}
 	return words
@@ -295,7 +295,7 @@ func sweepMark(c *result.SweepCurve, i int) string {
 	pt := &c.Points[i]
 	words := pointProblems(pt)
 	mayHaveRoom := pt.Limit() != nil && pt.Limit().Batches
-	if pt.Overload == "" && pt.Busy >= result.Saturation && !mayHaveRoom {
+	if !pt.State.Unsteady() && pt.Busy >= result.Saturation && !mayHaveRoom {
 		words = append(words, "saturated")
 	}
 	if pt.Met != nil {

@@ -35,7 +35,7 @@ func sweptPoint(t *testing.T, rate float64, good int) result.SweepPoint {
 		p.Values[name] = result.Middle{Count: good, Q1: .9 * v, Median: v, Q3: 1.1 * v}
 	}
 	if rate > 10_000 {
-		p.Overload = fmt.Sprintf("10,000/s of %g/s", rate)
+		p.SetState(result.StateOverloaded, fmt.Sprintf("10,000/s of %g/s", rate))
 	}
 	return p
 }

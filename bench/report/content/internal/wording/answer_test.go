@@ -12,7 +12,7 @@ import (
 // line returns the comparison of a metric whose figures are given in milliseconds.
 func line(metric string, base, side float64, verdict string) result.Line {
 	middle := func(ms float64) result.Middle { return result.Middle{Count: 6, Median: ms * 1e6} }
-	return result.Line{Metric: metric, A: middle(base), B: middle(side), Ratio: new(side / base), Verdict: verdict}
+	return result.Line{Metric: metric, A: middle(base), B: middle(side), Ratio: new(side / base), Verdict: verdict, OrdinaryGap: 50e6}
 }
 
 func TestFirstSentence(t *testing.T) {
