@@ -129,49 +129,9 @@ func (m Metric) IsShare() bool {
 	return m.Unit == Fraction || slices.Contains(olderShares, m.Name)
 }
 
-// Definitions is the version of the metric definitions, and is stored in results. In a result with
-// a lower version, the [Corrected] metrics have a different meaning.
-//
-//	1  changed throughput, goodput, unavailability, commit latency and the quantiles of all latencies
-//	2  takes the first commit after an election from the earliest region
-//	3  counts commands, outages and failovers that did not finish, as lower bounds, and attributes
-//	   each election to the fault that caused it
-//	4  counts the entries that a replica has missed, and their acknowledgements, as catch-up
-//	5  ends a group's gap with an acknowledgement to any load generator of the process; this affects
-//	   only some runs, so package values decides it and not [Corrected]
-//	6  counts a command that a fault interrupts in the period of that fault; package values decides this too
-//	7  gives faults that begin together the same unavailability, which package values decides too, and
-//	   leaves the drain out of commands/sync
-//	8  counts every gap above a stated limit as downtime; it also ranks unanswered commands, and those of
-//	   an unfinished outage, above all others, and times the reads and writes of a program's default
-//	   load separately, which package values decides too
-//	9  measures the limit of an outage, gives downtime for the worst-served clients, and counts the commands of an
-//	   unfinished outage as unanswered in availability; package values decides which runs and periods that affects
+// Definitions is the version of the metric definitions, and is stored in results. The table in
+// result/values/definitions.go says what each version changed.
 const Definitions = 9
-
-// Corrected reports whether the definition of a metric has changed since the given version of
-// [Definitions].
-func Corrected(name string, since int) bool {
-	name, _ = SplitRegion(name)
-	family, statistic, _ := strings.Cut(name, ".")
-	switch family {
-	case "downtime":
-		return since < 9
-	case "commands/sync":
-		return since < 7
-	case "messages/commit", "wire_bytes/commit", "catch_up/commit":
-		return since < 4
-	case "response", "service", "unavailable", "needless_elections":
-		return since < 3
-	case "election":
-		return since < 3 && statistic != "split_votes"
-	case "throughput", "goodput", "commit":
-		return since < 1
-	case "read", "write", "staleness", "operation", "execution":
-		return false
-	}
-	return since < 1 && strings.HasPrefix(statistic, "p")
-}
 
 // Metrics returns a copy of the registry, in the order used by reports.
 func Metrics() []Metric { return slices.Clone(registry) }

@@ -153,17 +153,3 @@ func TestLittlesLaw(t *testing.T) {
 		t.Error("a period of no length has a mean")
 	}
 }
-
-// TestCorrected: a metric counts as corrected in results of before, and in no others.
-func TestCorrected(t *testing.T) {
-	for name, since := range map[string]int{
-		"throughput": 1, "commit.p50": 1, "sync.p99": 1, "sync.max": 0, "messages/commit": 4, "heartbeats/commit": 0, "election.split_votes": 0,
-		"response.mean": 3, "service.p50": 3, "unavailable": 3, "election.first_commit.p90": 3, "election.elected": 3, "needless_elections": 3,
-	} {
-		for n := range Definitions + 1 {
-			if got := Corrected(name, n); got != (n < since) {
-				t.Errorf("%s of definitions %d: %v", name, n, got)
-			}
-		}
-	}
-}

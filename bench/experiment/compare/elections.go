@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -75,7 +75,7 @@ func Elections(sides []Electing) (*result.Comparison, error) {
 			}
 			a.BaseName, a.SideName = p[0].Config.ConfigName(), p[1].Config.ConfigName()
 			for k := range a.Lines {
-				if x, y := c.Sides[0].Definitions, c.Sides[i].Definitions; x != y && measure.Corrected(a.Lines[k].Metric, min(x, y)) {
+				if x, y := c.Sides[0].Definitions, c.Sides[i].Definitions; x != y && values.RedefinedInGeneral(min(x, y), a.Lines[k].Metric) {
 					allowForDefinitions(&a.Lines[k])
 				}
 			}

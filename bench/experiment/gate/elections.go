@@ -124,7 +124,7 @@ func (t *Trials) checks(fresh *result.Elections, thresholds []stat.Threshold) (c
 			}
 			f := figures{
 				old: ifKnown(values.OfSetting(old, m.Name)), new: ifKnown(values.OfSetting(&fresh.Settings[i], m.Name)),
-				redefined: measure.Corrected(m.Name, t.File.Environment.Definitions),
+				redefined: values.RedefinedInGeneral(t.File.Environment.Definitions, m.Name),
 			}
 			f.allowForAge(&t.File.Environment, m.Name)
 			checks = append(checks, judgeExact(check{run: run, metric: m}, f, 0, thresholds)...)

@@ -110,7 +110,7 @@ func (s *Source) hasRedefinedSeeds(protocol string) bool {
 	first, definitions := firstRun(s.File, protocol), s.File.Environment.Definitions
 	return definitions > measure.Definitions || slices.ContainsFunc(judgedMetrics, func(m measure.Metric) bool {
 		// Redefined has exceptions that hold only for the seed of its run.
-		return measure.Corrected(m.Name, definitions) || first == nil || values.Redefined(first, definitions, m.Name)
+		return values.RedefinedInGeneral(definitions, m.Name) || first == nil || values.Redefined(first, definitions, m.Name)
 	})
 }
 

@@ -10,93 +10,110 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// answeredOnly is the last version of [measure.Definitions] in which latencies left out the commands
-// that were never answered.
-const answeredOnly = 2
+// redefinition is a change in the meaning of some metrics.
+type redefinition struct {
+	version int // the first version of [measure.Definitions] that has the new meaning
+	affects func(metric string) bool
 
-// missedAsCatchUp is the first version of [measure.Definitions] in which all entries that a replica has
-// missed count as catch-up.
-const missedAsCatchUp = 4
+	// only selects the runs that it affects, if those are special.
+	only func(*result.Run) bool
+	// except selects the runs that have the same value either way, if it affects runs in general.
+	except func(*result.Run) bool
+}
 
-// sharedGroupGaps is the first version of [measure.Definitions] in which the load generators of a process
-// measure the gaps of a group together.
-const sharedGroupGaps = 5
+// redefinitions lists what each version changed.
+var redefinitions = []redefinition{
+	// The measurement of rates, latencies and quantiles was corrected.
+	{version: 1, affects: inFamily("throughput", "goodput", "unavailable", "response", "service", "commit")},
+	{version: 1, affects: isFirstPercentile},
 
-// interruptedCommands is the first version of [measure.Definitions] in which a command that a fault interrupts
-// belongs to the period of that fault.
-const interruptedCommands = 6
+	// The first commit after an election is that of the earliest region.
+	{version: 2, affects: hasPrefix("election.first_commit")},
 
-// sharedFaultGaps is the first version of [measure.Definitions] in which faults that begin together have the same
-// unavailability.
-const sharedFaultGaps = 7
+	// Commands, outages and failovers that did not finish count as lower bounds, and each election belongs to the fault
+	// that caused it.
+	{version: 3, affects: inFamily("response", "service"), except: answeredAll},
+	{version: 3, affects: inFamily("unavailable", "needless_elections")},
+	{version: 3, affects: isOfFailovers},
 
-// rankedLast is the first version of [measure.Definitions] in which the unanswered commands, and those of an unfinished
-// outage, rank above all others.
-const rankedLast = 8
+	// The entries that a replica has missed, and their acknowledgements, count as catch-up.
+	{version: 4, affects: inFamily("messages/commit", "wire_bytes/commit", "catch_up/commit"), except: neverLagged},
 
-// measuredOutageLimit is the first version of [measure.Definitions] in which the limit of an outage is measured, every
-// region can have an unfinished outage, and availability leaves out the commands that waited in one.
-const measuredOutageLimit = 9
+	// An acknowledgement to any load generator of the process ends the gap of a group.
+	{version: 5, affects: hasPrefix("unavailable", "read.unavailable", "write.unavailable", "operation.pause"), only: sharesGroupGaps},
 
-// separateKinds is the first version of [measure.Definitions] in which the default load of programs and servers has the
-// latencies of reads and of writes.
-const separateKinds = 8
+	// A command that a fault or an operation interrupts belongs to the period of that event.
+	{version: 6, affects: coversCommandsOfPeriod, only: hasEvents},
+
+	// Faults that begin together have the same unavailability, and the drain no longer counts in commands/sync.
+	{version: 7, affects: hasPrefix("election.unavailable"), only: HasSimultaneousFaults},
+	{version: 7, affects: inFamily("commands/sync")},
+
+	// Unanswered commands, and those of an unfinished outage, rank above all others. The default load of programs and
+	// servers has separate times for reads and writes.
+	{version: 8, affects: isTimeOfCommands, only: hasUnknownTimes},
+	{version: 8, affects: isTimeOfOneKind, only: hasDefaultLoad},
+
+	// The limit of an outage is measured, and downtime is that of the worst-served clients. Every region can have an
+	// unfinished outage, and the commands that waited in one count as unanswered.
+	{version: 9, affects: inFamily("downtime")},
+	{version: 9, affects: isAvailability, only: hasUnknownTimes},
+	{version: 9, affects: isAvailability, only: endsInRegionalOutage},
+	{version: 9, affects: isTimeOfCommands, only: endsInRegionalOutage},
+	{version: 9, affects: isOfPeriod, only: periodsDependOnLimit},
+}
 
 // Redefined reports whether a metric of r, which was recorded with the given version of
 // [measure.Definitions], has another meaning than it has today. Such a value must not be compared
 // with a current one.
 func Redefined(r *result.Run, definitions int, metric string) bool {
-	if definitions < sharedGroupGaps && usesSharedGaps(r, metric) {
-		return true
-	}
-	if definitions < interruptedCommands && dependsOnInterruptions(r, metric) {
-		return true
-	}
-	if definitions < sharedFaultGaps && strings.HasPrefix(metric, "election.unavailable") && HasSimultaneousFaults(r) {
-		return true
-	}
-	if definitions < measuredOutageLimit && dependsOnOutageLimit(r, metric) {
-		return true
-	}
-	if definitions < separateKinds && r.WriteOutage != nil && isTimeOfOneKind(metric) {
-		return true
-	}
-	if definitions < rankedLast && isTimeOfCommands(metric) && hasUnknownTimes(r) {
-		return true
-	}
-	latency := strings.HasPrefix(metric, "response.") || strings.HasPrefix(metric, "service.")
-	if latency && definitions == answeredOnly && r.Commands.Acknowledged == r.Commands.Offered {
-		definitions++ // no command was left out, so the next version gives the same value
-	}
-	if strings.HasSuffix(metric, "/commit") && !mayHaveLagged(r) {
-		definitions = max(definitions, missedAsCatchUp) // the earlier versions give the same value
-	}
-	return measure.Corrected(metric, definitions)
-}
-
-// dependsOnOutageLimit reports whether a metric of r may change with the rules for outages.
-func dependsOnOutageLimit(r *result.Run, metric string) bool {
-	if metric == "availability" {
-		return hasUnknownTimes(r) || endsInRegionalOutage(r)
-	}
-	if isTimeOfCommands(metric) && endsInRegionalOutage(r) {
-		return true
-	}
-	// Only a gap that slow responses may explain can end a period under one limit and not under the other.
-	_, scope := measure.SplitRegion(metric)
-	wasDismissed := func(g result.Gap) bool { return !g.Kind.Interrupts() && g.Length() > int64(50*time.Millisecond) }
-	slows := func(f result.Fault) bool { return f.Amount != "" }
-	mayBeSlow := len(r.Regions) > 0 || r.State.Unsteady() || len(r.Overloads) > 0 || slices.ContainsFunc(r.Faults, slows)
-	hasOutagePeriod := slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
-	return measure.IsPeriod(scope) && (mayBeSlow && hasOutagePeriod || slices.ContainsFunc(r.Gaps, wasDismissed))
-}
-
-// endsInRegionalOutage reports whether a region, its reads or its writes had an unfinished gap.
-func endsInRegionalOutage(r *result.Run) bool {
-	isUnfinished := func(k *result.Kind) bool { return k != nil && k.UnavailableAtLeast }
-	return slices.ContainsFunc(r.Regions, func(g result.Region) bool {
-		return g.UnavailableAtLeast || isUnfinished(g.Reads) || isUnfinished(g.Writes)
+	return slices.ContainsFunc(redefinitions, func(c redefinition) bool {
+		return definitions < c.version && c.affects(metric) && (c.only == nil || c.only(r)) && (c.except == nil || !c.except(r))
 	})
+}
+
+// RedefinedInGeneral is like [Redefined] if no run is at hand. It leaves out the changes that affect only special runs.
+func RedefinedInGeneral(definitions int, metric string) bool {
+	return slices.ContainsFunc(redefinitions, func(c redefinition) bool {
+		return definitions < c.version && c.affects(metric) && c.only == nil
+	})
+}
+
+// inFamily selects the metrics whose name up to the first dot is one of families.
+func inFamily(families ...string) func(string) bool {
+	return func(metric string) bool {
+		metric, _ = measure.SplitRegion(metric)
+		family, _, _ := strings.Cut(metric, ".")
+		return slices.Contains(families, family)
+	}
+}
+
+func hasPrefix(prefixes ...string) func(string) bool {
+	return func(metric string) bool {
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(metric, prefix) })
+	}
+}
+
+// isFirstPercentile reports whether a metric is a percentile that is older than version 1.
+func isFirstPercentile(metric string) bool {
+	_, statistic, _ := strings.Cut(metric, ".")
+	isNewer := inFamily("read", "write", "staleness", "operation", "execution")
+	return strings.HasPrefix(statistic, "p") && !isNewer(metric)
+}
+
+func isOfFailovers(metric string) bool {
+	return strings.HasPrefix(metric, "election.") && metric != "election.split_votes"
+}
+
+func isAvailability(metric string) bool { return metric == "availability" }
+
+func isOfPeriod(metric string) bool {
+	_, scope := measure.SplitRegion(metric)
+	return measure.IsPeriod(scope)
+}
+
+func coversCommandsOfPeriod(metric string) bool {
+	return isOfPeriod(metric) && !strings.HasPrefix(metric, "throughput@")
 }
 
 // isTimeOfCommands reports whether a metric summarizes the times for which clients waited for their commands.
@@ -114,6 +131,38 @@ func isTimeOfOneKind(metric string) bool {
 	return isTimeOfCommands(metric) && (strings.HasPrefix(metric, "read.") || strings.HasPrefix(metric, "write."))
 }
 
+func answeredAll(r *result.Run) bool { return r.Commands.Acknowledged == r.Commands.Offered }
+
+func hasEvents(r *result.Run) bool { return len(r.Faults)+len(r.Operations) > 0 }
+
+func hasDefaultLoad(r *result.Run) bool { return r.WriteOutage != nil }
+
+// neverLagged reports whether no replica of r can have had to catch up.
+func neverLagged(r *result.Run) bool { return !hasEvents(r) && r.PerCommit.CatchUp == 0 }
+
+// sharesGroupGaps reports whether r has groups with regions or with several load generators.
+func sharesGroupGaps(r *result.Run) bool {
+	return r.Groups != nil && (len(r.Regions) > 0 || r.Groups.Loops > 1)
+}
+
+// periodsDependOnLimit reports whether r has a gap that slow responses may explain. Only such a gap can end a period
+// under one limit of an outage and not under another.
+func periodsDependOnLimit(r *result.Run) bool {
+	wasDismissed := func(g result.Gap) bool { return !g.Kind.Interrupts() && g.Length() > int64(50*time.Millisecond) }
+	slows := func(f result.Fault) bool { return f.Amount != "" }
+	mayBeSlow := len(r.Regions) > 0 || r.State.Unsteady() || len(r.Overloads) > 0 || slices.ContainsFunc(r.Faults, slows)
+	hasOutagePeriod := slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
+	return mayBeSlow && hasOutagePeriod || slices.ContainsFunc(r.Gaps, wasDismissed)
+}
+
+// endsInRegionalOutage reports whether a region, its reads or its writes had an unfinished gap.
+func endsInRegionalOutage(r *result.Run) bool {
+	isUnfinished := func(k *result.Kind) bool { return k != nil && k.UnavailableAtLeast }
+	return slices.ContainsFunc(r.Regions, func(g result.Region) bool {
+		return g.UnavailableAtLeast || isUnfinished(g.Reads) || isUnfinished(g.Writes)
+	})
+}
+
 // hasUnknownTimes reports whether r has unanswered commands, or faults and an outage that had not ended.
 func hasUnknownTimes(r *result.Run) bool {
 	isUnfinished := func(metric string) bool {
@@ -122,27 +171,6 @@ func hasUnknownTimes(r *result.Run) bool {
 	}
 	endsInOutage := slices.ContainsFunc([]string{"unavailable", "read.unavailable", "write.unavailable"}, isUnfinished)
 	return r.Commands.Acknowledged < r.Commands.Offered || len(r.Faults) > 0 && endsInOutage
-}
-
-// mayHaveLagged reports whether a replica of r may have had to catch up.
-func mayHaveLagged(r *result.Run) bool {
-	return len(r.Faults) > 0 || len(r.Operations) > 0 || r.PerCommit.CatchUp > 0
-}
-
-// usesSharedGaps reports whether a metric of r rests on the gaps of groups with regions or several load generators.
-func usesSharedGaps(r *result.Run, metric string) bool {
-	metric, _ = measure.SplitRegion(metric)
-	switch metric {
-	case "unavailable", "read.unavailable", "write.unavailable", "operation.pause":
-		return r.Groups != nil && (len(r.Regions) > 0 || r.Groups.Loops > 1)
-	}
-	return false
-}
-
-// dependsOnInterruptions reports whether a metric of r covers the commands of a period, and r may have interrupted some.
-func dependsOnInterruptions(r *result.Run, metric string) bool {
-	metric, scope := measure.SplitRegion(metric)
-	return measure.IsPeriod(scope) && metric != "throughput" && len(r.Faults)+len(r.Operations) > 0
 }
 
 // HasSimultaneousFaults reports whether two injected faults of r were scheduled for the same time.

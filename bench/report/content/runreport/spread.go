@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -65,7 +65,7 @@ func matchingRuns(f *result.File, protocol string, earlier []store.Entry) (out [
 	own := identity(f.Config)
 	for i := range earlier {
 		e := &earlier[i]
-		if e.Kind != store.Run || len(store.Unlike(&e.Environment, &f.Environment)) > 0 || measure.Corrected("throughput", e.Environment.Definitions) || identity(e.Config) != own {
+		if e.Kind != store.Run || len(store.Unlike(&e.Environment, &f.Environment)) > 0 || values.RedefinedInGeneral(e.Environment.Definitions, "throughput") || identity(e.Config) != own {
 			continue
 		}
 		for _, h := range e.Runs {
