@@ -56,6 +56,7 @@
 //	cluster              the backends that run replicas: local, remote, library, program and service
 //	internal/environment describes the machine and the build
 //	internal/hardware    measures the hardware lower bounds, and the bounds of a run
+//	internal/harm        ranks the changes of metrics by their effect on users
 //
 //	internal/plan        translates a configuration into options for cores, clients and links
 //	internal/retained    measures the memory that a simulated cluster retains

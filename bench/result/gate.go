@@ -178,6 +178,9 @@ type GateRow struct {
 	NewAtLeast bool `json:"new_at_least,omitempty"` // New is only a lower bound
 	Redefined  bool `json:"redefined,omitempty"`    // Old has an older definition of the metric, so Change is null
 
+	// OrdinaryGap is the highest [Run.OrdinaryGap] of the two sides. Only the rows of gaps have it.
+	OrdinaryGap int64 `json:"ordinary_gap_ns,omitempty"`
+
 	// Judgement says what the change of a simulated run means for this metric. It is one of the constants below.
 	Judgement string `json:"judgement,omitempty"`
 	// Seeds is the number of seeds of which Old and New are the means. It is 0 if they are from the first seed.

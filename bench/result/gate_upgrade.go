@@ -3,20 +3,37 @@ package result
 import (
 	"strings"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Upgrade completes the rows of a gate from an older file, which states the protocol, the kind of run and the kind
-// of limit only in texts for the reader. It leaves current rows as they are.
+// of limit only in texts for the reader. It also estimates their ordinary gaps, and leaves current rows as they are.
 func (g *Gate) Upgrade() {
-	for i := range g.Rows {
-		g.Rows[i].upgrade()
+	for _, r := range lists.Pointers(g.Rows) {
+		r.upgrade()
+		if r.OrdinaryGap == 0 && measure.Lookup(r.Metric).IsGap() {
+			r.OrdinaryGap = estimateOrdinaryGap(g.highestMedian(r))
+		}
 	}
 	for _, t := range g.Tests {
 		if t.Row != nil {
 			t.Row.upgrade()
 		}
 	}
+}
+
+// highestMedian returns the higher of the two median response times of the run of a row, or 0 if it has none.
+func (g *Gate) highestMedian(of *GateRow) float64 {
+	median := lists.Find(g.Rows, func(r GateRow) bool {
+		sameRun := r.Layer == of.Layer && r.Source == of.Source && r.Workload == of.Workload && r.Run == of.Run
+		return sameRun && r.Metric == "response.p50" && r.Old != nil && r.New != nil
+	})
+	if median == nil {
+		return 0
+	}
+	return max(*median.Old, *median.New)
 }
 
 func (r *GateRow) upgrade() {

@@ -96,3 +96,18 @@ func TestUpgradeEstimatesOrdinaryGapsOfLines(t *testing.T) {
 		}
 	}
 }
+
+func TestUpgradeEstimatesOrdinaryGapsOfGateRows(t *testing.T) {
+	g := &Gate{Rows: []GateRow{
+		{Run: "raft/3/sim", Metric: "unavailable"},
+		{Run: "raft/3/sim", Metric: "response.p50", Old: new(20e6), New: new(80e6)},
+		{Run: "raft/3/sim", Metric: "write.unavailable", OrdinaryGap: 7e6},
+		{Run: "paxos/3/sim", Metric: "unavailable"},
+	}}
+	Upgrade(g)
+	for i, want := range []int64{240e6, 0, 7e6, 50e6} {
+		if got := g.Rows[i].OrdinaryGap; got != want {
+			t.Errorf("row %d has an ordinary gap of %d ns, want %d", i, got, want)
+		}
+	}
+}

@@ -40,7 +40,10 @@ var narrowImports = map[string][]string{
 	"raft":   {"smr"},
 	"paxos":  {"smr"},
 	"netsim": {"smr", "support"},
-	"report": {"config", "cost", "fault", "loadtrace", "measure", "result", "smr", "support", "synctime", "topology", "workload"},
+	"report": {
+		"config", "cost", "fault", "internal/harm", "loadtrace", "measure", "result", "smr", "support", "synctime",
+		"topology", "workload",
+	},
 }
 
 // dependOnSource makes Go's test cache track the source of all packages. A test that runs the go command must call

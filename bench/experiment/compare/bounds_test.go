@@ -54,6 +54,14 @@ func TestLowerBoundIsNeverBetterOrTheSame(t *testing.T) {
 	}
 }
 
+func TestUnfinishedOutageKeepsItsOrdinaryGap(t *testing.T) {
+	a := result.Sample{Values: map[string]float64{"unavailable": 5e6}, OrdinaryGap: 80e6}
+	b := result.Sample{Values: map[string]float64{"unavailable": 2e9}, AtLeast: []string{"unavailable"}, OrdinaryGap: 60e6}
+	if l := judged(t, "unavailable", measure.Definitions, a, b); l.Ratio != nil || l.OrdinaryGap != 80e6 {
+		t.Errorf("%+v", l)
+	}
+}
+
 func TestUnfinishedFailoversCount(t *testing.T) {
 	const name = "election.first_commit"
 	a := result.Sample{Caused: 1, Elections: map[string][]int64{name: {200}}}

@@ -25,6 +25,8 @@ type check struct {
 	fell     bool   // a cost fell by more than its limit allows it to rise
 	note     string // for the reader; no decision depends on it
 
+	ordinaryGap int64 // the highest [result.Run.OrdinaryGap] of the two sides
+
 	// These fields belong to a simulated run that has changed.
 	meaning meaning
 	seeds   int // of which the figures are the means; 0 if they are from the first seed
@@ -236,6 +238,9 @@ func (c *check) row() result.GateRow {
 		Change: c.change, Low: c.interval.low, High: c.interval.high, Confidence: c.interval.confidence,
 		Judgement: string(c.meaning), Seeds: c.seeds, Margin: c.margin, OldShare: c.oldShare, NewShare: c.newShare,
 		Pairs: c.pairs, Batches: c.batches, Needs: c.needs, Visible: c.visible,
+	}
+	if c.metric.IsGap() {
+		row.OrdinaryGap = c.ordinaryGap
 	}
 	if c.old != nil {
 		row.Old = new(c.old.Value)

@@ -255,7 +255,8 @@ func (s *Source) checks(fresh *result.File, thresholds []stat.Threshold) (checks
 				oldHeap:   old.Heap, newHeap: fresh.Runs[i].Heap,
 			}
 			f.allowForAge(&s.File.Environment, m.Name)
-			checks = append(checks, judgeExact(check{run: run, metric: m}, f, allocLimit(old, m.Name), thresholds)...)
+			c := check{run: run, metric: m, ordinaryGap: max(old.OrdinaryGap, fresh.Runs[i].OrdinaryGap)}
+			checks = append(checks, judgeExact(c, f, allocLimit(old, m.Name), thresholds)...)
 		}
 	}
 	return append(checks, s.expectationChecks(fresh)...)

@@ -25,6 +25,7 @@ func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
 		t, err := stat.ParseLimit(x.Threshold)
 		run := fresh.RunOf(&x)
 		c := &check{run: s.runID(run), metric: t.Metric, limit: limitOf(t), outcome: passIf(err == nil && x.Met)}
+		c.ordinaryGap = run.OrdinaryGap
 		if c.failed() {
 			c.note = "an expectation of the scenario was not met"
 		}
@@ -35,6 +36,7 @@ func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
 		if i := indexOfRun(s.File, run); i >= 0 {
 			old := &s.File.Runs[i]
 			c.run = s.runID(old)
+			c.ordinaryGap = max(old.OrdinaryGap, run.OrdinaryGap)
 			f.old = ifKnown(values.Of(old, x.Metric))
 			f.redefined = values.Redefined(old, s.File.Environment.Definitions, x.Metric)
 		}

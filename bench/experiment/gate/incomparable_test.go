@@ -20,6 +20,18 @@ func outage(ns int64, atLeast bool, definitions int) *result.File {
 	}
 }
 
+func TestRowsOfGapsHaveTheHigherOrdinaryGap(t *testing.T) {
+	for _, gaps := range [][2]int64{{2e6, 70e6}, {70e6, 2e6}} {
+		old, now := outage(5e6, false, measure.Definitions), outage(60e6, false, measure.Definitions)
+		old.Runs[0].OrdinaryGap, now.Runs[0].OrdinaryGap = gaps[0], gaps[1]
+		rows := gate.Changes(&gate.Source{File: old}, now)
+		row := rows[slices.IndexFunc(rows, func(r result.GateRow) bool { return r.Metric == "unavailable" })]
+		if row.OrdinaryGap != 70e6 {
+			t.Errorf("runs with the ordinary gaps %v have the row %+v", gaps, row)
+		}
+	}
+}
+
 func TestExactLowerBoundsAndDefinitions(t *testing.T) {
 	const now = measure.Definitions
 	for _, c := range []struct {

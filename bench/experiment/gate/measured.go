@@ -90,6 +90,7 @@ type series struct {
 	oldAtLeast, newAtLeast bool    // at least one value of that side is a lower bound
 	redefined              bool    // at least one old value has an older definition
 	precision              float64 // relative error of each value
+	ordinaryGap            int64   // the highest [result.Run.OrdinaryGap] of the runs
 }
 
 // add appends the values of more.
@@ -97,6 +98,7 @@ func (s *series) add(more *series) {
 	s.old, s.new = append(s.old, more.old...), append(s.new, more.new...)
 	s.oldAtLeast, s.newAtLeast = s.oldAtLeast || more.oldAtLeast, s.newAtLeast || more.newAtLeast
 	s.redefined, s.precision = s.redefined || more.redefined, more.precision
+	s.ordinaryGap = max(s.ordinaryGap, more.ordinaryGap)
 }
 
 // Measured runs both programs in pairs, alternating their order, and checks the new one against
@@ -178,6 +180,7 @@ func (t *Trial) pair(ctx context.Context, i int, seed uint64, protocol string, i
 		into[name].add(&series{
 			old: []float64{old.Value}, new: []float64{now.Value}, oldAtLeast: old.AtLeast, newAtLeast: now.AtLeast,
 			redefined: redefinedLive(files[0], files[1], name), precision: now.Precision,
+			ordinaryGap: max(files[0].Runs[0].OrdinaryGap, files[1].Runs[0].OrdinaryGap),
 		})
 	}
 	return nil
@@ -257,7 +260,7 @@ func (t *Trial) judgeValues(protocol string, l stat.Threshold, s series, confide
 	c := check{run: t.runID(protocol), metric: l.Metric, limit: limitOf(l), pairs: len(s.new), batches: 1}
 	c.old = &values.Figure{Value: stat.Summarize(s.old).Median, AtLeast: s.oldAtLeast}
 	c.new = &values.Figure{Value: stat.Summarize(s.new).Median, AtLeast: s.newAtLeast}
-	c.redefined = s.redefined
+	c.redefined, c.ordinaryGap = s.redefined, s.ordinaryGap
 	if s.redefined && l.Relative {
 		c.outcome, c.note = outcomeInconclusive, otherRevisions
 		return c

@@ -9,8 +9,8 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/experiment/internal/parallel"
+	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure"
-	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -71,9 +71,9 @@ func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 	worst := map[*changedRun]*result.GateRow{}
 	for _, c := range all {
 		// The order is that of the report, so that the run which the report names first has further seeds.
-		worst[c] = slices.MinFunc(lists.Pointers(rowsOf(c.checks)), finding.CompareGateRows)
+		worst[c] = slices.MinFunc(lists.Pointers(rowsOf(c.checks)), harm.CompareRows)
 	}
-	slices.SortStableFunc(all, func(a, b *changedRun) int { return finding.CompareGateRows(worst[a], worst[b]) })
+	slices.SortStableFunc(all, func(a, b *changedRun) int { return harm.CompareRows(worst[a], worst[b]) })
 	leaks := leakTest{exactLayer: x}
 	confirmed := false
 	for i := range all {
@@ -215,8 +215,9 @@ func (x *exactLayer) record(g *ledger, c *changedRun, judgements []*judgement) {
 		}
 		if i < 0 { // The first seed had nothing to compare.
 			i = len(c.checks)
-			c.checks = append(c.checks, &check{run: c.source.runID(c.first), metric: j.metric, limit: unchanged})
-			g.add(c.checks[i])
+			added := &check{run: c.source.runID(c.first), metric: j.metric, limit: unchanged, ordinaryGap: c.first.OrdinaryGap}
+			c.checks = append(c.checks, added)
+			g.add(added)
 		}
 		j.store(c.checks[i])
 		c.checks[i].outcome = x.outcomeFor(j.verdict)

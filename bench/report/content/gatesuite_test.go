@@ -47,6 +47,7 @@ func suiteGate(t *testing.T, fails, files bool) *result.Gate {
 					g.Passed++
 				}
 				r.Source, r.Run, r.Workload = "main", p+"/3/sim", fmt.Sprint("snapshot-catch-up", w)
+				r.OrdinaryGap = 50e6
 				if files {
 					r.Source, r.Workload = "baseline/"+r.Workload+".json", ""
 				}

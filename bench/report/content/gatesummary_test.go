@@ -114,6 +114,7 @@ func largeGate(t *testing.T, sources, skipped int, outcome string) *result.Gate 
 				if strings.HasPrefix(m.Name, "response.") || m.Name == "unavailable" {
 					r := failedRow(t, m.Name, 100e6, 110e6)
 					r.Source, r.Run, r.Outcome = fmt.Sprintf("results/baseline/case%d.json", s), run, outcome
+					r.OrdinaryGap = 50e6
 					g.Rows = append(g.Rows, r)
 				}
 			}

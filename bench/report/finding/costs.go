@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -64,7 +65,7 @@ func workCouldShow(side result.Side) bool {
 		// The CPU time of a message, in nanoseconds. It is about that of one system call on each end.
 		messageTime = 5e3
 		// A smaller share of one CPU causes no queue, and a smaller share of a response time is no noticeable change.
-		negligible = noticeableChange - 1
+		negligible = harm.NoticeableFactor - 1
 	)
 	return slices.ContainsFunc(side.Samples, func(s result.Sample) bool {
 		work := messageTime * (1 + perCommand("messages")(s.Values)) // with the client's request

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -52,32 +53,32 @@ func ExplainGate(g *result.Gate) *Gate {
 	f := &Gate{decisive: map[*result.GateRow]bool{}}
 	most := unjudged
 	all := lists.Pointers(g.Rows)
-	for _, r := range lists.Filter(all, moved) {
+	for _, r := range lists.Filter(all, harm.Moved) {
 		w := weigh(r)
 		if r.Redrawn { // an outage that may be due to the seed does not hide the improvements
 			w = min(w, improved)
 		}
 		most = max(most, w)
 	}
-	decisive := func(r *result.GateRow) bool { return r.Outcome != "pass" && (!moved(r) || weigh(r) >= most) }
+	decisive := func(r *result.GateRow) bool { return r.Outcome != "pass" && (!harm.Moved(r) || weigh(r) >= most) }
 	f.Decisive, f.Leading = byHarm(lists.Filter(all, decisive))
 	for _, r := range f.Decisive {
 		f.decisive[r] = true
 	}
 	harms := lists.Filter(f.Decisive, func(r *result.GateRow) bool { return r.Judgement == result.JudgedWorse })
 	isGain := func(r *result.GateRow) bool {
-		return isBetter(r) && !slices.ContainsFunc(harms, func(harm *result.GateRow) bool { return mayFollow(r, harm) })
+		return isBetter(r) && !slices.ContainsFunc(harms, func(loss *result.GateRow) bool { return mayFollow(r, loss) })
 	}
 	if gains, _ := byHarm(lists.Filter(all, isGain)); gains != nil {
 		f.Gain = similarRows(gains[0], gains)
 	}
-	switch rows := lists.Filter(f.Decisive, moved); {
+	switch rows := lists.Filter(f.Decisive, harm.Moved); {
 	case len(rows) == 0:
 	case !slices.ContainsFunc(rows, mayBeWorse):
 		f.NotWorse = true
 	case most == redrawn:
 		f.Redrawn = true
-	case rowHarm(rows[0]).concern == measure.ResourceUse:
+	case harm.OfRow(rows[0]).Concern == measure.ResourceUse:
 		costs := lists.Filter(rows, func(r *result.GateRow) bool { return sameWorkload(r, rows[0]) })
 		f.Harm = similarRows(rootCause(costs), rows)
 	default:
@@ -88,17 +89,17 @@ func ExplainGate(g *result.Gate) *Gate {
 
 func isBetter(r *result.GateRow) bool { return r.Judgement == result.JudgedBetter }
 
-// mayFollow reports whether a gain may be a side effect of a harm. Commands that wait share batches, which lowers
+// mayFollow reports whether a gain may be a side effect of a loss. Commands that wait share batches, which lowers
 // their costs in any workload. Within one run, work that is late or not done also makes the rest faster. A higher
 // cost has no such effects on clients, so their gain is then a real trade-off.
-func mayFollow(gain, harm *result.GateRow) bool {
-	sameRun := RunOf(gain) == RunOf(harm)
-	concern := rowHarm(gain).concern
+func mayFollow(gain, loss *result.GateRow) bool {
+	sameRun := RunOf(gain) == RunOf(loss)
+	concern := harm.OfRow(gain).Concern
 	helpsClients := concern != measure.ResourceUse && concern != measure.Detail
-	if rowHarm(harm).concern == measure.ResourceUse {
+	if harm.OfRow(loss).Concern == measure.ResourceUse {
 		return sameRun && !helpsClients
 	}
-	return sameRun || gain.Protocol == harm.Protocol && !helpsClients
+	return sameRun || gain.Protocol == loss.Protocol && !helpsClients
 }
 
 func mayBeWorse(r *result.GateRow) bool {
@@ -155,11 +156,6 @@ func weighFigures(r *result.GateRow) weight {
 	return broken
 }
 
-// moved reports whether the metric of a row changed by more than its limit.
-func moved(r *result.GateRow) bool {
-	return r.Outcome == "fail" || r.Outcome == "changed" || r.Judgement != ""
-}
-
 // causes lists the costs from the closest to the root cause of a change to the most indirect.
 var causes = []string{
 	"heap.growth", // a leak also allocates, but the allocations do not explain it
@@ -172,18 +168,18 @@ var causes = []string{
 // must contain a cost.
 func rootCause(rows []*result.GateRow) *result.GateRow {
 	place := func(r *result.GateRow) uint { return uint(slices.Index(causes, r.Metric)) } // unlisted costs come last
-	costs := slices.DeleteFunc(slices.Clone(rows), func(r *result.GateRow) bool { return rowHarm(r).concern != measure.ResourceUse })
+	costs := slices.DeleteFunc(slices.Clone(rows), func(r *result.GateRow) bool { return harm.OfRow(r).Concern != measure.ResourceUse })
 	largest := 0.0 // of the finite increases
 	for _, r := range costs {
-		if factor := rowHarm(r).factor; !math.IsInf(factor, 0) {
+		if factor := harm.OfRow(r).Factor; !math.IsInf(factor, 0) {
 			largest = max(largest, factor-1)
 		}
 	}
 	if largest >= 1 { // A cost that has barely risen does not explain one that has doubled.
-		costs = slices.DeleteFunc(costs, func(r *result.GateRow) bool { return rowHarm(r).factor-1 < largest/10 })
+		costs = slices.DeleteFunc(costs, func(r *result.GateRow) bool { return harm.OfRow(r).Factor-1 < largest/10 })
 	}
 	return slices.MinFunc(costs, func(a, b *result.GateRow) int {
-		return cmp.Or(cmp.Compare(rowHarm(a).severity, rowHarm(b).severity), cmp.Compare(place(a), place(b)))
+		return cmp.Or(cmp.Compare(harm.OfRow(a).Severity, harm.OfRow(b).Severity), cmp.Compare(place(a), place(b)))
 	})
 }
 
@@ -216,5 +212,5 @@ func similar(a, b *result.GateRow) bool {
 		return false
 	}
 	sameDirection := a.Change == nil || *a.Change**b.Change >= 0
-	return sameDirection && a.Redrawn == b.Redrawn && rowHarm(a).severity == rowHarm(b).severity
+	return sameDirection && a.Redrawn == b.Redrawn && harm.OfRow(a).Severity == harm.OfRow(b).Severity
 }

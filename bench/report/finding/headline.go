@@ -5,17 +5,15 @@ import (
 	"math"
 	"slices"
 
+	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// The factors from which a change counts as noticeable, and as large.
-const (
-	noticeableChange = 1.05
-	largeChange      = 1.1
-)
+// largeChange is the factor from which a change counts as large.
+const largeChange = 1.1
 
 // Change is a difference from the base that a headline names.
 type Change struct {
@@ -61,7 +59,7 @@ func (f *Comparison) ChangeOf(l *result.Line) *Change {
 // largest returns the largest change among the lines with a verdict, or nil if there is none. A noticeable change
 // in a key metric of all clients takes precedence over partial ones. In overload or at the peak, throughput comes
 // first. Otherwise a large change in outages that ended does, because its effect on a percentile depends on the
-// length of the runs.
+// length of the runs. The order of [harm.Harm] would prefer a small change in a p90 to a large one in the longest wait.
 func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change {
 	overloaded := slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == result.Overloaded })
 	selected := lists.Filter(lines, func(l *result.Line) bool { return l.Verdict == verdict.String() })
@@ -69,7 +67,7 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 	if len(changes) == 0 {
 		return nil
 	}
-	overall := lists.Filter(changes, func(c *Change) bool { return !c.isPartial() && c.Factor() >= noticeableChange })
+	overall := lists.Filter(changes, func(c *Change) bool { return !c.isPartial() && c.Factor() >= harm.NoticeableFactor })
 	isMain := func(c *Change) bool { return measure.IsKey(c.Line.Metric) && c.Metric.Kind != measure.LongestGap }
 	if slices.ContainsFunc(overall, isMain) {
 		changes = overall
@@ -98,7 +96,7 @@ func (f *Comparison) addLongestWait(c *Change, lines []*result.Line) {
 			continue
 		}
 		wait := f.ChangeOf(l)
-		if wait.Base.Value > noticeableChange*c.Base.Value || wait.Side.Value > noticeableChange*c.Side.Value {
+		if wait.Base.Value > harm.NoticeableFactor*c.Base.Value || wait.Side.Value > harm.NoticeableFactor*c.Side.Value {
 			c.Wait = wait
 		}
 	}

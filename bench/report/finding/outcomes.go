@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -89,9 +90,10 @@ func factorOf(l *result.Line) float64 {
 
 // isOutage reports whether l compares outages, and not the ordinary pauses between responses.
 func isOutage(l *result.Line) bool {
-	if !measure.Lookup(l.Metric).IsGap() {
+	m := measure.Lookup(l.Metric)
+	if !m.IsGap() {
 		return l.Metric == "election.unavailable" || l.Metric == "downtime"
 	}
 	base, side := Values(l)
-	return max(base.Value, side.Value) > float64(l.OrdinaryGap)
+	return !harm.IsPause(m, max(base.Value, side.Value), l.OrdinaryGap)
 }

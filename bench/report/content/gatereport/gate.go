@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -329,7 +330,7 @@ func (g *report) section(runs source, all bool) doc.Section {
 			return all || r.Layer == result.LayerMeasured || g.found.Decides(r)
 		})
 		if !all {
-			slices.SortStableFunc(shown, finding.CompareGateRows)
+			slices.SortStableFunc(shown, harm.CompareRows)
 		}
 		if len(shown) > 0 {
 			s.Add(gateTable(shown)...)

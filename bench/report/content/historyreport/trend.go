@@ -8,9 +8,10 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/trend"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -85,9 +86,10 @@ func trendsOpening(all []trend.Series) doc.Section {
 
 // compareChanges orders change i of a and change k of b: the later first, and then the more harmful.
 func compareChanges(a *trend.Series, i int, b *trend.Series, k int) int {
+	const ordinaryGap = int64(outage.LeastLimit) // A series has only the values of its runs.
 	x, y := &a.Changes[i], &b.Changes[k]
 	return cmp.Or(b.Points[y.At].Result.Started.Compare(a.Points[x.At].Result.Started),
-		finding.HarmOf(a.Metric.Name, x.After, x.Ratio()).Compare(finding.HarmOf(b.Metric.Name, y.After, y.Ratio())))
+		harm.Of(a.Metric, x.After, x.Ratio(), ordinaryGap).Compare(harm.Of(b.Metric, y.After, y.Ratio(), ordinaryGap)))
 }
 
 // changeTexts returns where change i of a series happened, and the values before and after it.
