@@ -48,7 +48,8 @@ func (r *runner) emit(at smr.Time, text string) {
 }
 
 // watchOutages starts to look for gaps that are too long to be the wait for an ordinary response. Such a gap
-// lasts three round trips with a sync, and 100 ms or half the minimum election timeout.
+// lasts three round trips with a sync, and 100 ms or half the minimum election timeout. The measured limit of an outage
+// is known only after the run.
 func (r *runner) watchOutages() {
 	if r.options.Events == nil {
 		return
@@ -57,6 +58,9 @@ func (r *runner) watchOutages() {
 	c := r.cfg
 	response := responseTrips * smr.Time(c.Trip()+c.SlowSync()+c.ApplyLatency+c.ExtraWait())
 	least := max(min(smr.Time(c.ElectionMin)/2, step), response)
+	if c.OutageLimit > 0 {
+		least = smr.Time(c.OutageLimit)
+	}
 	if r.clients.Remote != nil {
 		least += 2 * step // Both the status of a load generator and the poll can be a step late.
 	}
@@ -76,7 +80,7 @@ func (r *runner) reportOutages() {
 	for _, gap := range w.gaps.Poll(r.clients.Now() - r.measured.From()) {
 		isOrdinary := gap.From-w.previous.To < ordinaryWithin && gap.Length() <= 2*w.previous.Length()
 		w.previous = gap
-		if isOrdinary {
+		if isOrdinary && r.cfg.OutageLimit == 0 {
 			continue
 		}
 		length := time.Duration(gap.Length()).Round(time.Millisecond).String()

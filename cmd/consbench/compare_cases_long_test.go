@@ -52,7 +52,7 @@ func TestLongMisleadingComparisons(t *testing.T) {
 		},
 		"three sides with reads and a fault": {
 			"raft:read-mode=lease multipaxos epaxos --mix ycsb-a --fault crash_leader_at_2s_for_1s --pairs 6",
-			[]string{"response.max", "write.unavailable"},
+			[]string{"response.max", "downtime"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

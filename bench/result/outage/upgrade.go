@@ -15,7 +15,7 @@ func Upgrade(c *config.Config, r *result.Run) {
 		return
 	}
 	median := highestMedian(c, r)
-	limit := OrdinaryAt(median)
+	limit := ordinaryAt(median)
 	if r.Downtime == nil { // The file is older than the kinds of gaps.
 		if r.Gaps == nil {
 			r.Gaps = estimatedGaps(r)
@@ -33,8 +33,8 @@ func Upgrade(c *config.Config, r *result.Run) {
 	Summarize(r, limit)
 }
 
-// OrdinaryAt estimates the limit of an outage in nanoseconds if only the median response time is known.
-func OrdinaryAt(median int64) int64 { return max(Responses*median, int64(LeastLimit)) }
+// ordinaryAt estimates the limit of an outage in nanoseconds if only the median response time is known.
+func ordinaryAt(median int64) int64 { return max(Responses*median, int64(LeastLimit)) }
 
 // highestMedian returns the highest median response time of a period. It is at most a third of the election timeout,
 // because a longer gap has another cause than slow responses.

@@ -1,11 +1,13 @@
 package gatereport
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"path"
 	"strings"
 
+	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -71,6 +73,15 @@ var waits = map[string]string{
 	"groups.recovery.median":    "median group failover time",
 	"groups.recovery.last":      "longest group failover time",
 	"operation.pause":           "longest pause during an operation",
+}
+
+// waitName returns the name in waits for the metric of a row, or "". It calls a gap an outage only if it was one.
+func waitName(r *result.GateRow) string {
+	longest := max(*cmp.Or(r.Old, new(0.0)), *cmp.Or(r.New, new(0.0)))
+	if harm.IsPause(measure.Lookup(r.Metric), longest, r.OrdinaryGap) {
+		return strings.Replace(waits[r.Metric], "outage", "gap", 1)
+	}
+	return waits[r.Metric]
 }
 
 // lostCommands describes what each metric of failed commands or operations counts.
@@ -169,7 +180,7 @@ func describeChange(c *finding.GateChange) string {
 	case first.Redefined:
 		return metric + " has a new definition"
 	case first.New != nil && first.Old != nil && (first.OldAtLeast || first.NewAtLeast):
-		if wait := waits[first.Metric]; wait != "" {
+		if wait := waitName(first); wait != "" {
 			return "The " + wait + " of " + who + " went from " + before + " to " + now
 		}
 		return metric + " was " + before + " and is " + now
@@ -216,7 +227,7 @@ func describeRatio(c *finding.GateChange) string {
 	if fell {
 		verb = " fell by "
 	}
-	if wait := waits[metric]; wait != "" {
+	if wait := waitName(c.Largest); wait != "" {
 		from := ", from "
 		if varies {
 			from = ", at most from "
