@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/report/export"
@@ -49,6 +50,23 @@ func TestOutageLimitReplacesTheRule(t *testing.T) {
 	}
 	if run, _ := runWithReport(t, "'"+scenario+"'"); run.Downtime.Limit != 2e9 {
 		t.Errorf("the scenario has the downtime %+v", *run.Downtime)
+	}
+}
+
+// The last command is answered 700 ms before the end, which is as long as the outage in the middle of the run.
+func TestIdleEndIsNoStall(t *testing.T) {
+	run, _ := runWithReport(t, "--rate 1/s -d 10s --fault 'crash majority with leader at 3s for 2s'")
+	if run.State != result.StateSteady || run.Downtime.Outages != 1 {
+		t.Errorf("the state is %s (%s), and the downtime %+v", run.State, run.StateEvidence, *run.Downtime)
+	}
+}
+
+func TestOutageLimitChangesNoWarning(t *testing.T) {
+	const slowDisks = "--rate 200/s -d 6s --fault 'disk slow 400ms all at 1s for 4s'"
+	measured, _ := runWithReport(t, slowDisks)
+	fixed, _ := runWithReport(t, slowDisks+" --outage-limit 250ms", "The downtime was 4.00s in 10 outages.")
+	if !measured.Warned(result.WarnTimers) || !slices.Equal(measured.Warnings, fixed.Warnings) {
+		t.Errorf("the warnings are %q, but %q with a limit", measured.Warnings, fixed.Warnings)
 	}
 }
 

@@ -95,7 +95,7 @@ func (r *Run) syncTime(run *result.Run) time.Duration {
 		slower = max(slower, o.quorumSlowed())
 	}
 	// A longer timeout cannot shorten the outages of a cluster that has recovered sooner than it would expire.
-	recovered := run.Downtime != nil && run.Downtime.Outages > 0 && !run.Downtime.AtLeast
+	recovered := len(run.Elections) > 0 && !run.UnavailableAtLeast
 	if recovered && smr.Time(run.Unavailable) < 4*slower {
 		return time.Duration(sync)
 	}

@@ -267,6 +267,9 @@ func (u Unit) AlikeFrom(a, b float64, least int) (string, string) {
 	if u == Nanoseconds {
 		suffix, scale = UnitOf(a, b)
 	}
+	if u == Fraction {
+		suffix, scale = "%", 0.01
+	}
 	if math.Abs(a-b) < roundingError*math.Abs(a) {
 		b = a
 	}

@@ -148,19 +148,10 @@ func failoverTime(run *result.Run, cfg *config.Config) int64 {
 // counts whatever the timeouts are.
 func stall(run *result.Run, cfg *config.Config) string {
 	length := finalOutage(run)
-	if length < min(failoverTime(run, cfg), run.Measured/2) || endsInOrdinaryGap(run) {
+	if length < min(failoverTime(run, cfg), run.Measured/2) {
 		return ""
 	}
 	return result.StallEvidence + workload.FormatDuration(time.Duration(length).Round(time.Millisecond))
-}
-
-// endsInOrdinaryGap reports whether the wait at the end of a run is known to be no outage, but only a slow commit.
-func endsInOrdinaryGap(run *result.Run) bool {
-	atEnd := lists.Filter(run.Gaps, func(g result.Gap) bool {
-		return g.Clients() == result.Clients{} && g.From < run.Measured && run.Measured <= g.Until
-	})
-	mayBeOutage := func(g result.Gap) bool { return g.Kind != result.GapOrdinary || g.AtLeast }
-	return len(atEnd) > 0 && !slices.ContainsFunc(atEnd, mayBeOutage)
 }
 
 // lostLeader reports whether a run had elections and ended without a leader.
@@ -204,7 +195,7 @@ func roundTrip(run *result.Run, cfg *config.Config) int64 {
 	return trip + 2*added
 }
 
-// finalOutage returns for how many nanoseconds clients had been waiting in vain at the end of a run.
+// finalOutage returns for how many nanoseconds clients had been waiting in an outage at the end of a run.
 func finalOutage(run *result.Run) int64 {
 	since := run.Measured
 	for _, i := range slices.Backward(run.Series) {
@@ -213,10 +204,19 @@ func finalOutage(run *result.Run) int64 {
 		}
 		since = i.T
 	}
-	if run.Measured-since > run.Unavailable && !run.UnavailableAtLeast { // nobody was waiting
-		return 0
+	silence := run.Measured - since
+	if run.Downtime == nil { // The file is too old to have its gaps.
+		if nobodyWaited := silence > run.Unavailable && !run.UnavailableAtLeast; nobodyWaited {
+			return 0
+		}
+		return min(silence, run.Unavailable)
 	}
-	return min(run.Measured-since, run.Unavailable)
+	// Under a light load, the run can also end with a silence in which nobody was waiting.
+	open := lists.Filter(run.Gaps, func(g result.Gap) bool {
+		mayBeOutage := g.Kind != result.GapOrdinary || g.AtLeast
+		return g.Clients() == result.Clients{} && g.From < run.Measured && run.Measured <= g.Until && mayBeOutage
+	})
+	return min(silence, lists.MaxOf(open, result.Gap.Length))
 }
 
 // firstChange returns when the first fault or operation began.

@@ -142,8 +142,13 @@ func sideBySide(runs []namedRun) *doc.Table {
 	if slices.ContainsFunc(runs, func(r namedRun) bool { return lagIsNotable(r.Run) }) {
 		metrics = append(metrics, finding.MetricsNamed("lag.max", "at_risk")...)
 	}
-	if slices.ContainsFunc(runs, hadRegionalOutage) {
-		metrics = slices.Insert(metrics, slices.Index(metrics, measure.Lookup("unavailable"))+1, measure.Lookup("downtime"))
+	afterLongestGap := slices.Index(metrics, measure.Lookup("unavailable")) + 1
+	if slices.ContainsFunc(runs, func(r namedRun) bool { return hasLostAvailability(r.Run) }) {
+		metrics = slices.Insert(metrics, afterLongestGap, measure.Lookup("availability"))
+	}
+	exceedsLongestGap := func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 1 || hadRegionalOutage(r) }
+	if slices.ContainsFunc(runs, exceedsLongestGap) {
+		metrics = slices.Insert(metrics, afterLongestGap, measure.Lookup("downtime"))
 	}
 	for _, m := range metrics {
 		if reads && strings.HasSuffix(m.Name, "/commit") { // the costs per operation replace them

@@ -138,6 +138,9 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 		if d.Limit > 0 {
 			text += "; downtime counts " + gapsAbove(c, d)
 		}
+		if hasLostAvailability(r) {
+			text += answeredInTime(c, r)
+		}
 	}
 	facts := doc.Labeled("Unavailable", text)
 	if writes, longer := longerWriteOutage(r); longer {
@@ -157,11 +160,19 @@ func downtime(c *config.Config, r *result.Run) doc.Facts {
 	if d.Limit > 0 {
 		text += ", counting " + gapsAbove(c, d)
 	}
-	if share, known := values.Of(r, "availability"); known {
-		text += "; " + doc.Bound(doc.Fraction.Format(share.Value), share.AtLeast) + " of all commands were answered within " + doc.Short(int64(c.Timeout))
-	}
-	return doc.Labeled("Downtime", text)
+	return doc.Labeled("Downtime", text+answeredInTime(c, r))
 }
+
+// answeredInTime returns a further clause with the availability of r, or "" if it has none.
+func answeredInTime(c *config.Config, r *result.Run) string {
+	share, known := values.Of(r, "availability")
+	if !known {
+		return ""
+	}
+	return "; " + doc.Bound(doc.Fraction.Format(share.Value), share.AtLeast) + " of all commands were answered within " + doc.Short(int64(c.Timeout))
+}
+
+func hasLostAvailability(r *result.Run) bool { return r.Availability != nil && *r.Availability < 1 }
 
 // worstServed returns a phrase that names the clients of a downtime, or "" if they are not known.
 func worstServed(d *result.Downtime) string {

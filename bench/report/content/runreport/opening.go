@@ -33,6 +33,9 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 		figures = wording.Sentences(rangesOfRuns(runs), wording.Sentences(remarks...))
 	case runs[0].valid():
 		r := runs[0]
+		if total, known := values.Of(r.Run, "downtime"); known && r.Downtime.Outages > 1 {
+			remarks = append(remarks, "The downtime was "+wording.Time(total)+" in "+doc.Plural(r.Downtime.Outages, "outage")+".")
+		}
 		if wait := longestWait(r.Run); wait != "" {
 			remarks = append(remarks, "The longest response time was "+wait+".")
 		}

@@ -51,7 +51,7 @@ func findingOfKinds(r *result.Run) (text string) {
 	return text
 }
 
-// outagesOfKinds gives the longest outage of reads and of writes, and says if a closed loop hid one.
+// outagesOfKinds gives the longest gap of reads and of writes, and says if a closed loop hid one.
 func outagesOfKinds(r *result.Run) string {
 	var parts []string
 	for _, k := range kindsOfRun(r) {
@@ -62,7 +62,7 @@ func outagesOfKinds(r *result.Run) string {
 	if parts == nil {
 		return ""
 	}
-	text := "The longest outage" + inOneGroup(r) + " was " + doc.And(parts) + finding.WaitedForCatchUp(r, 0, r.Measured) + "."
+	text := "The longest time without an acknowledgement" + inOneGroup(r) + " was " + doc.And(parts) + finding.WaitedForCatchUp(r, 0, r.Measured) + "."
 	for _, k := range kindsOfRun(r) {
 		if k.UnavailableAtLeast && k.Unavailable < r.Unavailable {
 			text = wording.Sentences(text, "All clients were blocked during the outage and sent no more "+k.name+"s; use --rate to keep sending.")
