@@ -86,7 +86,7 @@ func TestLongCompareInScenarios(t *testing.T) {
 	}
 	runLine(t, 0, "report t.json --svg t.svg")
 	chart, _ := os.ReadFile("t.svg")
-	mustMatch(t, string(chart), `>crash.yaml: outage time<`, `ms \(worse`, `>until healed<`)
+	mustMatch(t, string(chart), `>crash.yaml: longest outage<`, `ms \(worse`, `>until healed<`)
 	runLine(t, 0, "export t.json --to csv", "crash.yaml:raft,")
 	runLine(t, 0, "export t.json --to markdown", "raft wins in the scenario", "crash.yaml")
 

@@ -274,6 +274,9 @@ func figure(m measure.Metric, v result.Average) values.Figure {
 // show formats an average with three digits in the unit of a limit, or with five if it would seem to equal the limit.
 func show(t stat.Threshold, v result.Average) string {
 	text := strconv.FormatFloat(v.Value, 'g', 4, 64)
+	if t.Metric.Unit == measure.Fraction {
+		text = strconv.FormatFloat(100*v.Value, 'g', 5, 64) + "%"
+	}
 	if kind := (map[string]Kind{measure.Nanoseconds: Duration, measure.PerSecond: Rate, measure.Bytes: Size})[t.Metric.Unit]; kind != Word {
 		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v.Value, 'g', 3, 64), 64)
 		if rounded == t.Limit {

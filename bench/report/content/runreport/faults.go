@@ -157,6 +157,9 @@ func downtime(c *config.Config, r *result.Run) doc.Facts {
 	}
 	d := r.Downtime
 	text := wording.Time(total) + " in " + doc.Plural(d.Outages, "outage") + worstServed(d)
+	if d.Total > r.Measured && !d.AtLeast {
+		text += ", including the wait after the end of the run"
+	}
 	if d.Limit > 0 {
 		text += ", counting " + gapsAbove(c, d)
 	}
@@ -193,7 +196,7 @@ func gapsAbove(c *config.Config, d *result.Downtime) string {
 	case c.OutageLimit > 0:
 		text += " (--outage-limit)"
 	case lowest != highest:
-		text = "gaps above a limit that varied from " + lowest + " to " + highest + " with the response time"
+		text = "gaps above a limit of " + lowest + " to " + highest + " that follows each client's typical response time"
 	}
 	if d.BelowLimit > 0 {
 		text += ", and shorter ones without a leader or a quorum"

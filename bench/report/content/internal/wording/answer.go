@@ -106,9 +106,9 @@ func changeInWords(c *finding.Change) string {
 
 // plainNames holds the plain names of the metrics that are not statistics of a latency.
 var plainNames = map[string]string{
-	"unavailable":           "outage time",
-	"read.unavailable":      "outage time of reads",
-	"write.unavailable":     "outage time of writes",
+	"unavailable":           "longest outage",
+	"read.unavailable":      "longest outage of reads",
+	"write.unavailable":     "longest outage of writes",
 	"election.unavailable":  "outage time per failover",
 	"election.first_commit": "failover time",
 	"needless_elections":    "needless elections",

@@ -20,7 +20,7 @@ func TestFirstSentence(t *testing.T) {
 	slower := line("response.p50", 2, 2.5, "worse")
 	for want, sides := range map[string][][]result.Line{
 		"b did worse in median response time (+25%).": {{slower}},
-		"b did better in outage time (-33%) but worse in median response time (+25%).": {
+		"b did better in longest outage (-33%) but worse in median response time (+25%).": {
 			{slower, line("unavailable", 300, 200, "better")},
 		},
 		"b showed no significant difference for clients.":                                             {{same, line("unavailable", 2.33, 1.47, "better")}},

@@ -63,7 +63,7 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 		add(aboutOther, "packets with TCP "+c.Packets)
 	}
 	if c.Loss > 0 {
-		add(aboutOther, strconv.FormatFloat(c.Loss*100, 'f', -1, 64)+"% "+lost+" loss")
+		add(aboutOther, strconv.FormatFloat(c.Loss*100, 'f', -1, 32)+"% "+lost+" loss")
 	}
 	if c.Bandwidth > 0 {
 		add(aboutOther, workload.Bandwidth(c.Bandwidth).String()+" links")
