@@ -61,6 +61,12 @@ func TestIdleEndIsNoStall(t *testing.T) {
 	}
 }
 
+func TestOpeningStatesAnOutageOfARegionInAnOperation(t *testing.T) {
+	const regions = "--topology 'fra dub 24ms; fra iad 88ms; dub iad 68ms' --rate 300/s -d 20s "
+	_, report := runWithReport(t, regions+"--outage-limit 100ms --fault 'restart all in turn at 2s for 2s'")
+	mustMatch(t, report, `The downtime of the clients in iad was \d+ms in \d outage`)
+}
+
 func TestOutageLimitChangesNoWarning(t *testing.T) {
 	const slowDisks = "--rate 200/s -d 6s --fault 'disk slow 400ms all at 1s for 4s'"
 	measured, _ := runWithReport(t, slowDisks)

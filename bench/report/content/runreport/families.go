@@ -146,8 +146,7 @@ func sideBySide(runs []namedRun) *doc.Table {
 	if slices.ContainsFunc(runs, func(r namedRun) bool { return hasLostAvailability(r.Run) }) {
 		metrics = slices.Insert(metrics, afterLongestGap, measure.Lookup("availability"))
 	}
-	exceedsLongestGap := func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 1 || hadRegionalOutage(r) }
-	if slices.ContainsFunc(runs, exceedsLongestGap) {
+	if slices.ContainsFunc(runs, func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 0 }) {
 		metrics = slices.Insert(metrics, afterLongestGap, measure.Lookup("downtime"))
 	}
 	for _, m := range metrics {

@@ -33,9 +33,7 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 		figures = wording.Sentences(rangesOfRuns(runs), wording.Sentences(remarks...))
 	case runs[0].valid():
 		r := runs[0]
-		if total, known := values.Of(r.Run, "downtime"); known && r.Downtime.Outages > 1 {
-			remarks = append(remarks, "The downtime was "+wording.Time(total)+" in "+doc.Plural(r.Downtime.Outages, "outage")+".")
-		}
+		remarks = append(remarks, downtimeSentence(r))
 		if wait := longestWait(r.Run); wait != "" {
 			remarks = append(remarks, "The longest response time was "+wait+".")
 		}
@@ -45,6 +43,23 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 		return wording.Opening(figures, "")
 	}
 	return wording.Opening(problems, figures)
+}
+
+// downtimeSentence gives the downtime of a run. It returns "" if there was none, or if a finding names its only outage.
+func downtimeSentence(r namedRun) string {
+	total, known := values.Of(r.Run, "downtime")
+	if !known || r.Downtime.Outages == 0 {
+		return ""
+	}
+	isNamed := r.hadOutage() || r.has(result.FindingUnscheduledOutage) || r.has(result.FindingUnrecovered)
+	if isNamed && r.Downtime.Outages == 1 {
+		return ""
+	}
+	whose := ""
+	if c := r.Downtime.Clients; c != nil && *c != (result.Clients{}) {
+		whose = " of " + c.String()
+	}
+	return "The downtime" + whose + " was " + wording.Time(total) + " in " + doc.Plural(r.Downtime.Outages, "outage") + "."
 }
 
 // isProblem selects the findings that come first. The warnings of a run have their own lines.

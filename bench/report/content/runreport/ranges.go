@@ -43,7 +43,8 @@ func rangesOfRuns(runs []namedRun) string {
 	if reads != "" && writes != "" { // Either kind can stop while the other is served.
 		gap = reads + " for reads and " + writes + " for writes"
 	}
-	if slices.ContainsFunc(runs, hadRegionalOutage) {
+	exceedsLongestGap := func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 1 || hadRegionalOutage(r) }
+	if slices.ContainsFunc(runs, exceedsLongestGap) {
 		return text + " With injected faults, the downtime of the worst-served clients was " + rangeOf(runs, "downtime", wording.Time) + "."
 	}
 	if gap != "" {
