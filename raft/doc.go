@@ -11,6 +11,7 @@
 //   - raft.go: the server's state, role changes and message dispatch.
 //   - follower.go: the receiver side of AppendEntries and RequestVote.
 //   - candidate.go: pre-vote rounds and elections.
+//   - rival.go: a new leader that a late candidate has deposed.
 //   - leader.go: proposals, replies and the commit rule.
 //   - replicate.go: what the leader sends, within the limits of flow control.
 //   - reorder.go: a follower's buffer for entries that arrive early.

@@ -219,6 +219,7 @@ func (c *core) handleVote(now smr.Time, from int, m *requestVote) {
 		c.voteReady = unlogged
 		c.election.Restart(now)
 	}
+	c.noteRival(now, m)
 }
 
 // handlePreVote decides whether this server would vote for the sender in the sender's next

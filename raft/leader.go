@@ -75,6 +75,7 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 	}
 	if m.term < c.term || c.role != smr.Leader {
 		c.reached(probe.RaftReplyStale)
+		c.noteNoopStored(now, from, m)
 		return nil
 	}
 	p := &c.peers[from]
@@ -83,6 +84,7 @@ func (c *core) handleAppendReply(now smr.Time, from int, m *appendReply) error {
 	if beyondLog || m.seq > p.link.Seq() {
 		return errNeverSent
 	}
+	c.noteNoopStored(now, from, m)
 	if p.status == leaving && p.removal.heardBy(m) {
 		p.dismiss(now)
 	}

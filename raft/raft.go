@@ -59,6 +59,7 @@ type core struct {
 	quorum     smr.Quorum     // a majority of each set of voters in members, for elections and commits
 	regroupDue bool           // leader: members has changed since the last Ready
 
+	rivalry  rivalry  // reset when this server is elected
 	handover handover // the transfer that this server has started, if any
 	inherits uint64   // the last term in which this server campaigned because of TimeoutNow
 
@@ -296,6 +297,7 @@ func (c *core) becomeLeader(now smr.Time) {
 	c.leader = c.cfg.ID
 	c.noop = 0
 	c.serving = false
+	c.rivalry = rivalry{term: c.term}
 	for i := range c.peers {
 		if c.peers[i].match > c.log.last() {
 			c.reached(probe.RaftLeadsShorterLog)

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/elections"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/topology"
 	"github.com/consbench/consbench/paxos"
 	"github.com/consbench/consbench/raft"
@@ -274,5 +275,25 @@ func TestRegions(t *testing.T) {
 				t.Fatalf("%s: trial %d of seed %d: %+v", p.Name, i, c.Seed, *s)
 			}
 		}
+	}
+}
+
+// TestRivalsDoNotDelayRaft checks elections in which a voter that has refused the winner often times out before the
+// winner's first append arrives. Few trials may need a second timeout, and the first commit must take one round trip.
+func TestRivalsDoNotDelayRaft(t *testing.T) {
+	c := setting(func(c *elections.Config) {
+		c.Trials, c.Logs = 2000, result.LogsDistinct
+		c.ElectionMin, c.ElectionMax, c.Heartbeat = 300*time.Millisecond, 600*time.Millisecond, 150*time.Millisecond
+		c.DelayMin, c.DelayMax = 30*time.Millisecond, 40*time.Millisecond
+	})
+	samples := run(t, c, raft.Protocol)
+	// A leader that always probes the voters first has 11% of slow elections. One that ignores its rivals has 17%.
+	slow := lists.Count(samples, func(s elections.Sample) bool { return s.Elected > smr.Time(700*time.Millisecond) })
+	if limit := c.Trials * 13 / 100; slow > limit {
+		t.Errorf("%d of %d elections took more than 700 ms, want at most %d", slow, c.Trials, limit)
+	}
+	probed := lists.Count(samples, func(s elections.Sample) bool { return s.FirstCommit-s.Elected > smr.Time(2*c.DelayMax) })
+	if limit := c.Trials / 20; probed > limit {
+		t.Errorf("%d of %d first commits took more than one round trip, want at most %d", probed, c.Trials, limit)
 	}
 }
