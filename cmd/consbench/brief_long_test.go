@@ -25,7 +25,7 @@ func TestLongRunReportOpensWithInstability(t *testing.T) {
 		"--bandwidth 800kbit/s --fault 'pause all at 500ms for 1.5s'":    unrecovered + "its backlog was shrinking",
 		"--fault 'disk slow 200ms all at 1s'":                            unrecovered + "the slowest responses",
 		"--bandwidth 300kbit/s":                                          "The cluster did not keep up with the load",
-		"-d 5s --loss 30% --election-timeout 60ms-80ms --pre-vote=false": "The cluster held ",
+		"-d 5s --loss 40% --election-timeout 60ms-80ms --pre-vote=false": "The cluster held ",
 	} {
 		text := succeeds(t, words("run --rate 200/s -d 3s "+flags)...)
 		if !strings.HasPrefix(strings.Join(strings.Fields(text), " "), want) {

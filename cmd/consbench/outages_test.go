@@ -24,7 +24,7 @@ func TestReportNamesBothIncidents(t *testing.T) {
 const largeWrites = "--blocking-sync --disk-bandwidth 3MB/s --size 200B=99.8%,1MiB=0.2% --rate 200/s -d 20s"
 
 func TestElectionsNameTheSlowWrite(t *testing.T) {
-	runLine(t, 0, "run "+largeWrites, "With commands of 1MiB, a sync took up to 350ms, which is longer than", "BOTTLENECK none apart from outages")
+	runLine(t, 0, "run "+largeWrites, "With commands of 1MiB, a sync took up to 360ms, which is longer than", "BOTTLENECK none apart from outages")
 }
 
 func TestSlowCommandsCanBeFollowed(t *testing.T) {

@@ -199,7 +199,7 @@ func areAnswers(data []byte, from uint32, nodes int, worker *client.Options) boo
 			return false
 		}
 		switch a.Status {
-		case command.NotLeader, command.Lost, command.GetsLost, command.Serving:
+		case command.NotLeader, command.Lost, command.GetsLost, command.Elected, command.Serving:
 		case command.Members:
 			if _, err := command.MembersOf(data, nodes); err != nil || worker.Groups.Many() {
 				return false

@@ -220,7 +220,7 @@ func FuzzClientFrames(f *testing.F) {
 			}
 			for ; len(data) > 0; data = data[command.AnswerLen(data):] {
 				a := command.ReadAnswer(data)
-				if a.From != 2 || a.Node > 3 || a.Session >= 16 || (a.Status == command.Done || a.Status > command.Serving && a.Status != command.Members) && a.Session%2 != 1 {
+				if a.From != 2 || a.Node > 3 || a.Session >= 16 || (a.Status == command.Done || a.Status > command.Serving && a.Status != command.Members && a.Status < command.GetsLost) && a.Session%2 != 1 {
 					t.Fatalf("accepted %+v", a)
 				}
 			}

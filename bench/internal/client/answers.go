@@ -80,6 +80,8 @@ func (w *Worker) plainAnswers(g *group, now smr.Time, data []byte) (done bool) {
 func (w *Worker) notice(g *group, now smr.Time, a *command.Answer, data []byte) {
 	w.count(g, now)
 	switch a.Status {
+	case command.Elected:
+		w.elected(g, now, uint16(a.From), a.Term)
 	case command.Serving:
 		w.serving(g, now, uint16(a.From), a.Term)
 	case command.NotLeader:
@@ -194,7 +196,22 @@ func (w *Worker) abandon(g *group, now smr.Time, n int, session uint32, seq uint
 	}
 }
 
-// serving handles a new leader's announcement.
+// elected moves the commands that pass through the log to the winner of an election. It accepts them at once, a round
+// trip before it can serve other requests.
+func (w *Worker) elected(g *group, now smr.Time, from uint16, term uint64) {
+	warmsUp := g.term == 0 && !w.Measured.Has(now) // The warm-up starts with a leader that serves.
+	if !w.Routing.HasLeader() || warmsUp || term <= max(g.term, g.electedIn) {
+		return
+	}
+	g.electedIn = term
+	for i := range g.routes {
+		if rt := &g.routes[i]; !rt.gets {
+			w.moveToLeader(g, now, rt, from)
+		}
+	}
+}
+
+// serving handles a new leader's announcement that it serves all requests.
 func (w *Worker) serving(g *group, now smr.Time, from uint16, term uint64) {
 	if !w.Routing.HasLeader() {
 		return
@@ -214,9 +231,11 @@ func (w *Worker) serving(g *group, now smr.Time, from uint16, term uint64) {
 	}
 	g.staying = nil
 	for i := range g.routes {
-		if rt := &g.routes[i]; w.staysForLease(rt, from) {
+		switch rt := &g.routes[i]; {
+		case g.followedElection(rt, from, term):
+		case w.staysForLease(rt, from):
 			g.staying = rt
-		} else if w.followsLeader(g, rt) {
+		case w.followsLeader(g, rt):
 			w.moveToLeader(g, now, rt, from)
 		}
 	}
@@ -224,7 +243,7 @@ func (w *Worker) serving(g *group, now smr.Time, from uint16, term uint64) {
 	g.term = term
 }
 
-// moveToLeader is the part of [Worker.serving] that concerns one route. The leader may have lost the
+// moveToLeader moves one route after an announcement. The leader may have lost the
 // commands that it already had in a restart, unless they have just followed a redirect to it.
 func (w *Worker) moveToLeader(g *group, now smr.Time, rt *route, leader uint16) {
 	before := now

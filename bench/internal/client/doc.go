@@ -50,7 +50,8 @@
 //     leave a slow replica of a leaderless protocol, because such a replica refuses them.
 //   - If a refusal leads to no replica, or the clients have been refused more than twice per replica, they start
 //     again after T/2.
-//   - When a new leader announces itself, the clients move to it. They also leave a replica that was removed.
+//   - When a new leader announces itself, the clients move to it. Commands that pass through the log move when it is
+//     elected, and other reads when it starts to serve. The clients also leave a replica that was removed.
 //   - Clients of the nearest replica follow an announcement only if they have no working replica, or if they send
 //     follower reads to the previous leader.
 //   - Lease reads stay with the previous leader while it answers within 1 ms, so that a lease that lasts too long

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -336,5 +337,28 @@ func TestReadsDoNotAllocate(t *testing.T) {
 		if allocs != 0 || b.kinds.Read.Acknowledged < 500 {
 			t.Errorf("%s: %v allocations per iteration, with %d reads in all", mode, allocs, b.kinds.Read.Acknowledged)
 		}
+	}
+}
+
+// Writes move at the election and only then, unless the new leader refuses them. Index reads wait until it serves.
+func TestWritesMoveToALeaderBeforeItServes(t *testing.T) {
+	for _, refusesAtFirst := range []bool{false, true} {
+		b := newReader(t, Options{Sessions: 20, Mix: halfReads, ReadMode: smr.ReadIndex})
+		b.turn(0)
+		gets := lists.Count(b.expect(1, 20), func(c command.Command) bool { return c.Op == command.Get })
+		b.say(command.Answer{Status: command.Elected, From: 2, Term: 2})
+		b.turn(10)
+		if early := b.expect(2, 20-gets); slices.ContainsFunc(early, func(c command.Command) bool { return c.Op == command.Get }) {
+			t.Fatalf("a Get has reached a leader that does not serve yet: %+v", early)
+		}
+		want := gets
+		if refusesAtFirst {
+			b.say(command.Answer{Status: command.NotLeader, From: 2})
+			want = 20
+		}
+		b.serving(2, 2)
+		b.turn(20)
+		b.turn(100)
+		b.expect(2, want)
 	}
 }

@@ -30,6 +30,8 @@ type group struct {
 	terms    []FirstCommit // the first acknowledgement of each term, in the order of time
 	staying  *route        // the route that still reads from an earlier leader, or nil; see staysForLease
 
+	electedIn uint64 // the highest term whose winner has announced its election; it may not serve yet
+
 	// These fields are used only with several groups.
 	stats  GroupStats
 	gaps   [requestClasses]openGap

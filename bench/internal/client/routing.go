@@ -255,6 +255,13 @@ func (rt *route) moveTo(now smr.Time, replica uint16) {
 	rt.silent = false
 }
 
+// followedElection reports whether [Worker.elected] has already moved a route to the leader of a term, or to a later
+// one. A route that the leader has refused since then must move again.
+func (g *group) followedElection(rt *route, leader uint16, term uint64) bool {
+	isThere := term == g.electedIn && rt.to == leader
+	return !rt.gets && (isThere || term < g.electedIn)
+}
+
 // followsLeader reports whether a route moves to a newly announced leader. A route that uses the
 // nearest replica does so only if it is looking for a replica that works, or if its own is the
 // previous leader and needs a quorum to serve reads. It returns through [Worker.tryOthers].

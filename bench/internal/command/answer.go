@@ -15,13 +15,14 @@ const (
 	Done      Status = iota // The command was committed and applied, and Result is valid.
 	NotLeader               // From rejected all queued commands. Try Node, unless it is 0.
 	Lost                    // From does not know the outcome of some commands. Resend them.
-	Serving                 // From is the leader of Term.
+	Serving                 // From is the leader of Term, and serves all requests.
 	Unknown                 // The command's outcome cannot be determined. Do not resend it.
 	Value                   // The Get was served, and Result is the version of the value that follows.
 	Refused                 // From cannot serve the Get. Try Node, unless it is 0.
 	Members                 // The membership that follows is in force at Index. If From is a learner in it, From has applied Index.
 	Deferred                // From has rejected only this command, which is a Get if Result is 1. Resend it later.
 	GetsLost                // From has restarted, and has lost the Gets that bypass the log. Resend them.
+	Elected                 // From has won Term. It accepts the commands that pass through the log; Serving follows.
 )
 
 // Answer is a replica's response to a client.
@@ -32,7 +33,7 @@ type Answer struct {
 	Result  uint64 // of Done with a key space: the ID of the command that wrote the key before; of Value: the version
 	From    uint32 // replica, below 1<<24
 	Node    uint32 // replica; of NotLeader and Refused
-	Term    uint64 // of Serving
+	Term    uint64 // of Elected and Serving
 	Index   uint64 // of Members: a log index
 }
 

@@ -66,7 +66,7 @@ func TestFindings(t *testing.T) {
 			// The leader is paused with its first command in flight, and resumes before its successor commits.
 			name: "an acknowledgement from a deposed leader is the first commit of its term",
 			flags: "protocol|raft|cold-start|true|leader|2|election-timeout|200ms-240ms|delay|20ms|clients|1|duration|700ms|" +
-				"fault|pause node 2 at 140ms for 300ms",
+				"fault|pause node 2 at 110ms for 300ms",
 			reached: firstCommitAfterLoss,
 			holds: func(r *recording) bool {
 				e := r.run.Elections

@@ -95,14 +95,16 @@ func (g *Group) drain(now smr.Time) {
 	}
 }
 
-// announce notifies the clients if events show that this replica has started to serve as leader.
+// announce notifies the clients if events show that this replica has been elected, or has started to serve as leader.
 func (g *Group) announce(events []smr.Event) {
 	for _, e := range events {
-		if e.Type == smr.SteppedDown {
+		switch e.Type {
+		case smr.SteppedDown:
 			g.board.serving.Store(0)
 			g.membership.deposed = g.membership.operated
-		}
-		if e.Type == smr.Serving {
+		case smr.Elected:
+			g.notify(command.Answer{Status: command.Elected, From: uint32(g.id), Term: e.Term})
+		case smr.Serving:
 			g.board.serving.Store(int64(max(g.host.now, 1)))
 			g.notify(command.Answer{Status: command.Serving, From: uint32(g.id), Term: e.Term})
 		}
