@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
+	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/internal/replica"
 	"github.com/consbench/consbench/bench/measure"
@@ -141,11 +142,21 @@ func (n *node) begin(now smr.Time) {
 	n.aim.left = max(n.aim.left, 1) // This read shows whether it serves reads as a follower.
 	if n.life > 1 {
 		n.returned(now)
-		n.reportLostGets()
+		n.reportLosses()
 	}
 	// The clients have had no time to look for another leader, or no other server was running.
 	if c := n.cluster; c.leader == n && (n.restarted || n.server != nil) {
 		c.presume(n)
+	}
+}
+
+// reportLosses tells the clients that a restart has lost their requests, unless the next leader's status will.
+func (n *node) reportLosses() {
+	if !n.cluster.Uses(Status) {
+		n.notify(command.Answer{Status: command.Lost})
+	}
+	if n.cluster.ObservedStale {
+		n.notify(command.Answer{Status: command.GetsLost})
 	}
 }
 

@@ -39,3 +39,12 @@ func TestClientsLeaveANodeThatRefusesAllWrites(t *testing.T) {
 		}
 	}
 }
+
+// Nothing but its restart shows the clients of the dead n1 that n3 serves them.
+func TestClientsProbeARestartedNodeAtOnce(t *testing.T) {
+	r := simulateStore(t, "+data_dir hands-over", "CORRECT", "rate=10/s", "read-ratio=100%", "duration=20s",
+		"fault=crash {1,2} at 0s; crash node 3 at 0s for 11s")
+	if got := time.Duration(r.Unavailable); got > 11100*time.Millisecond {
+		t.Errorf("the clients waited for %v, want about the 11s of the crash", got)
+	}
+}

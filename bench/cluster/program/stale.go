@@ -43,13 +43,6 @@ func (n *node) rejectStaleGet(now smr.Time, r *request) {
 	}
 }
 
-// reportLostGets makes the clients resend the stale reads that a restart of the node has lost.
-func (n *node) reportLostGets() {
-	if n.cluster.ObservedStale {
-		n.notify(command.Answer{Status: command.GetsLost})
-	}
-}
-
 // finalKey returns the key of the final write. With stale reads it is a new key, so that any value shows that write.
 func (c *Cluster) finalKey() uint32 {
 	if !c.ObservedStale {

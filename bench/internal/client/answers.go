@@ -91,9 +91,9 @@ func (w *Worker) notice(g *group, now smr.Time, a *command.Answer, data []byte) 
 			w.trace(g, Lost, now, 0, 0, uint16(a.From))
 		}
 		w.applyNotice(g, uint16(a.From), unknown)
-		g.suspectLoss(now, g.retries, uint16(a.From), now)
+		w.reportedLoss(g, now, uint16(a.From), false)
 	case command.GetsLost:
-		g.suspectLostGets(now, uint16(a.From))
+		w.reportedLoss(g, now, uint16(a.From), true)
 	case command.Deferred:
 		w.deferCommand(g, now, a)
 	case command.Members:
@@ -306,8 +306,8 @@ func (w *Worker) refusedBy(g *group, now smr.Time, rt *route, from, leader uint1
 		// A refused probe has not reached the log, so the next one need not wait. This ends at the
 		// route's own replica, provided that it gets probes.
 		refusedProbe := rt.silent && from == rt.tried
-		if rt.silent && w.members.has(from) {
-			rt.refusers.Add(int(from) - 1)
+		if !w.Routing.HasLeader() { // No announcement will say that the replica has regained its quorum.
+			w.noteIdle(rt, from)
 		}
 		ownGetsProbes := rt.to != 0 && w.members.Voters.Has(int(rt.to)-1)
 		if refusedProbe && ownGetsProbes {

@@ -60,9 +60,10 @@
 // Silence:
 //
 //   - If their replica has been silent for T/2 plus eight times the recent interval between responses, the clients
-//     send one command as a probe to each replica in turn.
-//   - The wait for the next probe grows in proportion to the silence, without limit. If a probe is refused, the
-//     next one follows at once.
+//     send one command as a probe to each replica in turn. One interval counts as at most twice that time.
+//   - The wait for the next probe grows in proportion to the silence, without limit, because a slow replica may still
+//     hold the previous one. If a probe is refused, the next one follows at once.
+//   - A replica that reports a loss, as it does after a restart, no longer holds its probe. It gets another at once.
 //   - Without a leader, no announcement ends the wait. One of the replicas that have refused is therefore probed again
 //     at least every T/4.
 //   - If another replica answers, and their own stays silent for a further R (from T/8 to 8T), the clients move.

@@ -36,6 +36,9 @@ func newRetries(o *Options, replicas int) *retries {
 	return &retries{replicas: make([]progress, replicas+1), interval: o.RetryAfter / 16}
 }
 
+// patience returns how long a replica may be silent before the clients probe the others.
+func (w *Worker) patience(r *retries) smr.Time { return w.RetryAfter/2 + 8*r.interval }
+
 // acknowledged records that a replica has acknowledged the command in o.
 //
 // If an earlier attempt may have caused the response, it says nothing about the replica's position
@@ -44,7 +47,9 @@ func (w *Worker) acknowledged(g *group, now smr.Time, rt *route, by uint16, o *s
 	r := rt.retries
 	p := &r.replicas[by]
 	if by == o.to && now > p.heard {
-		r.interval += (now - max(p.heard, o.last) - r.interval) / 8
+		// An outage must not delay the detection of the next failure in proportion to its length.
+		waited := min(now-max(p.heard, o.last), 2*w.patience(r))
+		r.interval += (waited - r.interval) / 8
 	}
 	if by == o.to && !o.repeated && o.last >= p.newest {
 		p.newest = o.last
@@ -141,7 +146,7 @@ func (w *Worker) watchReplica(g *group, now smr.Time, rt *route) {
 		rt.silent = false // It has answered a duplicate, or another route.
 	}
 	silentSince := max(rt.heard, heard)
-	patience := w.RetryAfter/2 + 8*rt.retries.interval
+	patience := w.patience(rt.retries)
 	if !rt.silent {
 		rt.probeAt = silentSince + patience
 	}
@@ -158,13 +163,13 @@ func (w *Worker) watchReplica(g *group, now smr.Time, rt *route) {
 		rt.silent = false
 	case now < rt.probeAt:
 		g.scanAt = min(g.scanAt, rt.probeAt)
-		w.askRefuserAgain(g, now, rt)
+		w.probeIdle(g, now, rt)
 	default:
 		if !rt.silent {
 			rt.silent = true
 			rt.tried = rt.to
 			rt.found = 0
-			rt.refusers = smr.Set{}
+			rt.probed, rt.idle = smr.Set{}, smr.Set{}
 		}
 		rt.tried = w.after(g, rt, rt.tried)
 		w.probe(g, now, rt, rt.tried)
@@ -186,15 +191,22 @@ func (w *Worker) failOver(g *group, now smr.Time, rt *route, replica uint16) {
 	})
 }
 
-// askRefuserAgain probes the next of the replicas that have refused a silent route. Such a probe cannot join a queue, so
-// it needs no backoff. Without a leader, nothing else tells the route that the replica has regained its quorum.
-func (w *Worker) askRefuserAgain(g *group, now smr.Time, rt *route) {
-	if !rt.silent || w.Routing.HasLeader() || now < rt.askAt {
+// noteIdle records that a replica is running, and holds no probe of a route.
+func (w *Worker) noteIdle(rt *route, replica uint16) {
+	if rt.silent && replica != rt.to && w.members.has(replica) {
+		rt.idle.Add(int(replica) - 1)
+	}
+}
+
+// probeIdle probes the next of the replicas that have refused or lost the probe of a silent route. Such a probe
+// cannot join a queue, so it needs no backoff.
+func (w *Worker) probeIdle(g *group, now smr.Time, rt *route) {
+	if !rt.silent || now < rt.askAt {
 		return
 	}
 	for range g.replicas {
 		rt.askedAgain = rt.askedAgain%uint16(len(g.replicas)) + 1
-		if rt.refusers.Has(int(rt.askedAgain) - 1) {
+		if rt.idle.Has(int(rt.askedAgain) - 1) {
 			rt.askAt = now + w.shortestPause() // A refusal can cause the next scan, so this could otherwise be a busy loop.
 			w.probe(g, now, rt, rt.askedAgain)
 			return
@@ -210,7 +222,8 @@ func (w *Worker) probe(g *group, now smr.Time, rt *route, replica uint16) {
 	current := rt.to
 	o := &g.slots[n]
 	before := *o
-	rt.refusers.Remove(int(replica) - 1)
+	rt.probed.Add(int(replica) - 1)
+	rt.idle.Remove(int(replica) - 1)
 	rt.to = replica
 	w.sendSlot(g, n, now)
 	rt.to = current
@@ -286,11 +299,15 @@ func (g *group) suspectLoss(now smr.Time, r *retries, replica uint16, before smr
 	}
 }
 
-// suspectLostGets is [group.suspectLoss] for the Gets that bypass the log.
-func (g *group) suspectLostGets(now smr.Time, replica uint16) {
+// reportedLoss handles a replica's notice that it may have lost the Gets that bypass the log, or else all other
+// commands. That includes any probe.
+func (w *Worker) reportedLoss(g *group, now smr.Time, replica uint16, gets bool) {
 	for i := range g.routes {
-		if rt := &g.routes[i]; rt.gets {
+		if rt := &g.routes[i]; rt.gets == gets {
 			g.suspectLoss(now, rt.retries, replica, now)
+			if rt.probed.Has(int(replica) - 1) { // Otherwise its turn comes soon.
+				w.noteIdle(rt, replica)
+			}
 		}
 	}
 }

@@ -24,7 +24,8 @@ type route struct {
 	found   uint16   // valid while silent: the first other replica that has answered, or 0
 	leaveAt smr.Time // valid while found is not 0: when the route moves there
 
-	refusers   smr.Set  // valid while silent: the replicas that have refused their latest probe
+	probed     smr.Set  // valid while silent: the replicas that have been sent a probe
+	idle       smr.Set  // valid while silent: the other replicas that have refused or lost their latest probe
 	askedAgain uint16   // the one of them that was last probed out of turn
 	askAt      smr.Time // the earliest time of the next such probe
 
