@@ -46,6 +46,7 @@
 //     progress within a heartbeat interval plus 2G.
 //   - It is unresponsive if it has made no progress for the maximum election timeout or one second, whichever is
 //     shorter, and for at least the minimum election timeout plus 2G. That time starts again with each new leader.
+//     For a member that is running, it starts no earlier than the check, because the member may have just returned.
 //   - While it is neither, an operation that depends on it waits. A short stall therefore causes no refusal.
 //
 // A transfer or a change of the voters needs a responsive quorum of the resulting voters. With flexible quorums, that

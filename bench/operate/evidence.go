@@ -19,6 +19,16 @@ func (o *Operator) patience() smr.Time {
 	return max(min(o.opts.Core.ElectionMax, smr.Time(time.Second)), o.opts.Core.ElectionMin+2*o.opts.Grace)
 }
 
+// unresponsive reports whether the leader has waited too long for a member to make progress. A member that is running
+// may have just returned, with its acknowledgement still on the way, so its silence counts only from the given time.
+func (o *Operator) unresponsive(s *state, id smr.NodeID, since smr.Time) bool {
+	silence := s.leader.Acks[id-1].Idle
+	if s.replicas[id-1].Live {
+		silence = min(silence, s.now-since)
+	}
+	return silence > o.patience()
+}
+
 // responsiveWithin returns how recently a replica must have made progress to count as responsive.
 func (o *Operator) responsiveWithin() smr.Time { return o.opts.Core.Heartbeat + 2*o.opts.Grace }
 
@@ -42,9 +52,10 @@ func (o *Operator) abandon(learner smr.NodeID) error {
 
 // guard holds a request back until the leader has evidence that the replicas it depends on respond.
 type guard struct {
-	term    uint64 // of the leader whose evidence is awaited
-	goal    uint64 // what that leader had committed when the wait began
-	waiting string // see [step]; empty unless the guard is holding the request back
+	term    uint64   // of the leader whose evidence is awaited
+	goal    uint64   // what that leader had committed when the wait began
+	since   smr.Time // when that was
+	waiting string   // see [step]; empty unless the guard is holding the request back
 
 	absent smr.NodeID // a voter that must not count, because it is about to stop; may be None
 }
@@ -58,7 +69,7 @@ func (g *guard) passes(o *Operator, s *state, needed smr.NodeID, voters smr.Set)
 		return true, nil
 	}
 	if g.term != l.View.Term {
-		g.term, g.goal = l.View.Term, l.View.Commit
+		g.term, g.goal, g.since = l.View.Term, l.View.Commit, s.now
 	}
 	var doubtful, unresponsive, lost smr.Set
 	for _, id := range voters.IDs() {
@@ -66,7 +77,7 @@ func (g *guard) passes(o *Operator, s *state, needed smr.NodeID, voters smr.Set)
 		if !a.Seen || a.Index < g.goal || a.Idle > o.responsiveWithin() {
 			doubtful.Add(int(id) - 1)
 		}
-		if a.Idle > o.patience() {
+		if o.unresponsive(s, id, g.since) {
 			unresponsive.Add(int(id) - 1)
 		}
 		if s.replicas[id-1].NonVoter || id == g.absent {

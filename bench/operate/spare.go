@@ -14,7 +14,6 @@ import (
 // spare waits until a replica is running, and the cluster can do without it.
 type spare struct {
 	guard
-	awayAt smr.Time // when a replica that it needs was last seen down
 	voters currency // starts again after each interruption
 }
 
@@ -47,7 +46,7 @@ func (p *spare) poll(o *Operator, s *state) (smr.Time, error) {
 	default:
 		return s.now, nil
 	}
-	p.awayAt, p.voters = s.now, currency{}
+	p.since, p.voters = s.now, currency{}
 	if o.due() && s.now-began > o.patience() {
 		return 0, refusal(p.guard.waiting + ", and the next operation was due")
 	}
@@ -69,9 +68,7 @@ func (p *spare) othersSuffice(o *Operator, s *state, absent smr.Set) (bool, erro
 	if o.seesAcks(s) {
 		var err error
 		responsive, err = p.passes(o, s, smr.None, voters)
-		// The leader may not yet have heard from a replica that has just returned.
-		hadTime := s.now-max(o.from+smr.Time(*o.current.At), p.awayAt) > o.patience()
-		if err != nil && hadTime {
+		if err != nil {
 			return false, err
 		}
 	}

@@ -209,7 +209,7 @@ func (c *catchUp) poll(o *Operator, s *state) (smr.Time, error) {
 	}
 	switch l, forced := s.leader, o.current.Forced; {
 	case l == nil:
-	case l.Acks != nil && l.Acks[c.id-1].Idle > o.patience():
+	case l.Acks != nil && o.unresponsive(s, c.id, c.began):
 		if forced {
 			return s.now, nil
 		}
