@@ -13,9 +13,7 @@ func (c *core) campaign(now smr.Time) {
 		c.reached(probe.RaftSplitVote)
 	}
 	c.needed = false
-	var alone smr.Set
-	alone.Add(c.self)
-	needsPreVote := c.cfg.PreVote && !c.quorum.Reached(alone)
+	needsPreVote := c.cfg.PreVote && !c.isSoleVoter()
 	beingRemoved := !c.members.Voters.Has(c.self)
 	if needsPreVote || beingRemoved {
 		c.becomePreCandidate(now)

@@ -71,6 +71,13 @@ func (c *core) setChanges(h changes) {
 // isVoter reports whether the server at position i votes in the membership in force.
 func (c *core) isVoter(i int) bool { return c.quorum.Counts(i) }
 
+// isSoleVoter reports whether this server is a quorum by itself.
+func (c *core) isSoleVoter() bool {
+	var alone smr.Set
+	alone.Add(c.self)
+	return c.quorum.Reached(alone)
+}
+
 // isMember reports whether the server at position i is a voter or a learner.
 func (c *core) isMember(i int) bool { return c.isVoter(i) || c.members.Learners.Has(i) }
 

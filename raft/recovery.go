@@ -161,7 +161,7 @@ func (c *core) Start(now smr.Time) {
 	l.commit = min(l.commit, l.last())
 	c.acks = acks{matched: l.commit}
 	c.started = true
-	c.election.Restart(now)
+	c.election.Start(now, &c.cfg, c.isSoleVoter())
 	if c.reads.Leases() {
 		c.startLeases(now)
 	}

@@ -29,6 +29,23 @@ func NewElection(cfg *smr.Config) Election {
 	return e
 }
 
+// Start starts the timer of a replica that has just started. That of a sole voter expires at once, because there is
+// no other leader to wait for. With leases, however, the replica may have supported one before the membership changed.
+func (e *Election) Start(now smr.Time, cfg *smr.Config, soleVoter bool) {
+	e.Restart(now)
+	maySupportLease := cfg.ReadMode == smr.ReadLease && len(cfg.Peers) > 1
+	if soleVoter && !maySupportLease {
+		e.Expire(now)
+	}
+}
+
+// Expire makes the timer expire at now, unless the replica must not campaign.
+func (e *Election) Expire(now smr.Time) {
+	if !e.never {
+		e.deadline = now
+	}
+}
+
 // Restart starts the timer at now with a new random timeout.
 func (e *Election) Restart(now smr.Time) {
 	if !e.never {

@@ -124,6 +124,7 @@ type replica struct {
 	dueSlots    []uint64       // scratch space for fireAlarms
 	gap         timer.Election // runs while commit < used, and restarts when commit advances
 	gapCommit   uint64         // the commit index at which the gap timer was started
+	forgotten   uint64         // a sole replica fills the slots up to here at once; they were open when it started
 	stalled     bool           // the gap timer has already expired at this commit index
 	counted     smr.Time       // when countPeers last ran
 	cutOff      bool           // too few peers are heard to get a value chosen

@@ -18,6 +18,9 @@ func (c *replica) Start(now smr.Time) {
 	}
 	c.detector.Reset(now)
 	c.counted = now
+	if len(c.peers) == 1 {
+		c.forgotten = c.used
+	}
 	c.updateTimers(now)
 }
 
@@ -103,6 +106,9 @@ func (c *replica) updateTimers(now smr.Time) {
 	case c.gap.Deadline() == smr.Never || moved:
 		c.gap.Restart(now)
 		c.stalled = false
+		if c.commit < c.forgotten {
+			c.gap.Expire(now)
+		}
 	}
 	c.gapCommit = c.commit
 

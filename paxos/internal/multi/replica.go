@@ -132,7 +132,8 @@ func (m *MultiPaxos) Start(now smr.Time) {
 	m.started = true
 	m.commitDue = false
 	m.clearDirty()
-	m.timer.Restart(now)
+	voters := votersOf(m.known())
+	m.timer.Start(now, &m.cfg, voters.Len() == 1 && voters.Has(m.self))
 	if m.reads.Leases() {
 		m.startLeases(now)
 	}
