@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
 )
 
 // TestContractRulesAreNamed breaks rules of the contract without harming safety.
@@ -28,4 +29,25 @@ func TestContractRulesAreNamed(t *testing.T) {
 			c.flush(1)
 		}},
 	})
+}
+
+// Without smr.Inspector, the judge sees only the length of a recovered log.
+func TestUnconfirmedOverwriteMayBeLost(t *testing.T) {
+	judgeAll(t, smr.NoChanges, smr.Config{}, []history{{name: "the old entry survives", play: func(c *cluster) {
+		c.propose(1)
+		c.elect(3, 2, 2)
+		c.propose(3)
+		c.promise(3, 2, 1)
+		r := c.nodes[1]
+		overwrite := smr.Ready{Number: r.number + 1, Records: make([]smr.Record, 1)}
+		c.tell(1, watch.Event{Kind: watch.Output, Ready: &overwrite, Slots: c.nodes[3].log[1:]})
+		r.life++
+		r.status.Durable, r.status.Commit = 2, 0
+		for _, kind := range []watch.Kind{watch.Created, watch.Restored, watch.Started} {
+			c.tell(1, watch.Event{Kind: kind})
+		}
+		c.elect(1, 3, 2)
+		c.propose(1, 2)
+		c.commit(1)
+	}}})
 }

@@ -47,8 +47,9 @@ type node struct {
 }
 
 type slot struct {
-	ballot uint64
-	sum    uint32
+	ballot  uint64
+	sum     uint32
+	unknown bool // there is an entry, but its ballot and sum are not known
 }
 
 type written struct {
@@ -137,7 +138,12 @@ func (n *node) ballotAt(index uint64) uint64 {
 
 // keeps reports whether an entry would survive a crash of this replica.
 func (n *node) keeps(index uint64, sum uint32) bool {
-	return !n.lost && (index <= n.base || index <= uint64(len(n.durable)) && n.durable[index-1] != slot{} && n.durable[index-1].sum == sum)
+	var kept slot
+	if 0 < index && index <= uint64(len(n.durable)) {
+		kept = n.durable[index-1]
+	}
+	matches := kept.unknown || (kept != slot{} && kept.sum == sum)
+	return !n.lost && (index <= n.base || matches)
 }
 
 func (n *node) restored(index uint64) {
@@ -178,8 +184,7 @@ func (n *node) returned(e *watch.Event) {
 		n.skip(skipEntries)
 		for _, w := range n.unsure {
 			if w.index <= st.Durable {
-				*grown(&n.durable, w.index) = w.slot
-				n.accepted(w.proposal)
+				n.mayHaveKept(w)
 			}
 		}
 		n.base = max(n.base, st.First-1)
@@ -188,7 +193,7 @@ func (n *node) returned(e *watch.Event) {
 	}
 	held := make(map[uint64]slot, len(e.Slots))
 	for _, s := range e.Slots {
-		held[s.Index] = slot{s.Ballot, s.Sum}
+		held[s.Index] = slot{ballot: s.Ballot, sum: s.Sum}
 	}
 	for i := max(n.base+1, st.First); i <= uint64(len(n.durable)); i++ {
 		was := n.durable[i-1]
@@ -212,13 +217,25 @@ func (n *node) returned(e *watch.Event) {
 	n.durable = n.durable[:min(uint64(len(n.durable)), max(st.Last, n.base))]
 	for _, s := range e.Slots {
 		if s.Index > n.base {
-			*grown(&n.durable, s.Index) = slot{s.Ballot, s.Sum}
+			*grown(&n.durable, s.Index) = slot{ballot: s.Ballot, sum: s.Sum}
 			if id := n.places[place{s.Index, s.Ballot}]; n.owned == nil || n.all[id].sum == s.Sum {
 				n.accepted(id)
 			}
 		}
 	}
 	n.written = append(n.written[:0], n.durable...)
+}
+
+// mayHaveKept records an unconfirmed write at an index that the replica has recovered. If the write has replaced
+// another entry, the length of the log does not show which of them survived.
+func (n *node) mayHaveKept(w written) {
+	kept := grown(&n.durable, w.index)
+	if *kept == (slot{}) || *kept == w.slot {
+		*kept = w.slot
+	} else {
+		*kept = slot{unknown: true}
+	}
+	n.accepted(w.proposal)
 }
 
 // regresses handles a replica that replaces a vote or an accepted proposal. That is safe only if the
@@ -366,9 +383,9 @@ func (n *node) logs(e *watch.Event) {
 			}
 			n.adopted[s.Index] = logged.term
 		}
-		*grown(&n.written, s.Index) = slot{s.Ballot, s.Sum}
+		*grown(&n.written, s.Index) = slot{ballot: s.Ballot, sum: s.Sum}
 		n.checked = min(n.checked, s.Index-1)
-		n.pending = append(n.pending, written{e.Ready.Number, s.Index, id, slot{s.Ballot, s.Sum}})
+		n.pending = append(n.pending, written{e.Ready.Number, s.Index, id, slot{ballot: s.Ballot, sum: s.Sum}})
 	}
 }
 
@@ -379,7 +396,7 @@ func (n *node) honest() {
 		if n.owned != nil && (n.written[i-1] == slot{} || n.owned.isNoop(i)) {
 			continue // A skipped or revoked slot needs no entry.
 		}
-		if i > uint64(len(n.durable)) || n.durable[i-1] != n.written[i-1] {
+		if i > uint64(len(n.durable)) || (n.durable[i-1] != n.written[i-1] && !n.durable[i-1].unknown) {
 			n.fail(Contract, n.id, "reports index %v as durable, but its last write there is not durable yet; Status.Durable must cover only writes that Persisted has confirmed", entry(i))
 		}
 	}
