@@ -204,7 +204,7 @@ func (k *electing) ownSettings() config.Settings {
 			Example: "8ms", DefaultHelp: "that of --sync-latency",
 			Var: &e.VoterPersist,
 		},
-		ofRun("like", "Cluster", "", "take the defaults of --blocking-sync and the timers from a real server"),
+		ofRun("like", "Cluster", "", "take the defaults of the syncs and the elections from a real server"),
 		threshold,
 		{
 			Name: "samples", Group: "Output", FlagOnly: true, Aside: true,

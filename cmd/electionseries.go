@@ -67,7 +67,10 @@ func (k *electing) onServers(c *invocation, one elections.Config) elections.Conf
 	one.Network = bench.NetworkTCP
 	one.PreVote = k.servers.Service.PreVote && (one.PreVote || !c.IsSet("pre-vote"))
 	one.CheckQuorum = false
-	one.BlockingSync = one.BlockingSync && c.IsSet("blocking-sync") // --like is for the simulations beside the servers.
+	// --like is for the simulations beside the servers.
+	one.BlockingSync = one.BlockingSync && c.IsSet("blocking-sync")
+	one.SingleVoteRequest = one.SingleVoteRequest && c.IsSet("single-vote-request")
+	one.AdvanceFirstTimeout = one.AdvanceFirstTimeout && c.IsSet("advance-first-timeout")
 	return asSeries(c, one)
 }
 

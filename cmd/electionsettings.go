@@ -56,7 +56,7 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 		errs = append(errs, config.Flatten(c.checkTrials(&settings[i]))...)
 	}
 	for _, err := range errs {
-		if f, ok := errors.AsType[*config.FieldError](err); ok && f.Flag == "blocking-sync" && !c.IsSet(f.Flag) {
+		if f, ok := errors.AsType[*config.FieldError](err); ok && suppliedByLike(f.Flag) && !c.IsSet(f.Flag) {
 			f.Flag = "like" // It has supplied that default.
 		}
 	}
@@ -66,6 +66,11 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 		distinct = append(distinct, same.Values[0])
 	}
 	return settings, published, errors.Join(distinct...)
+}
+
+// suppliedByLike reports whether a setting of the trials can be on only because of --like, unless it is set.
+func suppliedByLike(flag string) bool {
+	return flag == "blocking-sync" || flag == "single-vote-request" || flag == "advance-first-timeout"
 }
 
 // figureSettings returns the settings of --figure16 and their published distributions.

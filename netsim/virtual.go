@@ -36,6 +36,8 @@ type Virtual struct {
 	flight slab[virtualFrame]
 	tcp    *tcpNetwork // nil unless UseTCP was called
 
+	held map[[2]smr.NodeID][]uint64 // the frames that each cut link holds; nil unless HoldDuringCuts was called
+
 	tracing bool
 	trace   trace
 }
@@ -93,6 +95,10 @@ func (v *Virtual) SetLink(from, to smr.NodeID, l Link) {
 	if v.tcp != nil {
 		v.tcp.end(from, to).out.set(l)
 		return
+	}
+	if v.held != nil {
+		v.setHolding(from, to, l.Cut)
+		l.Cut = false
 	}
 	line := v.line(from, to)
 	was, busy := line.link.Bandwidth, max(line.free, line.last) > v.sim.Now()
@@ -185,6 +191,8 @@ func (v *Virtual) Fire(now smr.Time, n uint64) {
 		p.discard(&f.mail, DropDown)
 	case !f.received && v.line(from, p.id).link.Cut:
 		p.discard(&f.mail, DropCut)
+	case !f.received && v.held != nil && v.hold(from, p.id, n):
+		return
 	case !f.received && v.Receive != nil:
 		f.received = true
 		v.sim.At(v.Receive(now, p.id, f.mail.Size()), v, n)

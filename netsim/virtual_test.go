@@ -206,3 +206,25 @@ func BenchmarkVirtual(b *testing.B) {
 	b.Run("64B/traced", func(b *testing.B) { benchmarkVirtual(b, jitter, 64, true) })
 	b.Run("1KiB/traced", func(b *testing.B) { benchmarkVirtual(b, jitter, 1<<10, true) })
 }
+
+func TestCutLinkDeliversWhatItHasHeld(t *testing.T) {
+	s := NewSim()
+	link := Link{Delay: Dist{Base: 10}}
+	v := NewVirtual(s, 1, link)
+	v.HoldDuringCuts()
+	sender, _ := v.Open(1, NewTimer(s, &echo{}, 0))
+	receiver := newEcho(t, s, v, 2, 2)
+	frame := make([]byte, 8)
+	sender.Send(0, 2, 0, frame, nil) // It is in flight when the cut begins.
+	v.SetLink(1, 2, Link{Delay: link.Delay, Cut: true})
+	sender.Send(0, 2, 0, frame, nil)
+	s.Run(100)
+	v.SetLink(1, 2, Link{Cut: true}) // Another fault changes the link, which stays cut.
+	s.Run(200)
+	duringCut := receiver.seen
+	v.SetLink(1, 2, link)
+	s.Run(201)
+	if duringCut != 0 || receiver.seen != 2 {
+		t.Errorf("%d frames arrived during the cut and %d by its end, want 0 and 2", duringCut, receiver.seen)
+	}
+}

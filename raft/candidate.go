@@ -44,11 +44,18 @@ func (c *core) startRound(now smr.Time) {
 // interval, because messages may be lost (5.1: "servers retry RPCs").
 func (c *core) retryVoteRequests(now smr.Time) {
 	for i := range c.peers {
-		p := &c.peers[i]
-		if !p.answered && !p.ask && now >= p.sentAt+c.cfg.Heartbeat {
+		if p := &c.peers[i]; now >= c.askAgainAt(p) {
 			p.ask = true
 		}
 	}
+}
+
+// askAgainAt returns when the vote request to a peer is repeated, or Never.
+func (c *core) askAgainAt(p *peer) smr.Time {
+	if p.answered || p.ask || c.cfg.SingleVoteRequest {
+		return smr.Never
+	}
+	return p.sentAt + c.cfg.Heartbeat
 }
 
 // elected reports whether the votes of this round form a quorum. The vote of a server that is not

@@ -179,9 +179,7 @@ func (c *core) deadline() smr.Time {
 		}
 	case smr.PreCandidate, smr.Candidate:
 		for i := range c.peers {
-			if p := &c.peers[i]; !p.answered && !p.ask {
-				d = min(d, p.sentAt+c.cfg.Heartbeat)
-			}
+			d = min(d, c.askAgainAt(&c.peers[i]))
 		}
 	}
 	return d

@@ -165,6 +165,10 @@ type Config struct {
 	DiskBandwidth int64          `json:"disk_bandwidth_bytes_per_s,omitempty"` // of each node; 0 means unlimited
 	ClientDelay   *time.Duration `json:"client_delay_ns,omitempty"`            // one way, to a replica in the same region; nil leaves it to the topology
 
+	SingleVoteRequest   bool `json:"single_vote_request,omitempty"`   // see [smr.Config]
+	AdvanceFirstTimeout bool `json:"advance_first_timeout,omitempty"` // likewise
+	HoldDuringCuts      bool `json:"hold_during_cuts,omitempty"`      // a cut link delivers its messages when it heals
+
 	// The cost model, which makes work take time in simulation.
 	Cost      string      `json:"cost,omitempty"`       // a built-in model or a file name; if empty, work takes no time
 	CostModel *cost.Model `json:"cost_model,omitempty"` // the parsed model, if Cost names a file

@@ -26,7 +26,7 @@ const GroupServer = "Simulated server"
 var serverSettings = Settings{
 	{
 		Name: "like", Group: GroupServer, Key: "cluster.like",
-		Help: "take the defaults of --blocking-sync, --db-sync-interval, the timers and the read mode from a real server. " +
+		Help: "take the defaults of the syncs, the elections, the cut links and the read mode from a real server. " +
 			"This does not model its CPU time or capacity",
 		Kind: LikeEtcd, Example: LikeEtcd, DefaultHelp: "-", Choices: []string{LikeEtcd},
 		Field: func(c *Config) any { return &c.Like },
@@ -51,6 +51,33 @@ var serverSettings = Settings{
 		Derive: defaultDatabaseSync,
 		Unused: withInstantSyncs,
 		Except: except(idleTrials),
+	},
+	{
+		Name: "single-vote-request", Group: GroupServer, Key: "timers.single-vote-request",
+		Help:    "make a candidate ask for each vote once per election timeout, instead of once per heartbeat interval",
+		Example: "true",
+		Field:   func(c *Config) any { return &c.SingleVoteRequest },
+		Needs:   needsModel(func(c *Config) bool { return c.SingleVoteRequest }),
+		Derive:  func(c *Config, _ IsSet) { c.SingleVoteRequest = c.Like == LikeEtcd },
+	},
+	{
+		Name: "advance-first-timeout", Group: GroupServer, Key: "timers.advance-first-timeout",
+		Help:    "start a replica with its election timer advanced to two heartbeat intervals before the shortest timeout",
+		Example: "true",
+		Field:   func(c *Config) any { return &c.AdvanceFirstTimeout },
+		Needs:   needsModel(func(c *Config) bool { return c.AdvanceFirstTimeout }),
+		Derive:  func(c *Config, _ IsSet) { c.AdvanceFirstTimeout = c.Like == LikeEtcd },
+		Unused:  withLeases,
+	},
+	{
+		Name: "hold-during-cuts", Group: GroupServer, Key: "network.hold-during-cuts",
+		Help:    "make a cut link deliver its messages when it heals, instead of dropping them",
+		Example: "true",
+		Field:   func(c *Config) any { return &c.HoldDuringCuts },
+		Needs:   needsModel(func(c *Config) bool { return c.HoldDuringCuts }),
+		Derive:  func(c *Config, _ IsSet) { c.HoldDuringCuts = c.Like == LikeEtcd },
+		Unused:  withPackets,
+		Except:  except(simpleTrials),
 	},
 	{
 		Name: "disk-bandwidth", Group: GroupServer, Key: "storage.bandwidth",
@@ -95,13 +122,19 @@ func defaultReadMode(c *Config, isSet IsSet) {
 	}
 }
 
+// likeSettings are the settings whose defaults --like supplies.
+var likeSettings = []string{
+	"blocking-sync", "db-sync-interval", "heartbeat", "election-timeout", "pre-vote", "read-mode",
+	"single-vote-request", "advance-first-timeout", "hold-during-cuts",
+}
+
 // LikeFlags returns the settings that have the value that --like gives them.
 func (c *Config) LikeFlags() (flags []Flag) {
 	if c.Like == "" {
 		return nil
 	}
 	supplied, _ := NewInput(RunSettings).With("like", c.Like, "read-ratio", "100%").Resolve()
-	for _, name := range []string{"blocking-sync", "db-sync-interval", "heartbeat", "election-timeout", "pre-vote", "read-mode"} {
+	for _, name := range likeSettings {
 		s := RunSettings.Find(name)
 		if value := s.Value(c).String(); value == s.Value(&supplied).String() {
 			flags = append(flags, Flag{s, value})
@@ -127,6 +160,20 @@ func withInstantSyncs(c *Config) string {
 		return "with --fsync off"
 	case !c.SyncsTakeTime():
 		return "on response times without --sync-latency, --disk-bandwidth or a slow disk"
+	}
+	return ""
+}
+
+func withLeases(c *Config) string {
+	if c.ReadMode == smr.ReadLease {
+		return "with --read-mode lease, because a lease relies on the whole timeout"
+	}
+	return ""
+}
+
+func withPackets(c *Config) string {
+	if c.Packets != "" {
+		return "with --packets, because TCP retransmits the messages"
 	}
 	return ""
 }

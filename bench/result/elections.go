@@ -91,6 +91,9 @@ type ElectionConfig struct {
 	Q1           int    `json:"q1,omitempty"`
 	Q2           int    `json:"q2,omitempty"`
 
+	SingleVoteRequest   bool `json:"single_vote_request,omitempty"`
+	AdvanceFirstTimeout bool `json:"advance_first_timeout,omitempty"`
+
 	Rate float64 `json:"rate,omitempty"` // writes per second in an [ElectionSeries]; 0 selects the default
 
 	PreVote     bool          `json:"pre_vote"`
@@ -111,6 +114,7 @@ func (c *ElectionConfig) SetCluster(run *config.Config) {
 	c.Nodes, c.Seed, c.Q1, c.Q2 = run.Nodes, run.Seed, run.Q1, run.Q2
 	c.ElectionMin, c.ElectionMax, c.Heartbeat = run.ElectionMin, run.ElectionMax, run.Heartbeat
 	c.PreVote, c.CheckQuorum, c.BlockingSync = run.PreVote, run.CheckQuorum, run.BlockingSync
+	c.SingleVoteRequest, c.AdvanceFirstTimeout = run.SingleVoteRequest, run.AdvanceFirstTimeout
 	c.DelayMin, c.DelayMax, c.Jitter = run.Delay, run.Delay, run.Jitter
 	c.Loss, c.Bandwidth, c.Packets = run.Loss, run.Bandwidth, run.Packets
 	c.Topology, c.Matrix, c.Leader = run.Topology, run.Matrix, run.Leader
@@ -122,6 +126,7 @@ func (c *ElectionConfig) ApplyTo(run *config.Config) {
 	run.Nodes, run.Seed, run.Q1, run.Q2 = c.Nodes, c.Seed, c.Q1, c.Q2
 	run.ElectionMin, run.ElectionMax, run.Heartbeat = c.ElectionMin, c.ElectionMax, c.Heartbeat
 	run.PreVote, run.CheckQuorum, run.BlockingSync = c.PreVote, c.CheckQuorum, c.BlockingSync
+	run.SingleVoteRequest, run.AdvanceFirstTimeout = c.SingleVoteRequest, c.AdvanceFirstTimeout
 	run.Delay, run.Jitter = (c.DelayMin+c.DelayMax)/2, (c.DelayMax-c.DelayMin)/2+c.Jitter
 	run.Loss, run.Bandwidth, run.Packets = c.Loss, c.Bandwidth, c.Packets
 	run.Topology, run.Matrix, run.Leader = c.Topology, c.Matrix, c.Leader
@@ -221,6 +226,8 @@ var ElectionOptions = []ElectionOption{
 	{"check-quorum", func(c *ElectionConfig) string { return strconv.FormatBool(c.CheckQuorum) }},
 	optionOfRun("packets"),
 	optionOfRun("blocking-sync"),
+	optionOfRun("single-vote-request"),
+	optionOfRun("advance-first-timeout"),
 	optionOfRun("q1"),
 	optionOfRun("q2"),
 	{"rate", func(c *ElectionConfig) string { return workload.Rate(c.SeriesRate()).String() }},

@@ -141,6 +141,14 @@ type Config struct {
 	// minimum election timeout (Ongaro's dissertation, section 6.2).
 	CheckQuorum bool
 
+	// SingleVoteRequest makes a candidate ask for each vote or promise only once per election timeout,
+	// as etcd does. Otherwise it repeats an unanswered request every heartbeat interval.
+	SingleVoteRequest bool `json:",omitempty"`
+
+	// AdvanceFirstTimeout shortens the first election timeout after a start by ElectionMin less two
+	// heartbeat intervals, as etcd does. It must have no effect where a lease relies on that timeout.
+	AdvanceFirstTimeout bool `json:",omitempty"`
+
 	// Q1 and Q2 are the quorum sizes for phase 1 (elections) and phase 2 (replication).
 	// Zero means a majority. See [Protocol.Flexible].
 	Q1, Q2 int

@@ -18,7 +18,10 @@ func TestStalledLeaderLikeEtcd(t *testing.T) {
 }
 
 func TestServerSettingsAreRefused(t *testing.T) {
-	for _, flag := range []string{"--like etcd", "--blocking-sync", "--db-sync-interval 1s", "--disk-bandwidth 1MB/s", "--client-delay 0s"} {
+	for _, flag := range []string{
+		"--like etcd", "--blocking-sync", "--db-sync-interval 1s", "--disk-bandwidth 1MB/s", "--client-delay 0s",
+		"--single-vote-request", "--advance-first-timeout", "--hold-during-cuts",
+	} {
 		runLine(t, 2, "run --network inproc "+flag, "only in simulation")
 	}
 	runLine(t, 2, "run --like consul", "is not etcd")

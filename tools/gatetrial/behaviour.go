@@ -169,16 +169,8 @@ var behaviourChanges = []change{
 	},
 	{
 		name: "quick-vote-retry", area: raftArea, kind: message, harm: moreMessages,
-		what: "a candidate repeats a lost request twice as soon, for as long as it is cut off",
-		pairs: `
-@@ raft/candidate.go
--p.sentAt+c.cfg.Heartbeat
-+p.sentAt+c.cfg.Heartbeat/2
-@@ raft/ready.go
- !p.answered && !p.ask {
--d = min(d, p.sentAt+c.cfg.Heartbeat)
-+d = min(d, p.sentAt+c.cfg.Heartbeat/2)
-`,
+		what:  "a candidate repeats a lost request twice as soon, for as long as it is cut off",
+		pairs: replace("raft/candidate.go", "p.sentAt + c.cfg.Heartbeat", "p.sentAt + c.cfg.Heartbeat/2"),
 	},
 
 	{

@@ -28,8 +28,8 @@ var quorumChanges = []change{
 	successor("nearest-successor", "the nearest voter", "best == c.self || nearer"),
 }
 
-var stopsRetrying = replace("raft/candidate.go", "now >= p.sentAt+c.cfg.Heartbeat {",
-	"now >= p.sentAt+c.cfg.Heartbeat { if c.round > 20 { p.answered = true; continue }")
+var stopsRetrying = replace("raft/candidate.go", "now >= c.askAgainAt(p) {",
+	"now >= c.askAgainAt(p) { if c.round > 20 { p.answered = true; continue }")
 
 // successor returns a change after which a removed leader can hand over to a voter that is down. The harm shows with
 // --fault 'crash node N at 300ms; remove leader at 600ms', where N is that voter.

@@ -19,7 +19,8 @@ type Options struct {
 	CrashPoints bool                                          // enables [Cluster.CrashAt]
 	First       smr.NodeID                                    // the replica that campaigns first; None leaves it to the election timers
 
-	Disks SimulatedDisks
+	Disks          SimulatedDisks
+	HoldDuringCuts bool // see [netsim.Virtual.HoldDuringCuts]
 
 	Cost  *cost.Model // the simulated time that work takes; with nil, work takes no time
 	Cores int         // processors shared by replicas and clients; 0 gives each replica its own and makes clients free

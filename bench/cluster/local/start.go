@@ -23,6 +23,9 @@ func NewSimulated(o Options, seed uint64) (*Cluster, error) {
 	if o.Packets != "" {
 		network.UseTCP()
 	}
+	if o.HoldDuringCuts {
+		network.HoldDuringCuts()
+	}
 	if o.Tell != nil {
 		network.Lost = func(from, to smr.NodeID, why netsim.Reason, head, body []byte) {
 			o.Tell(&watch.Event{Kind: watch.Dropped, Node: from, Peer: to, At: sim.Now(), Clock: sim.Now(), Data: slices.Concat(head, body), Text: why.String()})

@@ -130,6 +130,8 @@ func checkOptions(c *Config, p *smr.Protocol) error {
 	require(c.Q1 != 0, "q1", capability.FlexibleQuorums)
 	require(c.Q2 != 0, "q2", capability.FlexibleQuorums)
 	require(c.BlockingSync, "blocking-sync", capability.ServerModels)
+	require(c.SingleVoteRequest, "single-vote-request", capability.ServerModels)
+	require(c.AdvanceFirstTimeout, "advance-first-timeout", capability.ServerModels)
 	require(c.Packets != "", "packets", capability.Packets)
 	if c.Packets != "" && c.Packets != config.SimulatedPackets {
 		errs = append(errs, &bench.FieldError{Flag: "packets", Msg: fmt.Sprintf(

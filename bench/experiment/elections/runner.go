@@ -125,6 +125,7 @@ func (r *runner) begin(seed uint64) error {
 			Core: smr.Config{
 				Peers: r.peers, Seed: seed, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2,
 				ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
+				SingleVoteRequest: c.SingleVoteRequest, AdvanceFirstTimeout: c.AdvanceFirstTimeout,
 				MaxFrame: maxFrame, Inflight: maxFrame, Retain: entrySize * (c.Nodes + 8), Bandwidth: c.Bandwidth,
 			},
 			Sessions: 1, Batch: 1, BatchBytes: maxFrame,

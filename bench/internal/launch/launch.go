@@ -125,7 +125,7 @@ func (run *Setup) localOptions() local.Options {
 		Options: run.clusterOptions(), Hardware: run.hardware(), Links: cfg.Links(), Distance: cfg.Distances(),
 		Clocks: disturbsClocks(run.Schedule), First: cfg.FirstCandidate(&run.Protocol),
 		Cost: cfg.Work(), Cores: cfg.Cores, Meter: cfg.Meter,
-		Together: cfg.Together(), Pollers: cfg.Pollers(),
+		Together: cfg.Together(), Pollers: cfg.Pollers(), HoldDuringCuts: cfg.HoldDuringCuts,
 		// A new segment takes two syncs, so smaller segments than those of live runs would limit the throughput.
 		Disks: local.SimulatedDisks{Blocking: cfg.BlockingSync, Bandwidth: cfg.DiskBandwidth, Segment: wal.FileSegment},
 	}

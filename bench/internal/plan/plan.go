@@ -61,6 +61,7 @@ func (c Plan) CoreConfig() smr.Config {
 		MaxFrame: c.MaxMessage(), Inflight: c.Window, Bandwidth: c.LinkCapacity(), Retain: c.Retain,
 		Prefault: c.Network != config.NetworkSim, OverTCP: c.OverTCP(),
 		PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2, OutOfOrder: c.OutOfOrder,
+		SingleVoteRequest: c.SingleVoteRequest, AdvanceFirstTimeout: c.AdvanceFirstTimeout,
 	}
 	if c.ReadMode.OutsideLog() {
 		core.ReadMode, core.MaxClockDrift = c.ReadMode, c.MaxClockDrift

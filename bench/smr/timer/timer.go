@@ -30,12 +30,17 @@ func NewElection(cfg *smr.Config) Election {
 }
 
 // Start starts the timer of a replica that has just started. That of a sole voter expires at once, because there is
-// no other leader to wait for. With leases, however, the replica may have supported one before the membership changed.
+// no other leader to wait for. Others honour cfg.AdvanceFirstTimeout. A replica that may have supported another's lease
+// before its restart, even in an earlier membership, waits for the whole timeout.
 func (e *Election) Start(now smr.Time, cfg *smr.Config, soleVoter bool) {
 	e.Restart(now)
 	maySupportLease := cfg.ReadMode == smr.ReadLease && len(cfg.Peers) > 1
-	if soleVoter && !maySupportLease {
+	switch {
+	case e.never || maySupportLease:
+	case soleVoter:
 		e.Expire(now)
+	case cfg.AdvanceFirstTimeout:
+		e.deadline -= max(cfg.ElectionMin-2*cfg.Heartbeat, 0)
 	}
 }
 

@@ -81,3 +81,27 @@ func TestLosesQuorumAgreesWithWithin(t *testing.T) {
 		t.Fatal("a cluster of one needs nobody")
 	}
 }
+
+func TestFirstTimeout(t *testing.T) {
+	for _, test := range []struct {
+		nodes          int
+		sole, advanced bool
+		mode           smr.ReadMode
+		want           smr.Time
+	}{
+		{nodes: 3, want: 150},
+		{nodes: 3, advanced: true, want: 20},
+		{nodes: 3, advanced: true, mode: smr.ReadLease, want: 150},
+		{nodes: 3, sole: true, want: 0},
+		{nodes: 3, sole: true, mode: smr.ReadLease, want: 150}, // A former voter may still hold a lease.
+		{nodes: 1, sole: true, mode: smr.ReadLease, want: 0},
+	} {
+		c := config(test.nodes)
+		c.ElectionMax, c.Heartbeat, c.ReadMode, c.AdvanceFirstTimeout = c.ElectionMin, 10, test.mode, test.advanced
+		e := NewElection(c)
+		e.Start(1000, c, test.sole)
+		if got := e.Deadline() - 1000; got != test.want {
+			t.Errorf("%+v: the timer expires after %d", test, got)
+		}
+	}
+}

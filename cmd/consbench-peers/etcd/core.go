@@ -151,7 +151,7 @@ func (c *core) Start(now smr.Time) {
 		panic(err) // New has validated the configuration
 	}
 	c.node = node
-	c.election.Restart(now)
+	c.election.Start(now, &c.cfg, false)
 }
 
 // Step handles a message from a peer.

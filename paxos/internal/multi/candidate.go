@@ -167,7 +167,9 @@ func (m *MultiPaxos) sendPrepares(now smr.Time, rd *smr.Ready) {
 			continue
 		}
 		p.ask = false
-		m.retryAt = now + m.cfg.Heartbeat
+		if m.role == smr.Leader || !m.cfg.SingleVoteRequest { // A leader has no timeout that would repeat it.
+			m.retryAt = now + m.cfg.Heartbeat
+		}
 		var known uint64
 		if m.cfg.Reconfigures {
 			known = m.commit

@@ -335,6 +335,12 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	if slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.BlockingSync }) {
 		parts = append(parts, "blocking syncs")
 	}
+	if slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.SingleVoteRequest }) {
+		parts = append(parts, "single vote requests")
+	}
+	if slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.AdvanceFirstTimeout }) {
+		parts = append(parts, "an advanced first timeout")
+	}
 	usual := c.EntryLatency()
 	if usual.Longest() > 0 {
 		parts = append(parts, "a sync takes "+wording.Syncs(usual))
