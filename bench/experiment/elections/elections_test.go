@@ -82,8 +82,11 @@ func TestPhasesFollow(t *testing.T) {
 					continue
 				}
 				for i, s := range run(t, c, p) {
-					if s.Detected <= 0 || s.Elected < s.Detected || s.Announced < s.Elected || s.FirstCommit < s.Elected || s.Rounds < 1 || n > 1 && s.Announced == s.Elected {
+					if (s.Detected == 0) != (n == 1) || s.Detected < 0 || s.Elected < s.Detected || s.Announced < s.Elected || s.FirstCommit < s.Elected || s.Rounds < 1 || n > 1 && s.Announced == s.Elected {
 						t.Fatalf("%s, %d servers, %s: trial %d: %+v", p.Name, n, start, i, s)
+					}
+					if s.Announced-s.Elected > smr.Time(c.DelayMax) {
+						t.Fatalf("%s, %d servers, %s: trial %d announces its leader after more than one delay: %+v", p.Name, n, start, i, s)
 					}
 					if s.Split && s.Rounds < 2 {
 						t.Fatalf("%s, %d servers, %s: trial %d is split in its only round: %+v", p.Name, n, start, i, s)
