@@ -204,7 +204,7 @@ failover: ## regenerate results/failover.md (7 minutes on a quiet machine)
 	-cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3 # or that on PATH
 	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./places -program ../../bin/consbench-peers -o ../../results/failover.md $(FAILOVER)
 
-etcd: ## regenerate the tables in results/etcd.md (14 minutes on a quiet Linux machine; ONLY=disks, regions or restarts)
+etcd: ## regenerate the tables in results/etcd.md (21 minutes on a quiet Linux machine; ONLY=disks, quorums, regions or restarts)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
 	cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3
 	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./predictions -program ../../bin/consbench-peers -o ../../results/etcd.md -only '$(ONLY)'

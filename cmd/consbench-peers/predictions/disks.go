@@ -128,14 +128,16 @@ func measureDisks(path string) ([]doc.Section, error) {
 // warningsOf counts the serious warnings of the real runs.
 func warningsOf(all ...*outcome) doc.Facts {
 	var counter result.WarningCounter
+	runs := 0
 	for _, o := range all {
+		runs += len(o.actual.Runs)
 		for _, run := range o.actual.Runs {
 			counter.Add("etcd", run.CodedWarnings())
 		}
 	}
 	var warnings []string
 	for _, w := range lists.Filter(counter.Counts(), result.CountedWarning.Serious) {
-		warnings = append(warnings, fmt.Sprintf("%s in %d of %d runs", w.Code, w.Runs, clusters*len(all)))
+		warnings = append(warnings, fmt.Sprintf("%s in %d of %d runs", w.Code, w.Runs, runs))
 	}
 	return doc.Labeled("Warnings", slices.Compact(warnings)...) // Several warnings can share a code.
 }
