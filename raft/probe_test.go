@@ -114,3 +114,21 @@ func TestReconnectionRepeatsVoteRequest(t *testing.T) {
 	l.core.Peer(l.now, 3, true)
 	l.expect("n3 election vote? pre=false term=4 last=3/3")
 }
+
+func TestNewLeaderTakesOneEntryUntilItServesOnSlowLinks(t *testing.T) {
+	for bandwidth, waits := range map[int64]bool{0: false, 1 << 30: true} {
+		cfg := plain(3)
+		cfg.Bandwidth = bandwidth
+		l := newLone(t, cfg)
+		l.campaign()
+		l.win()
+		first := l.core.Room()
+		l.propose(1, "x")
+		second := l.core.Room()
+		l.sent()
+		l.ack(2, 1)
+		if third := l.core.Room(); first == 0 || (second == 0) != waits || third == 0 {
+			t.Errorf("bandwidth %d: the room is %d, %d after a proposal, and %d once it serves", bandwidth, first, second, third)
+		}
+	}
+}

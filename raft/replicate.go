@@ -36,6 +36,10 @@ func (c *core) roomAmong(voters *smr.Set) int {
 			a.Add(&p.link, 0, !p.nonVoter)
 		}
 	}
+	recovers := !c.serving && c.inherits != c.term // After a transfer, a majority already has the log.
+	if recovers && a.Limited() && c.log.last() > c.noop {
+		return 0
+	}
 	return a.Room(needed)
 }
 

@@ -23,6 +23,10 @@ func (a *Admission) Add(l *Link, unsent int, votes bool) {
 	}
 }
 
+// Limited reports whether any of the links is [Link.Limited]. After a failover, a leader then proposes only one
+// entry until it serves, because more would delay the entries that its followers need first.
+func (a *Admission) Limited() bool { return a.limit != 0 }
+
 // Room returns the size that the next entry should not exceed, or 0 if it should wait. needed is
 // the number of peers that must acknowledge an entry. Commands that wait in the driver form
 // larger batches than entries that wait in the log, and a change of leader cannot duplicate them.

@@ -430,3 +430,18 @@ func TestRecordsAreBounded(t *testing.T) {
 		t.Errorf("%d bytes in records for %d entries", total, entries)
 	}
 }
+
+func TestNewLeaderTakesOneEntryUntilItServesOnSlowLinks(t *testing.T) {
+	for bandwidth, waits := range map[int64]bool{0: false, 1 << 30: true} {
+		s := newSingle(t, func(c *smr.Config) { c.Bandwidth = bandwidth })
+		s.elect()
+		first := s.Room()
+		s.propose("x")
+		second := s.Room()
+		s.drain()
+		s.acked(2, message{})
+		if third := s.Room(); first == 0 || (second == 0) != waits || third == 0 {
+			t.Errorf("bandwidth %d: the room is %d, %d after a proposal, and %d once it serves", bandwidth, first, second, third)
+		}
+	}
+}

@@ -22,6 +22,10 @@ func (m *MultiPaxos) Room() int {
 			a.Add(&p.link, int(min(m.lastEnd-p.sentEnd, uint64(m.cfg.Inflight))), !p.nonVoter)
 		}
 	}
+	recovers := !m.serving && m.authority == 0 // After a transfer, a quorum already has the log.
+	if recovers && a.Limited() && m.last > m.inherited {
+		return 0
+	}
 	if !e.Voters.Has(m.self) {
 		return a.Room(e.q2)
 	}
