@@ -37,8 +37,8 @@ var packetCases = []packetCase{
 	{protocol: "raft", flags: "--delay 10ms --bandwidth 10Mbit/s --clients 64 --size 4KiB", throughput: 292, median: 219, p99: 261},
 	{protocol: "mencius", flags: "--delay 20ms --loss 1% --rate 200/s", median: 67, p99: 129},
 	{protocol: "epaxos", flags: "--topology wan5 --loss 5% --rate 100/s", median: 143, p99: 349},
-	{
-		protocol: "raft", flags: "--delay 20ms --loss 5% --rate 100/s", fault: "crash leader at 5s",
+	{ // A few seeds have a second election later, which doubles their outage, so three are too few for a median.
+		protocol: "raft", flags: "--delay 20ms --loss 5% --rate 100/s --repeat 15", fault: "crash leader at 5s",
 		median: 65, p99: 409, outage: 1500,
 	},
 	{
