@@ -55,29 +55,34 @@ func TestRelationRecoveryAfterAnyOutage(t *testing.T) {
 
 		rounds := lists.SumOf(r.Elections, func(e result.Election) int { return max(e.Rounds-1, 0) })
 		limit := time.Duration(2+rounds) * (timeout + 4*c.Trip() + 8*c.SyncLatency)
+		if c.Proposers == "all" { // The proposers that return compete for the open slots.
+			limit *= 2
+		}
 		recovery, known := values.Of(r, "quorum.recovery")
-		if !known || recovery.AtLeast {
+		onlyReadsWaited := r.Latency.Write != nil && time.Duration(*r.Latency.Write.Max) < length
+		if recovery.AtLeast || (!known && !onlyReadsWaited) { // The metric follows the writes.
 			c.Fatalf("the recovery is %+v (known: %v), want a complete one", recovery, known)
 		}
 		first, last := time.Duration(recovery.Value), time.Duration(*r.Latency.Response.Max)-length
 		c.judge(atMost(max(first, last), limit, looseFactor*limit),
 			"after an outage of %v, the first client waited for %v and the last for %v, want at most %v", length, first, last, limit)
-		c.checkAnnouncements(r, at+length)
+		c.checkAnnouncement(r, at+length)
 	})
 }
 
-// checkAnnouncements checks that all running replicas hear from a leader within one delay of its election. Before the
-// given time, some may be unreachable.
-func (c *relationCase) checkAnnouncements(r *result.Run, from time.Duration) {
+// checkAnnouncement checks that all running replicas hear from the final leader within one delay of its election, if
+// that follows the given time. An earlier leader may never be followed by a candidate with a higher ballot.
+func (c *relationCase) checkAnnouncement(r *result.Run, from time.Duration) {
 	c.Helper()
-	limit := c.Trip() / 2
-	for _, e := range r.Elections {
-		if e.Elected == nil || *e.Elected < int64(from) {
-			continue
-		}
-		if e.Announced == nil || time.Duration(*e.Announced-*e.Elected) > limit {
-			c.Errorf("want an announcement within %v of the election: %s", limit, asJSON(e))
-		}
+	if len(r.Elections) == 0 {
+		return
+	}
+	e, limit := r.Elections[len(r.Elections)-1], c.Trip()/2
+	if e.Elected == nil || *e.Elected < int64(from) {
+		return
+	}
+	if e.Announced == nil || time.Duration(*e.Announced-*e.Elected) > limit {
+		c.Errorf("want an announcement within %v of the election: %s", limit, asJSON(e))
 	}
 }
 
