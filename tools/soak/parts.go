@@ -71,9 +71,9 @@ func allRows() []row {
 
 		{"relations/links", systemTests, "TestRelationFasterLink", sampleFlags, 200, 2000, 200},
 		{"relations/groups", systemTests, "TestRelationGroupsLikeOne", sampleFlags, 200, 2000, 250},
-		{"relations/healing", systemTests, "TestRelationAfterHealing", sampleFlags, 150, 2000, 100},
-		{"relations/outages", systemTests, "TestRelationRecoveryAfterAnyOutage", sampleFlags, 100, 2000, 200},
-		{"relations/elections", systemTests, "TestRelationRunAgreesWithElections", sampleFlags, 100, 2000, 500},
+		{"relations/healing", systemTests, "TestRelationAfterHealing", sampleFlags, 120, 2000, 100},
+		{"relations/outages", systemTests, "TestRelationRecoveryAfterAnyOutage", sampleFlags, 50, 2000, 250},
+		{"relations/elections", systemTests, "TestRelationRunAgreesWithElections", sampleFlags, 50, 2000, 1000},
 		{"relations/gaps", systemTests, "TestRelationGapsFollowArrivals", sampleFlags, 200, 2000, 500},
 		{"relations/burst", systemTests, "TestRelationBurstTakesItsBacklog", sampleFlags, 20, 200, 20},
 		{"relations/handover", systemTests, "TestRelationHandoverBeatsCrash", sampleFlags, 200, 2000, 250},

@@ -12,6 +12,8 @@ func TestLongSamples(t *testing.T) {
 	t.Run("TestRelationFasterLink", TestRelationFasterLink)
 	t.Run("TestRelationGroupsLikeOne", TestRelationGroupsLikeOne)
 	t.Run("TestRelationAfterHealing", TestRelationAfterHealing)
+	t.Run("TestRelationRecoveryAfterAnyOutage", TestRelationRecoveryAfterAnyOutage)
+	t.Run("TestRelationRunAgreesWithElections", TestRelationRunAgreesWithElections)
 	t.Run("TestRelationGapsFollowArrivals", TestRelationGapsFollowArrivals)
 	t.Run("TestRelationBurstTakesItsBacklog", TestRelationBurstTakesItsBacklog)
 	t.Run("TestRelationHandoverBeatsCrash", TestRelationHandoverBeatsCrash)
