@@ -283,7 +283,9 @@ func askedRows(c *result.Comparison, judged [][]*result.Line) (rows []Row) {
 // shorten removes the rows of the regions, and an empty tail of the outages, from a table that has reads, writes
 // and outages. Their losses are then among the hidden ones.
 func (f *Comparison) shorten() {
-	has := func(metric string) bool { return slices.ContainsFunc(f.Rows, func(r Row) bool { return r.Metric.Name == metric }) }
+	has := func(metric string) bool {
+		return slices.ContainsFunc(f.Rows, func(r Row) bool { return r.Metric.Name == metric })
+	}
 	if isLong := has("write.unavailable") || has("downtime") && has("write.p50"); !isLong {
 		return
 	}
