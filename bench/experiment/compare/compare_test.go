@@ -325,7 +325,10 @@ func TestFewElections(t *testing.T) {
 }
 
 func TestCheck(t *testing.T) {
+	several := virtual("paxos")
+	several.Config.Protocols = []string{"raft", "paxos"}
 	for want, sides := range map[string][]compare.Side{
+		"exactly one":        {virtual("raft"), several},
 		"two sides":          {virtual("raft")},
 		"cannot be compared": {virtual("raft"), live("paxos")},
 	} {

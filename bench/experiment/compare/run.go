@@ -73,6 +73,9 @@ func Check(sides []Side) error {
 	if len(sides) > maxSides {
 		return fmt.Errorf("too many sides: %d (the maximum is %d)", len(sides), maxSides)
 	}
+	if s := lists.Find(sides, func(s Side) bool { return len(s.Config.Protocols) != 1 }); s != nil {
+		return fmt.Errorf("%s has the protocols %q, but a side must have exactly one", s.Name, s.Config.Protocols)
+	}
 	sim := lists.Find(sides, simulated)
 	live := lists.Find(sides, func(s Side) bool { return !simulated(s) })
 	if sim != nil && live != nil {
