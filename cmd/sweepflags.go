@@ -193,7 +193,11 @@ func (k *sweeping) curves(over []sweep.Axis) (curves []sweep.Curve) {
 			for _, v := range []sweep.Value{first, last} {
 				points = append(points, variant(protocol, v, at))
 			}
-			curves = append(curves, sweep.Curve{Protocol: protocol, At: at.Text, Config: func(v sweep.Value) (bench.Config, error) {
+			label := protocol
+			if ran, _ := variant(protocol, first, at).Resolve(); len(ran.Protocols) == 1 {
+				label = ran.Protocols[0] // A swept setting such as --start can select the protocol.
+			}
+			curves = append(curves, sweep.Curve{Protocol: label, At: at.Text, Config: func(v sweep.Value) (bench.Config, error) {
 				// A search does not know its values in advance, so the two ends stand for the other points.
 				in := variant(protocol, v, at)
 				if err := k.scenario.Check(in); err != nil {
@@ -207,12 +211,27 @@ func (k *sweeping) curves(over []sweep.Axis) (curves []sweep.Curve) {
 				}
 				config.ShareWorkload(all, nil)
 				config.ShareOptions(k.protocols, all...)
-				return in.Config(k.protocols)
+				return k.configOfPoint(in, label)
 			}})
 		}
 	}
 	k.noEffect = config.NoEffect(k.protocols, points...)
 	return curves
+}
+
+// configOfPoint returns the configuration of a point, which runs only the protocol that labels its curve.
+func (k *sweeping) configOfPoint(in *config.Input, protocol string) (bench.Config, error) {
+	cfg, err := in.Config(k.protocols)
+	switch {
+	case err != nil:
+		return cfg, err
+	case !slices.Contains(cfg.Protocols, protocol):
+		return cfg, fmt.Errorf("--over: this value selects %s, but the curve is for %s; use consbench compare",
+			strings.Join(cfg.Protocols, " and "), protocol)
+	case len(cfg.Protocols) > 1: // --system adds its protocol to every curve.
+		return cfg.Only(k.protocols, protocol), nil
+	}
+	return cfg, nil
 }
 
 // maskValues replaces each value that contains a secret with a distinct label. For each axis, it
