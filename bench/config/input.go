@@ -111,7 +111,7 @@ func (in *Input) AssignFlag(name, value string) {
 	s := in.Settings.Find(name)
 	for i := range in.assigned {
 		a := &in.assigned[i]
-		if a.Name != name || a.Origin.Source != FromFlag || s.Value(new(Config)).Type() != "list" {
+		if a.Name != name || a.Origin.Source != FromFlag || !s.isList() {
 			continue
 		}
 		a.Value += "," + value
@@ -122,6 +122,9 @@ func (in *Input) AssignFlag(name, value string) {
 	}
 	in.Assign(Assignment{Name: name, Value: value, Origin: origin})
 }
+
+// isList reports whether the value of the setting is a comma-separated list.
+func (s *Setting) isList() bool { return s.Value(new(Config)).Type() == "list" }
 
 // AssignVariables adds the settings found in environ, whose entries have the form NAME=VALUE. It
 // skips the settings for which ignored returns true; ignored may be nil.
@@ -168,15 +171,18 @@ func IsVariable(entry string) bool {
 }
 
 // With returns a copy of in with additional flags, given as alternating names and values. They
-// override everything in the original. The copy omits command-specific settings, which are stored
-// in the command's variables, but keeps those that name output files so that no run reads such a
-// file.
+// override everything in the original. Unlike on a command line, a later value of a list replaces an
+// earlier one. The copy omits command-specific settings, which are stored in the command's variables,
+// but keeps those that name output files so that no run reads such a file.
 func (in *Input) With(flags ...string) *Input {
 	out := &Input{Settings: in.Settings, misnamed: in.misnamed, defaults: in.defaults, observer: in.observer}
 	var names []string
 	for i := 0; i < len(flags); i += 2 {
-		out.AssignFlag(flags[i], flags[i+1])
 		name, _ := storedAs(flags[i], "")
+		if in.Settings.Find(name).isList() {
+			out.Unset(name)
+		}
+		out.AssignFlag(flags[i], flags[i+1])
 		names = append(names, name)
 	}
 	for _, a := range in.assigned {

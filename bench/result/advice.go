@@ -2,6 +2,7 @@ package result
 
 import (
 	"encoding/json"
+	"slices"
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/synctime"
@@ -183,6 +184,12 @@ type AdvisedRival struct {
 	Names    [2]string     `json:"names"`
 	Response [2]AdvisedRun `json:"response"`
 	Crash    *AdvisedRun   `json:"crash,omitempty"` // the leader of the second protocol crashes
+}
+
+// RepeatsFirst reports whether the figures of the second protocol are really those of the first. That is so in the
+// files of some releases, whose runs for the second protocol included both.
+func (r *AdvisedRival) RepeatsFirst() bool {
+	return slices.Contains(r.Response[1].More, "--protocol "+r.Names[0]+","+r.Names[1])
 }
 
 // AdvisedAlternative is a protocol without a leader, in its own placement and with its own timers.

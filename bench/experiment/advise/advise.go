@@ -134,6 +134,9 @@ func (a *advisor) candidates() error {
 	for _, c := range a.arrivalChecks {
 		a.advice.Notes = append(a.advice.Notes, c.notes()...)
 	}
+	if r := a.advice.Rival; r != nil {
+		r.Names = [2]string{a.side(&r.Response[0]).Name, a.side(&r.Response[1]).Name}
+	}
 	mainCrash := a.advice.Places[a.advice.Place].Crash
 	*mainCrash = a.advice.LeaderCrash().AdvisedRun
 	_, crashes := a.compared()
@@ -174,6 +177,9 @@ func (a *advisor) run(into *result.AdvisedRun, now string, metrics []string, set
 		cfg, err := a.Config(slices.Concat(a.assumed, settings)...)
 		if err != nil {
 			return err
+		}
+		if len(cfg.Protocols) != 1 {
+			return fmt.Errorf("a candidate has the protocols %q, but must have exactly one", cfg.Protocols)
 		}
 		a.Progress(now)
 		file, err := a.carryOut(a.ctx, cfg, nil)

@@ -137,7 +137,7 @@ func (a *advisor) rival() {
 		return
 	}
 	place := &a.advice.Places[a.advice.Place]
-	r := &result.AdvisedRival{Names: [2]string(a.names()), Response: [2]result.AdvisedRun{place.AdvisedRun}, Crash: new(result.AdvisedRun)}
+	r := &result.AdvisedRival{Response: [2]result.AdvisedRun{place.AdvisedRun}, Crash: new(result.AdvisedRun)}
 	a.advice.Rival = r
 	own, heartbeat := slices.Concat(a.place, a.settingsOf(a.Rival)), time.Duration(place.Heartbeat)
 	a.respond(&r.Response[1], "simulating "+a.Rival.Name, withTimers(own, heartbeat, defaultFactor)...)

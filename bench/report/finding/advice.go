@@ -226,7 +226,7 @@ func options(a *result.Advice) []Option {
 			Usual: &alt.AdvisedRun, Crash: &alt.Crash, Alternative: alt,
 		})
 	}
-	if r := a.Rival; r != nil {
+	if r := a.Rival; r != nil && !r.RepeatsFirst() {
 		rival := main
 		rival.Protocol, rival.Usual, rival.Crash = r.Names[1], &r.Response[1], r.Crash
 		alternatives = append(alternatives, rival)

@@ -259,6 +259,9 @@ func (t *report) notes() (notes []string) {
 	if o := lists.Find(t.f.Options, func(o finding.Option) bool { return o.OutOfOrder }); o != nil {
 		notes = append(notes, "The figures of "+o.Protocol+" are with --out-of-order.")
 	}
+	if r := t.Rival; r != nil && r.RepeatsFirst() {
+		notes = append(notes, "This older result has no valid response times for "+r.Names[1]+"; run advise again.")
+	}
 	if t.f.NotThrifty {
 		notes = append(notes, wording.NotThrifty)
 	}
