@@ -29,7 +29,6 @@ type runner struct {
 	protocol smr.Protocol
 	options  Options
 	backend  backend
-	lean     bool // see [cluster.Options]
 	started  time.Time
 	report   reporter
 	patient  stopwatch // measures time against the limits on waiting

@@ -29,7 +29,6 @@ func Watch(ctx context.Context, cfg Config, p smr.Protocol) (*Sight, error) {
 		return nil, err
 	}
 	r := newRunner(&cfg, p, Options{}, func(Update) {})
-	r.lean = true
 	defer r.close(nil)
 	measured, end, err := r.runPhases(ctx)
 	if err != nil {

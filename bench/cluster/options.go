@@ -33,9 +33,12 @@ type Options struct {
 	// history. It needs a simulated driver.
 	CheckAll bool
 
-	// Lean allocates memory on demand instead of in advance. It suits thousands of short runs
-	// whose performance is not measured.
+	// Lean allocates memory on demand instead of in advance. It suits runs in which a page fault takes no
+	// measured time.
 	Lean bool
+
+	// MeasuresHeap means that the retained memory of the run is measured. It must not depend on the latencies then.
+	MeasuresHeap bool
 
 	// Explore means that the run searches for bugs. A backend may add requests, and need not keep precise time.
 	Explore bool
@@ -71,8 +74,11 @@ func (o *Options) NewCommandBox() *mailbox.Box {
 
 // NewHistogram returns an empty histogram, which allocates on demand if o.Lean is set.
 func (o *Options) NewHistogram() *measure.Histogram {
-	if o.Lean {
+	switch {
+	case !o.Lean:
+		return measure.NewHistogram()
+	case o.MeasuresHeap:
 		return measure.NewLazyHistogram()
 	}
-	return measure.NewHistogram()
+	return measure.NewPagedHistogram()
 }

@@ -18,7 +18,7 @@ func NewCommandTimes(histogram func() *Histogram) CommandTimes {
 	if histogram == nil {
 		histogram = NewHistogram
 	}
-	return CommandTimes{Answered: histogram(), Drained: NewLazyHistogram(), Unanswered: NewLazyHistogram()}
+	return CommandTimes{Answered: histogram(), Drained: NewPagedHistogram(), Unanswered: NewPagedHistogram()}
 }
 
 func (t CommandTimes) parts() [3]*Histogram {
@@ -45,7 +45,7 @@ func (t CommandTimes) Observed() *Histogram {
 	if t.Drained.count+t.Unanswered.count == 0 {
 		return t.Answered
 	}
-	all := NewLazyHistogram()
+	all := NewPagedHistogram()
 	for _, h := range t.parts() {
 		all.Merge(h)
 	}
@@ -66,7 +66,7 @@ func (t CommandTimes) Ranked(unfinishedOutage bool) (*Histogram, Last) {
 	if !drainedRankLast && t.Unanswered.count == 0 {
 		return t.Observed(), Last{}
 	}
-	all, last := NewLazyHistogram(), NewLazyHistogram()
+	all, last := NewPagedHistogram(), NewPagedHistogram()
 	all.Merge(t.Answered)
 	last.Merge(t.Unanswered)
 	if drainedRankLast {
@@ -85,22 +85,15 @@ func (h *Histogram) mergeRaised(other *Histogram, least smr.Time) {
 		h.Merge(other)
 		return
 	}
-	for _, bar := range other.hdr.Distribution() {
-		h.RecordN(max(smr.Time(bar.From), least), int(bar.Count)) // The start of a bucket keeps the mean a lower bound.
+	for i, n := range other.hdr.all() {
+		h.RecordN(max(smr.Time(bucketStart(i)), least), int(n)) // The start of a bucket keeps the mean a lower bound.
 	}
 	h.max = max(h.max, other.max)
 	h.over += other.over
 }
 
 // GrownBytes returns the memory of the histograms that t has allocated since it was created.
-func (t CommandTimes) GrownBytes() (bytes int64) {
-	for _, h := range []*Histogram{t.Drained, t.Unanswered} {
-		if h.hdr != nil {
-			bytes += int64(h.hdr.ByteSize())
-		}
-	}
-	return bytes
-}
+func (t CommandTimes) GrownBytes() int64 { return t.Drained.hdr.bytes() + t.Unanswered.hdr.bytes() }
 
 // Append appends t in its binary form.
 func (t CommandTimes) Append(dst []byte) []byte {
@@ -112,7 +105,7 @@ func (t CommandTimes) Append(dst []byte) []byte {
 
 // ReadCommandTimes decodes the output of Append.
 func ReadCommandTimes(r *packed.Reader) CommandTimes {
-	t := NewCommandTimes(NewLazyHistogram)
+	t := NewCommandTimes(NewPagedHistogram)
 	for _, h := range t.parts() {
 		r.Refuse(h.MergeSparse(packed.List[byte](r, nil)) != nil)
 	}

@@ -1,11 +1,8 @@
 package measure
 
 import (
-	"fmt"
 	"math"
 	"math/bits"
-
-	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -19,30 +16,33 @@ const (
 )
 
 // Histogram is a distribution of latencies: an HDR histogram from 1 ns to an hour with 3
-// significant digits (264 KiB), plus the exact count, sum, minimum and maximum. It is not safe for
+// significant digits (up to 264 KiB), plus the exact count, sum, minimum and maximum. It is not safe for
 // concurrent use.
 type Histogram struct {
-	hdr          *hdrhistogram.Histogram
+	hdr          *buckets // nil until a lazy histogram is used
 	count        uint64
 	sumHi, sumLo uint64 // 128 bits, because a long run at a high rate can overflow 64
 	min, max     smr.Time
 	over, under  uint64
 }
 
-// NewHistogram returns an empty histogram.
+// NewHistogram returns an empty histogram that never allocates again.
 func NewHistogram() *Histogram {
 	h := NewLazyHistogram()
 	h.counts()
 	return h
 }
 
-// NewLazyHistogram returns an empty histogram that allocates its buckets on first use. It suits
-// many short runs that record almost nothing.
+// NewLazyHistogram returns an empty histogram that allocates all its buckets on first use. Its memory does not
+// depend on the latencies, so it suits a run whose retained memory is measured.
 func NewLazyHistogram() *Histogram { return &Histogram{min: smr.Never} }
 
-func (h *Histogram) counts() *hdrhistogram.Histogram {
+// NewPagedHistogram returns an empty histogram that allocates 8 KiB for each power of two in which it has a latency.
+func NewPagedHistogram() *Histogram { return &Histogram{hdr: new(buckets), min: smr.Never} }
+
+func (h *Histogram) counts() *buckets {
 	if h.hdr == nil {
-		h.hdr = hdrhistogram.New(1, int64(Highest), digits)
+		h.hdr = newFullBuckets()
 	}
 	return h.hdr
 }
@@ -76,9 +76,7 @@ func (h *Histogram) RecordN(v smr.Time, n int) {
 }
 
 func (h *Histogram) addToBucket(v smr.Time, n int) {
-	if err := h.counts().RecordValues(int64(v), int64(n)); err != nil {
-		panic("measure: a value in range was refused: " + err.Error())
-	}
+	h.counts().add(bucketOf(uint64(v)), int64(n))
 }
 
 // Batch describes N events that have the same start time.
@@ -125,8 +123,9 @@ func (h *Histogram) Merge(other *Histogram) {
 		h.under += other.under
 		return
 	}
-	if dropped := h.counts().Merge(other.hdr); dropped != 0 {
-		panic(fmt.Sprintf("measure: merging dropped %d values", dropped))
+	counts := h.counts()
+	for i, n := range other.hdr.all() {
+		counts.add(i, n)
 	}
 	h.add(other)
 }
@@ -145,7 +144,7 @@ func (h *Histogram) add(other *Histogram) {
 // Reset empties the histogram and keeps its memory.
 func (h *Histogram) Reset() {
 	if h.hdr != nil {
-		h.hdr.Reset()
+		h.hdr.reset()
 	}
 	*h = Histogram{hdr: h.hdr, min: smr.Never}
 }
@@ -186,7 +185,9 @@ func (h *Histogram) Quantile(q float64) (v smr.Time, enough bool) {
 	if h.count == 0 {
 		return 0, false
 	}
-	v = smr.Time(ValueAt(h.counts(), q))
+	if rank := int64(rankOf(q, float64(h.count))); rank > 0 {
+		v = smr.Time(bucketEnd(h.hdr.ofRank(min(rank, int64(h.count)))))
+	}
 	if h.max > Highest && v >= Highest {
 		v = Highest // the last bucket extends past Highest
 	}
@@ -204,21 +205,23 @@ func Enough[N int | uint64](n N, q float64) bool {
 	return float64(n)*(1-q) >= TailSamples-rounding
 }
 
-// ValueAt returns the value of rank ceil(q n) among the n values in h, which must not be empty.
-// The library instead rounds to the nearest rank, which may be one lower.
-func ValueAt(h *hdrhistogram.Histogram, q float64) int64 {
+// rankOf returns ceil(q n), the rank of quantile q among n values.
+func rankOf(q, n float64) float64 {
 	const rounding = 1e-6 // q n is not exact: .99 of 1000 values are 990
-	n := float64(h.TotalCount())
-	return h.ValueAtPercentile(100 * math.Ceil(float64(q*n)-rounding) / n)
+	return math.Ceil(float64(q*n) - rounding)
 }
 
-// Encode returns HdrHistogram's V2 compressed encoding in base64.
-func (h *Histogram) Encode() string {
-	b, err := h.counts().EncodeV2()
-	if err != nil {
-		panic("measure: a histogram could not be encoded: " + err.Error())
-	}
-	return string(b)
+// Decoded is a histogram of package hdrhistogram, either packed or not.
+type Decoded interface {
+	TotalCount() int64
+	ValueAtPercentile(percentile float64) int64
+}
+
+// ValueAt returns the value of rank ceil(q n) among the n values in h, which must not be empty.
+// The library instead rounds to the nearest rank, which may be one lower.
+func ValueAt(h Decoded, q float64) int64 {
+	n := float64(h.TotalCount())
+	return h.ValueAtPercentile(100 * rankOf(q, n) / n)
 }
 
 // Bucket is one bar of a displayed histogram.
@@ -238,11 +241,8 @@ func (h *Histogram) Buckets(unit smr.Time) []Bucket {
 	}
 	var out []Bucket
 	var to smr.Time = -1
-	for _, bar := range h.counts().Distribution() {
-		if bar.Count == 0 {
-			continue
-		}
-		v := min(max(smr.Time(bar.To), h.min), h.max)
+	for i, n := range h.hdr.all() {
+		v := min(max(smr.Time(bucketEnd(i)), h.min), h.max)
 		for v >= to { // the first value finds its bucket, later ones add empty ones between
 			if len(out) == 0 {
 				to = v
@@ -251,7 +251,7 @@ func (h *Histogram) Buckets(unit smr.Time) []Bucket {
 			from, to = edges(to, unit)
 			out = append(out, Bucket{From: from, To: to})
 		}
-		out[len(out)-1].Count += uint64(bar.Count)
+		out[len(out)-1].Count += uint64(n)
 	}
 	for i := range out {
 		out[i].Share = float64(out[i].Count) / float64(h.count)

@@ -201,7 +201,7 @@ func TestBuckets(t *testing.T) {
 }
 
 func TestMemoryOfAHistogram(t *testing.T) {
-	if got := NewHistogram().hdr.ByteSize(); got > 271<<10 {
+	if got := NewHistogram().hdr.bytes(); got > 271<<10 {
 		t.Errorf("%d bytes", got)
 	}
 }
@@ -243,7 +243,7 @@ func TestRecordSinceEqualsRecordN(t *testing.T) {
 		for _, b := range batches {
 			want.RecordN(now-b.Start, b.N)
 		}
-		sameBuckets := got.hdr.Equals(want.hdr)
+		sameBuckets := got.Encode() == want.Encode()
 		if got.hdr, want.hdr = nil, nil; !sameBuckets || *got != *want {
 			t.Fatalf("seed %d: got %+v, want %+v; equal buckets: %v", seed, got, want, sameBuckets)
 		}

@@ -24,30 +24,17 @@ func (h *Histogram) AppendSparse(dst []byte) []byte {
 	for _, v := range [...]uint64{h.count, h.sumHi, h.sumLo, uint64(h.min), uint64(h.max), h.over, h.under} {
 		dst = binary.AppendUvarint(dst, v)
 	}
-	last := -1
-	for i, n := range h.counts().Export().Counts {
-		if n != 0 {
-			dst = binary.AppendUvarint(dst, uint64(i-last))
-			dst = binary.AppendUvarint(dst, uint64(n))
-			last = i
-		}
+	var next uint64
+	for i, n := range h.hdr.all() {
+		dst = binary.AppendUvarint(dst, i+1-next)
+		dst = binary.AppendUvarint(dst, uint64(n))
+		next = i + 1
 	}
 	return dst
 }
 
 // ErrSparse is returned for bytes that AppendSparse cannot have written.
 var ErrSparse = errors.New("measure: not a histogram in sparse form")
-
-// bucketStart returns the lowest value of the bucket at index i. It follows HdrHistogram's layout
-// for values from 1 with 3 digits: after the first 2048 buckets, the width doubles every 1024
-// buckets.
-func bucketStart(i uint64) uint64 {
-	const half = 1024
-	if i < 2*half {
-		return i
-	}
-	return (i%half + half) << (i/half - 1)
-}
 
 // MergeSparse adds the samples of a histogram in sparse form. If it returns an error, h is
 // unchanged.
@@ -79,13 +66,11 @@ func (h *Histogram) MergeSparse(data []byte) error {
 			}
 			at += skip
 			total += n
-			if at > 1<<20 || bucketStart(at) > uint64(Highest) {
+			if at > bucketOf(uint64(Highest)) {
 				return ErrSparse
 			}
 			if record {
-				if err := h.counts().RecordValues(int64(bucketStart(at)), int64(n)); err != nil {
-					panic("measure: a value in range was refused: " + err.Error())
-				}
+				h.counts().add(at, int64(n))
 			}
 		}
 		if total != s.count {

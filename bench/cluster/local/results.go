@@ -71,7 +71,7 @@ func (c *Cluster) Settled() bool { return cluster.Settled(c.Replicas(), &c.opts.
 // Stop implements [cluster.System].
 func (c *Cluster) Stop() *cluster.Outcome {
 	c.end()
-	o := &cluster.Outcome{Recorded: measure.NewSet(measure.NewLazyHistogram)}
+	o := &cluster.Outcome{Recorded: measure.NewSet(measure.NewPagedHistogram)}
 	for _, n := range c.nodes {
 		o.Recorded.Merge(n.recorded)
 		o.Hosts = append(o.Hosts, cluster.Host{Node: n.id, Recorded: n.recorded, Snapshots: n.snapshots})

@@ -41,7 +41,7 @@ func (m *Monitor) Hear(kind control.Kind, body []byte) {
 	}
 	k, r := &m.known, &m.report
 	if k.Recorded == nil {
-		k.Recorded = measure.NewSet(measure.NewLazyHistogram)
+		k.Recorded = measure.NewSet(measure.NewPagedHistogram)
 	}
 	if !m.up { // The first report of a process lists all its groups.
 		m.up, k.Groups = true, len(r.groups.progress)

@@ -113,7 +113,7 @@ const (
 // Stop implements [cluster.System].
 func (r *Cluster) Stop() *cluster.Outcome {
 	r.end()
-	o := &cluster.Outcome{Recorded: measure.NewSet(measure.NewLazyHistogram)}
+	o := &cluster.Outcome{Recorded: measure.NewSet(measure.NewPagedHistogram)}
 	r.Report(o)
 	if r.work.Samples >= minSamples && r.work.Share() > tooBusy {
 		o.Warn(result.WarnLoadGenerator, fmt.Sprintf(

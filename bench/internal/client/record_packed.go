@@ -137,7 +137,7 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 	if err := l.Lateness.MergeSparse(packed.List[byte](in, nil)); err != nil {
 		return bad(err)
 	}
-	l.BySize = o.newTimesBySize(measure.NewLazyHistogram)
+	l.BySize = o.newTimesBySize(measure.NewPagedHistogram)
 	for i := range l.BySize {
 		l.BySize[i] = measure.ReadCommandTimes(in)
 	}

@@ -21,7 +21,7 @@ func (r *Run) parts(run *result.Run, l *client.Ledger) *result.Parts {
 	response, service := l.Response.Observed(), l.Service.Observed()
 	if run.Reads != nil && r.Config.ReadMode.OutsideLog() {
 		p.Of = "write"
-		response, service = measure.NewLazyHistogram(), measure.NewLazyHistogram()
+		response, service = measure.NewPagedHistogram(), measure.NewPagedHistogram()
 		for _, w := range r.Clients.Records() {
 			response.Merge(w.Kinds.Write.Response.Observed())
 			service.Merge(w.Kinds.Write.Service.Observed())

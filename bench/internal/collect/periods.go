@@ -42,7 +42,7 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 	if responses == nil {
 		return nil
 	}
-	d := &divider{responses: responses, lags: r.lags, hasReads: run.Reads != nil, histogram: measure.NewLazyHistogram()}
+	d := &divider{responses: responses, lags: r.lags, hasReads: run.Reads != nil, histogram: measure.NewPagedHistogram()}
 	d.separates = run.Latency.Read != nil
 	d.shortest = r.shortestResponse()
 	d.resolution = liveResolution

@@ -9,7 +9,7 @@ import (
 // to its storage. s is nil if the replicas record none.
 func addRecorded(run *result.Run, s *measure.Set) {
 	if s == nil {
-		run.Latency.Commit = latency(measure.NewLazyHistogram())
+		run.Latency.Commit = latency(measure.NewPagedHistogram())
 		return
 	}
 	run.Latency.Commit = latency(s.Histograms[measure.CommitLatency])

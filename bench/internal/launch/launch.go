@@ -28,7 +28,8 @@ type Setup struct {
 	Schedule []fault.Fault
 	Logs     string // the directory of the log files; "" if there are none
 	Version  string // of this program, which remote nodes compare with theirs
-	Lean     bool   // see [cluster.Options]
+
+	Lean, MeasuresHeap bool // see [cluster.Options]
 
 	// The system reports to these.
 	Measured    *measure.Period
@@ -92,7 +93,7 @@ func (run *Setup) clusterOptions() cluster.Options {
 		},
 		Clients:  cfg.ClientOptions(p),
 		Client:   client.Parts{Payloads: cfg.Payloads(), Control: new(client.Control), Trace: run.Trace},
-		Measured: run.Measured, Series: run.Series, Lean: run.Lean, Explore: run.Explore,
+		Measured: run.Measured, Series: run.Series, Lean: run.Lean, MeasuresHeap: run.MeasuresHeap, Explore: run.Explore,
 		QueueBytes: cfg.QueueBytes(p), Packets: cfg.Packets,
 	}
 	window := cfg.Inflight

@@ -453,7 +453,7 @@ func quantile(l *result.Latency, q float64) (float64, bool) {
 	if l.Min == nil || l.Max == nil || !measure.Enough(l.Count, q) {
 		return 0, false
 	}
-	h, err := hdrhistogram.Decode([]byte(l.HDR))
+	h, err := hdrhistogram.DecodePacked([]byte(l.HDR))
 	if err != nil {
 		return 0, false
 	}
