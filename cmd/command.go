@@ -20,6 +20,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
@@ -167,6 +168,9 @@ func (p program) cobraCommand(k command) *cobra.Command {
 			}
 			if err := in.usePrivateNetwork(&needs); err != nil {
 				return err
+			}
+			if needs.simulated && !needs.live {
+				machine.UseHugePages()
 			}
 			in.repeating = false
 			in.warnOfUnused(k.name())

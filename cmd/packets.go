@@ -18,6 +18,8 @@ type networkNeeds struct {
 	mu          sync.Mutex
 	congestions []string // the values of --packets in live runs
 	outside     bool     // a run connects to servers or nodes that it does not start
+
+	simulated, live bool // there is a run of this kind
 }
 
 func (n *networkNeeds) add(c *config.Config) {
@@ -26,6 +28,8 @@ func (n *networkNeeds) add(c *config.Config) {
 	if c.RealPackets() && !slices.Contains(n.congestions, c.Packets) {
 		n.congestions = append(n.congestions, c.Packets)
 	}
+	n.simulated = n.simulated || c.Network == config.NetworkSim
+	n.live = n.live || c.Network != config.NetworkSim
 	n.outside = n.outside || len(c.Endpoints) > 0 || len(c.Cluster) > 0 || len(c.Generators) > 0
 }
 
