@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -67,11 +68,10 @@ func WellFormed(data []byte) error {
 	if i := invalidUTF8(data); i >= 0 {
 		return w.wrong("", i, "not UTF-8 text: it contains the byte 0x%02x", data[i])
 	}
-	var raw json.RawMessage
-	err := json.Unmarshal(data, &raw)
-	if err == nil {
+	if json.Valid(data) {
 		return nil
 	}
+	err := json.Unmarshal(data, new(json.RawMessage))
 	var syntax *json.SyntaxError
 	if !errors.As(err, &syntax) {
 		return &FormatError{"", -1, 0, err.Error()}
@@ -249,8 +249,19 @@ func number(text string, t reflect.Type) (plain, reason string) {
 	return plain, ""
 }
 
-// object reads the fields of a struct.
-func (w *walker) object(path string, at int, t reflect.Type) error {
+// layout describes the JSON object of a struct.
+type layout struct {
+	fields   map[string]reflect.Type
+	required []string
+}
+
+// layouts maps the types of structs to their layouts, because a result has thousands of objects of a few types.
+var layouts sync.Map
+
+func layoutOf(t reflect.Type) layout {
+	if known, ok := layouts.Load(t); ok {
+		return known.(layout)
+	}
 	fields := make(map[string]reflect.Type, t.NumField())
 	var required []string
 	var collect func(t reflect.Type)
@@ -274,8 +285,16 @@ func (w *walker) object(path string, at int, t reflect.Type) error {
 		}
 	}
 	collect(t)
+	layouts.Store(t, layout{fields, required})
+	return layout{fields, required}
+}
+
+// object reads the fields of a struct.
+func (w *walker) object(path string, at int, t reflect.Type) error {
+	expected := layoutOf(t)
+	required := slices.Clone(expected.required)
 	err := w.keys(path, func(key string, at int) error {
-		field, ok := fields[key]
+		field, ok := expected.fields[key]
 		if !ok {
 			return w.wrong(join(path, key), at, "unknown field")
 		}
