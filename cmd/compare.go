@@ -19,6 +19,7 @@ import (
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/comparereport"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
@@ -128,8 +129,8 @@ func (k *comparing) settings() config.Settings {
 	return grouped("Comparison", config.Settings{
 		{
 			Name:    "pairs",
-			Help:    "number of runs of each side. Live runs alternate between the sides; simulated runs use a different seed for each pair, and add pairs if needed to reach 30 failovers",
-			Example: "40", DefaultHelp: "6 to 12 in simulation, or up to 100 with faults; 20 in live runs, or down to 10 if they are slow",
+			Help:    "number of runs of each side. Live runs alternate between the sides; simulated runs use a different seed for each pair, and add pairs if the metrics need them to reach 30 failovers",
+			Example: "40", DefaultHelp: "6 to 12 in simulation, up to 100 with faults, or up to 384 in an undecided row of --scenarios; 20 in live runs, or down to 10 if they are slow",
 			Var: &k.pairs,
 		},
 		{
@@ -245,15 +246,31 @@ func (k *comparing) checkMetrics(c *invocation, sides []compare.Side) error {
 
 // run runs the comparison and builds its report.
 func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides []compare.Side) (*outcome, error) {
-	if err := findServers(sides, c.protocols); err != nil {
+	options, err := k.start(ctx, ex, c, sides)
+	if err != nil {
+		return nil, err
+	}
+	file, err := compare.Run(ctx, sides, options)
+	if file == nil {
 		return nil, failed(err)
+	}
+	k.annotate(ex, c, sides, file)
+	o := k.outcome(file, file.Rerun)
+	o.status, o.messages = judgeComparison(file, ex.status())
+	return o, nil
+}
+
+// start makes the sides ready to run, and returns the options of their comparison.
+func (k *comparing) start(ctx context.Context, ex *execution, c *invocation, sides []compare.Side) (compare.Options, error) {
+	if err := findServers(sides, c.protocols); err != nil {
+		return compare.Options{}, failed(err)
 	}
 	// In a table, the scenarios choose the links, and many rows rank another metric.
 	if warning := compare.PipesWarning(sides, c.protocols); warning != "" && !c.IsSet("scenarios") {
 		ex.progress.notice(warning)
 	}
 	if err := k.saturateSides(ctx, ex, c, sides); err != nil {
-		return nil, err
+		return compare.Options{}, err
 	}
 	if !c.IsSet("pairs") {
 		if k.pairs = defaultLivePairs(sides); sides[0].Config.Network == bench.NetworkSim {
@@ -265,14 +282,15 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 	if k.all || c.IsSet("pairs") || slices.ContainsFunc(k.metrics, isProcessWide) { // these compare allocations, which are counted for the whole process
 		jobs = 1
 	}
-	file, err := compare.Run(ctx, sides, compare.Options{
+	return compare.Options{
 		Pairs: k.pairs, ChooseSeeds: !c.IsSet("pairs"), ChooseDuration: k.anyDuration, AwaitRecovery: k.onlyFaults, Jobs: jobs,
 		Differences: differences(sides), Metrics: k.metrics, Progress: ex.progress.update, Estimate: ex.progress.estimate,
 		Run: ex.runner(c.protocols),
-	})
-	if file == nil {
-		return nil, failed(err)
-	}
+	}, nil
+}
+
+// annotate adds what only the command knows to a comparison that has run.
+func (k *comparing) annotate(ex *execution, c *invocation, sides []compare.Side, file *result.Comparison) {
 	if k.scenarios && slices.ContainsFunc(sides, func(s compare.Side) bool { return s.Config.Loops > 0 }) {
 		ex.loops.conflict = true // A flag overrides the value in a scenario.
 	}
@@ -281,9 +299,7 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 		file.Notes = append(file.Notes, "The settings of "+name+" were run again; its saved figures are not used.")
 	}
 	file.Matched = k.matched
-	o := k.outcome(file, ex.loops.appendFlag(k.rerun(c, sides)))
-	o.status, o.messages = judgeComparison(file, ex.status())
-	return o, nil
+	file.Rerun = ex.loops.appendFlag(k.rerun(c, sides))
 }
 
 func (k *comparing) outcome(file *result.Comparison, rerun []string) *outcome {
@@ -307,6 +323,8 @@ func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 	}
 	switch {
 	case len(p[result.OutcomeIncorrect]) > 0:
+	case c.Interrupted && len(c.Scenarios) > 0 && slices.ContainsFunc(c.PerScenario(), wasCutShort):
+		p.add(result.OutcomeInterrupted, "interrupted while adding seeds to the undecided scenarios")
 	case c.Interrupted && len(c.Scenarios) > 0:
 		p.add(result.OutcomeInterrupted, "interrupted after %d of %d scenarios", len(c.PerScenario()), len(c.Scenarios))
 	case c.Interrupted:
@@ -319,6 +337,11 @@ func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 		}
 	}
 	return p.exit(signalled)
+}
+
+// wasCutShort reports whether a row of a table was interrupted after its first look.
+func wasCutShort(row *result.Comparison) bool {
+	return row.Interrupted && row.Looks > 0 && row.Pairs > stat.MinPairs
 }
 
 // namedSides returns copies of the sides of c, with the names that the report gives them.

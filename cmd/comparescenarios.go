@@ -287,8 +287,7 @@ func (row *plannedRow) lengthen(c *invocation, args []string) []string {
 	const mostFactor = 10
 	m := measure.Lookup(row.Outcome)
 	isOverallPercentile := m.Name == row.Outcome && m.Kind == measure.ClientLatency && m.Statistic == measure.Percentile
-	setsDuration := func(arg string) bool { return strings.Contains(arg, ",duration=") }
-	if !row.canRun() || !isOverallPercentile || c.IsSet("duration") || slices.ContainsFunc(args, setsDuration) {
+	if !row.canRun() || !isOverallPercentile || setsDuration(c, args) {
 		return nil
 	}
 	cfg := &row.sides[0].Config
@@ -312,54 +311,7 @@ func (row *plannedRow) lengthen(c *invocation, args []string) []string {
 	return nil
 }
 
-// runTable runs the rows, and builds the report. An interruption keeps the rows that have finished.
-func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, sides []compare.Side, rows []*plannedRow) (*outcome, error) {
-	started := time.Now()
-	stopped := "" // why no further row runs
-	for i, row := range rows {
-		if stopped != "" {
-			row.skip(stopped)
-		}
-		if unsized := row.unsizedPrograms(ctx); unsized != nil {
-			*row = *k.planRow(c, row.source, unsized)
-		}
-		if !row.canRun() {
-			continue
-		}
-		ex.progress.prefix = fmt.Sprintf("scenario %d of %d, ", i+1, len(rows))
-		o, err := row.options.run(ctx, ex, &row.call, row.sides)
-		if err != nil && ctx.Err() != nil { // The search of --clients max was interrupted.
-			stopped = interruptedRow
-			row.skip(stopped)
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		file := o.file.(*result.Comparison)
-		file.Rerun = slices.DeleteFunc(file.Rerun, func(part string) bool { return strings.HasPrefix(part, "--scenarios ") })
-		row.Comparison = file
-		switch {
-		case slices.ContainsFunc(file.Sides, leftUnhealthy):
-			stopped = "an earlier run left the cluster unhealthy"
-		case file.Interrupted:
-			stopped = interruptedRow
-			if !slices.ContainsFunc(file.Sides, func(s result.Side) bool { return s.Incorrect > 0 }) {
-				row.Comparison = nil
-				row.skip(stopped)
-			}
-		}
-	}
-	table := compare.Table(sides, lists.Map(rows, func(r *plannedRow) result.ScenarioRow { return r.ScenarioRow }), started)
-	table.Interrupted = stopped == interruptedRow
-	o := k.outcome(table, c.commandLine("compare", c.RunFlags(), c.CommandFlags()))
-	o.status, o.messages = judgeComparison(table, ex.status())
-	return o, nil
-}
-
-// interruptedRow is the reason for the rows that an interruption left out.
-const interruptedRow = "the comparison was interrupted"
-
-func leftUnhealthy(s result.Side) bool {
-	return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return s.Unhealthy != "" })
+// setsDuration reports whether a flag or one of the sides in args replaces the duration of a scenario.
+func setsDuration(c *invocation, args []string) bool {
+	return c.IsSet("duration") || slices.ContainsFunc(args, func(arg string) bool { return strings.Contains(arg, ",duration=") })
 }

@@ -30,7 +30,7 @@ type Comparison struct {
 	Confidence  float64      `json:"confidence"`            // confidence level of each interval, and of all verdicts in a table jointly
 	Power       float64      `json:"power"`                 // statistical power used for Line.Visible and Line.Needed
 	Tolerance   float64      `json:"tolerance"`             // relative changes up to this size count as the same
-	Looks       int          `json:"looks,omitempty"`       // in older files, the planned checks of a sequential comparison, which share the significance level
+	Looks       int          `json:"looks,omitempty"`       // the planned checks of a sequential comparison, which share the significance level
 	Rules       int          `json:"rules,omitempty"`       // version of the rules that gave the verdicts; see [ComparisonRules]
 	Sides       []Side       `json:"sides"`
 	Differences []Difference `json:"differences"`
@@ -70,6 +70,16 @@ func (c *Comparison) HasRegionalOutage() bool {
 	return slices.ContainsFunc(c.Sides, func(s Side) bool {
 		return slices.ContainsFunc(s.Samples, func(s Sample) bool { return s.RegionalOutage })
 	})
+}
+
+// WholePairs returns the number of pairs before the first one with [Sample.FailoverOnly], or 0 if there is none.
+func (c *Comparison) WholePairs() int {
+	for i := range c.Sides {
+		if s := lists.Find(c.Sides[i].Samples, func(s Sample) bool { return s.FailoverOnly }); s != nil {
+			return s.Pair
+		}
+	}
+	return 0
 }
 
 // SharedSource returns the scenario or file that the names of all sides start with, as in leader-crash:raft and
@@ -272,6 +282,10 @@ type Sample struct {
 
 	UntilHealed bool `json:"until_healed,omitempty"` // an outage ended only when its fault did
 
+	// FailoverOnly marks a run of a table that could end soon after its failover. It has only the longest outage and the
+	// times of its failovers.
+	FailoverOnly bool `json:"failover_only,omitempty"`
+
 	Warnings     []string      `json:"warnings,omitempty"`      // as in [Run]
 	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning
 	Findings     []Finding     `json:"findings,omitempty"`      // as in [Run], except what Overload states
@@ -379,6 +393,10 @@ type Line struct {
 	Verdict  string   `json:"verdict"`              // B relative to A
 	Lacks    string   `json:"lacks,omitempty"`      // what is missing to reach a verdict
 	Needed   int      `json:"needed,omitempty"`     // estimated number of pairs needed for a verdict
+
+	// Within is the largest difference that a line without a verdict has not ruled out. With 0.08, neither side's figure
+	// is more than 8% above the other's. In a table, it allows for the number of scenarios.
+	Within *float64 `json:"within,omitempty"`
 
 	// MeanA and MeanB are set if Ratio is the ratio of the sides' means. Older files lack Arithmetic. They have
 	// geometric means, or arithmetic means if a value is 0.

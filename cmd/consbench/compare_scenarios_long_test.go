@@ -6,6 +6,7 @@ import (
 	"flag"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,9 +14,10 @@ import (
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
-var equalTables = flag.Int("tables", 0, "the number of tables that TestLongEqualTables compares; each takes about two minutes of CPU time")
+var equalTables = flag.Int("tables", 0, "the number of tables that TestLongEqualTables compares; each takes about a minute of CPU time")
 
 // TestLongPlantedDifferences checks that a table finds each change in the scenario where theory expects it.
 func TestLongPlantedDifferences(t *testing.T) {
@@ -59,17 +61,21 @@ func TestLongEqualTables(t *testing.T) {
 // tableOfEqualSides runs the first side of plan against itself. The sides start at seeds that are 500 apart.
 func tableOfEqualSides(t *testing.T, plan *result.Comparison, seed uint64) *result.Comparison {
 	var sides []compare.Side
-	var rows []result.ScenarioRow
-	for _, row := range plan.Scenarios {
+	var begun []*compare.Row
+	rows := slices.Clone(plan.Scenarios)
+	for _, row := range lists.Pointers(rows) {
 		cfg := configOf(t, &row.Comparison.Sides[0])
 		sides = []compare.Side{{Name: "a", Config: cfg}, {Name: "b", Config: cfg}}
 		sides[0].Config.Seed, sides[1].Config.Seed = seed, seed+500
-		options := compare.Options{Pairs: 1, ChooseSeeds: true, Jobs: runtime.GOMAXPROCS(0), Run: runConfig}
-		var err error
-		if row.Comparison, err = compare.Run(t.Context(), sides, options); err != nil {
+		options := compare.Options{ShortenRuns: compare.IsAboutFailovers(row.Outcome), Jobs: runtime.GOMAXPROCS(0), Run: runConfig}
+		first, err := compare.Begin(t.Context(), row, sides, options)
+		if err != nil {
 			t.Fatal(err)
 		}
-		rows = append(rows, row)
+		begun = append(begun, first)
+	}
+	if err := compare.Decide(begun, len(begun), func(*compare.Row) {}); err != nil {
+		t.Fatal(err)
 	}
 	return compare.Table(sides, rows, time.Now())
 }
@@ -89,16 +95,48 @@ func TestLongCompareInScenarios(t *testing.T) {
 	mustMatch(t, string(chart), `>crash.yaml: longest outage<`, `ms \(worse`, `>until healed<`)
 	runLine(t, 0, "export t.json --to csv", "crash.yaml:raft,")
 	runLine(t, 0, "export t.json --to markdown", "raft wins in the scenario", "crash.yaml")
+	checkRowCommand(t, &savedTable(t, "t.json").Scenarios[1])
+}
 
-	// A row has the figures of its own command.
-	row := savedTable(t, "t.json").Scenarios[1].Comparison
-	runLine(t, 0, strings.Join(row.Rerun[1:], " ")+" --quiet -o row.json", "SCENARIO crash.yaml")
-	own := savedTable(t, "row.json")
-	for i := range own.Sides {
-		for j, s := range own.Sides[i].Samples {
-			if got, want := row.Sides[i].Samples[j].Values["unavailable"], s.Values["unavailable"]; got != want {
-				t.Errorf("side %d, seed %d: the row has an outage of %g ns, and its command %g ns", i, s.Seed, got, want)
-			}
+// checkRowCommand checks that the command of a row has the same outcome in the same seeds.
+func checkRowCommand(t *testing.T, row *result.ScenarioRow) {
+	t.Helper()
+	runLine(t, 0, strings.Join(row.Comparison.Rerun[1:], " ")+" --quiet -o row.json", "SCENARIO "+row.Scenario)
+	outcomes := func(side result.Side) []float64 {
+		return lists.Map(side.Samples, func(s result.Sample) float64 { return s.Values[row.Outcome] })
+	}
+	for i, side := range savedTable(t, "row.json").Sides {
+		if got, want := outcomes(row.Comparison.Sides[i]), outcomes(side); !slices.Equal(got, want) {
+			t.Errorf("%s has %v in the row, and %v with its command", side.Name, got, want)
 		}
+	}
+}
+
+func TestLongTableChoosesItsSeeds(t *testing.T) {
+	writeScenarios(t)
+	runLine(t, 0, "compare raft multipaxos --scenarios calm.yaml,crash.yaml,split.yaml --quiet -o t.json")
+	table := savedTable(t, "t.json")
+	calm, crash := table.Scenarios[0].Comparison, table.Scenarios[1].Comparison
+	if calm.Pairs != 6 || crash.Pairs < result.MinElections || crash.WholePairs() != 12 {
+		t.Errorf("the rows have %d and %d seeds, of which %d are whole", calm.Pairs, crash.Pairs, crash.WholePairs())
+	}
+	if r := finding.InScenarios(table, 1)[1]; r.Standing == finding.Undecided && r.Within() == nil {
+		t.Error("the undecided row has no bound")
+	}
+	for _, row := range lists.Pointers(table.Scenarios) {
+		checkRowCommand(t, row)
+	}
+
+	// This row is decided before it has 30 failovers, and its command must not add any.
+	runLine(t, 0, "compare raft raft:election-timeout=900ms-950ms --scenarios crash.yaml --quiet -o t.json")
+	row := &savedTable(t, "t.json").Scenarios[0]
+	if row.Comparison.Pairs >= result.MinElections {
+		t.Errorf("an obvious difference took %d seeds", row.Comparison.Pairs)
+	}
+	checkRowCommand(t, row)
+
+	runLine(t, 0, "compare raft multipaxos --scenarios crash.yaml --duration 2s --quiet -o t.json")
+	if whole := savedTable(t, "t.json").Scenarios[0].Comparison.WholePairs(); whole > 0 {
+		t.Errorf("only %d seeds have the duration of the flag", whole)
 	}
 }

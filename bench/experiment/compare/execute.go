@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"runtime/debug"
@@ -27,7 +28,8 @@ const maxBatch = 50
 // job is one run of a side, and its outcome.
 type job struct {
 	side, pair int
-	shared     bool // other runs may have been under way in this process
+	duration   time.Duration // replaces that of the side, unless it is 0
+	shared     bool          // other runs may have been under way in this process
 	file       *result.File
 	err        error
 }
@@ -73,9 +75,9 @@ func (r *runner) inTurn(jobs []*job, label string) error {
 func (r *runner) simulate() error {
 	// Set GOGC once, because parallel runs would overwrite each other's setting.
 	defer debug.SetGCPercent(debug.SetGCPercent(r.sides[0].Config.GOGC))
-	limiter := parallel.NewLimiter(r.o.Jobs)
+	r.limiter = parallel.NewLimiter(r.o.Jobs)
 	first := r.jobs(0, 1)
-	r.parallel(first, limiter, 1, func(*job) string { return "first seed" })
+	r.parallel(first, 1, func(*job) string { return "first seed" })
 	var p pilot
 	for _, j := range first {
 		if j.file != nil && len(j.file.Runs) > 0 {
@@ -96,15 +98,22 @@ func (r *runner) simulate() error {
 		}
 		r.c.Pairs = max(r.c.Pairs, min(seeds, r.pairable()))
 	}
-	workers := max(r.o.Jobs, 1)
-	for jobs := first; ; {
-		for _, j := range jobs {
-			r.record(j)
+	for _, j := range first {
+		r.record(j)
+	}
+	if err := r.interrupted(first...); err != nil {
+		return err
+	}
+	return r.addSeeds(done)
+}
+
+// addSeeds runs the planned seeds after those that are done.
+func (r *runner) addSeeds(done int) error {
+	for {
+		planned := r.c.Pairs
+		if r.awaitsFailovers() {
+			planned = max(planned, min(seedsForFailovers(r.c, done), r.pairable()))
 		}
-		if err := r.interrupted(jobs...); err != nil {
-			return err
-		}
-		planned := max(r.c.Pairs, min(seedsForFailovers(r.c, done), r.pairable()))
 		if done >= planned {
 			return nil
 		}
@@ -112,10 +121,52 @@ func (r *runner) simulate() error {
 		if slices.ContainsFunc(r.c.Sides, func(s result.Side) bool { return s.Good == 0 && s.Failed > 0 && s.Failed < maxFailures }) {
 			until = done + 1 // the side may have to be abandoned
 		}
-		jobs = r.jobs(done, until)
-		r.parallel(jobs, limiter, workers, func(j *job) string { return fmt.Sprintf("seed %d of %d", j.pair+1, planned) })
+		label := func(j *job) string { return fmt.Sprintf("seed %d of %d", j.pair+1, planned) }
+		jobs := r.jobs(done, until)
+		r.parallel(jobs, max(r.o.Jobs, 1), label)
+		r.repeatWhole(jobs, label)
+		r.account(jobs, until-done)
 		done, r.c.Pairs = until, planned
+		for _, j := range jobs {
+			r.record(j)
+		}
+		if err := r.interrupted(jobs...); err != nil {
+			return err
+		}
 	}
+}
+
+// awaitsFailovers reports whether seeds are added until there are enough failovers to compare. [Decide] does that for
+// the rows of a table. The user's number of pairs is final if the user's metrics do not include a failover.
+func (r *runner) awaitsFailovers() bool {
+	showsFailovers := len(r.o.Metrics) == 0 || slices.ContainsFunc(r.o.Metrics, isFailover)
+	return r.c.Looks == 0 && (r.o.ChooseSeeds || showsFailovers)
+}
+
+// extend runs further seeds of a row of a table, until it has the given number.
+func (r *runner) extend(seeds int) error {
+	defer debug.SetGCPercent(debug.SetGCPercent(r.sides[0].Config.GOGC))
+	done := r.c.Pairs
+	r.c.Pairs = seeds
+	err := r.addSeeds(done)
+	if err == nil && seeds == wholeSeeds && r.o.ShortenRuns {
+		r.shorten()
+	}
+	r.finish()
+	return err
+}
+
+// account adds the work of jobs, which ran the given number of seeds, to that of the comparison.
+func (r *runner) account(jobs []*job, seeds int) {
+	var work float64
+	for _, j := range jobs {
+		if j.file != nil && len(j.file.Runs) > 0 {
+			ofRun, _ := Needs(&j.file.Runs[0])
+			work += ofRun
+		}
+	}
+	r.work += work
+	r.seedWork = work / float64(seeds)
 }
 
 // lengthen gives all sides the duration that the pilot calls for, and reports whether that is longer than
@@ -146,7 +197,7 @@ func (r *runner) jobs(first, end int) (jobs []*job) {
 	for pair := first; pair < end; pair++ {
 		for i := range r.sides {
 			if r.sides[i].File == nil && !abandoned(&r.c.Sides[i]) {
-				jobs = append(jobs, &job{side: i, pair: pair})
+				jobs = append(jobs, &job{side: i, pair: pair, duration: r.short})
 			}
 		}
 	}
@@ -156,7 +207,7 @@ func (r *runner) jobs(first, end int) (jobs []*job) {
 func abandoned(s *result.Side) bool { return s.Good == 0 && s.Failed >= maxFailures }
 
 // parallel executes simulations, up to workers at a time. label names a job in progress reports.
-func (r *runner) parallel(jobs []*job, limiter *parallel.Limiter, workers int, label func(*job) string) {
+func (r *runner) parallel(jobs []*job, workers int, label func(*job) string) {
 	var mu sync.Mutex
 	progress := func(u bench.Update) {
 		mu.Lock()
@@ -167,7 +218,7 @@ func (r *runner) parallel(jobs []*job, limiter *parallel.Limiter, workers int, l
 	group.SetLimit(workers)
 	for _, j := range jobs {
 		group.Go(func() error {
-			release := limiter.Acquire(parallel.RunMemory(&r.sides[j.side].Config))
+			release := r.limiter.Acquire(parallel.RunMemory(&r.sides[j.side].Config))
 			defer release()
 			if r.ctx.Err() == nil {
 				j.shared = workers > 1
@@ -185,6 +236,7 @@ func (r *runner) seed(j *job) uint64 { return r.sides[j.side].Config.Seed + uint
 func (r *runner) execute(j *job, label string, progress bench.Progress) {
 	cfg := r.sides[j.side].Config
 	cfg.Seed = r.seed(j)
+	cfg.Duration = cmp.Or(j.duration, cfg.Duration)
 	j.file, j.err = r.o.Run(r.ctx, cfg, func(u bench.Update) {
 		u.Protocol = label + ", " + r.sides[j.side].Name
 		progress(u)
@@ -204,6 +256,10 @@ func (r *runner) record(j *job) {
 		s.UntilHealed = outageUntilHealed(run, &r.sides[j.side].Config)
 		if j.shared {
 			DropProcessWide(&s)
+		}
+		r.lastEvent = max(r.lastEvent, lastEvent(run))
+		if r.short > 0 { // A run that was repeated whole had a long outage, so its other figures would not be typical.
+			keepFailovers(&s)
 		}
 		r.add(j.side, s, run)
 	case j.err != nil && !errors.Is(j.err, bench.ErrInterrupted):

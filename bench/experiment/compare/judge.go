@@ -162,6 +162,18 @@ func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	b.allowForPipes(d)
 	b.allowForOverload(d)
 	b.allowForInvalidRuns(d)
+	l.Within = within(d)
+}
+
+// within returns the value of [result.Line.Within] for a final verdict.
+func within(d *draft) *float64 {
+	hasInterval := d.estimate != nil && d.Low != nil && d.High != nil
+	tooFewFailovers := isFailover(d.Metric) && min(d.A.Count, d.B.Count) < result.MinElections
+	// The interval of an availability is that of the failed commands.
+	if d.Verdict != stat.CannotTell.String() || !hasInterval || tooFewFailovers || d.Metric == availability {
+		return nil
+	}
+	return finite(max(*d.High, 1 / *d.Low) - 1)
 }
 
 // offers reports whether side 0 or 1 was offered operations of a kind, which is read or write.
@@ -193,7 +205,7 @@ func (b *both) redefined(metric string) bool {
 	return x != y && slices.ContainsFunc(b.pairs, func(p [2]*result.Sample) bool { return Redefined(p[older], min(x, y), metric) })
 }
 
-// confidence returns the level of each interval. In the sequential comparisons of older versions, it is
+// confidence returns the level of each interval. In a sequential comparison, such as a row of a table, it is
 // higher than the comparison's level, so that the intervals of all looks hold together.
 func (b *both) confidence() float64 {
 	if b.c.Looks < 2 {

@@ -11,6 +11,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -55,6 +56,9 @@ type Options struct {
 	// AwaitRecovery lengthens live runs until they include the end of their outages. It is only for sides that have the
 	// same duration, and whose schedule has only faults.
 	AwaitRecovery bool
+	// ShortenRuns lets the later runs of a row of a table end soon after their failover. It is only for rows that the
+	// longest outage or a failover time decides.
+	ShortenRuns bool
 	// Jobs is the highest number of simulations that run in parallel. Parallel runs do not measure allocations.
 	Jobs        int
 	Differences []result.Difference
@@ -92,6 +96,14 @@ func Run(ctx context.Context, sides []Side, o Options) (*result.Comparison, erro
 	if err := Check(sides); err != nil {
 		return nil, err
 	}
+	r := newRunner(ctx, sides, o)
+	err := r.fresh()
+	r.finish()
+	return r.c, err
+}
+
+// newRunner returns a runner that has only the samples of the recorded sides.
+func newRunner(ctx context.Context, sides []Side, o Options) *runner {
 	r := &runner{ctx: ctx, sides: slices.Clone(sides), o: o, pooled: map[pool]*hdrhistogram.Histogram{}, c: &result.Comparison{
 		Schema: result.ComparisonSchema, Started: time.Now().UTC().Format(time.RFC3339),
 		Exact: simulated(sides[0]), Pairs: o.Pairs, Metrics: o.Metrics,
@@ -116,12 +128,17 @@ func Run(ctx context.Context, sides []Side, o Options) (*result.Comparison, erro
 			r.recorded(i, f)
 		}
 	}
-	err := r.fresh()
+	return r
+}
+
+// finish derives the verdicts and the notes from the samples so far.
+func (r *runner) finish() {
 	r.storeHistograms()
 	Judge(r.c)
-	r.c.Notes = r.notes()
+	if r.c.Notes == nil { // Further seeds do not change them, and the caller may have added its own.
+		r.c.Notes = r.notes()
+	}
 	r.c.RunWarnings = r.c.CountWarnings()
-	return r.c, err
 }
 
 type runner struct {
@@ -134,6 +151,12 @@ type runner struct {
 
 	ran    bool // a run was executed here, so the environment describes this machine
 	pooled map[pool]*hdrhistogram.Histogram
+
+	limiter   *parallel.Limiter
+	work      float64       // of the seeds after the pilot, in the unit of budget
+	seedWork  float64       // of one of the latest seeds
+	lastEvent time.Duration // the latest [lastEvent] of all runs
+	short     time.Duration // the duration of further runs, or 0 if they are whole
 }
 
 // pool names the latencies of one kind of operation in all good runs of a side.
@@ -253,6 +276,9 @@ func (r *runner) add(i int, s result.Sample, run *result.Run) {
 			return
 		}
 		side.Good++
+		if s.FailoverOnly {
+			break
+		}
 		for _, metric := range r.o.Metrics {
 			if !measure.IsRegistered(metric) {
 				AddValue(&s, run, metric)

@@ -11,16 +11,22 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
+// longestGap is the metric that decides a scenario with faults by default.
+const longestGap = "unavailable"
+
 // Outcome returns the metric that decides a scenario. declared is the one that the scenario names, or "".
 func Outcome(declared string, cfg *bench.Config) string {
 	if len(cfg.Faults) > 0 {
-		return cmp.Or(declared, "unavailable")
+		return cmp.Or(declared, longestGap)
 	}
 	if cfg.Saturate { // Response times at different loads are not ranked.
 		return "throughput"
 	}
 	return cmp.Or(declared, "response.p50")
 }
+
+// IsAboutFailovers reports whether an outcome is known once the failovers of a run have ended.
+func IsAboutFailovers(outcome string) bool { return outcome == longestGap || isFailover(outcome) }
 
 // Table joins the comparisons of the same sides in several scenarios. It corrects their verdicts for the number of
 // scenarios that ran, so the whole table is as unlikely to have a false verdict as one comparison.
@@ -73,7 +79,7 @@ func countRuns(table *result.Comparison, row *result.ScenarioRow) {
 }
 
 // correctForRows withdraws the verdicts of c that do not hold at its share of the significance level (Bonferroni's
-// method). The figures and their intervals stay as they are.
+// method). That includes "same" if it could end the row. The figures and their intervals stay as they are.
 func correctForRows(c *result.Comparison, rows int) {
 	strict := *c
 	strict.Confidence = stat.Simultaneous(c.Confidence, rows)
@@ -88,10 +94,12 @@ func correctForRows(c *result.Comparison, rows int) {
 				l.Adjusted = new(min(1, *l.Adjusted*float64(rows)))
 			}
 			claimsDifference := l.Ranked() || l.Verdict == stat.Different.String()
-			if claimsDifference && strictLines[j].Verdict != l.Verdict {
+			claimsEquality := l.Verdict == stat.Same.String() && c.Looks > 0
+			if (claimsDifference || claimsEquality) && strictLines[j].Verdict != l.Verdict {
 				l.Verdict, l.Lacks = stat.CannotTell.String(), result.LacksTableSignificance
 				l.AllMessages, l.TotalMessages = nil, nil
 			}
+			l.Within = strictLines[j].Within
 		}
 	}
 }

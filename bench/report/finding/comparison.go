@@ -69,6 +69,8 @@ type Side struct {
 	Saving, Cost *Change
 	// Doubt is the largest change without a verdict, if it is large.
 	Doubt *Change
+	// Widest is the line without a verdict that has ruled out the least. It is nil if such a line has no bound.
+	Widest *result.Line
 
 	Hidden []*result.Line // the significant losses that no row shows, in a region or metric that no row marks worse
 	Losses []*result.Line // all significant losses
@@ -414,6 +416,16 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 	s.Saving = f.largest(costs, stat.Better)
 	s.Cost = f.largest(costs, stat.Worse)
 	s.Doubt = f.largest(lists.Filter(outcomes, mayBeLarge), stat.CannotTell)
+	s.Widest = widest(s.Open)
+}
+
+// widest returns [Side.Widest] among lines without a verdict. Percentiles with too few samples have no figure to bound.
+func widest(open []*result.Line) *result.Line {
+	open = lists.Filter(open, func(l *result.Line) bool { return l.Lacks != result.LacksSamples })
+	if len(open) == 0 || slices.ContainsFunc(open, func(l *result.Line) bool { return l.Within == nil }) {
+		return nil
+	}
+	return slices.MaxFunc(open, func(a, b *result.Line) int { return cmp.Compare(*a.Within, *b.Within) })
 }
 
 // onlyRanked returns [Side.OnlyRanked].

@@ -33,10 +33,11 @@ type ScenarioResult struct {
 
 // InScenarios returns the result of a side in each scenario of c.
 func InScenarios(c *result.Comparison, side int) []ScenarioResult {
-	return lists.Map(lists.Pointers(c.Scenarios), func(row *result.ScenarioRow) ScenarioResult { return inScenario(row, side) })
+	return lists.Map(lists.Pointers(c.Scenarios), func(row *result.ScenarioRow) ScenarioResult { return InScenario(row, side) })
 }
 
-func inScenario(row *result.ScenarioRow, side int) ScenarioResult {
+// InScenario returns the result of a side of the whole table in one scenario.
+func InScenario(row *result.ScenarioRow, side int) ScenarioResult {
 	r := ScenarioResult{Row: row, Outcome: row.Outcome}
 	a := row.Against(side)
 	if a == nil {
@@ -102,6 +103,15 @@ func (r *ScenarioResult) examineOutages(a *result.Against) {
 
 // MostlyHealed reports whether only healing ended the outage in most runs of the first side (0) or of this one (1).
 func (r *ScenarioResult) MostlyHealed(side int) bool { return 2*r.Healed[side] > r.Pairs }
+
+// Within returns [result.Line.Within] for the outcome. It is nil if healing ended an outage, whose length is then only
+// that of the fault.
+func (r *ScenarioResult) Within() *float64 {
+	if r.Change == nil || r.Healed != [2]int{} {
+		return nil
+	}
+	return r.Change.Line.Within
+}
 
 func (r *ScenarioResult) standing() Standing {
 	l := r.Change.Line

@@ -209,6 +209,9 @@ func answerLegend(c *result.Comparison, f *finding.Comparison) string {
 		}
 	}
 	text := wording.Legend(f.Rows, wording.Runs{Fewest: fewest, Most: pairs, Live: !c.Exact})
+	if whole := c.WholePairs(); whole > 0 {
+		text += fmt.Sprintf("; only the outages and failovers have more than %d seeds", whole)
+	}
 	if slices.ContainsFunc(f.Rows, func(r finding.Row) bool { return r.Metric.Name == "needless_elections" }) {
 		text += "; needless_elections are per hour"
 	}

@@ -135,6 +135,9 @@ func (r *scenarioReport) summary(side int) string {
 		return both + " could not be compared in any scenario."
 	case len(where(finding.Same))+len(where(finding.Mixed)) == 0:
 		text = both + " may differ, but these runs cannot tell."
+		if r.ruledOut(side) != "" {
+			text = both + " may differ."
+		}
 	default:
 		text = "Neither " + r.SideName(side) + " nor " + r.SideName(0) + " wins in any scenario."
 	}
@@ -142,7 +145,29 @@ func (r *scenarioReport) summary(side int) string {
 	if counts != nil {
 		text += " They are " + doc.And(counts) + " of " + doc.Plural(len(r.Scenarios), "scenario") + "."
 	}
-	return text
+	return wording.Sentences(text, r.ruledOut(side))
+}
+
+// ruledOut says how large the difference can be in the undecided scenarios. It returns "" if that is unknown in all.
+func (r *scenarioReport) ruledOut(side int) string {
+	var bounds, unbounded []string
+	for _, s := range r.results[side] {
+		switch {
+		case s.Standing != finding.Undecided:
+		case s.Within() == nil:
+			unbounded = append(unbounded, strconv.Quote(s.Row.Scenario))
+		default:
+			bounds = append(bounds, wording.Within(*s.Within())+" in "+strconv.Quote(s.Row.Scenario))
+		}
+	}
+	if bounds == nil {
+		return ""
+	}
+	text := "Any difference is " + doc.And(bounds)
+	if unbounded != nil {
+		text += ", but its size is unknown in " + doc.And(unbounded)
+	}
+	return text + "."
 }
 
 // described quotes the name of a scenario, and adds the first sentence of its description.
@@ -279,6 +304,12 @@ func (r *scenarioReport) legend() string {
 	}
 	if healed {
 		text += "; until healed: the outage lasted as long as the fault"
+	}
+	isShortened := func(row result.ScenarioRow) bool { return row.Comparison != nil && row.Comparison.WholePairs() > 0 }
+	if shortened := lists.Filter(r.Scenarios, isShortened); len(shortened) > 0 {
+		names := lists.Map(shortened, func(row result.ScenarioRow) string { return row.Scenario })
+		text += fmt.Sprintf("; in %s, only %d seeds run on after the failover",
+			doc.And(names), shortened[0].Comparison.WholePairs())
 	}
 	if r.Exact {
 		text = "simulated; " + text

@@ -30,6 +30,9 @@ func (g *report) undecided() string {
 	case r.OldAtLeast || r.NewAtLeast:
 		return question + "Runs in which every command and failover finishes would decide it; try a longer --duration."
 	}
+	if r.Low != nil && r.High != nil {
+		question += changeBetween(r) + " "
+	}
 	return question + "A larger --budget or a quieter machine may decide it."
 }
 
@@ -45,9 +48,14 @@ func (g *report) doubt(r *result.GateRow) string {
 	}
 	text := doc.Plural(r.Seeds, "seed") + question
 	if r.Low != nil && r.High != nil {
-		text += " Its change is between " + doc.Change.Format(*r.Low) + " and " + doc.Change.Format(*r.High) + "."
+		text += " " + changeBetween(r)
 	}
 	return text
+}
+
+// changeBetween states the confidence interval of a row that has one.
+func changeBetween(r *result.GateRow) string {
+	return "Its change is between " + doc.Change.Format(*r.Low) + " and " + doc.Change.Format(*r.High) + "."
 }
 
 // moreSeeds says how to get more seeds for an undecided row.

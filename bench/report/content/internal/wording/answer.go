@@ -2,7 +2,10 @@ package wording
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -64,12 +67,34 @@ func withoutDifference(sides []finding.Side, scope string) string {
 	case !slices.ContainsFunc(sides, isRanked):
 		return "could not be ranked"
 	case slices.ContainsFunc(sides, isUndecided):
-		return "may differ, but these runs cannot tell"
+		return undecidedAnswer(lists.Filter(sides, func(s finding.Side) bool { return len(s.Open) > 0 }))
 	}
 	if only := lists.FlatMap(sides, func(s finding.Side) []string { return s.OnlyRanked }); len(only) > 0 {
 		scope = "in " + doc.And(lists.Distinct(only, MetricInWords)) + ", but response times were not ranked"
 	}
 	return "showed no significant difference " + scope
+}
+
+// undecidedAnswer returns the predicate for sides that have figures without a verdict. If all of those have a bound, it
+// gives the widest.
+func undecidedAnswer(sides []finding.Side) string {
+	if len(sides) == 0 || slices.ContainsFunc(sides, func(s finding.Side) bool { return s.Widest == nil }) {
+		return "may differ, but these runs cannot tell"
+	}
+	l := slices.MaxFunc(sides, func(a, b finding.Side) int { return cmp.Compare(*a.Widest.Within, *b.Widest.Within) }).Widest
+	figure := MetricInWords(l.Metric)
+	if l.Region != "" {
+		figure += " in " + l.Region
+	}
+	return "may differ, but even the least certain figure (" + figure + ") is " + Within(*l.Within)
+}
+
+// Within describes a [result.Line.Within], as in "within 8%". It rounds up, so that the statement stays true.
+func Within(difference float64) string {
+	if difference < 1 {
+		return doc.Keep(fmt.Sprintf("within %.0f%%", math.Ceil(100*difference)))
+	}
+	return "within a factor of " + strconv.FormatFloat(math.Ceil(10*(1+difference))/10, 'f', -1, 64)
 }
 
 // extremes names the largest gain and the largest loss among sides.

@@ -18,8 +18,20 @@ func line(metric string, base, side float64, verdict string) result.Line {
 func TestFirstSentence(t *testing.T) {
 	same := line("response.p50", 2, 2.01, "same")
 	slower := line("response.p50", 2, 2.5, "worse")
+	open := func(metric string, within float64) result.Line {
+		l := line(metric, 2, 2.4, "cannot tell")
+		l.Within = &within
+		return l
+	}
 	for want, sides := range map[string][][]result.Line{
-		"b did worse in median response time (+25%).": {{slower}},
+		"b may differ, but even the least certain figure (p99 response time) is within 42%.": {
+			{open("response.p50", 0.3), open("response.p99", 0.411)},
+		},
+		"b and c may differ, but even the least certain figure (median response time) is within a factor of 2.6.": {
+			{open("response.p50", 0.3)}, {open("response.p50", 1.52)},
+		},
+		"b and c may differ, but these runs cannot tell.": {{open("response.p50", 0.3)}, {line("response.p50", 2, 3, "cannot tell")}},
+		"b did worse in median response time (+25%).":     {{slower}},
 		"b did better in longest outage (-33%) but worse in median response time (+25%).": {
 			{slower, line("unavailable", 300, 200, "better")},
 		},
