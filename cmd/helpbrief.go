@@ -27,7 +27,7 @@ var commonFlags = map[string]string{
 	"advise":           "topology disk protocol nodes replica-regions client-regions delay rate mix output html",
 	"compare":          "nodes network topology rate clients duration fault pairs output html svg",
 	"elections":        "protocol nodes network election-timeout heartbeat delay topology trials figure16 output html svg",
-	"sweep":            "over find-max metrics protocol network topology cost duration output html svg",
+	"sweep":            "over find-max find-min metrics protocol network topology cost duration output html",
 	"check":            "protocol exec seeds first time replay save",
 	"gate":             "against baseline save threshold update exec protocol network budget inconclusive output",
 	"scenario explain": "protocol nodes network topology delay rate clients duration mix storage fault seed",

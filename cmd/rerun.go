@@ -143,8 +143,12 @@ func sweepAgain(s *result.Sweep) []string {
 		}
 		parts = append(parts, "--over "+config.Quote(text))
 	}
+	flag := "--find-max "
+	if s.FindMin {
+		flag = "--find-min "
+	}
 	for _, o := range s.Objective {
-		parts = append(parts, "--find-max "+config.Quote(o))
+		parts = append(parts, flag+config.Quote(o))
 	}
 	cfg, _ := config.Read(s.Config)
 	return append(parts, config.Command("", config.RerunFlags(cfg))[2:]...)

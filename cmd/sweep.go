@@ -37,7 +37,8 @@ const (
 type sweeping struct {
 	*invocation
 	over      config.Repeated
-	objective config.Repeated
+	findMax   config.Repeated
+	findMin   config.Repeated
 	precision float64
 	metrics   []string
 	jobs      int
@@ -50,7 +51,8 @@ load at which latency starts to rise (the knee) and the load at which the
 cluster is overloaded. A plot follows. --verbose adds a table for each curve.
 
 With --find-max, the sweep instead searches for the highest value of one setting
-at which the run meets an objective, such as a latency limit.
+at which the run meets an objective, such as a latency limit. --find-min
+searches for the lowest value, such as the least bandwidth that is enough.
 
 SCENARIO is a scenario or a result of consbench run with the other settings.`
 
@@ -62,18 +64,20 @@ const sweepExamples = `  consbench sweep -p raft,multipaxos --over clients=1..10
   consbench sweep --over nodes=3,5,7 --cost epyc --clients max
   consbench sweep --over nodes=3,5,7,9 --over delay=1ms,10ms
   consbench sweep --over nodes=3,5,7 --metrics commit.p99 --svg nodes.svg
-  consbench sweep --network inproc --find-max 'p99<=5ms' --over rate=10k..2M`
+  consbench sweep --network inproc --find-max 'p99<=5ms' --over rate=10k..2M
+  consbench sweep --find-min 'throughput>=20k/s' --over clients=1..256`
 
 const sweepGrammar = `
 SETTING is a flag name without the dashes. VALUES is a list or a numeric range:
   --over clients=1,2,4,8         a list
   --over rate=1k..100k:log8      8 logarithmically spaced values
   --over delay=1ms..10ms:lin4    4 evenly spaced values
-  --over rate=1k..100k           the range that --find-max searches
+  --over rate=1k..100k           the range of --find-max or --find-min
 The first --over is the x-axis. A second --over draws one curve for each of its
 values. If you omit --over, --find-max searches rate=1k..10M. In a simulation
 without --cost or --bandwidth, nothing limits throughput, so the default range
-is only rate=1k..64k. With --rate-file, it is rate-scale=1..20.
+is only rate=1k..64k. With --rate-file, it is rate-scale=1..20. In a range of
+election-timeout, a value such as 100ms stands for the timeouts 100ms-200ms.
 `
 
 const sweepEnding = `
@@ -84,7 +88,7 @@ deterministic and run in parallel. Live runs execute one at a time.
 
 Exit status: 0 success, 1 failure, 2 usage error, 3 a run was INCORRECT,
 130 interrupted (completed runs are kept). A sweep fails if all of its runs fail
-or if no value meets the objective. Without --find-max, it also fails if a run
+or if no value meets the objective. Without an objective, it also fails if a run
 is UNDECIDED, which means that a correctness check could not be completed.
 With an external cluster: 1 a run was ABORTED to protect the cluster, 5 a run
 left the cluster UNHEALTHY.
@@ -154,11 +158,17 @@ func (k *sweeping) settings() config.Settings {
 			Name: "find-max", FlagOnly: true,
 			Help: "find the highest value in the --over range that meets this objective, such as 'p99<=5ms' (repeat the flag to require several objectives)",
 			Kind: "metric<=limit", Example: "p99<=5ms",
-			Var: &k.objective,
+			Var: &k.findMax,
+		},
+		{
+			Name: "find-min", FlagOnly: true,
+			Help: "like --find-max, but find the lowest value",
+			Kind: "metric<=limit", Example: "p99<=5ms",
+			Var: &k.findMin,
 		},
 		{
 			Name: "precision",
-			Help: "stop the search when the highest passing value and the lowest failing value are this close",
+			Help: "stop the search when a passing value and a failing value are this close",
 			Kind: "percent", Example: "2%", DefaultHelp: "2% in simulation, 5% in live runs",
 			Var: (*workload.Probability)(&k.precision),
 		},
@@ -230,12 +240,8 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 				}
 			}
 		}
-		if c.Found != nil && c.Found.Value == "" && c.Found.Above != "" && c.Found.Unfinished == "" {
-			text := fmt.Sprintf("even the lowest value of %s, %s, misses", s.Over[0].Setting, c.Found.Above)
-			if c.Points[0].Value != c.Found.Above {
-				text = fmt.Sprintf("no tested value of %s meets", s.Over[0].Setting)
-			}
-			none = append(none, fmt.Errorf("%s: %s the objective", name, text))
+		if c.Found != nil && c.Found.Value == "" && c.Found.Missed() != "" && c.Found.Unfinished == "" {
+			none = append(none, fmt.Errorf("%s: no tested value of %s meets the objective", name, s.Over[0].Setting))
 		}
 	}
 	if n := count[result.Undecided]; n > 0 && (len(s.Objective) == 0 || count[result.Good] == 0) {

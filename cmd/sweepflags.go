@@ -37,9 +37,15 @@ func kindOf(setting string) (sweep.Kind, error) {
 	}[o.Value(new(config.Config)).Type()], nil // any other type is sweep.Word
 }
 
-// parseAxis parses a value of --over. Sync latencies have no order if they include ranges or files.
+// parseAxis parses a value of --over. Sync latencies have no order if they include ranges or files. Election
+// timeouts have one only in a range, which varies the shortest timeout.
 func parseAxis(text string) (sweep.Axis, error) {
-	axis, err := sweep.ParseAxis(text, kindOf)
+	axis, err := sweep.ParseAxis(text, func(setting string) (sweep.Kind, error) {
+		if setting == "election-timeout" && strings.Contains(text, "..") {
+			return sweep.Timeouts, nil
+		}
+		return kindOf(setting)
+	})
 	if err == nil {
 		return axis, nil
 	}
@@ -58,17 +64,19 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	wrong := func(bad bool, flag, format string, args ...any) {
 		errs.addIf(bad && !k.Unreadable(flag), flag, format, args...)
 	}
-	o = sweep.Options{Jobs: k.jobs, Precision: k.precision}
+	o = sweep.Options{Jobs: k.jobs, Precision: k.precision, FindMin: len(k.findMin) > 0}
+	flag, objective := k.objective()
 	o.Objective, errs = k.thresholds()
+	wrong(o.FindMin && len(k.findMax) > 0, "find-min", "cannot be used with --find-max: remove one of them")
 	wrong(k.jobs < 1 || k.jobs > 1024, "jobs", "%d is out of range: use 1 to 1024", k.jobs)
-	wrong(k.IsSet("precision") && len(k.objective) == 0, "precision", "applies only to --find-max")
+	wrong(k.IsSet("precision") && len(objective) == 0, "precision", "applies only to --find-max and --find-min")
 	wrong(k.IsSet("precision") && !(k.precision >= 0.001 && k.precision <= 1), "precision", "%g%% is out of range: use 0.1%% to 100%%", 100*k.precision)
 	for _, name := range k.metrics {
 		m, err := measure.Find(name)
 		wrong(err != nil, "metrics", "%v", err)
 		o.Metrics = append(o.Metrics, m)
 	}
-	if len(k.over) == 0 && len(k.objective) > 0 {
+	if len(k.over) == 0 && len(k.findMax) > 0 {
 		over := findRange
 		if base.RateTrace != nil {
 			over = scaleRange
@@ -77,16 +85,17 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 		}
 		k.AssignFlag("over", over)
 	}
-	wrong(len(k.over) == 0, "over", "is required: name a setting and its values, such as --over clients=1..64:log7")
+	wrong(len(k.over) == 0 && o.FindMin, "over", "is required: name the range that --find-min searches, such as --over bandwidth=1Mbit/s..1Gbit/s")
+	wrong(len(k.over) == 0 && !o.FindMin, "over", "is required: name a setting and its values, such as --over clients=1..64:log7")
 	wrong(len(k.over) > 2, "over", "at most two settings can be swept, not %d", len(k.over))
 	for i, text := range k.over[:min(len(k.over), 2)] {
 		a, err := parseAxis(text)
-		search := i == 0 && len(k.objective) > 0
+		search := i == 0 && len(objective) > 0
 		switch {
 		case err != nil:
 			wrong(true, "over", "%v", err)
 		case search && !a.Ranged():
-			wrong(true, "over", "%s: --find-max needs a range without a list or a count, such as %s=LOWEST..HIGHEST", a.Setting, a.Setting)
+			wrong(true, "over", "%s: --%s needs a range without a list or a count, such as %s=LOWEST..HIGHEST", a.Setting, flag, a.Setting)
 		case !search && a.Ranged():
 			wrong(true, "over", "%s: add the number of values to the range %s..%s, such as :log8 or :lin8", a.Setting, a.From.Text, a.To.Text)
 		case i == 1 && len(o.Over) == 1 && o.Over[0].Setting == a.Setting:
@@ -124,7 +133,7 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 
 // swept returns the names of the settings that the sweep varies. They may be invalid.
 func (k *sweeping) swept() []string {
-	if len(k.over) == 0 && len(k.objective) > 0 {
+	if len(k.over) == 0 && len(k.findMax) > 0 {
 		return []string{"rate"}
 	}
 	return lists.Map(k.over, func(text string) string {
@@ -144,13 +153,22 @@ func (k *sweeping) replaces(_ *invocation, a config.Assignment) bool {
 	})
 }
 
+// objective returns the name of the flag that asks for a search, and its values. It has none in a plain sweep.
+func (k *sweeping) objective() (flag string, values []string) {
+	if len(k.findMin) > 0 {
+		return "find-min", k.findMin
+	}
+	return "find-max", k.findMax
+}
+
 // thresholds reads the objective.
 func (k *sweeping) thresholds() (all []stat.Threshold, errs []error) {
-	for _, text := range k.objective {
+	flag, objective := k.objective()
+	for _, text := range objective {
 		for _, one := range strings.Split(text, ",") {
 			t, err := stat.ParseLimit(strings.TrimSpace(one))
 			if err != nil {
-				errs = append(errs, &bench.FieldError{Flag: "find-max", Msg: err.Error()})
+				errs = append(errs, &bench.FieldError{Flag: flag, Msg: err.Error()})
 				continue
 			}
 			all = append(all, t)
@@ -260,13 +278,14 @@ func (k *sweeping) refused(o sweep.Options) (errs []error) {
 	if n := len(values) * len(o.Curves) * o.Repeat; n > sweep.MaxRuns {
 		return []error{fmt.Errorf("--over: too many runs: %s (the maximum is %s)", workload.Count(uint64(n)), workload.Count(sweep.MaxRuns))}
 	}
+	flag, _ := k.objective()
 	var mistakes lists.Groups[string, string] // the points at which each error occurs
 	for _, c := range o.Curves {
 		for _, v := range values {
 			cfg, err := c.Config(v)
 			if err == nil {
-				err = errors.Join(k.checkMeasured("find-max", &cfg, o.Objective),
-					k.checkRegions("find-max", &cfg, o.Objective), k.checkRegions("metrics", &cfg, nil, o.Metrics...))
+				err = errors.Join(k.checkMeasured(flag, &cfg, o.Objective),
+					k.checkRegions(flag, &cfg, o.Objective), k.checkRegions("metrics", &cfg, nil, o.Metrics...))
 			}
 			if err == nil {
 				continue

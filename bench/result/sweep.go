@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -24,6 +25,7 @@ type Sweep struct {
 	Repeat      int             `json:"repeat"`           // runs per point, with consecutive seeds; the highest number if the sweep chose it
 	Chosen      []string        `json:"chosen,omitempty"` // the settings that the sweep chose for each point: repeat, duration or both
 	Objective   []string        `json:"objective,omitempty"`
+	FindMin     bool            `json:"find_min,omitempty"`  // search: it is for the lowest value instead of the highest
 	Precision   float64         `json:"precision,omitempty"` // search: maximum relative distance between the final bounds
 	Curves      []SweepCurve    `json:"curves"`
 	Notes       []string        `json:"notes"`
@@ -127,10 +129,11 @@ type SweepKnee struct {
 	Edge  string `json:"edge,omitempty"`  // "first" or "last" if the maximum is at that end of the curve, so it may not be a knee
 }
 
-// SweepFound is the result of a search for the highest value that meets the objective.
+// SweepFound is the result of a search for the highest or the lowest value that meets the objective.
 type SweepFound struct {
-	Value     string `json:"value,omitempty"`      // highest value that met the objective; empty if none did
+	Value     string `json:"value,omitempty"`      // the answer; empty if no value met the objective
 	Above     string `json:"above,omitempty"`      // lowest value above it that missed the objective; empty if none was tried
+	Below     string `json:"below,omitempty"`      // replaces Above in a search for the lowest value
 	Confirmed int    `json:"confirmed"`            // number of runs at the bound that has fewer runs
 	Unsettled bool   `json:"unsettled,omitempty"`  // the bounds still moved when they were retested
 	Doubts    string `json:"monotonous,omitempty"` // values whose outcome contradicts the bounds
@@ -145,6 +148,9 @@ type SweepFound struct {
 	// Uncertain is set if the runs were too short to show that the cluster can sustain Value.
 	Uncertain *Need `json:"uncertain,omitempty"`
 }
+
+// Missed returns the bound that missed the objective, which is Above or Below.
+func (f *SweepFound) Missed() string { return cmp.Or(f.Above, f.Below) }
 
 // IsUnconfirmed reports whether Value missed the objective with fresh seeds or in a long run.
 func (f *SweepFound) IsUnconfirmed() bool {

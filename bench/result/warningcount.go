@@ -99,7 +99,7 @@ func (s *Sweep) CountWarnings(boundsOnly bool) []CountedWarning {
 	var counter WarningCounter
 	for _, c := range lists.Pointers(s.Curves) {
 		for _, p := range lists.Pointers(c.Points) {
-			if boundsOnly && c.Found != nil && p.Value != c.Found.Value && p.Value != c.Found.Above {
+			if boundsOnly && c.Found != nil && p.Value != c.Found.Value && p.Value != c.Found.Missed() {
 				continue
 			}
 			source := s.Over[0].Setting + "=" + p.Value

@@ -93,7 +93,7 @@ func TestNoLimitPassesOnAMetricThatIsNotModelled(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantInOutput(t, 99, "run restart.yaml -o a.json"+lightRun, "not measured")
-	for _, command := range []string{"run --threshold", "gate --baseline a.json --threshold", "sweep --find-max"} {
+	for _, command := range []string{"run --threshold", "gate --baseline a.json --threshold", "sweep --find-max", "sweep --over delay=1ms..2ms --find-min"} {
 		wantInOutput(t, 2, command+" recovery<=1ns", "a simulation does not model")
 	}
 }

@@ -28,17 +28,18 @@ const (
 	Bandwidth      // bits per second
 	ByteRate       // like Bandwidth, but its text is in bytes per second
 	Factor         // a positive multiplier
+	Timeouts       // ns; the value T stands for the range from T to 2T, from which timeouts are drawn
 )
 
 func (k Kind) String() string {
-	return [...]string{"word", "whole", "rate", "size", "duration", "share", "bandwidth", "bandwidth", "factor"}[k]
+	return [...]string{"word", "whole", "rate", "size", "duration", "share", "bandwidth", "bandwidth", "factor", "duration"}[k]
 }
 
 // example is a range of the kind.
 func (k Kind) example() string {
 	return [...]string{
 		"", "1..64:log7", "1k..100k:log8", "64B..16KiB:log5", "1ms..32ms:log6", "0%..5%:lin6",
-		"1Mbit/s..1Gbit/s:log7", "10MB/s..1GB/s:log5", "0.5..8:log5",
+		"1Mbit/s..1Gbit/s:log7", "10MB/s..1GB/s:log5", "0.5..8:log5", "100ms..1s:log4",
 	}[k]
 }
 
@@ -207,6 +208,12 @@ func (k Kind) Parse(s string) (Value, error) {
 	case Duration:
 		d, err := workload.ParseDuration(s)
 		return k.at(float64(d)), err
+	case Timeouts:
+		lo, hi, err := workload.ParseRange(s)
+		if err == nil && hi != lo && hi != 2*lo {
+			err = fmt.Errorf("%s: give only the shortest timeout, because the longest one is twice that", s)
+		}
+		return k.at(float64(lo)), err
 	case Share:
 		p, err := workload.ParseProbability(s)
 		return k.at(p), err
@@ -229,6 +236,8 @@ func (k Kind) at(v float64) Value {
 		return Value{workload.Size(v).String(), v}
 	case Duration:
 		return Value{workload.FormatDuration(time.Duration(v)), v}
+	case Timeouts:
+		return Value{workload.FormatRange(time.Duration(v), 2*time.Duration(v)), v}
 	case Bandwidth, ByteRate:
 		b := workload.Bandwidth(v / 8)
 		if k == ByteRate && b > 0 {
@@ -272,7 +281,7 @@ func (k Kind) Round(v float64) Value {
 		return k.at(whole)
 	}
 	v, _ = strconv.ParseFloat(strconv.FormatFloat(v, 'g', 3, 64), 64)
-	if counts || k == Duration {
+	if counts || k == Duration || k == Timeouts {
 		v = math.Round(v)
 	}
 	return k.at(v)

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,6 +16,9 @@ import (
 func Diff(a, b *result.Sweep, options []result.Difference) (*result.SweepDiff, error) {
 	if x, y := sweptOver(a), sweptOver(b); x != y {
 		return nil, fmt.Errorf("the sweeps vary different settings: %s in one, %s in the other", x, y)
+	}
+	if len(a.Objective) > 0 && len(b.Objective) > 0 && a.FindMin != b.FindMin {
+		return nil, errors.New("one sweep searched with --find-max and the other with --find-min, so their answers cannot be compared")
 	}
 	d := &result.SweepDiff{Schema: result.SweepDiffSchema, Setting: a.Over[0].Setting, Exact: a.Exact && b.Exact, Options: options, Curves: []result.SweepCurveDiff{}}
 	both := [2]*result.Sweep{a, b}

@@ -20,21 +20,46 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// search looks for the highest value of every curve.
-func (r *runner) search(ctx context.Context) error {
+// ends returns the values at which a search starts and ends.
+func (r *runner) ends() (start, end Value) {
 	axis := &r.o.Over[0]
-	if err := r.warmUp(ctx, axis.From); err != nil {
+	if r.o.FindMin {
+		return axis.To, axis.From
+	}
+	return axis.From, axis.To
+}
+
+// newSearch returns the search of a curve.
+func (r *runner) newSearch(ctx context.Context, curve int) *search {
+	axis := &r.o.Over[0]
+	start, end := r.ends()
+	s := &search{kind: axis.Kind, from: start.Number, to: end.Number, precision: r.o.Precision, confirm: !r.virtual}
+	s.meets = func(v Value) (bool, error) { return r.meetsBriefly(ctx, curve, v) }
+	s.endFirst = r.o.EndFirst
+	switch {
+	case !slices.Contains(Load, axis.Setting):
+	case r.o.FindMin:
+		s.low = func(v Value) bool { return r.tooHigh(curve, v) }
+	default:
+		s.low = func(v Value) bool { return r.tooLow(curve, v) }
+		s.hopeless = func(v Value) bool { return r.isOverwhelmed(curve, v) }
+		if axis.Setting == "rate" && r.virtual {
+			s.transient = func(v Value) bool { return r.onlyOverloaded(curve, v) }
+		}
+		s.endFirst = s.endFirst || axis.Setting == "rate" && s.to <= freeRate && !r.o.Base.RanksThroughput()
+	}
+	return s
+}
+
+// search looks for the highest or the lowest value of every curve.
+func (r *runner) search(ctx context.Context) error {
+	start, _ := r.ends()
+	if err := r.warmUp(ctx, start); err != nil {
 		return err
 	}
 	var incorrect error
 	err := r.each(ctx, len(r.o.Curves), func(i int) error {
-		s := &search{kind: axis.Kind, from: axis.From.Number, to: axis.To.Number, precision: r.o.Precision, confirm: !r.virtual}
-		s.meets = func(v Value) (bool, error) { return r.meetsBriefly(ctx, i, v) }
-		s.low = func(v Value) bool { return slices.Contains(Load, axis.Setting) && r.tooLow(i, v) }
-		if axis.Setting == "rate" && r.virtual {
-			s.transient = func(v Value) bool { return r.onlyOverloaded(i, v) }
-		}
-		s.endFirst = r.o.EndFirst || axis.Setting == "rate" && s.to <= freeRate && !r.o.Base.RanksThroughput()
+		s := r.newSearch(ctx, i)
 		o, err := s.run()
 		var fresh *result.FreshRuns
 		var unconfirmed *result.Need
@@ -53,8 +78,13 @@ func (r *runner) search(ctx context.Context) error {
 		}
 		c := &r.file.Curves[i]
 		c.Found = &result.SweepFound{
-			Value: o.best.Text, Above: o.above.Text, Unsettled: o.unsettled, Doubts: s.doubts(), Tries: len(c.Points), Fresh: fresh,
+			Value: o.best.Text, Unsettled: o.unsettled, Doubts: s.doubts(), Tries: len(c.Points), Fresh: fresh,
 			Uncertain: r.unmetNeed(c.PointAt(o.best.Text)),
+		}
+		if r.o.FindMin {
+			c.Found.Below = o.above.Text
+		} else {
+			c.Found.Above = o.above.Text
 		}
 		if predicted := c.Found.Uncertain; predicted == nil || unconfirmed != nil && unconfirmed.Duration > predicted.Duration {
 			c.Found.Uncertain = unconfirmed
@@ -178,6 +208,20 @@ func (r *runner) tooLow(curve int, v Value) bool {
 	})) == ""
 }
 
+// tooHigh reports whether a load misses the objective only in ways that a lower load may not: by an upper limit or
+// by overload.
+func (r *runner) tooHigh(curve int, v Value) bool {
+	p := r.point(curve, v.Text)
+	p.SetState(result.StateSteady, "")
+	return r.whyMissed(&p, lists.Filter(r.o.Objective, func(t stat.Threshold) bool { return t.AtLeast })) == ""
+}
+
+// isOverwhelmed reports whether the cluster did not keep up with a load, or a run with it was not good.
+func (r *runner) isOverwhelmed(curve int, v Value) bool {
+	p := r.point(curve, v.Text)
+	return p.State.Unsteady() || p.Good < len(p.Samples)
+}
+
 // onlyOverloaded reports whether a value would have met the objective but for overload.
 func (r *runner) onlyOverloaded(curve int, v Value) bool {
 	p := r.point(curve, v.Text)
@@ -195,7 +239,7 @@ func (r *runner) searchNotes() (out []string) {
 	}
 	for i := range r.file.Curves {
 		c := &r.file.Curves[i]
-		if c.Found == nil || c.Found.Value == "" || c.Found.Above == "" || r.virtual && r.onlyOverloaded(i, Value{Text: c.Found.Above}) {
+		if c.Found == nil || c.Found.Value == "" || c.Found.Missed() == "" || r.virtual && r.onlyOverloaded(i, Value{Text: c.Found.Missed()}) {
 			continue // there is no result, or a probe decided it
 		}
 		p := r.point(i, c.Found.Value)

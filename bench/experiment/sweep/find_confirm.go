@@ -26,7 +26,7 @@ const (
 // errNoFigures means that the long run can neither confirm nor refute an answer.
 var errNoFigures = errors.New("the long run has no valid result")
 
-// boundSearch is the simulated search of --find-max for one curve.
+// boundSearch is the simulated search of --find-max or --find-min for one curve.
 type boundSearch struct {
 	*runner
 	curve  int
@@ -165,7 +165,7 @@ func (b *boundSearch) searchAgain(ctx context.Context, duration time.Duration) e
 		b.mu.Lock()
 		b.shortest[b.curve] = duration
 		for _, p := range lists.Pointers(b.file.Curves[b.curve].Points) {
-			p.Short = p.Short || *p.Number < *b.long.Number
+			p.Short = p.Short || b.search.precedes(*p.Number, *b.long.Number)
 		}
 		b.mu.Unlock()
 	}
@@ -217,7 +217,7 @@ func (b *boundSearch) meetsInFull(ctx context.Context, v Value, seeds int) (bool
 		return met, err
 	}
 	above := b.search.bounds().above
-	isLowest := above.Text == "" || v.Number <= above.Number
+	isLowest := above.Text == "" || !b.search.precedes(above.Number, v.Number)
 	p := b.point(b.curve, v.Text)
 	if !isLowest || b.repeated[v] || p.HasStalled() || hasFixedLoad(configOf(&p)) || !b.onlyOverloaded(b.curve, v) {
 		return false, nil

@@ -43,6 +43,7 @@ type Options struct {
 	Repeat    int
 	Jobs      int              // highest number of simulated runs in parallel
 	Objective []stat.Threshold // if set, search the first axis instead of running every value
+	FindMin   bool             // the search is for the lowest value instead of the highest
 	Precision float64          // maximum relative gap between the bounds of a search, such as 0.02
 	EndFirst  bool             // a search tries the end of the range first, because that is likely to meet the objective
 	Metrics   []measure.Metric // get verdicts in addition to the key metrics
@@ -93,7 +94,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 		defer debug.SetGCPercent(debug.SetGCPercent(o.Base.GOGC))
 	}
 	if len(o.Objective) > 0 {
-		r.file.Precision = o.Precision
+		r.file.Precision, r.file.FindMin = o.Precision, o.FindMin
 		r.file.Objective = lists.Map(o.Objective, stat.Threshold.String)
 		err = r.search(ctx)
 	} else {

@@ -14,14 +14,15 @@ const (
 	maxTries = 200
 	// maxRounds is how often bounds are confirmed anew after one did not hold.
 	maxRounds = 4
-	// beyond is how far above its upper bound a search looks once more, for
+	// beyond is how far past the bound that missed a search looks once more, for
 	// something that does well there.
 	beyond = 1.25
-	// thinning is the growth of the steps down from a refuted value. Each step costs a long run.
+	// thinning is the growth of the steps back from a refuted value. Each step costs a long run.
 	thinning = 3
 )
 
-// search looks for the highest value of an axis at which an objective is met.
+// search moves along an axis, and looks for the last value at which an objective is met. That is the highest one, or
+// the lowest one if from is above to. Its comments and names describe a search for the highest value.
 type search struct {
 	kind      Kind
 	from, to  float64
@@ -36,8 +37,10 @@ type search struct {
 	// transient reports whether a value missed the objective only because its backlog grew. If a
 	// higher value meets the objective, that growth would have ended once batches became larger.
 	transient func(v Value) bool
+	// hopeless reports whether a value missed the objective in a way that rules out all higher ones. It may be nil.
+	hopeless func(v Value) bool
 
-	tried []try // by value, rising
+	tried []try // in the direction of the search
 }
 
 type try struct {
@@ -53,6 +56,28 @@ type outcome struct {
 	below       Value // too low; without Text: none, or there is a best
 	confirmed   bool
 	unsettled   bool // the bounds moved whenever they were confirmed
+}
+
+// descends reports whether the search is for the lowest value.
+func (s *search) descends() bool { return s.to < s.from }
+
+// distance returns how far b lies past a in the direction of the search. It is negative if b comes first.
+func (s *search) distance(a, b float64) float64 {
+	if s.descends() {
+		return a - b
+	}
+	return b - a
+}
+
+// precedes reports whether the search reaches a before b.
+func (s *search) precedes(a, b float64) bool { return s.distance(a, b) > 0 }
+
+// advance moves v by a factor in the direction of the search.
+func (s *search) advance(v, factor float64) float64 {
+	if s.descends() {
+		return v / factor
+	}
+	return v * factor
 }
 
 // run carries out the search. An error is that of meets.
@@ -113,7 +138,9 @@ func (s *search) narrow() error {
 			next = lower
 		case s.isStale(o.above):
 			next = o.above
-		case lower.Text == "" && s.tried[0].v.Number > s.kind.at(s.from).Number: // only the upper end was tried
+		case o.above.Text == "" && !s.tried[0].met && s.tried[0].stale: // the report names this miss
+			next = s.tried[0].v
+		case lower.Text == "" && s.precedes(s.kind.at(s.from).Number, s.tried[0].v.Number): // only the upper end was tried
 			next = s.kind.at(s.from)
 		case lower.Text == "": // even the lowest value fails
 		case o.above.Text == "":
@@ -124,6 +151,9 @@ func (s *search) narrow() error {
 				next = s.beyond(o.above.Number)
 			}
 		}
+		if next.Text == "" && o.best.Text == "" {
+			next = s.otherEnd(o.above)
+		}
 		if next.Text == "" {
 			return nil
 		}
@@ -132,7 +162,7 @@ func (s *search) narrow() error {
 		if err == nil && isRefuted && !hasMoved {
 			// A bound that did not hold is usually close to the answer, so one step may spare another bisection.
 			hasMoved, o = true, s.bounds()
-			if v := s.adjacent(next, met); o.best.Text != "" && o.best.Number < v.Number && v.Number < o.above.Number {
+			if v := s.adjacent(next, met); o.best.Text != "" && o.above.Text != "" && s.isBetween(o.best, v, o.above) {
 				_, err = s.try(v)
 			}
 		}
@@ -143,14 +173,31 @@ func (s *search) narrow() error {
 	return nil
 }
 
+// otherEnd returns the upper end of the range if it may still meet an objective that no other value has met. missed is
+// the lowest value that missed it.
+func (s *search) otherEnd(missed Value) Value {
+	end, last := s.kind.at(s.to), s.tried[len(s.tried)-1]
+	isHopeless := func(v Value) bool { return s.hopeless != nil && s.hopeless(v) }
+	isDecided := last.v == end && (!last.stale || isHopeless(end))
+	if s.endFirst || isDecided || isHopeless(missed) {
+		return Value{}
+	}
+	return end
+}
+
+// isBetween reports whether the search reaches v after first and before last.
+func (s *search) isBetween(first, v, last Value) bool {
+	return s.precedes(first.Number, v.Number) && s.precedes(v.Number, last.Number)
+}
+
 // adjacent returns a value that is just within the precision above or below a bound, or else the bound.
 func (s *search) adjacent(bound Value, upward bool) Value {
 	for _, steps := range []float64{1, 0.85, 0.7, 0.5} { // Rounding can take a whole step beyond the precision.
 		if !upward {
 			steps = -steps
 		}
-		v := s.kind.Round(bound.Number * math.Pow(1+s.precision, steps))
-		if s.between(min(bound.Number, v.Number), max(bound.Number, v.Number)).Text == "" {
+		v := s.kind.Round(s.advance(bound.Number, math.Pow(1+s.precision, steps)))
+		if s.between(bound.Number, v.Number).Text == "" {
 			return v
 		}
 	}
@@ -161,12 +208,12 @@ func (s *search) adjacent(bound Value, upward bool) Value {
 func (s *search) widen() error {
 	o := s.bounds()
 	v := s.adjacent(o.above, false)
-	if o.above.Text == "" || v.Number < s.from || v.Number >= o.best.Number {
+	if o.above.Text == "" || o.best.Text == "" || s.precedes(v.Number, s.from) || !s.precedes(v.Number, o.best.Number) {
 		return nil
 	}
 	met, err := s.try(v)
 	if met {
-		s.tried = slices.DeleteFunc(s.tried, func(t try) bool { return v.Number < t.v.Number && t.v.Number < o.above.Number })
+		s.tried = slices.DeleteFunc(s.tried, func(t try) bool { return s.isBetween(v, t.v, o.above) })
 	}
 	return err
 }
@@ -186,9 +233,10 @@ func (s *search) refute(v Value) { s.record(try{v: v, refuted: true}) }
 func (s *search) thinOut() {
 	above, least := s.bounds().above.Number, 0.0
 	for i := len(s.tried) - 1; i > 0; i-- {
-		switch distance := above - s.tried[i].v.Number; {
+		v := s.tried[i].v.Number
+		switch distance := s.distance(v, above); {
 		case distance <= 0:
-		case distance < least && s.tried[i].v.Number > above/2: // Lower ones come from doubling.
+		case distance < least && s.precedes(above, s.advance(v, 2)): // Lower ones come from doubling.
 			s.tried = slices.Delete(s.tried, i, i+1)
 		default:
 			least = thinning * distance
@@ -212,7 +260,7 @@ func (s *search) try(v Value) (bool, error) {
 
 // record stores the outcome of a value in the place of any earlier one.
 func (s *search) record(now try) {
-	i, found := slices.BinarySearchFunc(s.tried, now, func(a, b try) int { return cmp.Compare(a.v.Number, b.v.Number) })
+	i, found := slices.BinarySearchFunc(s.tried, now, func(a, b try) int { return cmp.Compare(0, s.distance(a.v.Number, b.v.Number)) })
 	if found {
 		s.tried[i] = now
 	} else {
@@ -221,7 +269,8 @@ func (s *search) record(now try) {
 }
 
 // bounds are the lowest value that fails, those that are too low left out, and the highest
-// below it: from there on nothing is to be relied on.
+// below it: from there on nothing is to be relied on. If nothing below that miss meets the objective
+// but the upper end does, that end is the best value.
 func (s *search) bounds() (o outcome) {
 	for i, t := range s.tried {
 		switch {
@@ -230,6 +279,8 @@ func (s *search) bounds() (o outcome) {
 		case t.transient && slices.ContainsFunc(s.tried[i:], func(t try) bool { return t.met }):
 		case t.low && o.best.Text == "":
 			o.below = t.v
+		case o.best.Text == "" && s.endMeets():
+			return outcome{best: s.kind.at(s.to)}
 		default:
 			o.above = t.v
 			return o
@@ -238,23 +289,38 @@ func (s *search) bounds() (o outcome) {
 	return o
 }
 
-func (s *search) logarithmic() bool { return s.from > 0 }
+// endMeets reports whether the upper end of the range was tried, and met the objective.
+func (s *search) endMeets() bool {
+	last := s.tried[len(s.tried)-1]
+	return last.met && last.v == s.kind.at(s.to)
+}
+
+func (s *search) logarithmic() bool { return min(s.from, s.to) > 0 }
 
 // further is what to try above a value that does well; none at the upper end.
 func (s *search) further(v float64) Value {
 	switch {
-	case v >= s.to:
+	case !s.precedes(v, s.to):
 		return Value{}
-	case !s.logarithmic(), 2*v >= s.to:
+	case !s.logarithmic():
 		return s.kind.at(s.to)
 	}
-	return s.kind.Round(2 * v)
+	return s.withinRange(s.advance(v, 2))
+}
+
+// withinRange rounds v, and replaces it with the upper end if it lies at or above that.
+func (s *search) withinRange(v float64) Value {
+	if rounded := s.kind.Round(v); s.precedes(v, s.to) && s.precedes(rounded.Number, s.to) {
+		return rounded
+	}
+	return s.kind.at(s.to)
 }
 
 // between is the middle of two bounds; none if they are close enough, or if there is
 // nothing between them.
-func (s *search) between(lo, hi float64) Value {
-	near := hi-lo <= s.precision*(s.to-s.from)
+func (s *search) between(a, b float64) Value {
+	lo, hi := min(a, b), max(a, b)
+	near := hi-lo <= s.precision*s.distance(s.from, s.to)
 	middle := (lo + hi) / 2
 	if s.logarithmic() {
 		near = hi/lo <= 1+s.precision
@@ -279,11 +345,8 @@ func (s *search) between(lo, hi float64) Value {
 // beyond is a value well above the upper bound, if none there was tried yet: one that
 // does well would show that the objective is not monotonic.
 func (s *search) beyond(above float64) Value {
-	v := s.kind.Round(min(above*beyond, s.to))
-	if v.Number > s.to { // rounded up
-		v = s.kind.at(s.to)
-	}
-	if s.tried[len(s.tried)-1].v.Number >= v.Number {
+	v := s.withinRange(s.advance(above, beyond))
+	if !s.precedes(s.tried[len(s.tried)-1].v.Number, v.Number) {
 		return Value{}
 	}
 	return v
@@ -295,7 +358,7 @@ func (s *search) doubts() string {
 	above := s.bounds().above
 	var well []string
 	for _, t := range s.tried {
-		if above.Text != "" && t.met && !t.stale && t.v.Number > above.Number {
+		if above.Text != "" && t.met && !t.stale && s.precedes(above.Number, t.v.Number) {
 			well = append(well, t.v.Text)
 		}
 	}

@@ -55,6 +55,71 @@ func TestSearch(t *testing.T) {
 	}
 }
 
+// TestSearchForTheLowestValue checks that the bounds of a descending search enclose the true limit.
+func TestSearchForTheLowestValue(t *testing.T) {
+	for _, k := range []struct {
+		kind              Kind
+		lowest, highest   float64
+		precision, enough float64
+	}{
+		{Rate, 1000, 1e6, .02, 123_456}, {Rate, 1000, 1e6, .05, 1001}, {Rate, 1, 1e9, .001, math.Pi},
+		{Duration, 1e5, 1e7, .02, 1.5e6}, {Duration, 0, 1e9, .01, 123e6}, {Share, 0, .5, .02, .123},
+		{Whole, 1, 4096, .02, 77.5}, {Whole, 1, 4096, .5, 1.5}, {Whole, 0, 10, .02, 3.5}, {Size, 64, 1 << 20, .02, 70_000},
+		{Bandwidth, 5e6, 2e8, .02, 1.97e7}, {ByteRate, 8e6, 8e9, .02, 1e9}, {Timeouts, 6e7, 1e9, .02, 123e6},
+	} {
+		s, o, err := trial(k.kind, k.highest, k.lowest, k.precision, func(v float64) bool { return v >= k.enough })
+		if err != nil || s.doubts() != "" || len(s.tried) > 45 {
+			t.Fatalf("%+v: error %v, doubts %q, %d tries", k, err, s.doubts(), len(s.tried))
+		}
+		missed, met := o.above.Number, o.best.Number
+		near := met/missed <= 1+k.precision || k.kind == Whole && met-missed == 1
+		if k.lowest == 0 {
+			near = near || met-missed <= k.precision*k.highest
+		}
+		if o.above.Text == "" || missed >= k.enough || met < k.enough || !near {
+			t.Errorf("%+v: %q met the objective, and %q missed it", k, o.best.Text, o.above.Text)
+		}
+	}
+}
+
+func TestSearchTriesTheOtherEnd(t *testing.T) {
+	for _, ends := range [][2]float64{{1, 64}, {64, 1}} {
+		start, end := ends[0], ends[1]
+		_, o, _ := trial(Whole, start, end, .02, func(v float64) bool { return v != start })
+		if o.best.Number != end || o.above.Text != "" {
+			t.Errorf("from %g to %g: got %+v, want the end of the range", start, end, o)
+		}
+		s, o, _ := trial(Whole, start, end, .02, func(float64) bool { return false })
+		if o.best.Text != "" || o.above.Number != start || len(s.tried) != 2 || s.tried[1].v.Number != end {
+			t.Errorf("from %g to %g: got %+v after %+v, want a miss at both ends", start, end, o, s.tried)
+		}
+	}
+}
+
+func TestSearchAddsNoLoadToAnOverloadedCluster(t *testing.T) {
+	s := &search{kind: Rate, from: 1000, to: 1e7, precision: .02}
+	s.meets = func(Value) (bool, error) { return false, nil }
+	s.hopeless = func(Value) bool { return true }
+	if _, err := s.run(); err != nil || len(s.tried) != 1 {
+		t.Errorf("tried %+v, with the error %v", s.tried, err)
+	}
+}
+
+// An end that has had only a short run decides nothing.
+func TestSearchRepeatsBothEnds(t *testing.T) {
+	for _, endMeets := range []bool{false, true} {
+		s, _, _ := trial(Whole, 1, 64, .02, func(v float64) bool { return v == 64 && !endMeets })
+		s.meets = func(v Value) (bool, error) { return v.Number == 64 && endMeets, nil }
+		s.markStale(func(Value) bool { return true })
+		if err := s.narrow(); err != nil {
+			t.Fatal(err)
+		}
+		if found := s.bounds().best.Text != ""; found != endMeets || s.tried[0].stale {
+			t.Errorf("the end meets the objective in full runs: %v, but the search has %+v", endMeets, s.tried)
+		}
+	}
+}
+
 func TestSearchFindsTheEnd(t *testing.T) {
 	s, o, err := trial(Rate, 1000, 50_000, .02, func(float64) bool { return true })
 	if err != nil || o.best.Number != 50_000 || o.above.Text != "" {

@@ -23,7 +23,7 @@ const (
 // shortDuration returns the duration of a short run at a value, or 0 if the value needs a full run.
 func (r *runner) shortDuration(curve int, v Value) time.Duration {
 	cfg, err := r.o.Curves[curve].Config(v)
-	rate := cmp.Or(cfg.Rate, r.throughputBelow(curve, v))
+	rate := cmp.Or(cfg.Rate, r.throughputBefore(curve, v))
 	if err != nil || !r.virtual || rate == 0 || cfg.Saturate || cfg.Cold || !stretchable(&cfg, r.o.Objective) {
 		return 0
 	}
@@ -43,12 +43,16 @@ func (r *runner) shortDuration(curve int, v Value) time.Duration {
 	return short
 }
 
-// throughputBelow estimates the rate of a closed loop at v from the nearest lower point. It is 0 if there is none.
-func (r *runner) throughputBelow(curve int, v Value) (rate float64) {
+// throughputBefore estimates the rate of a closed loop at v from the nearest point towards the start of the search. It is
+// 0 if there is none.
+func (r *runner) throughputBefore(curve int, v Value) (rate float64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, p := range r.file.Curves[curve].Points {
-		if *p.Number < v.Number {
+		if r.o.FindMin && *p.Number > v.Number {
+			return p.Values["throughput"].Median
+		}
+		if !r.o.FindMin && *p.Number < v.Number {
 			rate = p.Values["throughput"].Median
 		}
 	}

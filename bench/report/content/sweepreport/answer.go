@@ -64,27 +64,31 @@ func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 // searchConclusion states the result of a single search. It does not rank several.
 func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 	objective, axis := strings.Join(s.Objective, " and "), s.Over[0].Setting
+	d := directionOf(s)
 	if s.Interrupted && len(s.Curves) > 1 {
-		return fmt.Sprintf("The search was interrupted. The table shows the bounds so far for the highest %s that meets %s.", axis, objective)
+		return fmt.Sprintf("The search was interrupted. The table shows the bounds so far for the %s %s that meets %s.", d.end, axis, objective)
 	}
 	if len(s.Curves) > 1 {
-		return fmt.Sprintf("The table shows the highest %s that met %s. Searches have no confidence intervals, so they are not ranked.", axis, objective)
+		return fmt.Sprintf("The table shows the %s %s that met %s. Searches have no confidence intervals, so they are not ranked.", d.end, axis, objective)
 	}
 	if p := f.Points[""][0]; p != nil {
 		found, name := s.Curves[0].Found, f.Sides[0].Name
 		if fresh := found.Fresh; fresh != nil && fresh.Met < fresh.Runs {
 			objective += " on average"
 		}
-		text := fmt.Sprintf("%s meets %s at %s %s, but not at %s.", name, objective, axis, p.Value, found.Above)
-		switch {
+		text := fmt.Sprintf("%s meets %s at %s %s, but not at %s.", name, objective, axis, p.Value, found.Missed())
+		switch start := missedStart(s, &s.Curves[0]); {
 		case found.IsUnconfirmed():
 			text = fmt.Sprintf("Further runs did not confirm that %s meets %s at %s %s.", name, objective, axis, p.Value)
 		case found.Uncertain != nil:
 			text = fmt.Sprintf("%s meets %s at %s %s in runs that may be too short (uncertain).", name, objective, axis, p.Value)
-		case found.Above == "":
+		case start != nil:
+			return fmt.Sprintf("%s meets %s at the %s %s of the range, %s, but not at the %s, %s. Use %s to find the limit between them.",
+				name, objective, d.end, axis, p.Value, d.start, start.Value, d.opposite)
+		case found.Missed() == "":
 			text = fmt.Sprintf("%s meets %s at the end of the range, so no limit was found.", name, objective)
 		case found.Fresh != nil:
-			text = fmt.Sprintf("%s meets %s up to %s %s.", name, objective, axis, p.Value)
+			text = fmt.Sprintf("%s meets %s %s %s %s.", name, objective, d.reach, axis, p.Value)
 		}
 		if fresh := found.Fresh; fresh != nil && found.Uncertain == nil { // Runs that are too short say little.
 			text += fmt.Sprintf(" The objective held there in %d of %s with fresh seeds.", fresh.Met, doc.Plural(fresh.Runs, "run"))
@@ -92,24 +96,26 @@ func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 		return text
 	}
 	if s.Interrupted {
-		return fmt.Sprintf("The search was interrupted before it confirmed an answer. So far, the highest %s at which %s meets %s is %s.",
-			axis, f.Sides[0].Name, objective, boundsSoFar(&s.Curves[0]))
+		return fmt.Sprintf("The search was interrupted before it confirmed an answer. So far, the %s %s at which %s meets %s is %s.",
+			d.end, axis, f.Sides[0].Name, objective, boundsSoFar(s, &s.Curves[0]))
 	}
-	return fmt.Sprintf("The search did not find the highest %s at which %s meets %s.", axis, f.Sides[0].Name, objective)
+	return fmt.Sprintf("The search did not find the %s %s at which %s meets %s.", d.end, axis, f.Sides[0].Name, objective)
 }
 
-// boundsSoFar says what a search without a result knows about the highest value.
-func boundsSoFar(c *result.SweepCurve) string {
-	f := c.Found
+// boundsSoFar says what a search without a result knows about its answer.
+func boundsSoFar(s *result.Sweep, c *result.SweepCurve) string {
+	f, d := c.Found, directionOf(s)
 	switch {
 	case f != nil && f.Unfinished == "", hasIncorrect(c):
 		return "none"
-	case f == nil, f.Value == "" && f.Above == "":
+	case f == nil, f.Value == "" && f.Missed() == "":
 		return "unknown"
-	case f.Above == "":
-		return "at least " + f.Value
+	case f.Missed() == "":
+		return d.metSoFar + " " + f.Value
 	case f.Value == "":
-		return "below " + f.Above
+		return d.before + " " + f.Missed()
+	case s.FindMin:
+		return f.Below + " to " + f.Value
 	}
 	return f.Value + " to " + f.Above
 }
@@ -179,11 +185,11 @@ func sweepTable(s *result.Sweep, f *finding.Sweep) *doc.Table {
 // searchTable returns the table of the values that the searches found, with the figures at those values.
 func searchTable(s *result.Sweep, f *finding.Sweep) *doc.Table {
 	t := sweepLayout(f, "", !s.Exact).Table(f.Sides, f.Rows)
-	row := []doc.Cell{doc.Words("highest " + s.Over[0].Setting)}
+	row := []doc.Cell{doc.Words(directionOf(s).end + " " + s.Over[0].Setting)}
 	held := make([]doc.Cell, len(t.Columns))
 	for i, p := range f.Points[""] {
 		if p == nil {
-			row = append(row, doc.Words(boundsSoFar(&s.Curves[i])))
+			row = append(row, doc.Words(boundsSoFar(s, &s.Curves[i])))
 			continue
 		}
 		row = append(row, doc.Words(p.Value))

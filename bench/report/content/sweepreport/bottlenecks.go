@@ -76,13 +76,13 @@ func namePoints(s *result.Sweep, places []result.SweepPlace) string {
 	}))
 }
 
-// endsOfSearches says for each curve what limited the cluster at the lowest value that missed the objective.
+// endsOfSearches says for each curve what limited the cluster at the bound that missed the objective.
 func endsOfSearches(s *result.Sweep) (lines []string) {
 	for _, c := range lists.Pointers(s.Curves) {
 		if c.Found == nil || c.Found.Unfinished != "" {
 			continue
 		}
-		if p := c.PointAt(c.Found.Above); p.Limit() != nil {
+		if p := c.PointAt(c.Found.Missed()); p.Limit() != nil {
 			cfg, _ := config.Read(p.Config) // A damaged one only changes the advice.
 			lines = append(lines, finding.CurveName(s, c)+" at "+p.Value+": "+wording.EndOfSearch(&cfg, p.Limit()))
 		} else if p := c.PointAt(c.Found.Value); p.Limit() != nil {

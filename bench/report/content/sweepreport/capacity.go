@@ -26,7 +26,7 @@ func peaksOf(s *result.Sweep) wording.Peaks {
 	return wording.PeaksOf(sides, func(i int) string { return sides[i].Name })
 }
 
-// uncertainBounds names the results of --find-max whose runs were too short.
+// uncertainBounds names the results of searches whose runs were too short.
 func uncertainBounds(s *result.Sweep) doc.Facts {
 	var lines []string
 	for _, c := range s.Curves {

@@ -186,17 +186,17 @@ func (s plotter) limitLines(metric string, curves []doc.Curve) (lines []doc.Curv
 	return lines
 }
 
-// markAnswers adds a lane for each search, from the lowest value that met the objective to the answer.
+// markAnswers adds a lane for each search, from the first value that met the objective to the answer.
 func (s plotter) markAnswers(f *doc.Figure, x position) {
 	for _, c := range lists.Pointers(s.Curves) {
-		lowest := lists.Find(c.Points, func(p result.SweepPoint) bool { return p.Met != nil && *p.Met })
-		if c.Found == nil || lowest == nil || c.PointAt(c.Found.Value) == nil || hasIncorrect(c) {
+		met := lists.Filter(searchOrder(s.Sweep, c), func(p *result.SweepPoint) bool { return p.Met != nil && *p.Met })
+		if c.Found == nil || len(met) == 0 || c.PointAt(c.Found.Value) == nil || hasIncorrect(c) {
 			continue
 		}
-		span := doc.Span{Name: "met up to " + c.Found.Value}
+		span := doc.Span{Name: "met " + directionOf(s.Sweep).reach + " " + c.Found.Value}
 		if c.Found.Unfinished != "" || c.Found.IsUnconfirmed() {
 			span.Name += " (not confirmed)"
-		} else if c.Found.Above == "" {
+		} else if c.Found.Missed() == "" {
 			span.Name += " (the end of the range)"
 		}
 		lane := "met"
@@ -204,8 +204,9 @@ func (s plotter) markAnswers(f *doc.Figure, x position) {
 			span.Name += " by " + finding.CurveName(s.Sweep, c)
 			lane = cmp.Or(c.At, c.Protocol)
 		}
-		span.From, _ = x(lowest)
-		span.To, _ = x(c.PointAt(c.Found.Value))
+		first, _ := x(met[0])
+		answer, _ := x(c.PointAt(c.Found.Value))
+		span.From, span.To = min(first, answer), max(first, answer)
 		f.Lanes = append(f.Lanes, doc.Lane{Name: lane, Spans: []doc.Span{span}})
 	}
 	if slices.ContainsFunc(allPoints(s.Sweep), func(p *result.SweepPoint) bool { return p.Short }) {

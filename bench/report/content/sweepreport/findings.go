@@ -141,7 +141,8 @@ func beyondKnee(c *result.SweepCurve) *result.SweepPoint {
 
 // foundText returns the tone, label and text that report the result of a search.
 func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string) {
-	f := c.Found
+	f, d := c.Found, directionOf(s)
+	missed := f.Missed()
 	point := func(value string) *result.SweepPoint { return cmp.Or(c.PointAt(value), &result.SweepPoint{}) }
 	axis := s.Over[0].Setting
 	var parts []string
@@ -156,28 +157,36 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 		if f.Value != "" {
 			parts = append(parts, fmt.Sprintf("%s %s met the objective", axis, f.Value))
 		}
-		if f.Above != "" {
-			parts = append(parts, fmt.Sprintf("%s missed the objective: %s", f.Above, point(f.Above).Why))
+		if missed != "" {
+			parts = append(parts, fmt.Sprintf("%s missed the objective: %s", missed, point(missed).Why))
 		}
 		if point(f.Value).Short {
-			parts = append(parts, f.Value+" had only a short run, so the answer may be lower")
+			parts = append(parts, f.Value+" had only a short run, so the answer may be "+d.back)
 		}
 		return color, label, strings.Join(parts, "; ")
-	case f.Value == "" && f.Above == "":
+	case f.Value == "" && missed == "":
 		return doc.Doubt, "NOT FOUND", "no value was tried"
 	case f.Value == "":
 		color, label = doc.Bad, "NOT FOUND"
-		if lowest := &c.Points[0]; lowest.Value != f.Above {
-			parts = append(parts, fmt.Sprintf("%s %s missed the objective: %s; %s also missed it: %s", axis, lowest.Value, lowest.Why, f.Above, point(f.Above).Why))
+		points := searchOrder(s, c)
+		first, last := points[0], point(missed)
+		if end := points[len(points)-1]; last == first && end.Why != "" {
+			last = end
+		}
+		if last == first {
+			parts = append(parts, fmt.Sprintf("even the %s %s, %s, missed the objective: %s", d.start, axis, missed, first.Why))
 			break
 		}
-		parts = append(parts, fmt.Sprintf("even the lowest %s, %s, missed the objective: %s", axis, f.Above, point(f.Above).Why))
-	case f.Above == "" && (axis == "rate" || axis == "rate-scale") && hasNoLimit(s):
+		parts = append(parts, fmt.Sprintf("%s %s missed the objective: %s; %s also missed it: %s", axis, first.Value, first.Why, last.Value, last.Why))
+	case missed == "" && !s.FindMin && (axis == "rate" || axis == "rate-scale") && hasNoLimit(s):
 		return doc.Doubt, "NO LIMIT", fmt.Sprintf("%s %s met the objective, but nothing limits throughput in this simulation; add a limit with --cost epyc, --bandwidth 100Mbit/s or --network tcp", axis, f.Value)
-	case f.Above == "":
+	case missed == "":
 		parts = append(parts, fmt.Sprintf("%s %s met the objective and is the end of the search range", axis, f.Value))
+		if start := missedStart(s, c); start != nil {
+			parts = append(parts, fmt.Sprintf("%s missed it: %s", start.Value, start.Why), d.opposite+" finds the "+d.start+" value that meets it")
+		}
 	default:
-		parts = append(parts, fmt.Sprintf("%s %s met the objective; %s missed it: %s", axis, f.Value, f.Above, point(f.Above).Why))
+		parts = append(parts, fmt.Sprintf("%s %s met the objective; %s missed it: %s", axis, f.Value, missed, point(missed).Why))
 	}
 	if offered := point(f.Value).Offered; axis == "rate-scale" && offered != nil {
 		parts = append(parts, "the mean rate at "+f.Value+" was "+doc.PerSecond.Format(*offered))
@@ -195,7 +204,7 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 		parts = append(parts, "the bounds changed when they were measured again, because the noise is larger than the search step; increase --repeat or --duration")
 	}
 	if f.Doubts != "" {
-		parts = append(parts, "the result is uncertain, because the objective is not monotonic above the bound: "+f.Doubts)
+		parts = append(parts, "the result is uncertain, because the objective is not monotonic "+d.past+" the bound: "+f.Doubts)
 	}
 	return color, label, strings.Join(parts, "; ")
 }

@@ -161,7 +161,7 @@ func sweepConditions(s *result.Sweep, f *finding.Sweep) doc.Facts {
 	}
 	what := doc.List(parts...)
 	if len(s.Objective) > 0 { // the objective can be long, so allow line breaks at any space
-		parts[0] = "the highest " + parts[0] + " with " + strings.Join(s.Objective, " and ")
+		parts[0] = "the " + directionOf(s).end + " " + parts[0] + " with " + strings.Join(s.Objective, " and ")
 		what = strings.Join(parts, ", ")
 	}
 	base, _ := config.Read(s.Config) // the zero value if it cannot be read
