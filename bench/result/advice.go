@@ -126,7 +126,7 @@ type AdvisedPlace struct {
 	AdvisedRun
 
 	Heartbeat int64       `json:"heartbeat_ns,omitempty"`
-	Crash     *AdvisedRun `json:"crash,omitempty"` // the leader crashes, or node 1 if there is none
+	Crash     *AdvisedRun `json:"crash,omitempty"` // the leader crashes, or node 1 if there is none; nil if that was not simulated
 }
 
 // AdvisedTimers is a candidate set of timers and its results without faults.
@@ -134,7 +134,7 @@ type AdvisedTimers struct {
 	Heartbeat   int64   `json:"heartbeat_ns"`
 	ElectionMin int64   `json:"election_min_ns"`
 	ElectionMax int64   `json:"election_max_ns"`
-	Hours       float64 `json:"hours"` // simulated hours
+	Hours       float64 `json:"hours"` // simulated hours; 0 if these timers had no runs without faults
 	AdvisedRun
 }
 
@@ -183,7 +183,7 @@ type AdvisedEtcd struct {
 type AdvisedRival struct {
 	Names    [2]string     `json:"names"`
 	Response [2]AdvisedRun `json:"response"`
-	Crash    *AdvisedRun   `json:"crash,omitempty"` // the leader of the second protocol crashes
+	Crash    *AdvisedRun   `json:"crash,omitempty"` // the leader of the second protocol crashes; nil if that was not simulated
 }
 
 // RepeatsFirst reports whether the figures of the second protocol are really those of the first. That is so in the

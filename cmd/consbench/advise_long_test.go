@@ -16,6 +16,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/content/advicereport"
 	"github.com/consbench/consbench/bench/report/export"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/cmd"
@@ -115,8 +116,11 @@ func TestLongAdvice(t *testing.T) {
 		holds(&a.Places[i].AdvisedRun)
 	}
 	for i := range a.Timers {
-		holds(&a.Timers[i].AdvisedRun)
+		if considered := a.Timers[i].Hours > 0; considered != (i == a.Timer) {
+			t.Errorf("the timers %d were chosen, and the timers %d ran for %g hours", a.Timer, i, a.Timers[i].Hours)
+		}
 	}
+	holds(&a.Timers[a.Timer].AdvisedRun)
 	for i := range a.Failures {
 		if a.Failures[i].Follower {
 			holds(&a.Failures[i].AdvisedRun)
@@ -184,7 +188,11 @@ func checkOutageVerdicts(t *testing.T, a *result.Advice) {
 	if seeds < result.MinElections {
 		t.Errorf("the crash ran with %d seeds, want at least %d", seeds, result.MinElections)
 	}
-	for _, p := range a.Places {
+	inTable := finding.Advise(a).Sides
+	for _, p := range finding.Advise(a).Options[:len(inTable)] {
+		if p.Crash == nil {
+			t.Fatalf("%s is in the table, but did not run with a crash", p.Name())
+		}
 		if !slices.Contains(p.Crash.More, "--repeat "+strconv.Itoa(seeds)) {
 			t.Errorf("%v does not repeat all %d seeds", p.Crash.More, seeds)
 		}

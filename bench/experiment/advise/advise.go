@@ -74,7 +74,7 @@ func Run(ctx context.Context, o Options) (*result.Advice, error) {
 	}
 	a.ctx, a.cancel = context.WithCancelCause(ctx)
 	defer a.cancel(nil)
-	for _, step := range []func() error{a.places, a.timers, a.candidates, a.judge} {
+	for _, step := range []func() error{a.places, a.timers, a.otherProtocols, a.failuresAndLoad, a.judge} {
 		if err := step(); err != nil {
 			a.cancel(err)
 			a.running.Wait()
@@ -111,6 +111,8 @@ type advisor struct {
 	chosen  []string   // likewise, with the timers
 	factor  int        // index in factors of the election timeout that was chosen
 
+	alternativeLayouts [][]string // settings of each alternative, without timers
+
 	steady        time.Duration // the least duration of a run that measures a steady state
 	responseSeeds int           // of each candidate without faults
 	arrivalChecks []arrivalCheck
@@ -120,12 +122,28 @@ type advisor struct {
 	sides map[string]compare.Side // the runs so far, by the command that repeats them
 }
 
-// candidates measures the failures, the maximum load and the other protocols, all in parallel.
-func (a *advisor) candidates() error {
-	a.alternatives() // this comes first, because their timers affect the duration of every run with a failure
+// otherProtocols measures the response times of the rival and the alternatives.
+func (a *advisor) otherProtocols() error {
+	a.alternatives()
 	a.rival()
-	a.etcd()
 	a.checkArrivals(&a.Main, &a.advice.Places[a.advice.Place].AdvisedRun, a.chosen)
+	if err := a.wait(); err != nil {
+		return err
+	}
+	if err := a.addResponseSeeds(); err != nil {
+		return err
+	}
+	if r := a.advice.Rival; r != nil {
+		r.Response[0] = a.advice.Places[a.advice.Place].AdvisedRun
+		r.Names = [2]string{a.side(&r.Response[0]).Name, a.side(&r.Response[1]).Name}
+	}
+	return nil
+}
+
+// failuresAndLoad measures the failures and the maximum load, all in parallel.
+func (a *advisor) failuresAndLoad() error {
+	a.crashes()
+	a.etcd()
 	a.start(a.load)
 	a.start(a.cases)
 	if err := a.wait(); err != nil {
@@ -134,13 +152,10 @@ func (a *advisor) candidates() error {
 	for _, c := range a.arrivalChecks {
 		a.advice.Notes = append(a.advice.Notes, c.notes()...)
 	}
-	if r := a.advice.Rival; r != nil {
-		r.Names = [2]string{a.side(&r.Response[0]).Name, a.side(&r.Response[1]).Name}
-	}
 	mainCrash := a.advice.Places[a.advice.Place].Crash
 	*mainCrash = a.advice.LeaderCrash().AdvisedRun
 	_, crashes := a.compared()
-	_, err := a.addSeeds(crashes, caseMetrics)
+	_, err := a.addSeeds(crashes, caseMetrics, crashSeeds)
 	a.advice.LeaderCrash().AdvisedRun = *mainCrash
 	return err
 }

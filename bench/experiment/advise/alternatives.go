@@ -53,24 +53,23 @@ func (a *advisor) settingsOf(p *smr.Protocol) []string {
 	return []string{"protocol", p.Name, "out-of-order", strconv.FormatBool(a.commitsOutOfOrder(p))}
 }
 
-// alternatives places each protocol without a leader, and starts to simulate it.
+// alternatives places each protocol without a leader, and starts to simulate it without faults.
 func (a *advisor) alternatives() {
-	var planned [][]string // the settings of each alternative, without timers
 	for i := range a.Alternatives {
 		alt, own, err := a.plan(&a.Alternatives[i])
 		if err != nil {
 			a.skipped = append(a.skipped, fmt.Sprintf("%s was not compared, because it cannot run with these settings: %v", alt.Protocol, err))
 			continue
 		}
-		a.advice.Alternatives, planned = append(a.advice.Alternatives, alt), append(planned, own)
+		a.advice.Alternatives = append(a.advice.Alternatives, alt)
+		a.alternativeLayouts = append(a.alternativeLayouts, own)
 	}
-	for i, own := range planned {
+	for i, own := range a.alternativeLayouts {
 		alt := &a.advice.Alternatives[i]
 		heartbeat := time.Duration(alt.Heartbeat)
 		a.respond(&alt.AdvisedRun, "simulating "+alt.Protocol, withTimers(own, heartbeat, defaultFactor)...)
 		p := lists.Find(a.Alternatives, func(p smr.Protocol) bool { return p.Name == alt.Protocol })
 		a.checkArrivals(p, &alt.AdvisedRun, withTimers(own, heartbeat, defaultFactor))
-		a.failure(&alt.Crash, "simulating a crash with "+alt.Protocol, withTimers(own, heartbeat, a.factor), withoutLeader.crash(), seeds)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/sweep"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -16,6 +17,9 @@ import (
 const (
 	steadySeeds = 3    // runs of a failure that causes no election and takes no part in a verdict
 	mostCases   = 1000 // the highest rate in runs with a failure, in commands per second
+
+	crashSeeds    = result.MinElections // runs of each candidate with a crash
+	latestFailure = 5 * time.Second     // the latest time at which a replica crashes or is cut off
 )
 
 // caseMetrics measure how a failure affects clients.
@@ -32,8 +36,52 @@ var (
 	withoutLeader = targets{selector: "node 1", first: "first replica", other: "its neighbor"}
 )
 
-// crash returns the fault with which the candidates of a protocol are compared.
-func (t targets) crash() string { return "crash " + t.selector + " at 5s" }
+// mainTargets returns the targets of the main protocol.
+func (a *advisor) mainTargets() targets {
+	if a.Main.Routing().HasLeader() {
+		return withLeader
+	}
+	return withoutLeader
+}
+
+// failureTime returns when a replica crashes or is cut off. An election timeout spans several commits, so the cluster
+// is in its steady state by then.
+func (a *advisor) failureTime() time.Duration {
+	return min(time.Duration(a.advice.Timers[a.advice.Timer].ElectionMin), latestFailure)
+}
+
+// fault returns the fault that applies a verb such as "crash" to the first replica.
+func (a *advisor) fault(verb string, t targets) string {
+	return verb + " " + t.selector + " at " + duration(a.failureTime())
+}
+
+// crashes starts to simulate a crash in the candidates whose outage matters to the answer. Those are the alternatives,
+// whose verdicts depend on it, and the other options in the table. [advisor.cases] simulates the chosen place.
+func (a *advisor) crashes() {
+	shown := finding.ShownOptions(a.advice)
+	isShown := func(usual *result.AdvisedRun) bool {
+		return slices.ContainsFunc(shown, func(o finding.Option) bool { return o.Usual == usual })
+	}
+	crash := func(into *result.AdvisedRun, name string, layout []string, heartbeat int64, t targets) {
+		settings := withTimers(layout, time.Duration(heartbeat), a.factor)
+		a.failure(into, "simulating a crash with "+name, settings, a.fault("crash", t), seeds)
+	}
+	for i, p := range lists.Pointers(a.advice.Places) {
+		if i == a.advice.Place {
+			p.Crash = new(result.AdvisedRun)
+		} else if isShown(&p.AdvisedRun) {
+			p.Crash = new(result.AdvisedRun)
+			crash(p.Crash, a.Main.Name, a.layouts[i], p.Heartbeat, a.mainTargets())
+		}
+	}
+	for i, alt := range lists.Pointers(a.advice.Alternatives) {
+		crash(&alt.Crash, alt.Protocol, a.alternativeLayouts[i], alt.Heartbeat, withoutLeader)
+	}
+	if r := a.advice.Rival; r != nil && isShown(&r.Response[1]) {
+		r.Crash = new(result.AdvisedRun)
+		crash(r.Crash, a.Rival.Name, a.rivalLayout(), a.advice.Places[a.advice.Place].Heartbeat, withLeader)
+	}
+}
 
 // cases starts to measure what one failure of each kind costs.
 func (a *advisor) cases() error {
@@ -48,14 +96,11 @@ func (a *advisor) cases() error {
 		extra = extra.Round(time.Millisecond)
 	}
 	slower := duration(extra)
-	t := withoutLeader
-	if a.Main.Routing().HasLeader() {
-		t = withLeader
-	}
+	t := a.mainTargets()
 	a.advice.Failures = []result.AdvisedCase{
 		{Name: "nothing fails"},
-		{Name: t.first + " crashes", Fault: t.crash(), Leader: true},
-		{Name: t.first + " is cut off", Fault: "isolate " + t.selector + " at 5s", Leader: true},
+		{Name: t.first + " crashes", Fault: a.fault("crash", t), Leader: true},
+		{Name: t.first + " is cut off", Fault: a.fault("isolate", t), Leader: true},
 		{Name: t.first + "'s disk " + slower + " slower", Fault: "disk slow " + slower + " " + t.selector + " at 0s"},
 		{Name: t.other + " crashes", Fault: "crash " + follower + " at 0s", Follower: true},
 		{Name: t.other + " 100ms slower", Fault: "delay 50ms " + follower + " at 0s", Follower: true},
@@ -67,11 +112,6 @@ func (a *advisor) cases() error {
 		}
 		a.failure(&c.AdvisedRun, "simulating: "+c.Name, a.chosen, c.Fault, runs)
 	}
-	for i, p := range lists.Pointers(a.advice.Places) {
-		if p.Crash = new(result.AdvisedRun); i != a.advice.Place {
-			a.failure(p.Crash, "simulating a crash in each placement", withTimers(a.layouts[i], time.Duration(p.Heartbeat), a.factor), t.crash(), seeds)
-		}
-	}
 	if a.base.SyncLatency > 0 {
 		a.advice.NoDisk = new(result.AdvisedRun)
 		a.respond(a.advice.NoDisk, "measuring the effect of the disk", append(slices.Clone(a.chosen), "sync-latency", "0s")...)
@@ -80,7 +120,7 @@ func (a *advisor) cases() error {
 }
 
 // failure starts to run a cluster with the given settings and one fault, which may be empty. All candidates
-// get the same duration, which lets the one with the longest timeout recover.
+// get the same duration. It is long enough that an outage rarely decides the median, even with the longest timeout.
 func (a *advisor) failure(into *result.AdvisedRun, now string, settings []string, fault string, runs int) {
 	var heartbeat int64
 	for i := range a.advice.Places {
@@ -90,11 +130,11 @@ func (a *advisor) failure(into *result.AdvisedRun, now string, settings []string
 		heartbeat = max(heartbeat, a.advice.Alternatives[i].Heartbeat)
 	}
 	longest := 2 * int64(factors[a.factor]) * heartbeat
-	length := 5*time.Second + time.Duration(max(5*a.advice.Timers[a.advice.Timer].ElectionMax, 3*longest))
+	length := a.failureTime() + time.Duration(max(5*a.advice.Timers[a.advice.Timer].ElectionMax, 3*longest))
 	if runs == steadySeeds { // In the other runs, the outage determines the p99.
 		length = max(length, a.steady)
 	}
-	own := append(slices.Clone(settings), "duration", a.atLeast(samples, length), "repeat", strconv.Itoa(runs))
+	own := append(slices.Clone(settings), "duration", a.atLeast(tailSamples, length), "repeat", strconv.Itoa(runs))
 	if a.base.Rate > mostCases {
 		own = append(own, "rate", sweep.Rate.Round(mostCases).Text)
 	}
@@ -131,18 +171,18 @@ func (a *advisor) names() []string {
 	return []string{a.Main.Name, a.Rival.Name}
 }
 
-// rival starts to simulate the second protocol with a leader in the place that was chosen.
+// rival starts to simulate the second protocol with a leader in the place that was chosen, without faults.
 func (a *advisor) rival() {
 	if a.Rival == nil {
 		return
 	}
-	place := &a.advice.Places[a.advice.Place]
-	r := &result.AdvisedRival{Response: [2]result.AdvisedRun{place.AdvisedRun}, Crash: new(result.AdvisedRun)}
-	a.advice.Rival = r
-	own, heartbeat := slices.Concat(a.place, a.settingsOf(a.Rival)), time.Duration(place.Heartbeat)
-	a.respond(&r.Response[1], "simulating "+a.Rival.Name, withTimers(own, heartbeat, defaultFactor)...)
-	a.failure(r.Crash, "simulating a crash with "+a.Rival.Name, withTimers(own, heartbeat, a.factor), withLeader.crash(), seeds)
+	a.advice.Rival = new(result.AdvisedRival)
+	heartbeat := time.Duration(a.advice.Places[a.advice.Place].Heartbeat)
+	a.respond(&a.advice.Rival.Response[1], "simulating "+a.Rival.Name, withTimers(a.rivalLayout(), heartbeat, defaultFactor)...)
 }
+
+// rivalLayout returns the settings of the rival, without timers.
+func (a *advisor) rivalLayout() []string { return slices.Concat(a.place, a.settingsOf(a.Rival)) }
 
 // rangeSeeds give a range of outages that a further run misses with a probability of 2/(rangeSeeds+1), which is 5%.
 const rangeSeeds = 39
@@ -161,5 +201,5 @@ func (a *advisor) etcd() {
 	}
 	a.advice.Etcd = new(result.AdvisedEtcd)
 	a.respond(&a.advice.Etcd.Usual, "predicting etcd", own...)
-	a.failure(&a.advice.Etcd.Crash, "predicting a crash of etcd", own, withLeader.crash(), rangeSeeds)
+	a.failure(&a.advice.Etcd.Crash, "predicting a crash of etcd", own, a.fault("crash", withLeader), rangeSeeds)
 }

@@ -19,7 +19,7 @@ const (
 	shortest = 2 * time.Second // the least duration of a run
 
 	// A run has samples commands. With reads and writes, it has up to mostSamples, so that the rarer kind
-	// has tailSamples. That is enough for a p99, with a margin for chance.
+	// has tailSamples. That is enough for a p99, with a margin for chance, and is all that a run with a failure needs.
 	samples, mostSamples, tailSamples = 2000, 4000, 1150
 )
 
@@ -72,9 +72,7 @@ func (a *advisor) places() error {
 	if err := a.wait(); err != nil {
 		return err
 	}
-	faultFree, _ := a.compared()
-	var err error
-	if a.responseSeeds, err = a.addSeeds(faultFree, latencies); err != nil {
+	if err := a.addResponseSeeds(); err != nil {
 		return err
 	}
 	a.choosePlace()

@@ -51,16 +51,16 @@ func (a *advisor) timers() error {
 	}
 	a.advice.Timers = make([]result.AdvisedTimers, len(factors))
 	for i, f := range factors {
-		t := &a.advice.Timers[i]
 		shortest := time.Duration(f) * heartbeat
-		*t = result.AdvisedTimers{Heartbeat: int64(heartbeat), ElectionMin: int64(shortest), ElectionMax: int64(2 * shortest), Hours: quiet.Hours()}
-		a.run(&t.AdvisedRun, "counting needless elections", []string{"needless_elections"}, a.quiet(i)...)
+		a.advice.Timers[i] = result.AdvisedTimers{
+			Heartbeat: int64(heartbeat), ElectionMin: int64(shortest), ElectionMax: int64(2 * shortest),
+			AdvisedRun: result.AdvisedRun{Values: map[string]result.Seeds{}, More: []string{}},
+		}
 	}
 	a.start(func() error { return a.outages(&cfg) })
-	if err := a.wait(); err != nil {
+	if err := a.chooseTimers(); err != nil {
 		return err
 	}
-	a.chooseTimers()
 	a.factor, a.chosen = a.advice.Timer, withTimers(a.place, heartbeat, a.advice.Timer)
 	return nil
 }
@@ -109,13 +109,20 @@ func (a *advisor) outages(cfg *bench.Config) error {
 }
 
 // chooseTimers selects the default timers, or longer ones if those cause needless elections or are
-// shorter than a sync may take, because etcd sends no heartbeats during a sync.
-func (a *advisor) chooseTimers() {
+// shorter than a sync may take, because etcd sends no heartbeats during a sync. It counts the needless elections
+// only of the timers that it considers.
+func (a *advisor) chooseTimers() error {
 	for i := defaultFactor; i < len(factors); i++ {
 		a.advice.Timer = i
 		t := &a.advice.Timers[i]
+		t.Hours = quiet.Hours()
+		a.run(&t.AdvisedRun, "counting needless elections", []string{"needless_elections"}, a.quiet(i)...)
+		if err := a.wait(); err != nil {
+			return err
+		}
 		if t.Values["needless_elections"].High == 0 && t.ElectionMin > a.advice.Disk.Longest {
-			return
+			break
 		}
 	}
+	return nil
 }

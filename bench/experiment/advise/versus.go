@@ -2,17 +2,28 @@ package advise
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// compared returns the runs of each candidate so far, without faults and with a crash.
+// agreement is the largest range of a figure, relative to its mean, at which further seeds would add nothing. It is a
+// quarter of the tolerance of a verdict.
+const agreement = stat.DefaultTolerance / 4
+
+// compared returns the runs of the candidates so far, without faults and with a crash. Some candidates lack the latter.
 func (a *advisor) compared() (faultFree, crashes []*result.AdvisedRun) {
-	add := func(u, c *result.AdvisedRun) { faultFree, crashes = append(faultFree, u), append(crashes, c) }
+	add := func(usual, crash *result.AdvisedRun) {
+		faultFree = append(faultFree, usual)
+		if crash != nil {
+			crashes = append(crashes, crash)
+		}
+	}
 	for i := range a.advice.Places {
 		add(&a.advice.Places[i].AdvisedRun, a.advice.Places[i].Crash)
 	}
@@ -28,13 +39,33 @@ func (a *advisor) compared() (faultFree, crashes []*result.AdvisedRun) {
 // side returns the runs that r summarizes. No run may be under way.
 func (a *advisor) side(r *result.AdvisedRun) compare.Side { return a.sides[strings.Join(r.More, " ")] }
 
-// addSeeds runs further seeds until the candidates have as many as consbench compare would give them, and
-// returns that number. A single candidate needs no verdict, so it gets no more.
-func (a *advisor) addSeeds(candidates []*result.AdvisedRun, metrics []string) (int, error) {
+// addResponseSeeds adds seeds to the runs of all candidates without faults, unless the seeds so far agree. That rule
+// ignores the differences between the candidates, so it does not favour any verdict.
+func (a *advisor) addResponseSeeds() (err error) {
+	faultFree, _ := a.compared()
+	if slices.ContainsFunc(faultFree, seedsDiffer) {
+		a.responseSeeds, err = a.addSeeds(faultFree, latencies, math.MaxInt)
+	}
+	return err
+}
+
+// seedsDiffer reports whether any figure of r varies between the seeds by more than [agreement].
+func seedsDiffer(r *result.AdvisedRun) bool {
+	for _, s := range r.Values {
+		if s.High-s.Low > agreement*s.Average().Value {
+			return true
+		}
+	}
+	return false
+}
+
+// addSeeds runs further seeds until the candidates have as many as consbench compare would give them, or else most.
+// It returns that number. A single candidate needs no verdict, so it gets no more.
+func (a *advisor) addSeeds(candidates []*result.AdvisedRun, metrics []string, most int) (int, error) {
 	for {
 		sides := lists.Map(candidates, a.side)
 		done := len(sides[0].File.Runs)
-		planned := compare.Seeds(sides)
+		planned := min(compare.Seeds(sides), most)
 		if len(sides) < 2 || done >= planned {
 			return done, nil
 		}
@@ -66,18 +97,19 @@ func (a *advisor) extend(into *result.AdvisedRun, side *compare.Side, total int,
 // judge chooses the protocol, and then compares every candidate with the recommended one.
 func (a *advisor) judge() error {
 	faultFree, crashes := a.compared()
-	compareWith := func(base int) error {
-		if err := a.versus(faultFree, base, latencies); err != nil {
+	compareWith := func(usual, crash *result.AdvisedRun) error {
+		if err := a.versus(faultFree, slices.Index(faultFree, usual), latencies); err != nil {
 			return err
 		}
-		return a.versus(crashes, base, caseMetrics)
+		return a.versus(crashes, slices.Index(crashes, crash), caseMetrics)
 	}
-	if err := compareWith(a.advice.Place); err != nil {
+	place := &a.advice.Places[a.advice.Place]
+	if err := compareWith(&place.AdvisedRun, place.Crash); err != nil {
 		return err
 	}
 	chooseProtocol(a.advice)
 	if alt := a.advice.Recommended(); alt != nil {
-		return compareWith(slices.Index(faultFree, &alt.AdvisedRun))
+		return compareWith(&alt.AdvisedRun, &alt.Crash)
 	}
 	return nil
 }

@@ -191,6 +191,12 @@ func Advise(a *result.Advice) *Advice {
 	return f
 }
 
+// ShownOptions returns the options that the table has a column for, without their layouts and guarantees.
+func ShownOptions(a *result.Advice) []Option {
+	all := options(a)
+	return all[:min(len(all), mostOptions)]
+}
+
 // options returns the candidates in order of interest: the recommended one, the best placement of each
 // size and layout, the alternatives, and the rest.
 func options(a *result.Advice) []Option {

@@ -97,7 +97,12 @@ func (t *report) options() []doc.Block {
 		}
 		blocks = append(blocks, doc.Note(text+"."))
 	}
-	return append(blocks, crash, doc.Note("In every seed, the leader crashes, or else the first replica. The outage is the longest time in which no client gets a response; the clients of the crashed replica may wait longer. The percentiles cover the whole run."))
+	note = "In every seed, the leader crashes, or else the first replica. The outage is the longest time in which no client " +
+		"gets a response; the clients of the crashed replica may wait longer. The percentiles cover the whole run."
+	if len(crash.Rows) < len(table.Rows) {
+		note += " The other options did not run with a crash."
+	}
+	return append(blocks, crash, doc.Note(note))
 }
 
 // runName returns the first cell of a row, which marks runs that stalled or were overloaded.
@@ -124,7 +129,7 @@ func (t *report) timers() (blocks []doc.Block) {
 	for i := range t.Outages.Settings {
 		s, one := &t.Outages.Settings[i], &t.Timers[i%len(t.Timers)]
 		var needless, more doc.Cell
-		if i < len(t.Timers) {
+		if i < len(t.Timers) && one.Hours > 0 {
 			needless, more = doc.Words("none in "+doc.Short(int64(one.Hours*float64(time.Hour)))), doc.Words(t.refer(one.More))
 			if n := one.Values["needless_elections"].High; n > 0 {
 				needless = doc.Words("up to " + doc.Number(n) + "/h")
@@ -138,7 +143,7 @@ func (t *report) timers() (blocks []doc.Block) {
 		})
 	}
 	blocks = []doc.Block{table, doc.Note("Each row summarizes " + doc.Count(uint64(t.Outages.Settings[0].Trials)) + " leader crashes in an idle cluster, until the next commit " + t.refer(t.Outages.Rerun) +
-		". A timeout shorter than ten heartbeat intervals leaves no margin for machine or network pauses.")}
+		". Needless elections were counted only for the timeouts that the advice considered. A timeout shorter than ten heartbeat intervals leaves no margin for machine or network pauses.")}
 	if main := &t.f.Options[t.f.Main]; t.f.Main != 0 && main.Protocol == "raft" {
 		blocks = append(blocks, raftSettings(&t.Timers[t.Timer], t.Outages.Settings[0].Config.PreVote))
 	}
