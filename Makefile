@@ -160,7 +160,7 @@ bench: ## run the Go benchmarks ten times each, for benchstat
 soak: ## run the randomized tests on many seeds (30 minutes; 5 hours with SOAK=-long)
 	$(GO) run -C tools ./soak $(if $(strip $(TIME)),-time $(TIME)) $(SOAK)
 
-speed: ## compare live throughput with the revision AGAINST (20 minutes)
+speed: ## compare live throughput and CPU times with the revision AGAINST (30 minutes; SPEED='-only cpu' selects the latter)
 	$(GO) run -C tools ./speed -against '$(AGAINST)' $(SPEED)
 
 prerelease: ## run the checks that are too slow for CI (several hours)

@@ -1,11 +1,13 @@
 // Command speed checks that the working tree has at least 95% of the fault-free live throughput of a revision, for
-// every built-in protocol and for many groups, in process and over TCP.
+// every built-in protocol and for many groups, in process and over TCP. It also compares the CPU time of four simulated
+// commands.
 //
 //	make speed                                   # against the release that the budget refers to
 //	make speed AGAINST=main SPEED='-only raft/tcp -budget 5m'
+//	make speed SPEED='-only cpu'                 # only the CPU times
 //
-// It uses the builds, the interleaved pairs and the statistics of consbench gate. Unlike the gate, it ignores changes
-// in simulated figures, and measures every protocol even after one has failed.
+// For throughput, it uses the builds, the interleaved pairs and the statistics of consbench gate. Unlike the gate,
+// it ignores changes in simulated figures, and measures every protocol even after one has failed.
 //
 // The exit status is 0 if every row passed, 2 for a usage error, and otherwise 1.
 package main
@@ -44,7 +46,7 @@ var networks = []string{bench.NetworkInproc, bench.NetworkTCP}
 func main() {
 	against := flag.String("against", "", "the git `revision` to compare with")
 	budget := flag.Duration("budget", 20*time.Minute, "time limit for all live runs")
-	only := flag.String("only", "", "measure only the workloads whose `name` contains this text, such as raft/tcp")
+	only := flag.String("only", "", "measure only the workloads whose `name` contains this text, such as raft/tcp or cpu")
 	flag.Parse()
 	if *against == "" || *budget <= 0 || flag.NArg() > 0 {
 		fmt.Fprintln(os.Stderr, "Usage: speed -against REVISION [-budget 20m] [-only raft/tcp]")
@@ -65,7 +67,7 @@ func main() {
 }
 
 // run builds the revision and the working tree, and compares them.
-func run(ctx context.Context, against string, selected []bench.Config, budget time.Duration) (err error) {
+func run(ctx context.Context, against string, selected selection, budget time.Duration) (err error) {
 	old, err := revision.CheckOut(ctx, against)
 	if err != nil {
 		return err
@@ -83,9 +85,16 @@ func run(ctx context.Context, against string, selected []bench.Config, budget ti
 			return err
 		}
 	}
+	var slower error
+	if len(selected.simulated) > 0 {
+		slower = compareCPU(ctx, os.Stdout, [2]timer{timerOf(old), timerOf(now)}, old.Commit, selected.simulated)
+	}
+	if len(selected.live) == 0 || ctx.Err() != nil {
+		return slower
+	}
 	named := []string{"protocol", "network", "duration", "warmup"}
 	trial := gate.Trial{Source: against, Old: old.Program(named...), New: now.Program(named...), Now: time.Now}
-	return measure(ctx, os.Stdout, trial, selected, budget)
+	return errors.Join(slower, measure(ctx, os.Stdout, trial, selected.live, budget))
 }
 
 // workloads returns the load of the gate's live runs for each network and protocol, and then many groups of Raft
@@ -114,9 +123,15 @@ func workloads() []bench.Config {
 	return all
 }
 
-// selectWorkloads returns the workloads whose name, such as raft/tcp or groups/inproc, contains the text.
-func selectWorkloads(text string) ([]bench.Config, error) {
-	var selected []bench.Config
+// selection is what the command measures.
+type selection struct {
+	live      []bench.Config
+	simulated []experiment
+}
+
+// selectWorkloads returns the workloads whose name, such as raft/tcp or cpu/gate, contains the text.
+func selectWorkloads(text string) (selection, error) {
+	var selected selection
 	var names []string
 	for _, cfg := range workloads() {
 		name := cfg.Protocols[0] + "/" + cfg.Network
@@ -125,11 +140,17 @@ func selectWorkloads(text string) ([]bench.Config, error) {
 		}
 		names = append(names, name)
 		if strings.Contains(name, text) {
-			selected = append(selected, cfg)
+			selected.live = append(selected.live, cfg)
 		}
 	}
-	if len(selected) == 0 {
-		return nil, fmt.Errorf("-only %s selects no workload; use a part of one of %s", text, strings.Join(names, ", "))
+	for _, e := range experiments {
+		names = append(names, e.name)
+		if strings.Contains(e.name, text) {
+			selected.simulated = append(selected.simulated, e)
+		}
+	}
+	if len(selected.live)+len(selected.simulated) == 0 {
+		return selected, fmt.Errorf("-only %s selects no workload; use a part of one of %s", text, strings.Join(names, ", "))
 	}
 	return selected, nil
 }

@@ -51,10 +51,11 @@ func TestMeasure(t *testing.T) {
 }
 
 func TestSelectWorkloads(t *testing.T) {
-	for text, want := range map[string]int{"": 12, "raft/tcp": 1, "groups": 2, "inproc": 6, "zab": 0} {
+	for text, want := range map[string]int{"": 16, "cpu": 4, "cpu/gate": 1, "raft/tcp": 1, "groups": 2, "inproc": 6, "zab": 0} {
 		selected, err := selectWorkloads(text)
-		if len(selected) != want || (err != nil) != (want == 0) {
-			t.Errorf("%q selects %d workloads with the error %v, want %d", text, len(selected), err, want)
+		count := len(selected.live) + len(selected.simulated)
+		if count != want || (err != nil) != (want == 0) {
+			t.Errorf("%q selects %d workloads with the error %v, want %d", text, count, err, want)
 		}
 	}
 }

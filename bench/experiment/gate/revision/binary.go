@@ -33,6 +33,9 @@ type Binary struct {
 	Remove func() error // deletes the checkout and the binary
 }
 
+// Tree returns the directory of the source.
+func (b *Binary) Tree() string { return b.tree }
+
 // ownBuild describes how the running binary was built.
 func ownBuild() *debug.BuildInfo {
 	if info, ok := debug.ReadBuildInfo(); ok {

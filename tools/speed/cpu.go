@@ -1,0 +1,164 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/gate/revision"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/child"
+)
+
+const (
+	// aimsCommit is the release to whose CPU times the aims refer.
+	aimsCommit = "ca49efa6"
+	// otherLimit is the limit on the ratio to any other revision.
+	otherLimit = 1.1
+)
+
+// experiment is a simulated command whose CPU time is compared.
+type experiment struct {
+	name  string
+	args  string
+	aim   float64 // the limit on the ratio to aimsCommit
+	pairs int
+}
+
+// gateExperiment checks each build against its own baselines, because the definitions of metrics may differ.
+const gateExperiment = "cpu/gate"
+
+var experiments = []experiment{
+	{"cpu/compare", "compare raft multipaxos --scenarios standard", 0.3, 2},
+	{"cpu/advise", "advise --topology wan5", 0.4, 2},
+	{gateExperiment, "gate -p raft --format json", 0.65, 2},
+	{"cpu/run", "run --rate 1k/s -d 10m", 0.7, 6},
+}
+
+// limit returns the highest ratio to the CPU time of a commit with which e passes.
+func (e experiment) limit(commit string) float64 {
+	if strings.HasPrefix(commit, aimsCommit) {
+		return e.aim
+	}
+	return otherLimit
+}
+
+// usage is what one execution of an experiment took.
+type usage struct {
+	seconds float64 // of user and system time, including child processes; for the gate, of each simulated run
+	cores   float64 // the ratio of CPU time to elapsed time
+}
+
+// timer executes an experiment with one build.
+type timer func(context.Context, experiment) (usage, error)
+
+func timerOf(b *revision.Binary) timer {
+	return func(ctx context.Context, e experiment) (usage, error) {
+		args := append(strings.Fields(e.args), "--quiet")
+		if e.name == gateExperiment {
+			args = append(args, "--baseline", filepath.Join(b.Tree(), "results", "baseline"))
+		}
+		c := exec.CommandContext(ctx, b.Path, args...)
+		c.Dir = filepath.Dir(b.Path) // In a source tree, the gate would compile that tree.
+		c.Env = slices.DeleteFunc(os.Environ(), config.IsVariable)
+		start := time.Now()
+		out, err := child.Output(c)
+		if err != nil {
+			return usage{}, err
+		}
+		seconds := (c.ProcessState.UserTime() + c.ProcessState.SystemTime()).Seconds()
+		used := usage{seconds: seconds, cores: seconds / time.Since(start).Seconds()}
+		if e.name != gateExperiment {
+			return used, nil
+		}
+		runs, err := simulatedRuns(out)
+		used.seconds /= float64(runs)
+		return used, err
+	}
+}
+
+// simulatedRuns returns the number of runs that a gate has compared, counting each seed. verdict is its JSON output.
+func simulatedRuns(verdict []byte) (runs int, _ error) {
+	var g struct{ Rows []result.GateRow }
+	if err := json.Unmarshal(verdict, &g); err != nil {
+		return 0, fmt.Errorf("cannot read the gate's verdict: %w", err)
+	}
+	seeds := map[[2]string]int{}
+	for _, row := range g.Rows {
+		if run := [2]string{row.Source, row.Run}; !row.Elections {
+			seeds[run] = max(seeds[run], row.Seeds, 1)
+		}
+	}
+	for _, n := range seeds {
+		runs += n
+	}
+	if runs == 0 {
+		return 0, errors.New("the gate has compared no run")
+	}
+	return runs, nil
+}
+
+const (
+	cpuRowFormat = "%-12s %8s %8s %6s %13s %6s %6s %6s  %s\n"
+	cpuLegend    = `
+OLD and NEW are the median CPU times of the revision and the working tree. For
+the gate, they are those of one simulated run. RATIO is the median of new to old
+in the pairs, and RANGE spans all pairs. A row passes if its whole range is
+within LIMIT. CORES is how many the working tree kept busy.
+`
+)
+
+// compareCPU executes the experiments in interleaved pairs, and prints a row for each. sides are the build of commit
+// and that of the working tree.
+func compareCPU(ctx context.Context, out io.Writer, sides [2]timer, commit string, all []experiment) error {
+	outcomes := map[stat.Outcome]int{}
+	fmt.Fprintf(out, cpuRowFormat, "COMMAND", "OLD", "NEW", "RATIO", "RANGE", "PAIRS", "LIMIT", "CORES", "RESULT")
+	for _, e := range all {
+		var old, now, ratios, cores []float64
+		for pair := range e.pairs {
+			var used [2]usage
+			for _, side := range []int{stat.First(pair), 1 - stat.First(pair)} {
+				var err error
+				if used[side], err = sides[side](ctx, e); err != nil {
+					return fmt.Errorf("%s: %w", e.name, err)
+				}
+			}
+			old = append(old, used[0].seconds)
+			now = append(now, used[1].seconds)
+			ratios = append(ratios, used[1].seconds/used[0].seconds)
+			cores = append(cores, used[1].cores)
+		}
+		low, high, limit := slices.Min(ratios), slices.Max(ratios), e.limit(commit)
+		outcome := stat.Inconclusive
+		if high <= limit {
+			outcome = stat.Pass
+		} else if low > limit {
+			outcome = stat.Fail
+		}
+		outcomes[outcome]++
+		fmt.Fprintf(out, cpuRowFormat, e.name, median("%.3g s", old), median("%.3g s", now), median("%.2f", ratios),
+			fmt.Sprintf("%.2f to %.2f", low, high), fmt.Sprint(e.pairs), fmt.Sprint(limit), median("%.1f", cores), outcome)
+	}
+	io.WriteString(out, cpuLegend)
+	if failed := outcomes[stat.Fail]; failed > 0 {
+		return fmt.Errorf("%d of %d CPU times missed their limit", failed, len(all))
+	}
+	if undecided := outcomes[stat.Inconclusive]; undecided > 0 {
+		return fmt.Errorf("%d of %d CPU times are inconclusive; use a quieter machine", undecided, len(all))
+	}
+	return nil
+}
+
+func median(format string, values []float64) string {
+	return fmt.Sprintf(format, stat.Summarize(values).Median)
+}

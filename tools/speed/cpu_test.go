@@ -1,0 +1,64 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"io"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func TestCompareCPU(t *testing.T) {
+	for _, c := range []struct {
+		commit       string
+		seconds      []float64 // of the working tree, while the revision takes 10
+		row, problem string
+	}{
+		{aimsCommit + "00", []float64{2, 3}, `10 s +2.5 s +0.25 +0.20 to 0.30 +2 +0.3 +1.5 +pass`, ""},
+		{aimsCommit + "00", []float64{4, 5}, `fail`, "1 of 1 CPU times missed"},
+		{aimsCommit + "00", []float64{2, 5}, `inconclusive`, "1 of 1 CPU times are inconclusive"},
+		{"0123456789", []float64{10, 10.5}, `1.1 +1.5 +pass`, ""},
+		{"0123456789", []float64{12, 13}, `fail`, "1 of 1 CPU times missed"},
+	} {
+		var order string
+		old := func(context.Context, experiment) (usage, error) {
+			order += "A"
+			return usage{seconds: 10, cores: 1}, nil
+		}
+		now := func(context.Context, experiment) (usage, error) {
+			seconds := c.seconds[strings.Count(order, "B")]
+			order += "B"
+			return usage{seconds: seconds, cores: 1.5}, nil
+		}
+		var out strings.Builder
+		err := compareCPU(t.Context(), &out, [2]timer{old, now}, c.commit, experiments[:1])
+		if (err == nil) != (c.problem == "") || err != nil && !strings.Contains(err.Error(), c.problem) {
+			t.Errorf("%v: got the error %v, want %q", c.seconds, err, c.problem)
+		}
+		if order != "ABBA" || !regexp.MustCompile(`\ncpu/compare .*`+c.row+`\n`).MatchString(out.String()) {
+			t.Errorf("%v: the order is %s, and the output is\n%s", c.seconds, order, &out)
+		}
+	}
+}
+
+func TestFailedCommandHasNoRatio(t *testing.T) {
+	failure := errors.New("exit status 1")
+	broken := func(context.Context, experiment) (usage, error) { return usage{}, failure }
+	if err := compareCPU(t.Context(), io.Discard, [2]timer{broken, broken}, "", experiments); !errors.Is(err, failure) {
+		t.Errorf("got the error %v", err)
+	}
+}
+
+func TestSimulatedRuns(t *testing.T) {
+	const verdict = `{"rows": [
+		{"source": "a", "run": "raft"}, {"source": "a", "run": "raft"},
+		{"source": "b", "run": "raft", "seeds": 8}, {"source": "b", "run": "raft"},
+		{"source": "c", "run": "raft", "elections": true}]}`
+	if runs, err := simulatedRuns([]byte(verdict)); runs != 9 || err != nil {
+		t.Errorf("got %d runs and the error %v", runs, err)
+	}
+	if _, err := simulatedRuns([]byte(`{"rows": []}`)); err == nil {
+		t.Error("a verdict without runs was accepted")
+	}
+}
