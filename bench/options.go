@@ -21,6 +21,10 @@ type Options struct {
 	// overlap get no such figures.
 	Heap bool
 
+	// OnlyRun, if it is not 0, selects one of the runs of the configuration, so that several processes can share them.
+	// The runs count from 1, in the order of [result.File.Runs].
+	OnlyRun int
+
 	// EvidenceDir is the path of the evidence folder, for a configuration with one run. If it is empty, the folder
 	// goes beside the result or into the temporary directory.
 	EvidenceDir string

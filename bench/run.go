@@ -49,6 +49,9 @@ func (o Options) Run(ctx context.Context, cfg Config, known []smr.Protocol, prog
 	if err := cfg.Validate(known); err != nil {
 		return nil, err
 	}
+	if runs := len(cfg.Protocols) * cfg.Repetitions(); o.OnlyRun < 0 || o.OnlyRun > runs {
+		return nil, fmt.Errorf("OnlyRun is %d, but the configuration has %d runs", o.OnlyRun, runs)
+	}
 	if err := CheckMemory(cfg, known); err != nil {
 		return nil, err
 	}
@@ -80,6 +83,9 @@ func (o Options) runAll(
 	var failures []error // those that say nothing about the cluster
 	runs := len(all.Protocols) * all.Repetitions()
 	for i := range runs {
+		if o.OnlyRun != 0 && o.OnlyRun != i+1 {
+			continue
+		}
 		name, cfg, rep := all.Repetition(i)
 		protocol := cfg.Protocol(known, name)
 		fingerprint := cfg.Fingerprint(name) // It must match the configuration of the file.

@@ -31,6 +31,7 @@ type program struct {
 	protocols      []smr.Protocol
 	stdout, stderr io.Writer
 	completes      bool // a shell may ask for the values of flags
+	isWhole        bool // see [isWholeProgram]
 }
 
 // command describes one command. [program.cobraCommand] derives the flags, environment variables,

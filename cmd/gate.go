@@ -226,9 +226,8 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 		return nil, err
 	}
 	o.Accepted = accepted
-	var runs atomic.Int64
-	o.Run = keepingEvidence(runBench(bench.Options{Heap: true, Notify: p.notice}), ex.evidence(), &runs)
-	o.RunWithoutHeap = keepingEvidence(runBench(bench.Options{Notify: p.notice}), ex.evidence(), &runs)
+	release := k.setRunners(ctx, ex)
+	defer release()
 	o.WarnOfChanges = k.changes == "warn"
 	o.Tree = workingTree
 	o.Open = openBaseline

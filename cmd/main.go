@@ -17,6 +17,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/gate/workers"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/smr"
@@ -65,9 +66,17 @@ func init() { cobra.EnableCommandSorting = false } // the help lists commands in
 
 // Main runs consbench with the given protocols and command-line arguments (without the program
 // name), and returns the exit status.
+//
+// If args is os.Args[1:] and stdout is os.Stdout, the gate starts the program again for each core. Those processes
+// must reach Main with the same protocols.
 func Main(protocols []smr.Protocol, args []string, stdout, stderr io.Writer) int {
+	if os.Getenv(workers.Env) != "" {
+		return serveAsWorker(protocols, stderr)
+	}
 	completes := slices.Contains(args, cobra.ShellCompRequestCmd) || slices.Contains(args, cobra.ShellCompNoDescRequestCmd)
-	root := newRoot(protocols, stdout, stderr, completes)
+	root := newRoot(program{
+		protocols: protocols, stdout: stdout, stderr: stderr, completes: completes, isWhole: isWholeProgram(args, stdout),
+	})
 	root.SetArgs(append([]string{}, args...)) // nil would mean os.Args
 	err := singleDash(root, args)
 	if err == nil {
@@ -160,11 +169,12 @@ const examples = `  # Simulate three Raft replicas and crash the leader after tw
 
 // Command returns the root cobra command, for example to generate manual pages from it.
 func Command(protocols []smr.Protocol, stdout, stderr io.Writer) *cobra.Command {
-	return newRoot(protocols, stdout, stderr, true)
+	return newRoot(program{protocols: protocols, stdout: stdout, stderr: stderr, completes: true})
 }
 
-// newRoot is like [Command]. The values of flags can be completed only if completes is true.
-func newRoot(protocols []smr.Protocol, stdout, stderr io.Writer, completes bool) *cobra.Command {
+// newRoot returns the root command of p.
+func newRoot(p program) *cobra.Command {
+	protocols, stdout, stderr := p.protocols, p.stdout, p.stderr
 	config.SetProgram(programName())
 	root := &cobra.Command{
 		Use:           config.Program(),
@@ -181,7 +191,6 @@ func newRoot(protocols []smr.Protocol, stdout, stderr io.Writer, completes bool)
 	root.Version = versionLine()
 	root.SetVersionTemplate("{{.Version}}\n")
 	root.SetFlagErrorFunc(flagError)
-	p := program{protocols: protocols, stdout: stdout, stderr: stderr, completes: completes}
 	for _, k := range p.commands() {
 		root.AddCommand(p.cobraCommand(k))
 	}

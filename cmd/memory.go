@@ -15,6 +15,9 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
+// needLessMemory is the advice for a command that has run out of memory.
+const needLessMemory = "use fewer nodes, groups, clients or parallel jobs, smaller commands or a lower --retain"
+
 // withinMemory runs a command and interrupts it shortly before memory runs out. Like any interrupted
 // command, it then reports and saves what it has measured. Lack of memory is a usage error, because
 // the fix is a smaller configuration.
@@ -23,7 +26,7 @@ func withinMemory(parent context.Context, command func(context.Context) error) e
 		fmt.Fprintln(os.Stderr, "\nconsbench:", err) // A progress line may be unfinished.
 		os.Exit(exitUsage)
 	}
-	ctx, stop := machine.MemoryLimits().Guard(parent, "use fewer nodes, groups, clients or parallel jobs, smaller commands or a lower --retain", exit)
+	ctx, stop := machine.MemoryLimits().Guard(parent, needLessMemory, exit)
 	defer stop()
 	err := command(ctx)
 	f, _ := errors.AsType[*failure](err)

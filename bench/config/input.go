@@ -157,7 +157,7 @@ func (in *Input) AssignVariables(environ, known []string, ignored func(name stri
 const variablePrefix = "CONSBENCH_"
 
 // reserved lists this program's environment variables that are not settings, without the prefix.
-var reserved = []string{"MUTANT", "REPLICA_PROCESS", "LOAD_PROCESS", "TEST_NODE", "FLOORS", "TRIAL_JOB", "STORE"}
+var reserved = []string{"MUTANT", "REPLICA_PROCESS", "LOAD_PROCESS", "WORKER_PROCESS", "TEST_NODE", "FLOORS", "TRIAL_JOB", "STORE"}
 
 // ofService matches the variables that Kubernetes sets in every container for a Service named
 // consbench.

@@ -37,6 +37,12 @@ func RuntimeMemory() int64 {
 	return int64(total[0].Value.Uint64())
 }
 
+// ResidentMemory returns the bytes that this process has in physical memory.
+func ResidentMemory() int64 {
+	_, resident := memoryInUse()
+	return resident
+}
+
 // sharedMemory reads the physical memory and the cgroup limits from the system files below root.
 func sharedMemory(root string) Memory {
 	kib := counters(read(root, "proc/meminfo"))

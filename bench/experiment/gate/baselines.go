@@ -11,6 +11,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/gate/workers"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
@@ -27,16 +28,22 @@ type Baseline struct {
 	simulated   int               // number of simulated runs or settings; only these can be repeated
 	skipped     []result.GateSkip // the live runs or settings
 
-	// repeat runs the baseline again and adds the comparisons to the gate. With --update, it returns the renewal of the file.
-	repeat func(context.Context, *exactLayer, *ledger) (*renewal, error)
+	// compare adds the comparisons of the baseline to the gate. With --update, it returns the renewal of the file.
+	// fresh is the result of [Baseline.simulate].
+	compare func(_ context.Context, _ *exactLayer, _ *ledger, fresh *result.File) (*renewal, error)
+}
+
+// simulate repeats the simulated runs of b. It returns nil if there are none, or if b holds elections. Their trials use
+// all cores by themselves.
+func (b *Baseline) simulate(ctx context.Context, o *Options) (*result.File, error) {
+	if b.source == nil || b.simulated == 0 {
+		return nil, nil
+	}
+	return Repeat(ctx, b.source, o.Run, o.Protocols, o.Progress.Run)
 }
 
 func runsBaseline(s *Source) Baseline {
-	return Baseline{name: s.Name, source: s, recordedIn: &s.File.Environment, simulated: s.Virtual(), skipped: s.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (*renewal, error) {
-		fresh, err := Repeat(ctx, s, x.Run, x.Protocols, x.Progress.Run)
-		if err != nil {
-			return nil, err
-		}
+	return Baseline{name: s.Name, source: s, recordedIn: &s.File.Environment, simulated: s.Virtual(), skipped: s.Skipped(), compare: func(ctx context.Context, x *exactLayer, g *ledger, fresh *result.File) (*renewal, error) {
 		g.unrun = append(g.unrun, s.File.Unsaved...)
 		if x.Update {
 			return recorder{x.Options}.plan(ctx, s, s.Replacement(fresh)), nil
@@ -46,7 +53,7 @@ func runsBaseline(s *Source) Baseline {
 }
 
 func electionsBaseline(t *Trials) Baseline {
-	return Baseline{name: t.Name, recordedIn: &t.File.Environment, simulated: t.Virtual(), skipped: t.Skipped(), repeat: func(ctx context.Context, x *exactLayer, g *ledger) (*renewal, error) {
+	return Baseline{name: t.Name, recordedIn: &t.File.Environment, simulated: t.Virtual(), skipped: t.Skipped(), compare: func(ctx context.Context, x *exactLayer, g *ledger, _ *result.File) (*renewal, error) {
 		fresh, err := t.Repeat(ctx, x.Protocols, x.Progress.Trials)
 		switch {
 		case err != nil:
@@ -79,11 +86,11 @@ func ReadBaselines(o *Options, names []string) (all []Baseline, _ error) {
 	var sources []Source
 	var trials []Trials
 	for _, path := range lists.Unique(paths) {
-		if result.HoldsElections(path) {
+		s, err := readRuns(o, path)
+		if err != nil && result.HoldsElections(path) {
 			t, err := readElections(o, path)
 			trials, errs = append(trials, t), append(errs, err)
 		} else {
-			s, err := readRuns(o, path)
 			sources, errs = append(sources, s), append(errs, err)
 		}
 	}
@@ -219,6 +226,10 @@ func resultFiles(path string) ([]string, error) {
 func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline) []error {
 	var errs []error
 	var renewals []*renewal
+	await, stop := ahead(ctx, x.jobs(), len(baselines), func(ctx context.Context, i int) (*result.File, error) {
+		return baselines[i].simulate(ctx, x.Options)
+	})
+	aborted := false
 	for i, b := range baselines {
 		g.Baselines = append(g.Baselines, b.name)
 		if !x.Update {
@@ -245,23 +256,30 @@ func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline
 			}
 		}
 		x.Progress.Stage(stageOf("repeating", filepath.Base(b.name), len(baselines)-i))
-		r, err := b.repeat(ctx, x, g)
+		var r *renewal
+		fresh, err := await(i)
+		if err == nil {
+			r, err = b.compare(ctx, x, g, fresh)
+		}
 		if err != nil {
 			errs = append(errs, err)
-			if Blame(g.Gate, err); g.Interrupted {
+			Blame(g.Gate, err)
+			aborted = g.Interrupted || errors.Is(err, workers.ErrLost)
+			if aborted {
 				break
 			}
 			continue
 		}
 		renewals = append(renewals, r)
 	}
+	stop()
 	var err error
 	switch {
 	case x.Update && len(errs) > 0:
 		return append(errs, fmt.Errorf("--update: %w", errNotReplaced))
 	case x.Update:
 		err = x.renew(ctx, g, "--update", renewals)
-	case !g.Interrupted:
+	case !aborted:
 		if err = x.judgeChanges(ctx, g); err == nil {
 			err = x.explain(ctx, g)
 		}

@@ -19,6 +19,9 @@
 // from the replicas' event loops. They may grow by 0.01 per command. A run of fewer than 100,000
 // commands may make 1,000 more in total, which covers the Go runtime's own allocations.
 //
+// The runs of baselines and their further seeds execute on all cores, in the processes of package workers. The gate
+// uses their results in a fixed order, so its own result is the same as on one core.
+//
 // Against a revision, the exact layer runs the standard [Suite] unless the user describes a workload. Each
 // build simulates each workload and protocol in a process of its own. A third build with coverage counters
 // then shows which runs execute the changed functions. Their instructions are counted, and the changed

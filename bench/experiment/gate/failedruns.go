@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/experiment/gate/workers"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -18,10 +19,14 @@ type runError struct {
 
 func (e runError) Unwrap() error { return e.error }
 
-// brokenRun wraps [ErrBroken] around the error of a run, unless the run was interrupted.
+// brokenRun wraps [ErrBroken] around the error of a run, unless the run was interrupted or lost its worker.
+// Callers may tolerate a broken run, but must not tolerate those.
 func brokenRun(name string, err error) error {
 	if errors.Is(err, bench.ErrInterrupted) {
 		return err
+	}
+	if errors.Is(err, workers.ErrLost) {
+		return runError{fmt.Errorf("%s: %w", name, err), name, result.Failed}
 	}
 	return runError{fmt.Errorf("%s: %w: %w", name, ErrBroken, err), name, result.Failed}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
+	"github.com/consbench/consbench/bench/experiment/gate/workers"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -42,6 +43,9 @@ type Options struct {
 	// RunWithoutHeap, if it is not nil, replaces Run where memory is not judged. Measuring the heap forces garbage
 	// collections, which take a third of the time of a short run.
 	RunWithoutHeap Runner
+
+	// Workers, if it is not nil, executes the simulations of Run and RunWithoutHeap, so that their calls may overlap.
+	Workers Workers
 
 	Exec, Build string // Protocols must include smr.Exec(Exec) if Exec is set
 
@@ -77,6 +81,12 @@ type Options struct {
 	Expect func(*result.File) []result.Expectation
 }
 
+// Workers are the processes that execute the simulated runs of a gate; see [workers.Pool].
+type Workers interface {
+	Size() int // returns the number of runs that they execute at a time
+	Release()  // ends the processes until they are needed again
+}
+
 // Progress holds the callbacks through which a gate reports what it is doing. All must be set.
 type Progress struct {
 	Stage  func(text string)                        // a new stage begins, such as the build
@@ -103,6 +113,9 @@ func Check(ctx context.Context, o *Options, baselines []Baseline) (_ *result.Gat
 	exact := &exactLayer{Options: o}
 	if !o.SelfTest {
 		errs = exact.repeat(ctx, g, baselines)
+		if o.Workers != nil {
+			o.Workers.Release() // The builds and the live runs need their memory.
+		}
 		g.noteOtherVersions(ctx, o, baselines)
 		warnOfMissingWorkloads(o, g, baselines)
 	} else if err := selfTest(ctx, o, g); err != nil {
@@ -184,6 +197,7 @@ func Blame(g *result.Gate, err error) {
 func briefReason(err error) string {
 	kinds := []error{
 		ErrBudget, errPreparation, errUndecided, revision.ErrForeign, revision.ErrOwner, errTree, ErrBuild, ErrReplace,
+		workers.ErrLost,
 	}
 	for _, kind := range kinds {
 		if errors.Is(err, kind) {

@@ -54,6 +54,7 @@ type sampler struct {
 	name    string
 	config  bench.Config // has one protocol and the first seed
 	run     Program      // nil if the side is a file
+	jobs    int          // the number of calls of run that may overlap
 	samples []sample
 	// tolerates reports whether the error of seed i only leaves its sample empty.
 	tolerates func(i int, err error) bool
@@ -61,28 +62,36 @@ type sampler struct {
 
 // extend runs further seeds until there are n samples.
 func (s *sampler) extend(ctx context.Context, n int) error {
-	for i := len(s.samples); i < n; i++ {
-		c := s.config
-		c.Repeat = 0
-		c.Seed += uint64(i)
-		c.Dir, c.Listen = "", "" // as in Repeat
-		name := fmt.Sprintf("%s, seed %d", s.name, c.Seed)
-		file, err := s.run(ctx, c)
-		if err == nil {
-			err = checkRuns(name, file)
-		} else {
-			err = brokenRun(name, err)
-		}
-		switch {
-		case err == nil:
-			s.samples = append(s.samples, sampleOf(&file.Runs[0]))
-		case s.tolerates(i, err):
-			s.samples = append(s.samples, sample{})
-		default:
+	first := len(s.samples)
+	await, stop := ahead(ctx, s.jobs, max(n-first, 0), func(ctx context.Context, i int) (sample, error) {
+		return s.runSeed(ctx, first+i)
+	})
+	defer stop()
+	for i := first; i < n; i++ {
+		next, err := await(i - first)
+		if err != nil && !s.tolerates(i, err) {
 			return err
 		}
+		s.samples = append(s.samples, next)
 	}
 	return nil
+}
+
+// runSeed returns the sample of seed i, which is empty after an error.
+func (s *sampler) runSeed(ctx context.Context, i int) (sample, error) {
+	c := s.config
+	c.Repeat = 0
+	c.Seed += uint64(i)
+	c.Dir, c.Listen = "", "" // as in Repeat
+	name := fmt.Sprintf("%s, seed %d", s.name, c.Seed)
+	file, err := s.run(ctx, c)
+	if err != nil {
+		return sample{}, brokenRun(name, err)
+	}
+	if err := checkRuns(name, file); err != nil {
+		return sample{}, err
+	}
+	return sampleOf(&file.Runs[0]), nil
 }
 
 // The marks in the lists of [result.SeedFigures].

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -37,19 +38,27 @@ func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
 	g := newLedger()
 	w, exact := recorder{o}, &exactLayer{Options: o}
 	files := make([]*result.File, len(runs))
+	await, stop := ahead(ctx, o.jobs(), len(runs), func(ctx context.Context, i int) (*result.File, error) {
+		if len(o.Scenarios) > 0 {
+			return w.simulate(ctx, o.Scenarios[i].Name, runs[i].config)
+		}
+		return w.simulate(ctx, runs[i].workload, runs[i].config)
+	})
+	defer stop()
 	for i := range runs {
 		run := &runs[i]
 		o.Progress.Stage(stageOf("simulating", run.workload, len(runs)-i))
 		wanted := run.config.Protocols
-		var err error
-		if len(o.Scenarios) > 0 {
-			files[i], err = w.baselineOfScenario(ctx, &o.Scenarios[i], dir)
-		} else {
-			files[i], err = w.baselineOf(ctx, run)
+		file, err := await(i)
+		if len(o.Scenarios) == 0 {
+			file, err = w.baselineOf(ctx, run, file, err)
+		} else if err == nil {
+			err = o.Scenarios[i].describeIn(file, dir)
 		}
 		if err != nil {
 			return nil, err
 		}
+		files[i] = file
 		g.noteUnrun(run.workload, lists.Filter(wanted, func(p string) bool { return !slices.Contains(run.config.Protocols, p) })...)
 	}
 	var renewals []*renewal
@@ -74,21 +83,22 @@ func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
 	return g.finish(), nil
 }
 
-// baselineOfScenario runs a scenario and returns a baseline for dir that follows it.
-func (w recorder) baselineOfScenario(ctx context.Context, s *Scenario, dir string) (*result.File, error) {
-	file, err := runChecked(ctx, s.Name, s.Config, w.Run, w.Protocols, w.Progress.Run)
-	if err != nil {
-		return nil, err
-	}
-	file.Scenario, file.Rerun, file.Expectations = s.Name, s.command(s.Flags), s.Expect(file)
-	file.Follows, err = s.partsFrom(dir)
-	return file, err
+// simulate runs the first seed of a workload.
+func (w recorder) simulate(ctx context.Context, name string, c bench.Config) (*result.File, error) {
+	return runChecked(ctx, name, c, w.Run, w.Protocols, w.Progress.Run)
 }
 
-// baselineOf runs a workload and returns its baseline. A simple protocol may not complete a demanding workload,
-// such as an overload. It is then removed from run with a warning, and the result is nil if no protocol remains.
-func (w recorder) baselineOf(ctx context.Context, run *suiteRun) (*result.File, error) {
-	file, err := runChecked(ctx, run.workload, run.config, w.Run, w.Protocols, w.Progress.Run)
+// describeIn makes a result of s a baseline for dir that follows s.
+func (s *Scenario) describeIn(file *result.File, dir string) (err error) {
+	file.Scenario, file.Rerun, file.Expectations = s.Name, s.command(s.Flags), s.Expect(file)
+	file.Follows, err = s.partsFrom(dir)
+	return err
+}
+
+// baselineOf returns the baseline of a workload whose simulation has returned file and err. A simple protocol may not
+// complete a demanding workload, such as an overload. It is then removed from run with a warning, and the result is
+// nil if no protocol remains.
+func (w recorder) baselineOf(ctx context.Context, run *suiteRun, file *result.File, err error) (*result.File, error) {
 	if err == nil {
 		file.Rerun = config.Command("run", run.input.RunFlags())
 		return file, nil
@@ -110,5 +120,6 @@ func (w recorder) baselineOf(ctx context.Context, run *suiteRun) (*result.File, 
 		return nil, nil
 	}
 	run.input = run.input.With("protocol", strings.Join(completed, ","))
-	return w.baselineOf(ctx, run)
+	file, err = w.simulate(ctx, run.workload, run.config)
+	return w.baselineOf(ctx, run, file, err)
 }

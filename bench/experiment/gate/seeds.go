@@ -3,6 +3,7 @@ package gate
 import (
 	"context"
 	"errors"
+	"runtime"
 	"slices"
 
 	"golang.org/x/sync/errgroup"
@@ -43,11 +44,13 @@ func (x *exactLayer) noteChanges(g *ledger, checks []*check, s *Source, fresh *r
 		}
 		c.old = sampler{name: s.Name, config: config, run: s.runOld, samples: s.samples(protocol)}
 		c.old.tolerates = func(_ int, err error) bool { return !errors.Is(err, bench.ErrInterrupted) }
-		c.now = sampler{name: s.Name, config: config, run: x.programFor(c.metrics())}
+		c.now = sampler{name: s.Name, config: config, run: x.programFor(c.metrics()), jobs: x.jobs()}
 		c.now.samples = (&Source{File: fresh}).samples(protocol)
 		if s.revision {
 			c.now.name = workingTreeName(s.workload)
 			c.now.run = s.runNew
+			c.now.jobs = parallel.NewLimiter(runtime.GOMAXPROCS(0)).Workers(childMemory(&config)) / 2 // for each side
+			c.old.jobs = c.now.jobs
 		}
 		x.changed = append(x.changed, c)
 	}
@@ -185,7 +188,7 @@ func (c *changedRun) extend(ctx context.Context, n int) error {
 		if side.run == nil {
 			continue
 		}
-		release := limiter.Acquire(max(parallel.RunMemory(&side.config), parallel.Unmeasured))
+		release := limiter.Acquire(childMemory(&side.config))
 		group.Go(func() error {
 			defer release()
 			return side.extend(ctx, n)

@@ -71,7 +71,7 @@ func (r *revisionGate) forEach(
 	limiter := parallel.NewLimiter(runtime.GOMAXPROCS(0))
 	var progress sync.Mutex
 	for i, s := range all {
-		release := limiter.Acquire(max(parallel.RunMemory(&s.config), parallel.Unmeasured)) // It runs in a child process.
+		release := limiter.Acquire(childMemory(&s.config))
 		group.Go(func() error {
 			defer release()
 			if ctx.Err() != nil {
@@ -85,6 +85,9 @@ func (r *revisionGate) forEach(
 	}
 	return group.Wait()
 }
+
+// childMemory estimates the bytes that a simulation of c needs in a child process.
+func childMemory(c *bench.Config) int64 { return max(parallel.RunMemory(c), parallel.Unmeasured) }
 
 // side returns the program of one side of a gate, which uses its own defaults for the settings that are not named.
 type side func(named ...string) Program

@@ -44,7 +44,7 @@ type seedPlan struct {
 	valid    []sample
 	reason   string        // why these may not be enough, for the user
 	likely   int           // the number of seeds that the file will probably have
-	perSeed  time.Duration // the time that the first seed took
+	perSeed  time.Duration // the time that the first seed took, divided by the number of seeds that run at a time
 }
 
 // timeFor estimates how long it takes until there are n seeds.
@@ -77,7 +77,7 @@ func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renew
 			p.valid, p.reason = stored, "with too few seeds"
 		}
 		if first := firstRun(next, protocol); first != nil {
-			p.perSeed = time.Duration(first.Wall)
+			p.perSeed = time.Duration(first.Wall) / time.Duration(w.jobs())
 		}
 		if current && len(changes) == 0 {
 			keepRuns(s, next, protocol)
@@ -247,6 +247,7 @@ func (w recorder) recordSeeds(
 		return have, nil
 	}
 	side := sampler{name: s.Name, config: s.Config.Only(w.Protocols, protocol), run: inProcess(w.Options, None), samples: have}
+	side.jobs = w.jobs()
 	side.tolerates = func(_ int, err error) bool {
 		if incomplete(err) {
 			w.Progress.Warn("warning: not saved: " + err.Error())
