@@ -188,8 +188,13 @@ func checkOutageVerdicts(t *testing.T, a *result.Advice) {
 	if seeds < result.MinElections {
 		t.Errorf("the crash ran with %d seeds, want at least %d", seeds, result.MinElections)
 	}
-	inTable := finding.Advise(a).Sides
-	for _, p := range finding.Advise(a).Options[:len(inTable)] {
+	f := finding.Advise(a)
+	for _, p := range f.Options[len(f.Sides):] {
+		if p.Crash != nil {
+			t.Errorf("%s is not in the table, but ran with a crash", p.Name())
+		}
+	}
+	for _, p := range f.Options[:len(f.Sides)] {
 		if p.Crash == nil {
 			t.Fatalf("%s is in the table, but did not run with a crash", p.Name())
 		}

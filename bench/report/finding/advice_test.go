@@ -69,3 +69,14 @@ func TestFasterFailoversNeedSeparateIntervals(t *testing.T) {
 		}
 	}
 }
+
+func TestRivalWithTheFiguresOfTheMainProtocolIsNoOption(t *testing.T) {
+	for flag, want := range map[string]int{"--protocol multipaxos": 2, "--protocol raft,multipaxos": 1} {
+		a := &result.Advice{Protocol: "raft", Places: make([]result.AdvisedPlace, 1), Timers: make([]result.AdvisedTimers, 1)}
+		a.Rival = &result.AdvisedRival{Names: [2]string{"raft", "multipaxos"}}
+		a.Rival.Response[1].More = []string{"consbench", "run", flag}
+		if got := len(ShownOptions(a)); got != want {
+			t.Errorf("%s: got %d options, want %d", flag, got, want)
+		}
+	}
+}
