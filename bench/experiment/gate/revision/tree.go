@@ -43,6 +43,11 @@ var ErrOwner = errors.New("another user owns the repository")
 // building before it starts the compiler. A binary that is up to date also learns from the tree which
 // version of consbench it imports.
 func Current(ctx context.Context, path string, building func()) (*Binary, error) {
+	if module, _ := findSource(ctx, ownBuild()); module != "" { // buildIfOutdated reports the errors that matter.
+		if err := checkVendor(module); err != nil {
+			return nil, err
+		}
+	}
 	b, err := buildIfOutdated(ctx, path, building)
 	if b == nil && err == nil {
 		err = identifyImport(ctx)
