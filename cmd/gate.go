@@ -167,8 +167,8 @@ func (k *gating) settings() config.Settings {
 		},
 		{
 			Name: "seeds", FlagOnly: true,
-			Help:    "most seeds that a baseline stores, and on which a changed workload is compared",
-			Example: "100", DefaultHelp: "32 to 128, or all that a baseline has",
+			Help:    "most seeds that a baseline stores, and on which a workload is compared. If it is set, unchanged workloads run that many too",
+			Example: "100", DefaultHelp: "32 to 128, or all that a baseline has; 4 for an unchanged workload with faults or loss",
 			Var: &k.options.Seeds,
 		},
 		switchSetting(&k.options.SelfTest, "self-test",
@@ -190,6 +190,12 @@ func (k *gating) settings() config.Settings {
 			Help:    "time limit for the live runs, shared by all protocols; builds, simulated runs and instruction counts do not count against it",
 			Example: "10m", Default: "5m", DefaultHelp: "5m, or as much as the nodes of --exec or --server need",
 			Var: &k.options.Budget,
+		},
+		{
+			Name:    "deadline",
+			Help:    "time limit for the whole gate. When it expires, the gate reports what it has judged, and exits with status 4 unless it has found a failure",
+			Example: "15m", DefaultHelp: "none",
+			Var: &k.options.Deadline,
 		},
 		{
 			Name: "verbose", Short: "v", FlagOnly: true,
@@ -344,7 +350,7 @@ func (k *gating) status(g *result.Gate, signalled int) int {
 	case result.GateFail, result.GateMissed:
 		return exitGate
 	case result.GateInconclusive:
-		if k.inconclusive == "warn" && len(g.Unmeasured) == 0 && !g.HasUndecidedChange() { // warn excuses only noise
+		if k.inconclusive == "warn" && len(g.Unmeasured) == 0 && !g.Expired && !g.HasUndecidedChange() { // warn excuses only noise
 			return exitGood
 		}
 		return exitInconclusive

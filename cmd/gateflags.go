@@ -124,6 +124,9 @@ func (k *gating) check(out *output) (bench.Config, error) {
 		errs = append(errs, errors.New("nothing to check against: use --baseline FILE, --against REV or --self-test"))
 	}
 	errs.addIf(k.IsSet("against") && k.options.Against == "", "against", "needs a git revision, such as main or HEAD~1")
+	writesOrTests := k.options.Update || k.save != "" || k.options.SelfTest
+	errs.addIf(k.HasFlag("deadline") && writesOrTests, "deadline", "applies only to a comparison; remove it with --save, --update or --self-test")
+	errs.addIf(k.IsSet("deadline") && k.options.Deadline <= 0, "deadline", "must be a positive time, such as 15m")
 	errs.addIf(k.options.Update && len(k.baselines) == 0 && k.save == "", "update", "needs --baseline to name the files to update")
 	errs.addIf(k.options.Update && k.options.Against != "", "update", "cannot be combined with --against, because it only updates baseline files")
 	errs.addIf(k.options.Update && len(k.options.Thresholds) > 0, "update", "cannot be combined with --threshold, because it accepts every change")

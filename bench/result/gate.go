@@ -39,6 +39,11 @@ type Gate struct {
 	// short. Such a gate does not exit with status 0, even with --inconclusive warn.
 	Unmeasured []string `json:"unmeasured_protocols,omitempty"`
 
+	// Expired says that --deadline ended the gate, which then does not exit with status 0. Unjudged names the baselines,
+	// runs and stages that this or an interruption left out.
+	Expired  bool     `json:"expired,omitempty"`
+	Unjudged []string `json:"unjudged,omitempty"`
+
 	// FailedRuns names the runs that prevented a verdict, each once and without counts. Older files lack it.
 	FailedRuns []FailedRuns `json:"failed_runs,omitempty"`
 
@@ -69,6 +74,9 @@ type GateCoverage struct {
 	OmittedNetworks  []string `json:"omitted_networks"`
 	CPUTime          bool     `json:"cpu_time"`           // CPU time was judged for all of Protocols
 	CPUTimeProtocols []string `json:"cpu_time_protocols"` // judged by live runs or by counting instructions
+	// FewestSeeds and MostSeeds say on how many seeds the unchanged simulated runs have their old figures.
+	FewestSeeds int `json:"fewest_seeds,omitempty"`
+	MostSeeds   int `json:"most_seeds,omitempty"`
 	// OmittedDefaults lists the baselines that cannot show a changed default, because they do not
 	// record which of their settings were defaults.
 	OmittedDefaults []string `json:"omitted_defaults,omitempty"`
@@ -217,6 +225,7 @@ const (
 	JudgedEqual        = "equal" // not worse by more than the margin
 	JudgedInconclusive = "inconclusive"
 	JudgedAccepted     = "accepted" // a baseline of --accept records the new value
+	JudgedMinor        = "minor"    // a cost that clients do not see rose a little, and only in few workloads
 	JudgedDetail       = "detail"   // other metrics decide whether the run is worse
 	JudgedSkipped      = "skipped"  // a regression in another run was already confirmed
 )
@@ -234,6 +243,9 @@ type SeedFigures struct {
 	// begins with >, and - stands for a missing value.
 	Metrics map[string]string `json:"metrics"`
 }
+
+// Progress is the metric of a row without values, whose simulated run is stuck although the old side completed it.
+const Progress = "progress"
 
 // FailedShare is the metric of a row that compares the shares of commands that a program did not acknowledge
 // in runs without faults. Only a gate has this metric.

@@ -49,6 +49,22 @@ const CheckResponsive = "processes respond"
 // CheckFinalProof is the name of the check that a cluster serves requests after all faults have been healed.
 const CheckFinalProof = "serves at the end"
 
+// The checks that stay undecided if the replicas do not settle, and if the nodes of a program fail every write.
+const (
+	CheckLogs   = "logs agree"
+	CheckWrites = "writes succeed"
+)
+
+// Stuck reports whether a simulated cluster made no progress or did not settle. The code under test and the seed decide
+// that, and not the machine.
+func (r *Run) Stuck() bool {
+	isUndecided := func(names ...string) bool {
+		return slices.ContainsFunc(r.Verdict.Checks, func(c Check) bool { return c.Undecided && slices.Contains(names, c.Name) })
+	}
+	unsettled := r.Outcome() == OutcomeUndecided && isUndecided(CheckLogs, CheckWrites) && !isUndecided(CheckResponsive)
+	return r.Network == "sim" && (r.Stalled != "" || unsettled)
+}
+
 // Violated reports whether the check found a violation. A check that could not finish did not.
 func (c Check) Violated() bool { return !c.OK && !c.Undecided }
 

@@ -14,7 +14,8 @@
 # suite in both builds and names the changed code that did not run. Then it runs both builds in
 # interleaved pairs: first over TCP, and then with the log on disk. The live
 # runs of each command take at most GATE_BUDGET, and stop earlier once there is a verdict.
-# Builds and simulated runs take additional time. Shared runners are often too noisy for a
+# Builds and simulated runs take additional time. At its --deadline, a gate reports what it has and fails, so
+# keep the deadlines of a job together below its timeout-minutes. Shared runners are often too noisy for a
 # verdict on small changes, so this job also counts CPU instructions with valgrind, and treats
 # a noisy result as a warning. On a quiet, dedicated runner, remove --inconclusive warn. The job
 # fails with status 4 if GATE_BUDGET is too short to compare every protocol.
@@ -47,7 +48,7 @@ jobs:
           go-version-file: go.mod
       - run: go build -trimpath -o "$RUNNER_TEMP/consbench" ./cmd/consbench # your main package
       - name: Gate
-        run: '"$RUNNER_TEMP/consbench" gate --baseline results/baseline --protocol "$GATE_PROTOCOLS" --changes warn -o gate.json' # your baselines
+        run: '"$RUNNER_TEMP/consbench" gate --baseline results/baseline --protocol "$GATE_PROTOCOLS" --changes warn --deadline 15m -o gate.json' # your baselines
       - name: Export
         if: always()
         run: |
@@ -80,10 +81,10 @@ jobs:
         run: command -v valgrind || { sudo apt-get update -q && sudo apt-get install -qy valgrind; }
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.json
+          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 20m -o gate.json
       - name: Gate on disk
         run: |
-          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline -o gate.disk.json
+          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 20m -o gate.disk.json
       - name: Export
         if: always()
         run: |

@@ -135,7 +135,7 @@ func (c *Cluster) NoWriteSucceeded() bool {
 func (c *Cluster) reportErrors(o *cluster.Outcome) {
 	answers := c.ErrorAnswers()
 	undecided := func(detail string) {
-		o.Checks = append(o.Checks, result.Check{Name: "writes succeed", Undecided: true, Detail: detail})
+		o.Checks = append(o.Checks, result.Check{Name: result.CheckWrites, Undecided: true, Detail: detail})
 	}
 	switch {
 	case c.NoWriteSucceeded():

@@ -258,7 +258,7 @@ func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline
 		x.Progress.Stage(stageOf("repeating", filepath.Base(b.name), len(baselines)-i))
 		var r *renewal
 		fresh, err := await(i)
-		if err == nil {
+		if err == nil || onlyStuck(fresh, err) && !x.Update {
 			r, err = b.compare(ctx, x, g, fresh)
 		}
 		if err != nil {
@@ -266,6 +266,7 @@ func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline
 			Blame(g.Gate, err)
 			aborted = g.Interrupted || errors.Is(err, workers.ErrLost)
 			if aborted {
+				g.Unjudged = lists.Map(baselines[i:], func(b Baseline) string { return filepath.Base(b.name) })
 				break
 			}
 			continue

@@ -32,6 +32,8 @@ type check struct {
 	seeds   int // of which the figures are the means; 0 if they are from the first seed
 	margin  *float64
 
+	laterSeed int // if it is not 0, the finding is from the seed with this index, and the first seed is unchanged
+
 	oldShare, newShare float64 // see [result.GateRow.OldShare]
 
 	// These fields belong to live runs; see [result.GateRow].

@@ -39,9 +39,18 @@ func settingsOf(c bench.Config) (all []setting) {
 	return all
 }
 
+// conditions returns the settings of r, and what happened in it whichever setting caused that.
+func (r *comparedRun) conditions() []setting {
+	isChange := func(e result.Election) bool { return !e.Initial }
+	if slices.ContainsFunc(cmp.Or(r.old, r.fresh).Elections, isChange) {
+		return append(slices.Clone(r.settings()), setting{"a change of the leader"})
+	}
+	return r.settings()
+}
+
 // has reports whether the workload of r fits all the descriptions.
 func (r *comparedRun) has(descriptions ...string) bool {
-	own := slices.Concat(r.settings()...)
+	own := slices.Concat(r.conditions()...)
 	return !slices.ContainsFunc(descriptions, func(d string) bool { return !slices.Contains(own, d) })
 }
 
@@ -54,7 +63,7 @@ func simplerFirst(a, b *comparedRun) int { return cmp.Compare(len(a.settings()),
 // sharedSettings returns the most specific description of each setting that all the runs have.
 func sharedSettings(runs []*comparedRun) (shared []string) {
 	var implied []string
-	for _, s := range runs[0].settings() {
+	for _, s := range runs[0].conditions() {
 		if i := slices.IndexFunc(s, func(d string) bool { return allHave(runs, d) }); i >= 0 {
 			shared = append(shared, s[i])
 			implied = append(implied, s[i+1:]...)

@@ -11,6 +11,7 @@
 // that file. In simulation the seed determines every exact metric (see bench/measure), so a
 // difference is never noise. A run has changed if a metric differs from the baseline by more than 0.1%.
 //
+// A run whose outcome depends on chance is unchanged only if a few further seeds are too.
 // A changed run is compared on further seeds, which a baseline stores and a revision runs. Each of its main
 // metrics is then worse, better, equal within a margin, or inconclusive. By default, any change fails the gate. With
 // [Options.WarnOfChanges], only a worse one does.

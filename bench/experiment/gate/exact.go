@@ -188,7 +188,8 @@ func matchesRegion(sources []Source, t stat.Threshold) error {
 // exactLayer compares simulated runs, and judges those that have changed on further seeds.
 type exactLayer struct {
 	*Options
-	changed []*changedRun // those that [exactLayer.judgeChanges] has yet to see
+	// The runs that [exactLayer.judgeChanges] has yet to see. Those in unchanged have the old figures in their first seed.
+	changed, unchanged []*changedRun
 
 	compared       []*comparedRun
 	pickedForCause int // see [judgedForCause]
@@ -198,6 +199,7 @@ type exactLayer struct {
 func (x *exactLayer) compareRuns(
 	ctx context.Context, g *ledger, s *Source, fresh *result.File, thresholds []stat.Threshold,
 ) error {
+	s, fresh = x.setStuckAside(g, s, fresh)
 	checks, skipped := s.compare(fresh, thresholds)
 	if x.Update {
 		checks, skipped = s.changes(fresh), nil

@@ -14,7 +14,8 @@ import (
 type runError struct {
 	error
 	name   string
-	status string // as in [result.FailedRuns]
+	status string      // as in [result.FailedRuns]
+	stuck  *result.Run // the run, if it was stuck
 }
 
 func (e runError) Unwrap() error { return e.error }
@@ -26,9 +27,9 @@ func brokenRun(name string, err error) error {
 		return err
 	}
 	if errors.Is(err, workers.ErrLost) {
-		return runError{fmt.Errorf("%s: %w", name, err), name, result.Failed}
+		return runError{fmt.Errorf("%s: %w", name, err), name, result.Failed, nil}
 	}
-	return runError{fmt.Errorf("%s: %w: %w", name, ErrBroken, err), name, result.Failed}
+	return runError{fmt.Errorf("%s: %w: %w", name, ErrBroken, err), name, result.Failed, nil}
 }
 
 // failedRuns returns the runs whose errors err wraps.

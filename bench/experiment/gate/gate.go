@@ -63,6 +63,7 @@ type Options struct {
 	SelfTest bool
 	Pairs    int
 	Budget   time.Duration // limits only the live runs; see [PreparationLimit]
+	Deadline time.Duration // limits the whole gate, unless it is 0
 	// FitsBudget lets the live runs of slow nodes exceed Budget, so that they reach a verdict.
 	FitsBudget bool
 
@@ -104,8 +105,10 @@ func stageOf(work, workload string, left int) string {
 
 // Check runs the gate on the baselines from [ReadBaselines] and on the revision, or runs
 // the self-test. It returns the verdict and the errors that occurred.
-func Check(ctx context.Context, o *Options, baselines []Baseline) (_ *result.Gate, errs []error) {
-	if err := buildProgram(ctx, o); err != nil {
+func Check(parent context.Context, o *Options, baselines []Baseline) (_ *result.Gate, errs []error) {
+	ctx, cancel := withDeadline(parent, o)
+	defer cancel()
+	if err := buildProgram(parent, o); err != nil {
 		return Unchecked(o, err), []error{err}
 	}
 	g := newLedger()
@@ -116,7 +119,7 @@ func Check(ctx context.Context, o *Options, baselines []Baseline) (_ *result.Gat
 		if o.Workers != nil {
 			o.Workers.Release() // The builds and the live runs need their memory.
 		}
-		g.noteOtherVersions(ctx, o, baselines)
+		g.noteOtherVersions(parent, o, baselines)
 		warnOfMissingWorkloads(o, g, baselines)
 	} else if err := selfTest(ctx, o, g); err != nil {
 		Blame(g.Gate, err)
@@ -130,6 +133,9 @@ func Check(ctx context.Context, o *Options, baselines []Baseline) (_ *result.Gat
 		if len(o.Replacing) > 0 && !keepsFaults {
 			g.Warnings = append(g.Warnings, "Because of "+doc.And(o.Replacing)+", one workload replaces the standard suite and its faults.")
 		}
+	}
+	if g.Interrupted && parent.Err() == nil && errors.Is(context.Cause(ctx), errDeadline) {
+		errs = exact.expire(parent, g, errs)
 	}
 	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds, g.checks)...)
 	return g.conclude(o), errs
@@ -196,7 +202,7 @@ func Blame(g *result.Gate, err error) {
 // briefReason summarizes the error that prevented a verdict, for the last line of the report.
 func briefReason(err error) string {
 	kinds := []error{
-		ErrBudget, errPreparation, errUndecided, revision.ErrForeign, revision.ErrOwner, errTree, ErrBuild, ErrReplace,
+		ErrBudget, errPreparation, errUndecided, revision.ErrForeign, revision.ErrOwner, revision.ErrVendor, errTree, ErrBuild, ErrReplace,
 		workers.ErrLost,
 	}
 	for _, kind := range kinds {
@@ -266,7 +272,11 @@ func checkRuns(name string, file *result.File) error {
 	for i := range file.Runs {
 		r := &file.Runs[i]
 		add := func(err error) {
-			errs = append(errs, runError{err, r.Name() + " (" + name + ")", r.Outcome().Status()})
+			failure := runError{error: err, name: r.Name() + " (" + name + ")", status: r.Outcome().Status()}
+			if r.Stuck() {
+				failure.stuck = r
+			}
+			errs = append(errs, failure)
 		}
 		switch o := r.Outcome(); {
 		case o == result.OutcomeIncorrect:

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"math"
+	"os"
 	"slices"
 
 	"github.com/consbench/consbench/bench/result"
@@ -53,14 +54,17 @@ func (c *check) judgeHeap() {
 // Why retained memory was not compared.
 const (
 	noOldHeap = "retained memory was not compared, because the baseline or revision did not measure it"
-	noNewHeap = "retained memory was not compared, because this build did not measure it; is GOGC=off set?"
+	noNewHeap = "retained memory was not compared, because this build did not measure it"
+	noGC      = "retained memory was not compared, because GOGC=off is set"
 )
 
 // skipHeap returns the entry for a check that lacks a value of a heap metric. It names no run, because one
 // entry stands for all of them.
 func skipHeap(c *check) result.GateSkip {
 	skip := result.GateSkip{Source: c.run.source, Run: "memory", Why: noOldHeap, Reason: result.SkipNoHeap}
-	if c.new == nil {
+	if c.new == nil && os.Getenv("GOGC") == "off" {
+		skip.Why = noGC
+	} else if c.new == nil {
 		skip.Why = noNewHeap
 	}
 	return skip

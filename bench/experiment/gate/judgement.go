@@ -139,7 +139,7 @@ func (j *judgement) decide(tolerance, margin, p, level float64) {
 
 // store replaces the figures of the first seed in c with those of all seeds.
 func (j *judgement) store(c *check) {
-	c.meaning = j.verdict
+	c.meaning, c.laterSeed = j.verdict, 0
 	if len(j.old) < stat.MinPairs {
 		c.note = "most seeds of this build have no value for this metric"
 		return

@@ -221,7 +221,7 @@ func (t *Trial) one(ctx context.Context, c bench.Config, side int) (_ *result.Fi
 	if err := checkRuns(name, file); err != nil {
 		if side == 0 && errors.Is(err, ErrIncorrect) {
 			err = fmt.Errorf("%w: %s", ErrBroken, strings.ReplaceAll(err.Error(), "\n", "; "))
-			err = runError{err, name, result.Incorrect}
+			err = runError{err, name, result.Incorrect, nil}
 		}
 		return nil, err
 	}

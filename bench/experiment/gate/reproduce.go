@@ -24,7 +24,7 @@ type comparedRun struct {
 	old, fresh *result.Run  // old is nil if an edit of the scenario has added the run
 	config     bench.Config // runs only fresh
 	settings   func() []setting
-	changed    *changedRun // nil if it needs no further seeds
+	changed    *changedRun // its further seeds; nil if it is stuck or has no old run
 }
 
 // noteCompared keeps the runs of fresh for [exactLayer.explain].
@@ -38,8 +38,10 @@ func (x *exactLayer) noteCompared(s *Source, fresh *result.File) {
 			r.old = &s.File.Runs[i]
 			r.id = s.runID(r.old)
 		}
-		if i := slices.IndexFunc(x.changed, func(c *changedRun) bool { return c.first == r.old }); i >= 0 {
-			r.changed = x.changed[i]
+		for _, c := range slices.Concat(x.changed, x.unchanged) {
+			if c.first == r.old {
+				r.changed = c
+			}
 		}
 		x.compared = append(x.compared, r)
 	}
@@ -103,7 +105,7 @@ func (x *exactLayer) explain(ctx context.Context, g *ledger) error {
 // would not do, because the run of c may lack the metric of headline, or have its old value.
 func (c *check) illustrates(headline *check) bool {
 	switch {
-	case c == headline:
+	case c == headline, c.metric == progress && headline.metric == progress:
 		return true
 	case c.metric != headline.metric || c.change == nil || headline.change == nil:
 		return false
@@ -124,7 +126,10 @@ func (r *comparedRun) reproduce(ctx context.Context, failed *check) (*result.Gat
 	if r.old != nil && !failed.redefined {
 		f.old = ifKnown(values.Of(r.old, metric.Name))
 	}
-	if failed.seeds > 0 && r.changed != nil {
+	if failed.laterSeed > 0 {
+		cfg.Seed += uint64(failed.laterSeed)
+		f = failed.figures
+	} else if failed.seeds > 0 && r.changed != nil {
 		if i := r.changed.typicalSeed(metric); i > 0 {
 			cfg.Seed += uint64(i)
 			file, err := r.changed.now.run(ctx, cfg) // Its sample is rounded, so it may not match what the user will see.

@@ -21,13 +21,15 @@ import (
 // looks worst with one seed is not always the one with the largest harm.
 const alwaysJudged = 4
 
-// changedRun is one protocol of a workload whose exact figures differ between the two sides.
+// changedRun is one protocol of a workload whose exact figures differ between the two sides, or may do so in further seeds.
 type changedRun struct {
 	source   *Source
 	first    *result.Run // the old side's run of the first seed
 	checks   []*check
 	accepted []measure.Metric // the metrics that a baseline of --accept records
 	old, now sampler
+
+	mayBeStale bool // only further seeds differ, and those of the baseline may be from earlier code
 }
 
 // noteChanges finds the changed runs of s, which has the given checks, for [exactLayer.judgeChanges].
@@ -39,9 +41,6 @@ func (x *exactLayer) noteChanges(g *ledger, checks []*check, s *Source, fresh *r
 		s.changed = s.changed || slices.ContainsFunc(c.checks, (*check).differs)
 		config := s.Config.Only(x.Protocols, protocol)
 		c.accepted = x.accept(g, c.checks, config, fresh)
-		if !slices.ContainsFunc(c.checks, (*check).differs) {
-			continue
-		}
 		c.old = sampler{name: s.Name, config: config, run: s.runOld, samples: s.samples(protocol)}
 		c.old.tolerates = func(_ int, err error) bool { return !errors.Is(err, bench.ErrInterrupted) }
 		c.now = sampler{name: s.Name, config: config, run: x.programFor(c.metrics()), jobs: x.jobs()}
@@ -52,7 +51,11 @@ func (x *exactLayer) noteChanges(g *ledger, checks []*check, s *Source, fresh *r
 			c.now.jobs = parallel.NewLimiter(runtime.GOMAXPROCS(0)).Workers(childMemory(&config)) / 2 // for each side
 			c.old.jobs = c.now.jobs
 		}
-		x.changed = append(x.changed, c)
+		if slices.ContainsFunc(c.checks, (*check).differs) {
+			x.changed = append(x.changed, c)
+		} else {
+			x.unchanged = append(x.unchanged, c)
+		}
 	}
 }
 
@@ -69,8 +72,10 @@ func (x *exactLayer) programFor(metrics []measure.Metric) Program {
 // judgeChanges compares the runs that have changed since its last call on further seeds, the most harmed first.
 // One message more or less shifts all later random numbers, so a single seed cannot tell worse from different.
 func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
+	if err := x.confirmUnchanged(ctx, g); err != nil {
+		return err
+	}
 	all := x.changed
-	x.changed = nil
 	worst := map[*changedRun]*result.GateRow{}
 	for _, c := range all {
 		// The order is that of the report, so that the run which the report names first has further seeds.
@@ -78,8 +83,9 @@ func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 	}
 	slices.SortStableFunc(all, func(a, b *changedRun) int { return harm.CompareRows(worst[a], worst[b]) })
 	leaks := leakTest{exactLayer: x}
-	confirmed := false
+	confirmed := slices.ContainsFunc(g.checks, func(c *check) bool { return c.metric == progress && c.failed() })
 	for i := range all {
+		x.changed = all[i:] // A deadline would leave these without a judgement.
 		skipped := confirmed && i >= alwaysJudged && !x.pickForCause(g, all[i:])
 		c := all[i]
 		looks := seedLooks(x.seedsFor(c))
@@ -93,16 +99,23 @@ func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 		default:
 			x.Progress.Stage(stageOf("comparing seeds of "+c.first.Protocol, c.source.workloadName(), len(all)-i))
 			judgements, err := x.judgeRun(ctx, c, looks, significance/float64(len(all)), confirmed)
-			if err != nil {
+			if stuckRun(err) != nil {
+				g.add(c.stuckCheck(err))
+				x.markRest(c.checks, result.JudgedSkipped)
+				confirmed = true
+				continue
+			} else if err != nil {
 				return err
 			}
 			x.record(g, c, judgements)
 			if err := leaks.confirm(ctx, c.checks); err != nil {
 				return err
 			}
-			confirmed = confirmed || slices.ContainsFunc(c.checks, (*check).isRegression)
+			confirmed = confirmed || x.failsAnyway(g, c.checks)
 		}
 	}
+	x.changed = nil
+	x.excuseMinorCosts(g)
 	return leaks.confirm(ctx, lists.Filter(g.checks, (*check).awaitsJudgement)) // in the runs that behave as before
 }
 
@@ -175,7 +188,7 @@ func (c *changedRun) compare(
 }
 
 // extend gives both sides n samples, except that a file keeps those that it has. This build must complete each seed
-// that the old side completes.
+// that the old side completes, unless both sides are stuck in some seeds.
 func (c *changedRun) extend(ctx context.Context, n int) error {
 	failures := make([]error, n)
 	c.now.tolerates = func(i int, err error) bool {
@@ -185,7 +198,7 @@ func (c *changedRun) extend(ctx context.Context, n int) error {
 	group, ctx := errgroup.WithContext(ctx)
 	limiter := parallel.NewLimiter(2)
 	for _, side := range []*sampler{&c.old, &c.now} {
-		if side.run == nil {
+		if side.run == nil || len(side.samples) >= n {
 			continue
 		}
 		release := limiter.Acquire(childMemory(&side.config))
@@ -198,7 +211,8 @@ func (c *changedRun) extend(ctx context.Context, n int) error {
 		return err
 	}
 	for i, err := range failures {
-		if err != nil && i < len(c.old.samples) && len(c.old.samples[i]) > 0 {
+		stuckByChance := stuckRun(err) != nil && !alwaysCompletes(c.old.samples)
+		if err != nil && i < len(c.old.samples) && len(c.old.samples[i]) > 0 && !stuckByChance {
 			return err
 		}
 	}
@@ -212,6 +226,9 @@ func (x *exactLayer) record(g *ledger, c *changedRun, judgements []*judgement) {
 		x.markRest(c.checks, result.JudgedInconclusive)
 	}
 	for _, j := range judgements {
+		if c.mayBeStale && j.verdict != result.JudgedWorse {
+			continue
+		}
 		i := slices.IndexFunc(c.checks, func(k *check) bool { return k.metric == j.metric && k.hasDefaultLimit() })
 		if j.verdict == result.JudgedEqual && (i < 0 || !c.checks[i].awaitsJudgement()) {
 			continue

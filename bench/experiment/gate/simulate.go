@@ -118,7 +118,7 @@ func (r *revisionGate) simulate(ctx context.Context, all []*simulation, old, now
 		} else {
 			err = checkRuns(name, s.fresh)
 		}
-		if s.source == nil && incomplete(err) {
+		if s.source == nil && incomplete(err) || onlyStuck(s.fresh, err) {
 			return nil
 		}
 		return err

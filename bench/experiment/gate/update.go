@@ -42,6 +42,7 @@ type renewal struct {
 type seedPlan struct {
 	protocol string
 	valid    []sample
+	doubtful []sample      // stored seeds that may be from earlier code, although the first one is unchanged
 	reason   string        // why these may not be enough, for the user
 	likely   int           // the number of seeds that the file will probably have
 	perSeed  time.Duration // the time that the first seed took, divided by the number of seeds that run at a time
@@ -62,7 +63,7 @@ func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renew
 	all := s.changes(next)
 	for _, protocol := range s.Config.Protocols {
 		changes := lists.Filter(all, func(c *check) bool { return c.outcome == outcomeChanged && c.run.protocol == protocol })
-		stored := s.samples(protocol)
+		stored, first := s.samples(protocol), firstRun(next, protocol)
 		p := seedPlan{protocol: protocol, valid: samplesOf(next, protocol), likely: w.likelySeeds(stored)}
 		switch {
 		case len(stored) == 0:
@@ -73,10 +74,12 @@ func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renew
 			p.reason = "with old metric definitions"
 		case slices.ContainsFunc(changes, (*check).outdatesSeeds):
 			p.reason = "with changed figures"
+		case len(stored) > 1 && first != nil && dependsOnChance(&s.Config, first):
+			p.doubtful, p.likely, p.reason = stored, max(p.likely, len(stored)), "whose saved seeds may be outdated"
 		default:
 			p.valid, p.reason = stored, "with too few seeds"
 		}
-		if first := firstRun(next, protocol); first != nil {
+		if first != nil {
 			p.perSeed = time.Duration(first.Wall) / time.Duration(w.jobs())
 		}
 		if current && len(changes) == 0 {
@@ -208,6 +211,11 @@ func (x *exactLayer) complete(ctx context.Context, g *ledger, all []*renewal) (f
 		}
 		for _, p := range r.seeds {
 			x.Progress.Stage(stageOf("recording seeds of "+p.protocol, r.source.workloadName(), len(all)-i))
+			if p.doubtful != nil {
+				if err := (recorder{x.Options}).recheck(ctx, r, &p); err != nil {
+					return i, err
+				}
+			}
 			samples, err := recorder{x.Options}.recordSeeds(ctx, r.source, r.next, p.protocol, p.valid)
 			if err != nil {
 				return i, err
@@ -216,6 +224,10 @@ func (x *exactLayer) complete(ctx context.Context, g *ledger, all []*renewal) (f
 				r.next.Seeds = append(r.next.Seeds, encodeSamples(p.protocol, samples))
 			}
 			r.outdated = r.outdated || len(samples) > len(p.valid)
+			if empty := lists.Count(samples, func(s sample) bool { return len(s) == 0 }); empty > 0 && r.outdated {
+				g.Warnings = append(g.Warnings, fmt.Sprintf("%s has no figures for %d of the %d seeds of %s, which did not complete.",
+					r.path, empty, len(samples), p.protocol))
+			}
 		}
 		for _, e := range lists.Filter(r.next.Expectations, func(e result.Expectation) bool { return !e.Met }) {
 			g.Warnings = append(g.Warnings, fmt.Sprintf("In %s, %s misses the expectation %s, so the gate will fail.",
@@ -246,14 +258,7 @@ func (w recorder) recordSeeds(
 	if first == nil || w.Seeds == 0 && seedLooks(len(have)) != nil {
 		return have, nil
 	}
-	side := sampler{name: s.Name, config: s.Config.Only(w.Protocols, protocol), run: inProcess(w.Options, None), samples: have}
-	side.jobs = w.jobs()
-	side.tolerates = func(_ int, err error) bool {
-		if incomplete(err) {
-			w.Progress.Warn("warning: not saved: " + err.Error())
-		}
-		return incomplete(err)
-	}
+	side := w.samplerOf(s, protocol, have)
 	recorded := reference{config: &side.config, run: first}
 	for _, n := range seedLooks(mostSeeds(w.Options)) {
 		if err := side.extend(ctx, n); err != nil {
@@ -270,4 +275,30 @@ func (w recorder) recordSeeds(
 		}
 	}
 	return side.samples, nil
+}
+
+// recheck runs the doubtful seeds of p again, and makes them valid. It keeps the stored ones if no figure has changed.
+func (w recorder) recheck(ctx context.Context, r *renewal, p *seedPlan) error {
+	side := w.samplerOf(r.source, p.protocol, p.valid)
+	if err := side.extend(ctx, len(p.doubtful)); err != nil {
+		return err
+	}
+	sameFigures := func(stored, now sample) bool {
+		differs := func(m measure.Metric) bool { return !counted(m.Name) && stored[m.Name] != now[m.Name] }
+		return !slices.ContainsFunc(judgedMetrics, differs)
+	}
+	p.valid = p.doubtful
+	if !slices.EqualFunc(p.doubtful, side.samples, sameFigures) {
+		p.valid, r.outdated = side.samples, true
+	}
+	return nil
+}
+
+// samplerOf returns the sampler of a protocol of s that already has some samples. A seed that does not complete stays
+// in the baseline without figures.
+func (w recorder) samplerOf(s *Source, protocol string, have []sample) *sampler {
+	return &sampler{
+		name: s.Name, config: s.Config.Only(w.Protocols, protocol), run: inProcess(w.Options, None), jobs: w.jobs(), samples: have,
+		tolerates: func(_ int, err error) bool { return incomplete(err) },
+	}
 }

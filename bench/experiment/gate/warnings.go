@@ -45,13 +45,23 @@ func expectedWarnings(s *Source, run *result.Run) []result.WarningCode {
 	return slices.Concat(suiteWarnings, w.warnings)
 }
 
+// oldWarnings returns the warnings that a run had before the change, except those that make its figures invalid.
+func (s *Source) oldWarnings(run *result.Run) []result.WarningCode {
+	i := indexOfRun(s.File, run)
+	if i < 0 {
+		return nil
+	}
+	codes := lists.Map(finding.Warnings(&s.Config, &s.File.Runs[i]), func(w result.Warning) result.WarningCode { return w.Code })
+	return lists.Filter(codes, func(c result.WarningCode) bool { return c.Severity() != result.SeverityInvalidates })
+}
+
 // countSimulated counts the warnings of the simulated runs that were made to compare this build with s.
 func (g *ledger) countSimulated(s *Source, fresh *result.File) {
 	workload := s.workloadName()
 	count := func(file *result.File, suffix string) {
 		for _, run := range lists.Pointers(file.Runs) {
 			name := strings.TrimSpace(run.Protocol+" "+workload) + suffix
-			g.runWarnings.Add(name, finding.Warnings(&s.Config, run), expectedWarnings(s, run)...)
+			g.runWarnings.Add(name, finding.Warnings(&s.Config, run), slices.Concat(expectedWarnings(s, run), s.oldWarnings(run))...)
 		}
 	}
 	count(fresh, "")

@@ -35,7 +35,7 @@ func TestOnlyTheSuiteExpectsWarnings(t *testing.T) {
 	file.Runs[0].Warn(result.WarnNoConflicts, result.NoConflictsWarning)
 	for name, serious := range map[string]bool{"baseline/steady.json": false, "mine.json": true} {
 		g := newLedger()
-		g.countSimulated(&Source{Name: name}, file)
+		g.countSimulated(&Source{File: new(result.File), Name: name}, file)
 		if w := g.runWarnings.Counts(); len(w) != 1 || w[0].Serious() != serious {
 			t.Errorf("%s: got %+v, want one warning for which Serious is %v", name, w, serious)
 		}
@@ -57,7 +57,7 @@ func TestOnlyAnOutageOfAProgramExplainsUnansweredCommands(t *testing.T) {
 		{"mine.json", smr.ExecName, crash, 1, true},
 		{"crash.json", "raft", crash, 1, true},
 	} {
-		s := &Source{Name: c.file}
+		s := &Source{File: new(result.File), Name: c.file}
 		s.Config = bench.Config{Protocols: []string{c.protocol}, Faults: c.faults, Duration: 3 * time.Second}
 		s.Config.Exec = "./node"
 		run := result.Run{Unavailable: int64(300 * time.Millisecond)}

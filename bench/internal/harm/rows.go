@@ -12,7 +12,7 @@ import (
 func metricOf(r *result.GateRow) measure.Metric {
 	m := measure.Lookup(r.Metric)
 	switch m.Name {
-	case "run", result.CheckCompareAndSet:
+	case "run", result.CheckCompareAndSet, result.Progress:
 		m.Concern = measure.MissingRun
 	case result.FailedShare, result.FailedAfterFault:
 		m.Concern = measure.Outage

@@ -123,7 +123,7 @@ const notShown = "no replica's state is available"
 // checkLogs checks that all replicas hold the same log, or with a partial order, that they executed
 // the same instances and agree on each key.
 func (r *Run) checkLogs() result.Check {
-	const name = "logs agree"
+	const name = result.CheckLogs
 	digests := r.Outcome.Digests
 	if d := digests.Diverged(); len(d) > 0 {
 		return failed(name, "%s", strings.Join(lists.Map(d, check.Divergence.String), "; "))

@@ -113,7 +113,7 @@ const (
 	unjudged  weight = iota // the seeds decided other metrics or runs instead
 	redrawn                 // within the variation between seeds
 	improved                // better, or a metric with no preferred direction
-	accepted                // worse with the first seed, and recorded by a baseline of --accept
+	accepted                // a minor cost, or worse with the first seed and recorded by a baseline of --accept
 	undecided               // the seeds do not rule out that it is worse
 	broken                  // worse, or outside an explicit limit
 )
@@ -126,6 +126,8 @@ func weigh(r *result.GateRow) weight {
 		return improved
 	case result.JudgedEqual:
 		return redrawn
+	case result.JudgedMinor:
+		return accepted
 	case result.JudgedDetail, result.JudgedSkipped:
 		return unjudged
 	case result.JudgedAccepted:

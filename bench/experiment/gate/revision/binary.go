@@ -210,6 +210,7 @@ func (b *Binary) runUnder(ctx context.Context, command, env, named []string, cfg
 		}
 		args[slices.Index(args, "--rate-file="+trace)] = "--rate-file=" + path
 	}
+	wrapped := command != nil || env != nil
 	command = slices.Concat(command, []string{b.Path, "run", "--format=json", "--quiet"}, args)
 	c := exec.CommandContext(ctx, command[0], command[1:]...)
 	c.Env = append(append(slices.DeleteFunc(os.Environ(), config.IsVariable), FloorsEnv+"="+string(floors)), env...)
@@ -221,12 +222,15 @@ func (b *Binary) runUnder(ctx context.Context, command, env, named []string, cfg
 		return nil, b.explain(err)
 	}
 	var exit *exec.ExitError
-	if err != nil && (!errors.As(err, &exit) || exit.ExitCode() != exitIncorrect) {
+	file := new(result.File)
+	unreadable := json.Unmarshal(stdout, file) // not strict, because another version wrote it
+	isIncorrect := errors.As(err, &exit) && exit.ExitCode() == exitIncorrect
+	isStuck := !wrapped && unreadable == nil && slices.ContainsFunc(lists.Pointers(file.Runs), (*result.Run).Stuck)
+	if err != nil && !isIncorrect && !isStuck { // Those two are findings, which the caller reads from the file.
 		return nil, fmt.Errorf("%w: %s", err, strings.ReplaceAll(stderr, "consbench: ", ""))
 	}
-	file := new(result.File)
-	if err := json.Unmarshal(stdout, file); err != nil { // not strict, because another version wrote it
-		return nil, fmt.Errorf("cannot read its result: %w", err)
+	if unreadable != nil {
+		return nil, fmt.Errorf("cannot read its result: %w", unreadable)
 	}
 	if file.Schema != result.Schema {
 		return nil, fmt.Errorf("its result has schema %q instead of %q", file.Schema, result.Schema)

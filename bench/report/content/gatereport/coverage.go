@@ -149,7 +149,24 @@ func covered(c *result.GateCoverage) string {
 	case len(c.CPUTimeProtocols) > 0:
 		parts = append(parts, doc.Keep("CPU time")+" of "+doc.And(c.CPUTimeProtocols))
 	}
-	return strings.Join(parts, ", and ")
+	text := strings.Join(parts, ", and ")
+	switch {
+	case c.MostSeeds == 0:
+		return text
+	case c.FewestSeeds < c.MostSeeds:
+		return fmt.Sprintf("%s; %d to %d seeds of each unchanged run", text, c.FewestSeeds, c.MostSeeds)
+	}
+	return text + "; " + doc.Plural(c.MostSeeds, "seed") + " of each unchanged run"
+}
+
+// unjudged names what a gate that ended early left out. Unless all is set, it counts the end of a long list.
+func unjudged(g *result.Gate, all bool) doc.Facts {
+	const named = 5
+	names := g.Unjudged
+	if !all && len(names) > named+1 {
+		names = append(slices.Clone(names[:named]), fmt.Sprintf("%d more, which --verbose lists", len(names)-named))
+	}
+	return doc.Doubt.Labeled("Not judged", doc.And(names))
 }
 
 // omitted returns lists of what a gate did not check. The first applies to all covered protocols, and each

@@ -77,7 +77,7 @@ func (g *report) needsSummary() bool {
 		return false
 	}
 	runs := lists.SumOf(g.sources, func(s source) int { return len(s) })
-	return g.passedWithChanges() || runs+len(g.found.Decisive)+len(g.Skipped)+len(NotRun(g.Gate)) > maxListed
+	return g.passedWithChanges() || runs+len(g.found.Decisive)+len(g.Skipped)+len(g.Unjudged)+len(NotRun(g.Gate)) > maxListed
 }
 
 // passedWithChanges reports whether a gate passed although simulated figures changed, because none is worse.
@@ -137,7 +137,7 @@ func (g *report) countPassed() (others []source, count doc.Facts) {
 
 // allRemarks returns all code that a gate did not run, all that it skipped and its coverage.
 func (g *report) allRemarks() doc.Facts {
-	return slices.Concat(notRunWarnings(g.Gate, math.MaxInt), gateSkipped(g.Skipped), coverage(g.Coverage))
+	return slices.Concat(unjudged(g.Gate, true), notRunWarnings(g.Gate, math.MaxInt), gateSkipped(g.Skipped), coverage(g.Coverage))
 }
 
 // exactNote defines the label of simulated runs.

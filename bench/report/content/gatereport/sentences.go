@@ -115,6 +115,10 @@ func (g *report) harm() string {
 		return "No simulated workload is worse." + g.gain()
 	case c == nil:
 		return ""
+	case c.Row.Metric == result.Progress:
+		return g.stuck(c.Row)
+	case c.Row.Judgement == result.JudgedMinor && g.Verdict == result.GatePass:
+		return "The gate passed with a small rise in a cost that clients do not see. " + describeChange(c) + g.place(c.Row) + "."
 	case c.Row.Redrawn:
 		return describeChange(c) + g.place(c.Row) + ". Runs with other seeds vary as much, so this may be a side effect."
 	case c.Row.Judgement == result.JudgedInconclusive && c.Row.Seeds > 0:
@@ -122,6 +126,23 @@ func (g *report) harm() string {
 	default:
 		return describeChange(c) + g.place(c.Row) + "." + g.qualification(c.Row) + g.gain()
 	}
+}
+
+// stuck names the workloads in which the protocol of first no longer completes its runs, and says what happened in first.
+func (g *report) stuck(first *result.GateRow) string {
+	alike := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool {
+		return r.Metric == result.Progress && r.Protocol == first.Protocol
+	})
+	runs := lists.Map(alike, func(r *result.GateRow) run { return run{r} })
+	return first.Protocol + " no longer settles or makes progress" + g.workloadsOf(runs) + ". " + stuckExample(first, len(runs))
+}
+
+// stuckExample returns the sentence with the reason of one of several stuck runs.
+func stuckExample(r *result.GateRow, runs int) string {
+	if runs > 1 && workloadOf(r) != "" {
+		return "In " + workloadOf(r) + ", the run reports: " + r.Note + "."
+	}
+	return "The run reports: " + r.Note + "."
 }
 
 // qualification returns a further sentence about a change that is not a confirmed regression, or "".
@@ -290,6 +311,8 @@ func (g *report) advice() doc.Block {
 		return doc.Note("--update does not accept a missed expectation or absolute threshold; fix the cause, or change the limit")
 	case g.Verdict != result.GateInconclusive || g.Exit == 0:
 		return nil
+	case g.Expired:
+		return doc.Note("a gate that exceeds its --deadline never passes; raise it, or gate fewer protocols in one job")
 	case len(g.Unmeasured) > 0:
 		return doc.Note(doc.Keep("--inconclusive warn") + " does not excuse a protocol without live runs")
 	case g.HasUndecidedChange():

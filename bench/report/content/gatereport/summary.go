@@ -33,6 +33,11 @@ func (g *report) summary() *doc.Document {
 	if shown := g.greatestHarms(); len(shown) > 0 {
 		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: g.harmTable(shown)})
 	}
+	if g.Verdict == result.GatePass && g.Changed == 0 { // Nothing needs an explanation.
+		mayHideChange := func(s result.GateSkip) bool { return s.Reason != result.SkipLowerBounds }
+		skipped := briefSkipped(lists.Filter(g.Skipped, mayHideChange))
+		return g.document(body, slices.Concat(g.runCounts(), notRunWarnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage)))
+	}
 	runs := doc.Section{Name: "Runs"}
 	if list := g.runList(); len(list) <= maxRunLines && !g.passedWithChanges() {
 		runs.Add(list)
@@ -47,7 +52,7 @@ func (g *report) summary() *doc.Document {
 	if len(g.Skipped) <= maxSkipped {
 		skipped = gateSkipped(g.Skipped)
 	}
-	remarks := slices.Concat(notRunWarnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage))
+	remarks := slices.Concat(unjudged(g.Gate, false), notRunWarnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage))
 	return g.document(append(body, runs), remarks)
 }
 

@@ -15,6 +15,10 @@ import (
 func (g *report) undecided() string {
 	open := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool { return r.Outcome == stat.Inconclusive.String() })
 	switch {
+	case g.Expired:
+		return "Undecided: --deadline expired before the gate had judged everything."
+	case len(open) > 0 && open[0].Metric == result.Progress:
+		return "Undecided: " + g.stuck(open[0]) + " The baseline was also stuck in some seeds, so this may be chance."
 	case len(g.Unmeasured) > 0:
 		return "Undecided: no live runs were compared for " + doc.And(g.Unmeasured) + ". A larger --budget would decide it."
 	case len(open) == 0:
@@ -47,6 +51,10 @@ func (g *report) doubt(r *result.GateRow) string {
 		return "too few seeds have a value, so the gate" + question
 	}
 	text := doc.Plural(r.Seeds, "seed") + question
+	if r.Low != nil && r.High != nil && *r.Low**r.High > 0 {
+		text = doc.Plural(r.Seeds, "seed") + " show a change in " + subject + " of " + r.Protocol + g.place(r) +
+			", but among so many metrics and workloads it may be chance."
+	}
 	if r.Low != nil && r.High != nil {
 		text += " " + changeBetween(r)
 	}

@@ -1,0 +1,46 @@
+package gate
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+var errDeadline = errors.New("--deadline expired")
+
+// withDeadline returns a context that ends when the time of --deadline is up. The stages take that for an interruption.
+func withDeadline(ctx context.Context, o *Options) (context.Context, context.CancelFunc) {
+	if o.Deadline == 0 || o.Update || o.SelfTest { // An environment variable may set it for every command.
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeoutCause(ctx, o.Deadline, errDeadline)
+}
+
+// expire turns the interruption of g by its deadline into a verdict that is not a pass, and names what has no judgement.
+// It returns errs without the interruption.
+func (x *exactLayer) expire(ctx context.Context, g *ledger, errs []error) []error {
+	g.Interrupted, g.Expired = false, true
+	if g.Verdict == result.GateInterrupted {
+		g.Verdict, g.Why = result.GateInconclusive, errDeadline.Error()
+	}
+	for _, c := range slices.Concat(x.changed, x.unchanged) {
+		if slices.Contains(x.changed, c) || x.seedsToConfirm(c) > 1 {
+			g.Unjudged = append(g.Unjudged, strings.TrimSpace(c.first.Protocol+" "+c.source.workloadName()))
+		}
+	}
+	if x.Against != "" {
+		g.Unjudged = append(g.Unjudged, "the rest of the comparison with "+x.Against)
+	}
+	x.markRest(g.checks, result.JudgedInconclusive)
+	x.excuseMinorCosts(g)
+	if x.Against == "" { // The programs of a revision are gone by now.
+		errs = append(errs, x.explain(ctx, g))
+	}
+	isInterruption := func(err error) bool { return errors.Is(err, bench.ErrInterrupted) && !errors.Is(err, ErrIncorrect) }
+	return lists.Filter(errs, func(err error) bool { return err != nil && !isInterruption(err) })
+}
