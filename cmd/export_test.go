@@ -42,10 +42,10 @@ func TestGateOnGitHub(t *testing.T) {
 	if !strings.Contains(errs, "\n::notice title=consbench gate%3A not covered::") {
 		t.Errorf("no notice of what was not covered in %q", errs)
 	}
-	if !strings.Contains(errs, "warning::in 2 of 2 runs: the cluster held 1 election") {
-		t.Errorf("no warning about the needless election of each run in %q", errs)
+	if strings.Contains(errs, "the cluster held 1 election") {
+		t.Errorf("a warning that the baseline had too is in %q", errs)
 	}
-	if n := strings.Count(errs, "\n"); n != 5 || !strings.HasPrefix(errs, "::error title=consbench gate%3A raft sends 25%25 more messages per commit. One seed ") {
+	if n := strings.Count(errs, "\n"); n != 4 || !strings.HasPrefix(errs, "::error title=consbench gate%3A raft sends 25%25 more messages per commit. One seed ") {
 		t.Errorf("stderr %q", errs)
 	}
 	if text, err := os.ReadFile(summary); err != nil || !strings.HasPrefix(string(text), "### consbench: The gate failed\n") {
