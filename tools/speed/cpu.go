@@ -35,13 +35,14 @@ type experiment struct {
 	pairs int
 }
 
-// gateExperiment checks each build against its own baselines, because the definitions of metrics may differ.
+// gateExperiment checks each build against its own baselines, because the definitions of metrics may differ. It is
+// limited to one seed, because the JSON of a gate does not say how many seeds each unchanged run had.
 const gateExperiment = "cpu/gate"
 
 var experiments = []experiment{
 	{"cpu/compare", "compare raft multipaxos --scenarios standard", 0.3, 2},
 	{"cpu/advise", "advise --topology wan5", 0.4, 2},
-	{gateExperiment, "gate -p raft --format json", 0.65, 2},
+	{gateExperiment, "gate -p raft --seeds 1 --format json", 0.65, 2},
 	{"cpu/run", "run --rate 1k/s -d 10m", 0.7, 6},
 }
 
