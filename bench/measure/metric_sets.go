@@ -16,6 +16,7 @@ var introduced = [...][]string{
 	3: {"lag.*", "at_risk"},
 	4: {"downtime", "availability"},
 	5: {"quorum.recovery"},
+	6: {"leader_changes"},
 }
 
 // MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set

@@ -73,6 +73,7 @@ var ofRuns = func() map[string]ofRun {
 		"recovery.bytes": recovery(func(took stat.Summary, bytes uint64) float64 { return float64(bytes) / float64(took.Count) }),
 
 		"needless_elections": needless,
+		"leader_changes":     leaderChanges,
 		"operation.not_done": operationsNotDone,
 	}
 	m := map[string]ofRun{
@@ -158,15 +159,26 @@ func needless(r *result.Run) (float64, bool) {
 	return float64(n) / time.Duration(r.Measured).Hours(), known
 }
 
+func leaderChanges(r *result.Run) (float64, bool) {
+	return float64(lists.Count(r.Elections, replacedLeader)), recordsElections(r) && r.Groups == nil
+}
+
+// replacedLeader reports whether an election chose another leader than the first one within the measured period.
+func replacedLeader(e result.Election) bool { return !e.Initial && e.Elected != nil && *e.Elected >= 0 }
+
+func recordsElections(r *result.Run) bool {
+	return r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque && r.Covers(result.AspectElections)
+}
+
 // NeedlessElections counts the elections that replaced a leader without a fault or an operation.
 func NeedlessElections(r *result.Run) (n int, known bool) {
 	n = lists.Count(r.Elections, func(e result.Election) bool {
-		return e.Crash == nil && e.Operation == nil && !e.Initial && e.Elected != nil && *e.Elected >= 0
+		return e.Crash == nil && e.Operation == nil && replacedLeader(e)
 	})
 	if r.Groups != nil {
 		n = r.Groups.NeedlessElections
 	}
-	return n, r.Measured > 0 && r.Routing().HasLeader() && !r.Opaque && r.Covers(result.AspectElections)
+	return n, recordsElections(r)
 }
 
 func count(read func(*result.Commands) uint64) exactOfRun {

@@ -131,6 +131,9 @@ func TestRunsHaveEachMetric(t *testing.T) {
 		case capability.NodeUsage:
 			run.Protocol = smr.ExecName
 		}
+		if m.Name == "leader_changes" {
+			run.Groups = nil
+		}
 		v, known := OfRun(&run, m.Name)
 		if !known && (strings.HasPrefix(m.Name, "election.") && strings.Contains(m.Name, ".p99") || m.Name == "election.split_votes") {
 			continue // of 100 elections, and of no trials
