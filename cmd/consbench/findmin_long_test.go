@@ -3,6 +3,7 @@
 package main
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
@@ -44,5 +45,23 @@ func TestLongShortestElectionTimeout(t *testing.T) {
 		"--precision 10% --over election-timeout=20ms..500ms --find-min 'unavailable<=2s'").Curves[0]
 	if shortest := *c.PointAt(c.Found.Value).Number; shortest <= 50e6 || shortest > 110e6 {
 		t.Errorf("found %+v, want a shortest timeout of 50ms to 110ms", c.Found)
+	}
+}
+
+// TestLongTimeoutThatKeepsTheLeader has followers that heard from the leader a few milliseconds before its pause.
+func TestLongTimeoutThatKeepsTheLeader(t *testing.T) {
+	t.Chdir(t.TempDir())
+	c := search[result.Sweep](t, "sweep --rate 200/s -d 2s --fault 'pause leader at 1s for 400ms' "+
+		"--precision 5% --over election-timeout=100ms..2s --find-min 'leader_changes<=0'").Curves[0]
+	if shortest := *c.PointAt(c.Found.Value).Number; shortest < 380e6 || shortest > 470e6 {
+		t.Errorf("found %+v, want a shortest timeout of about 400ms", c.Found)
+	}
+}
+
+func TestLongSeveralSearchesInTheWrongDirection(t *testing.T) {
+	const sweep = "sweep -p raft,multipaxos --rate 200/s -d 1s --over delay=0.1ms..10ms --find-min 'p50<=5ms'"
+	opening, _, _ := strings.Cut(runLine(t, 0, sweep), "\n\n")
+	if !strings.Contains(opening, "--find-max") {
+		t.Errorf("the opening does not name the opposite search: %s", opening)
 	}
 }

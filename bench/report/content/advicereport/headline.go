@@ -85,10 +85,10 @@ var objections = map[finding.Objection]string{
 	finding.NotMuchFaster:    "is not clearly 10% faster",
 	finding.AssumesConflicts: "is faster, but at a guessed conflict rate (set --conflicts or --mix)",
 	finding.FallsBehind:      "is overloaded",
-	finding.FewerReplicas:    "is smaller",
+	finding.FewerReplicas:    "has fewer replicas",
 	finding.NoFaster:         "is not clearly faster",
 	finding.RanksLower:       "is no better by its round-trip times",
-	finding.OnlyCompared:     "is shown only for comparison",
+	finding.OnlyCompared:     "is not recommended only because another protocol is listed first",
 }
 
 // reasons returns the reason against each other option. If a protocol without a leader looks faster, the rule that

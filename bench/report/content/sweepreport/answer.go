@@ -69,11 +69,11 @@ func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 		return fmt.Sprintf("The search was interrupted. The table shows the bounds so far for the %s %s that meets %s.", d.end, axis, objective)
 	}
 	if len(s.Curves) > 1 {
-		return fmt.Sprintf("The table shows the %s %s that met %s. Searches have no confidence intervals, so they are not ranked.", d.end, axis, objective)
+		return severalSearches(s, objective)
 	}
 	if p := f.Points[""][0]; p != nil {
 		found, name := s.Curves[0].Found, f.Sides[0].Name
-		if fresh := found.Fresh; fresh != nil && fresh.Met < fresh.Runs {
+		if holdsOnAverage(s.Curves[0]) {
 			objective += " on average"
 		}
 		text := fmt.Sprintf("%s meets %s at %s %s, but not at %s.", name, objective, axis, p.Value, found.Missed())
@@ -100,6 +100,25 @@ func searchConclusion(s *result.Sweep, f *finding.Sweep) string {
 			d.end, axis, f.Sides[0].Name, objective, boundsSoFar(s, &s.Curves[0]))
 	}
 	return fmt.Sprintf("The search did not find the %s %s at which %s meets %s.", d.end, axis, f.Sides[0].Name, objective)
+}
+
+// severalSearches introduces the table of the values that several finished searches have found.
+func severalSearches(s *result.Sweep, objective string) string {
+	d := directionOf(s)
+	if slices.ContainsFunc(s.Curves, holdsOnAverage) {
+		objective += " on average"
+	}
+	text := fmt.Sprintf("The table shows the %s %s that met %s.", d.end, s.Over[0].Setting, objective)
+	startedWrongly := func(c result.SweepCurve) bool { return c.Found != nil && missedStart(s, &c) != nil }
+	if slices.ContainsFunc(s.Curves, startedWrongly) {
+		return text + fmt.Sprintf(" The %s value of the range missed it, so use %s to find the limit.", d.start, d.opposite)
+	}
+	return text + " Searches have no confidence intervals, so they are not ranked."
+}
+
+// holdsOnAverage reports whether some runs with fresh seeds missed the objective at the value that a search found.
+func holdsOnAverage(c result.SweepCurve) bool {
+	return c.Found != nil && c.Found.Fresh != nil && c.Found.Fresh.Met < c.Found.Fresh.Runs
 }
 
 // boundsSoFar says what a search without a result knows about its answer.

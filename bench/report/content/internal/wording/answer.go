@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -67,26 +68,36 @@ func withoutDifference(sides []finding.Side, scope string) string {
 	case !slices.ContainsFunc(sides, isRanked):
 		return "could not be ranked"
 	case slices.ContainsFunc(sides, isUndecided):
-		return undecidedAnswer(lists.Filter(sides, func(s finding.Side) bool { return len(s.Open) > 0 }))
+		return "may differ, but " + cmp.Or(leastCertain(sides), "these runs cannot tell")
 	}
 	if only := lists.FlatMap(sides, func(s finding.Side) []string { return s.OnlyRanked }); len(only) > 0 {
 		scope = "in " + doc.And(lists.Distinct(only, MetricInWords)) + ", but response times were not ranked"
 	}
-	return "showed no significant difference " + scope
+	text := "showed no significant difference " + scope
+	if bound := leastCertain(sides); bound != "" {
+		text += ", and " + bound
+	}
+	return text
 }
 
-// undecidedAnswer returns the predicate for sides that have figures without a verdict. If all of those have a bound, it
-// gives the widest.
-func undecidedAnswer(sides []finding.Side) string {
+// leastCertain returns a clause with the widest bound among the figures without a verdict. It returns "" if there is no
+// such figure, or if one has no bound.
+func leastCertain(sides []finding.Side) string {
+	sides = lists.Filter(sides, func(s finding.Side) bool { return len(s.Open) > 0 })
 	if len(sides) == 0 || slices.ContainsFunc(sides, func(s finding.Side) bool { return s.Widest == nil }) {
-		return "may differ, but these runs cannot tell"
+		return ""
 	}
 	l := slices.MaxFunc(sides, func(a, b finding.Side) int { return cmp.Compare(*a.Widest.Within, *b.Widest.Within) }).Widest
 	figure := MetricInWords(l.Metric)
 	if l.Region != "" {
 		figure += " in " + l.Region
 	}
-	return "may differ, but even the least certain figure (" + figure + ") is " + Within(*l.Within)
+	subject := "even the least certain figure"
+	open := lists.FlatMap(sides, func(s finding.Side) []*result.Line { return s.Open })
+	if slices.ContainsFunc(open, func(l *result.Line) bool { return l.Lacks == result.LacksSamples }) {
+		subject += " with enough samples"
+	}
+	return subject + " (" + figure + ") is " + Within(*l.Within)
 }
 
 // Within describes a [result.Line.Within], as in "within 8%". It rounds up, so that the statement stays true.

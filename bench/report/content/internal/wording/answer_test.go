@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
@@ -23,7 +24,16 @@ func TestFirstSentence(t *testing.T) {
 		l.Within = &within
 		return l
 	}
+	slight := line("response.p50", 2, 2.1, "cannot tell")
+	slight.Within = new(0.16)
+	unsampled := result.Line{Metric: "response.p99", Verdict: "cannot tell", Lacks: result.LacksSamples}
 	for want, sides := range map[string][][]result.Line{
+		"b showed no significant difference for clients, and even the least certain figure (median response time) is within 16%.": {
+			{slight},
+		},
+		"b may differ, but even the least certain figure with enough samples (median response time) is within 30%.": {
+			{open("response.p50", 0.3), unsampled},
+		},
 		"b may differ, but even the least certain figure (p99 response time) is within 42%.": {
 			{open("response.p50", 0.3), open("response.p99", 0.411)},
 		},
@@ -52,6 +62,17 @@ func TestFirstSentence(t *testing.T) {
 			if got = strings.ReplaceAll(got, "\u00a0", " "); got != "Compared with a, "+want {
 				t.Errorf("with %d faults, got %q, want %q", faults, got, want)
 			}
+		}
+	}
+}
+
+func TestLegendNamesPercentilesOfFewerRuns(t *testing.T) {
+	for seeds, want := range map[int]bool{6: false, 30: true} {
+		l := line("response.p99", 2, 3, "worse")
+		l.Arithmetic = true
+		rows := []finding.Row{{Metric: measure.Lookup(l.Metric), Cells: []finding.Cell{{}, {Line: &l}}}}
+		if got := Legend(rows, Runs{Fewest: seeds, Most: seeds}); strings.Contains(got, l.Metric) != want {
+			t.Errorf("%d of %d seeds have a value, and the legend is %q", l.A.Count, seeds, got)
 		}
 	}
 }

@@ -66,6 +66,9 @@ type Runs struct {
 // commands.
 func Legend(rows []finding.Row, runs Runs) string {
 	text := sampleInWords(rows, runs)
+	if sparse := sparsePercentiles(rows, runs); sparse != nil {
+		text += "; some runs had too few commands for " + doc.And(sparse) + " and are left out there, so raise --duration"
+	}
 	for _, m := range lists.Distinct(rows, func(r finding.Row) measure.Metric { return r.Metric }) {
 		if plain := plainNames[m.Name]; plain != "" && m.Kind == measure.FailureCount {
 			text += "; " + m.Name + ": " + plain
@@ -86,6 +89,20 @@ func Legend(rows []finding.Row, runs Runs) string {
 		text += "; not comparable: this latency starts at a replica, so it would hide a client's trip to a distant leader"
 	}
 	return text
+}
+
+// sparsePercentiles names the latencies of rows whose means leave out runs that had too few commands for them.
+func sparsePercentiles(rows []finding.Row, runs Runs) []string {
+	lacksRuns := func(c finding.Cell) bool {
+		l := c.Line
+		isMean := l != nil && l.Ratio != nil && l.Arithmetic
+		return isMean && min(l.A.Count, l.B.Count) < runs.Fewest
+	}
+	sparse := lists.Filter(rows, func(r finding.Row) bool {
+		isPercentile := r.Metric.IsLatency() && r.Metric.Statistic == measure.Percentile
+		return isPercentile && slices.ContainsFunc(r.Cells, lacksRuns)
+	})
+	return lists.Distinct(sparse, func(r finding.Row) string { return r.Metric.Name })
 }
 
 // DerivedSettings lists the settings that differ although the user did not set them.
