@@ -183,9 +183,20 @@ func TestGateThatPassesWithChangesIsShort(t *testing.T) {
 		}
 	}
 	g.Changed = len(g.Rows)
-	if brief := gateText(t, g, false, 80); strings.Count(brief, "\n") > 15 || strings.Contains(brief, " response.p99") {
-		t.Errorf("the report lists the equal rows:\n%s", brief)
+	g.Outdated = []string{g.Rows[0].Source}
+	g.Renew = []string{"consbench", "gate", "--baseline", "baseline", "--update"}
+	g.Coverage = &result.GateCoverage{
+		Protocols: []string{"raft"}, Networks: []string{"sim"}, OmittedNetworks: []string{"inproc", "tcp"},
+		FewestSeeds: 1, MostSeeds: 4,
 	}
+	for _, judgement := range []string{result.JudgedBetter, result.JudgedMinor, result.JudgedEqual} {
+		first := &g.Rows[0]
+		first.Metric, first.Protocol, first.Judgement = "messages/commit", "raft", judgement
+		if brief := gateText(t, g, false, 80); strings.Count(brief, "\n") > 10 {
+			t.Errorf("a pass with a change that is %s has over ten lines:\n%s", judgement, brief)
+		}
+	}
+	contenttest.Golden(t, "gate-pass-with-changes.txt", gateText(t, g, false, 80))
 	if full := gateText(t, g, true, 80); strings.Count(full, " response.p99") < 4 {
 		t.Errorf("--verbose lacks the equal rows:\n%s", full)
 	}

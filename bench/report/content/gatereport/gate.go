@@ -80,8 +80,11 @@ func (g *report) needsSummary() bool {
 	return g.passedWithChanges() || runs+len(g.found.Decisive)+len(g.Skipped)+len(g.Unjudged)+len(NotRun(g.Gate)) > maxListed
 }
 
-// passedWithChanges reports whether a gate passed although simulated figures changed, because none is worse.
-func (g *report) passedWithChanges() bool { return g.Verdict == result.GatePass && g.found.NotWorse }
+// passedWithChanges reports whether a gate passed although figures changed, because no harm is more than minor.
+func (g *report) passedWithChanges() bool {
+	isMinor := g.found.Harm != nil && g.found.Harm.Row.Judgement == result.JudgedMinor
+	return g.Verdict == result.GatePass && (g.found.NotWorse || isMinor)
+}
 
 // bySource returns a report with a section for each baseline and revision.
 func (g *report) bySource(all bool) *doc.Document {
@@ -155,6 +158,9 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	for _, text := range changedScenarios(g.Gate) {
 		top.Add(doc.Text(text))
 	}
+	if text := Outdated(g.Gate); text != "" {
+		remarks = append(remarks, asWarning(text))
+	}
 	canRenew := len(g.Renew) > 1 && g.Renew[1] == "gate" // A stored file must not make the report recommend another command.
 	if text := otherVersions(g.Gate); text != "" {
 		top.Add(doc.Text(text))
@@ -163,9 +169,6 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 		}
 	} else if canRenew && !g.missesOnlyLimits() {
 		remarks = append(remarks, g.renewal())
-	}
-	if text := Outdated(g.Gate); text != "" {
-		top.Add(doc.Text(text))
 	}
 	top.Add(warnings(g.Gate))
 	end := doc.Section{Summary: true}

@@ -118,7 +118,7 @@ func (g *report) harm() string {
 	case c.Row.Metric == result.Progress:
 		return g.stuck(c.Row)
 	case c.Row.Judgement == result.JudgedMinor && g.Verdict == result.GatePass:
-		return "The gate passed with a small rise in a cost that clients do not see. " + describeChange(c) + g.place(c.Row) + "."
+		return "The gate passed with a minor rise in a cost. " + describeChange(c) + g.place(c.Row) + "."
 	case c.Row.Redrawn:
 		return describeChange(c) + g.place(c.Row) + ". Runs with other seeds vary as much, so this may be a side effect."
 	case c.Row.Judgement == result.JudgedInconclusive && c.Row.Seeds > 0:
@@ -326,5 +326,5 @@ func Outdated(g *result.Gate) string {
 	if len(g.Outdated) == 0 || g.Exit != 0 || len(g.OtherVersions) > 0 { // The last has a message of its own.
 		return ""
 	}
-	return "The baselines are out of date. Renew and commit them, or a later revert of this change may pass unnoticed."
+	return "The baselines are out of date, so a revert may pass unnoticed."
 }

@@ -17,7 +17,6 @@ import (
 const (
 	maxDefaults = 2  // changed defaults, with their values
 	maxHarms    = 6  // metrics in the table
-	maxGains    = 3  // metrics in the table of a gate that passed
 	maxRunLines = 8  // sources, and runs that did not pass
 	maxNotRun   = 10 // changed functions that did not run
 	maxSkipped  = 2  // reasons for skipping
@@ -30,21 +29,21 @@ func (g *report) summary() *doc.Document {
 		names := lists.Map(g.Defaults, func(d result.GateDefault) string { return d.Setting })
 		body[0].Blocks = []doc.Block{doc.Doubt.Labeled("Default", doc.And(names)+" changed, and the gate measured the effect")}
 	}
-	if shown := g.greatestHarms(); len(shown) > 0 {
-		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: g.harmTable(shown)})
-	}
-	if g.Verdict == result.GatePass && g.Changed == 0 { // Nothing needs an explanation.
+	if g.Verdict == result.GatePass { // The opening names the greatest change, and no other needs the reader's attention.
 		mayHideChange := func(s result.GateSkip) bool { return s.Reason != result.SkipLowerBounds }
 		skipped := briefSkipped(lists.Filter(g.Skipped, mayHideChange))
 		return g.document(body, slices.Concat(g.runCounts(), notRunWarnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage)))
 	}
+	if shown := g.greatestHarms(); len(shown) > 0 {
+		body = append(body, doc.Section{Name: "Most harmful changes", Blocks: g.harmTable(shown)})
+	}
 	runs := doc.Section{Name: "Runs"}
-	if list := g.runList(); len(list) <= maxRunLines && !g.passedWithChanges() {
+	if list := g.runList(); len(list) <= maxRunLines {
 		runs.Add(list)
 	} else {
 		runs.Add(g.runCounts())
 	}
-	if slices.ContainsFunc(g.sources, source.isExact) && !g.passedWithChanges() {
+	if slices.ContainsFunc(g.sources, source.isExact) {
 		runs.Add(exactNote)
 	}
 	runs.Add(doc.Note("this is a summary; --verbose lists every run and every metric"))
@@ -56,12 +55,10 @@ func (g *report) summary() *doc.Document {
 	return g.document(append(body, runs), remarks)
 }
 
-// greatestHarms returns the rows that a summary shows. If the gate passed, those are only the greatest gains.
+// greatestHarms returns the rows that a summary shows. That of a pass has none.
 func (g *report) greatestHarms() []*result.GateRow {
-	if g.passedWithChanges() {
-		isGain := func(r *result.GateRow) bool { return r.Judgement == result.JudgedBetter }
-		gains := lists.Filter(g.found.Decisive[:g.found.Leading], isGain)
-		return gains[:min(len(gains), maxGains)]
+	if g.Verdict == result.GatePass {
+		return nil
 	}
 	return g.found.Decisive[:min(g.found.Leading, maxHarms)]
 }
@@ -113,6 +110,12 @@ func (g *report) runCounts() doc.Facts {
 	facts := g.overview(exact[0])[:1]
 	if len(exact) > 1 {
 		facts = doc.Labeled("Exact", doc.Plural(len(runs), "simulated run")+" of "+doc.Plural(len(exact), "workload"))
+	}
+	if g.Verdict == result.GatePass {
+		if changed := lists.Count(runs, func(rows run) bool { return worstOutcome(rows) != "pass" }); changed > 0 {
+			facts[0].Items[0] += "; " + strconv.Itoa(changed) + " changed (see --verbose)"
+		}
+		return append(facts, others...)
 	}
 	slices.SortStableFunc(runs, func(a, b run) int {
 		return slices.Index(outcomes, worstOutcome(a)) - slices.Index(outcomes, worstOutcome(b))
