@@ -89,11 +89,18 @@ func everyCombination(axes []axis) []combination {
 	return all
 }
 
+// hasRareOutliers reports whether a few seeds of c are far worse than the others, which leaves harmless changes
+// undecided. That is so if a slow disk meets a change of the leader, and loss or a backlog decides how they overlap.
+func hasRareOutliers(c combination) bool {
+	changesLeader := c.has(leaderCrash) || c.has(neededLaggard) || c.has(transfers)
+	return c.has(slowDisks) && changesLeader && (c.has(messageLoss) || c.has(narrowLinks))
+}
+
 // complete returns the workloads that must be added to have, so that all required interactions are covered. It
 // repeatedly takes the first candidate whose uncovered interactions weigh most.
 func complete(have []combination, axes []axis) (added []combination) {
 	// The other workloads of the suite have the single conditions.
-	candidates := lists.Filter(everyCombination(axes), func(c combination) bool { return len(c) > 1 })
+	candidates := lists.Filter(everyCombination(axes), func(c combination) bool { return len(c) > 1 && !hasRareOutliers(c) })
 	ids := map[interaction]int{}
 	var open []int // by ID: the weight of an interaction, or 0 once it is covered
 	covers := lists.Map(candidates, func(c combination) []int {

@@ -50,6 +50,12 @@ const (
 // disturbed reports whether the runs of c have faults or lose messages.
 func disturbed(c *bench.Config) bool { return len(c.Faults) > 0 || c.Loss > 0 }
 
+// losesMessages reports whether the links of c drop messages at random.
+func losesMessages(c *bench.Config) bool {
+	schedule, _ := c.Schedule() // Validate reports its errors.
+	return c.Loss > 0 || slices.ContainsFunc(schedule, func(f fault.Fault) bool { return f.Verb == fault.Loss })
+}
+
 // reference is the old side of a comparison over seeds. It determines which changes matter.
 type reference struct {
 	config  *bench.Config
@@ -176,7 +182,7 @@ func (r *reference) leastMargin(m measure.Metric) float64 {
 
 // enough reports whether the seeds so far would show that a build with other random numbers is equal.
 func (r *reference) enough() bool {
-	if r.config.Loss > 0 && len(r.samples) < DefaultSeeds/2 { // A few seeds often lack the rare, costly losses.
+	if losesMessages(r.config) && len(r.samples) < DefaultSeeds { // Fewer seeds often lack the rare, costly losses.
 		return false
 	}
 	// Two standard errors are for the confidence interval, and three for the chance difference itself.

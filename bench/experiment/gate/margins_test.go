@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -43,6 +44,20 @@ func TestLagThatTheOutageExplains(t *testing.T) {
 		judgements := baseline.compare(metrics, samplesWith(c.now), significance, true)
 		if got := judgements[0].verdict; got != c.want {
 			t.Errorf("%s: the lag is %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+// Equal seeds say nothing about the rare loss that costs much, so they must not end the saving early.
+func TestRunsWithLossStoreAllSeeds(t *testing.T) {
+	for flags, want := range map[[2]string]bool{
+		{"loss", "1%"}: false, {"fault", "loss 5% leader at 1s"}: false, {"fault", "delay 5ms leader at 1s"}: true,
+	} {
+		config := plainRun([]string{"raft"}, "duration", "3s", flags[0], flags[1])
+		equal := slices.Repeat([]sample{{"response.p50": {Value: 1e6}}}, DefaultSeeds/2)
+		baseline := reference{config: &config, run: new(result.Run), samples: equal}
+		if got := baseline.enough(); got != want {
+			t.Errorf("with %v, %d seeds are enough: %t", flags, len(equal), got)
 		}
 	}
 }

@@ -40,6 +40,14 @@ func writesSnapshots(_ *bench.Config, r *result.Run) bool {
 
 func usesCostModel(_ *bench.Config, r *result.Run) bool { return r.Bottleneck() != nil }
 
+// replacesLeader returns the purpose that a protocol with a leader elects at least so many new ones.
+func replacesLeader(least int) purpose {
+	return func(_ *bench.Config, r *result.Run) bool {
+		changes := lists.Count(r.Elections, func(e result.Election) bool { return !e.Initial })
+		return changes >= least || !r.Routing().HasLeader()
+	}
+}
+
 func limitedBy(resource result.Resource) purpose {
 	return func(_ *bench.Config, r *result.Run) bool { return r.Limit != nil && r.Limit.Resource == resource }
 }
@@ -70,15 +78,16 @@ var purposes = map[string][]purpose{
 	"drain":            {has("operation.not_done<=0")},
 	"membership":       {has("operation.not_done<=0")},
 	"absent-member":    {dropsMessages, has("operation.not_done<=0")},
-	"crash":            {restarts(4), has("restart.catch_up>=1ms")},
-	"two-crashes":      {failsOver, restarts(6)},
-	"partition":        {failsOver, dropsMessages},
-	"full-window":      {failsOver, has("response.p99>=200ms")},
+	"crash":            {replacesLeader(4), restarts(4), has("restart.catch_up>=1ms")},
+	"two-crashes":      {replacesLeader(3), restarts(6)},
+	"partition":        {replacesLeader(1), dropsMessages},
+	"full-window":      {replacesLeader(1), has("response.p99>=200ms")},
+	"two-failovers":    {replacesLeader(2), answersAll},
 	"lossy-transfer":   {dropsMessages, has("operation.not_done<=0"), has("operation.duration>=50ms")},
 	"failed-transfer":  {has("operation.not_done>=1"), answersAll},
 	"yielding-learner": {installsSnapshot, has("operation.not_done<=0")},
 	"hung-disks":       {installsSnapshot, has("unavailable<=1s")},
-	"diverged-logs":    {failsOver, dropsMessages},
+	"diverged-logs":    {replacesLeader(3), dropsMessages},
 	"bad-link":         {dropsMessages, has("catch_up/commit>=0.1")},
 	"slow-replica":     {hasFault},
 	"snapshot":         {has("restart.catch_up>=10ms")},
@@ -93,8 +102,8 @@ var purposes = map[string][]purpose{
 	"busy-interface":   {usesCostModel},
 	"shared-cpu":       {usesCostModel},
 	"small-alpha":      {has("operation.not_done<=0")},
-	"no-pre-vote":      {failsOver, dropsMessages, restarts(3)},
-	"flexible-quorums": {failsOver},
+	"no-pre-vote":      {replacesLeader(3), dropsMessages, restarts(3)},
+	"flexible-quorums": {replacesLeader(1)},
 	"power-loss":       {has("response.p50@before<=5ms"), has("response.p50@after>=9ms")},
 	"restart":          {restarts(3), has("recovery.bytes>=1B")},
 
@@ -126,8 +135,8 @@ var conditionPurposes = map[condition][]purpose{
 	indexReads:    {reads(smr.ReadIndex)},
 	leaseReads:    {reads(smr.ReadLease)},
 	followerReads: {reads(smr.ReadFollower)},
-	leaderCrash:   {failsOver},
-	neededLaggard: {failsOver, dropsMessages},
+	leaderCrash:   {replacesLeader(1)},
+	neededLaggard: {replacesLeader(1), dropsMessages},
 	slowDisks:     {has("response.max>=200ms")},
 	followerLag:   {catchesUpFromLog},
 	followerCrash: {func(c *bench.Config, r *result.Run) bool {

@@ -215,9 +215,15 @@ var featureWorkloads = []Workload{
 		Name: "partition", faults: smr.Cuts,
 		flags: "--rate 2k/s --keys 500 --duration 2s --fault partition leader at 500ms for 500ms",
 	},
-	{
+	{ // The backlog of the outage fills the new leader's window.
 		Name: "full-window", faults: anyCrash,
-		flags: "--batch 1 --delay 20ms --rate 20k/s --duration 1s --fault crash leader at 300ms for 300ms",
+		flags: "--batch 1 --delay 20ms --rate 20k/s --window 512KiB --retain 16MiB --duration 1500ms " +
+			"--fault crash leader at 300ms for 300ms",
+	},
+	{ // The first leader returns with uncommitted entries just as the quorum needs it, so their repair is part of the outage.
+		Name: "two-failovers", faults: anyCrash | smr.Cuts,
+		flags: "--leader 1 --rate 2k/s --arrival constant --delay 10ms --retain 16MiB --duration 3s " +
+			"--fault isolate node 1 at 200ms for 1s; crash leader at 1200ms",
 	},
 	{ // The leader sends more messages to the follower than flow control keeps track of.
 		Name: "full-history", faults: smr.Cuts,
