@@ -159,7 +159,7 @@ func TestIntegrationGateJudgesTheTree(t *testing.T) {
 	m.must(m.binary, "run", "-p", "raft,multipaxos", "-d", "1s", "--fault", "crash leader at 200ms for 100ms", "-o", "baseline.json")
 
 	g, report, stderr := m.gate(m.dir, 0, baseline)
-	const coverage = "\nCOVERED     raft and multipaxos on sim\nNOT COVERED inproc, tcp, CPU time"
+	const coverage = "\nCOVERED     raft and multipaxos on sim; 1 seed of each unchanged run\nNOT COVERED inproc, tcp, CPU time"
 	complete := strings.Contains(report, coverage) && strings.HasSuffix(report, " passed: exit 0\n")
 	if c := g.Coverage; stderr != "" || !complete || c.CPUTime || !slices.Equal(c.OmittedNetworks, []string{"inproc", "tcp"}) {
 		t.Errorf("an up-to-date binary: %+v\n%s%s", c, report, stderr)

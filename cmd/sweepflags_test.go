@@ -7,6 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/sweep"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/raft"
 )
 
@@ -18,7 +19,9 @@ func curvesOver(t *testing.T, axis string, flags ...string) ([]sweep.Curve, []sw
 		t.Fatal(err)
 	}
 	in := config.NewInput(config.RunSettings).With(flags...)
-	k := &sweeping{invocation: &invocation{program: program{protocols: append(leakyProtocols(), raft.Protocol)}, Input: in}}
+	service := &smr.ServiceType{Reads: []smr.Consistency{{Name: "any"}}}
+	protocols := []smr.Protocol{{Name: "leaky-server", Service: service}, {Name: "broken-server", Service: service}, raft.Protocol}
+	k := &sweeping{invocation: &invocation{program: program{protocols: protocols}, Input: in}}
 	return k.curves([]sweep.Axis{over}), over.Values
 }
 

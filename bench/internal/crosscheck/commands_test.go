@@ -226,6 +226,13 @@ func (s *session) checkGate(baseline *result.File) {
 		return
 	}
 	var file result.Gate
+	if s.run.Stuck() { // Its baseline was not, so this is a regression.
+		s.execute(99, "gate", "--quiet", "--output", s.path("gate"), "--baseline", s.path("baseline"))
+		if s.load(&file, "gate") && (file.Verdict != result.GateFail || file.Rows[0].Metric != result.Progress) {
+			s.errorf("gate has the verdict %s and the rows %v for a run that is stuck", file.Verdict, file.Rows)
+		}
+		return
+	}
 	if s.saved(&file, "gate", "--baseline", s.path("baseline")) && (file.Verdict != s.want.gate || file.Exit != s.want.exit) {
 		s.errorf("gate has the verdict %s and status %d for a run that is %s", file.Verdict, file.Exit, s.verdict)
 	}
