@@ -79,7 +79,7 @@ func TestLongChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		t.Errorf("a side effect counts as a gain: %s", says)
 	}
 	same := new(fakeBuild)
-	if g := checkFile(t, same.options(), path); g.Verdict != result.GatePass || same.runs != 1 {
+	if g := checkFile(t, same.options(), path); g.Verdict != result.GatePass || same.runs != chanceSeeds {
 		t.Errorf("an unchanged build: %s after %d runs", g.Verdict, same.runs)
 	}
 	o := (&fakeBuild{outage: -0.5}).options()

@@ -145,7 +145,10 @@ func weigh(r *result.GateRow) weight {
 func weighFigures(r *result.GateRow) weight {
 	m := measure.Lookup(r.Metric)
 	known := m.Name == r.Metric && m.Unit != ""
+	isNewZero := r.Old == nil && r.New != nil && *r.New == 0 && m.Better == measure.Lower
 	switch {
+	case isNewZero && r.Outcome == "changed": // An update has added a metric.
+		return unjudged
 	case r.Redrawn && !longerOutage(r):
 		return redrawn
 	case !known || r.Old == nil || r.New == nil || !r.LimitKind.IsDefault():

@@ -52,8 +52,7 @@ func (g *report) doubt(r *result.GateRow) string {
 	}
 	text := doc.Plural(r.Seeds, "seed") + question
 	if r.Low != nil && r.High != nil && *r.Low**r.High > 0 {
-		text = doc.Plural(r.Seeds, "seed") + " show a change in " + subject + " of " + r.Protocol + g.place(r) +
-			", but among so many metrics and workloads it may be chance."
+		text += " Among so many metrics and workloads, a change like this one can be chance."
 	}
 	if r.Low != nil && r.High != nil {
 		text += " " + changeBetween(r)
