@@ -202,6 +202,9 @@ func TestIntegrationCrashOfAWorker(t *testing.T) {
 }
 
 func TestIntegrationLargeRunGetsAllMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the race detector multiplies the memory of a run")
+	}
 	for whole, fits := range map[int64]bool{2 * hogBytes: true, hogBytes / 2: false} {
 		pool := newPool(t, new(output))
 		pool.Release()
