@@ -15,6 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/experiment/gate/workers"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -48,9 +49,13 @@ func fakeMain(args []string, stdout, stderr io.Writer) int {
 
 var interruptOnce sync.Once
 
-// kill sends this process a signal.
+// kill sends the command a signal. A worker of the gate ignores signals, so it sends them to its parent.
 func kill(s os.Signal) error {
-	self, err := os.FindProcess(os.Getpid())
+	pid := os.Getpid()
+	if os.Getenv(workers.Env) != "" {
+		pid = os.Getppid()
+	}
+	self, err := os.FindProcess(pid)
 	if err != nil {
 		return err
 	}
