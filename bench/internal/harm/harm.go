@@ -19,7 +19,7 @@ type Severity uint8
 
 // Severities.
 const (
-	Tenfold    Severity = iota // several seeds show that a figure other than a tail latency is ten times as bad
+	Tenfold    Severity = iota // a run is stuck, or several seeds show that a figure other than a tail latency is ten times as bad
 	Doubled                    // users see a figure that is at least twice as bad
 	Noticeable                 // users see a figure that is at least 5% worse
 	Costlier                   // a commit costs at least 5% more

@@ -40,6 +40,8 @@ func OfRow(r *result.GateRow) Harm {
 	m := metricOf(r)
 	h := Of(m, value, ratio, r.OrdinaryGap)
 	switch {
+	case r.Metric == result.Progress:
+		h.Severity = Tenfold
 	case r.Seeds > 0 && h.Severity == Doubled && h.Factor >= 10 && m.Quantile <= 0.5:
 		h.Severity = Tenfold
 	case r.Redrawn && h.Severity == Doubled:
