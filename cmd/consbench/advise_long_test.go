@@ -158,7 +158,7 @@ func TestLongAdviceSharesRegions(t *testing.T) {
 	const command = "advise --topology wan9 --client-regions eu-west-1,eu-central-1 --like etcd"
 	checkOutput(t, words(command),
 		`^Run raft on 5 replicas in 3 regions \(2\+2\+1\) with the leader in eu-west-1\. GUARANTEES survives the loss of 2 nodes or 1 region`,
-		`raft .3 \(survives the loss of 1 node or 1 region\) is smaller: p50 23\.\dms vs 23\.\dms`,
+		`raft .3 \(survives the loss of 1 node or 1 region\) has fewer replicas: p50 23\.\dms vs 23\.\dms`,
 		`raft .5 \(survives the loss of 2 nodes or 2 regions\) is slower: p50 70\.\dms`,
 		`--start etcd:5 .* --replica-regions eu-west-1,eu-central-1,us-east-1 `)
 }

@@ -285,7 +285,7 @@ func checkAdvice(t *testing.T, d drawnRun, a assessed) {
 
 func TestLongAvailabilityIsComparedByFailures(t *testing.T) {
 	const load = " --rate 20/s -d 60s --timeout 500ms --fault 'crash leader at 10s for 10s' --metrics availability"
-	compare := "compare raft:election-timeout=150ms-300ms raft:election-timeout=600ms-700ms --pairs 10"
+	compare := "compare raft:election-timeout=150ms-300ms raft:election-timeout=600ms-700ms --pairs 30"
 	mustMatch(t, runLine(t, 0, compare+load), `availability 100% 99\.\d+% worse`)
 	sweep := "sweep --over election-timeout=150ms-300ms,600ms-700ms --repeat 10"
 	lacks(t, runLine(t, 0, sweep+load, "worse"), "same")

@@ -31,6 +31,7 @@ func TestLongLowerBoundsInEveryOutput(t *testing.T) {
 	if page, err := os.ReadFile("page.html"); err != nil || !bytes.Contains(page, []byte("at the median and &gt;")) {
 		t.Errorf("the page shows no lower bound (%v)", err)
 	}
-	prints(t, 99, "gate --quiet --baseline r.json --threshold p99<=+50%", `response.p99 +FAIL +raft/3/sim +>\S+ +>\S+ +unknown`, `WARNING .* never acknowledged`)
-	prints(t, 99, "gate --quiet --verbose --baseline r.json --threshold p99<=+50%", `both\s+values\s+are\s+only\s+lower\s+bounds`)
+	prints(t, 99, "gate --quiet --baseline r.json --threshold p99<=+50%", `response.p99 +FAIL +raft/3/sim +>\S+ +>\S+ +unknown`)
+	prints(t, 99, "gate --quiet --verbose --baseline r.json --threshold p99<=+50%",
+		`both\s+values\s+are\s+only\s+lower\s+bounds`, `never\s+acknowledged`)
 }

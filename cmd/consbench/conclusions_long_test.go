@@ -143,10 +143,16 @@ func TestLongWarningsReachEveryOutput(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const fixed = " --election-timeout 1s --leader 1 --rate 100/s -d 1s"
 	printedBy(t, "run -p raft -o baseline.json"+fixed)
+	// The baseline has the same warning, so it says nothing about the change.
+	for flags, want := range map[string]int{"": 0, " --verbose": 1} {
+		text := unwrapped(printedBy(t, "gate --baseline baseline.json"+flags))
+		if got := strings.Count(text, "is not randomized"); got != want {
+			t.Errorf("gate%s has the warning %d times, want %d: %s", flags, got, want, text)
+		}
+	}
 	for line, want := range map[string]string{
 		"compare raft multipaxos --pairs 2" + fixed:     "is not randomized",
 		"sweep --over nodes=3,5 --repeat 2" + fixed:     "is not randomized",
-		"gate --baseline baseline.json":                 "is not randomized",
 		"elections --election-timeout 1s --trials 5":    "is not randomized",
 		"advise -p raft -n 3 --delay 10ms --jitter 9ms": "links deliver in order",
 	} {

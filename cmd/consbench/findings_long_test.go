@@ -28,7 +28,7 @@ func TestLongSeriousFindingsReachEveryOutput(t *testing.T) {
 				runLine(t, 0, "export --to markdown "+name+".json", words)
 				runLine(t, 0, "report --format markdown "+name+".json", words)
 				isEmptySweep := name == "sweep" && c.code == result.FindingNoCommands
-				if name != "gate" && !isEmptySweep { // They have no chart.
+				if !isEmptySweep { // It has no chart.
 					runLine(t, 0, fmt.Sprintf("report %s.json --svg %[1]s.svg", name))
 					fileSays(t, name+".svg", cmp.Or(onCharts[[2]string{name, words}], words))
 				}
@@ -39,12 +39,14 @@ func TestLongSeriousFindingsReachEveryOutput(t *testing.T) {
 			files := []string{"run.json"}
 			if c.code == result.FindingNoCommands {
 				runLine(t, 2, "gate --baseline run.json", "cannot be a baseline")
-			} else {
-				check("gate", "gate --baseline run.json", c.words)
+			} else { // The baseline has the finding too, so only the full reports show it.
+				runLine(t, 0, "gate --baseline run.json --verbose -o gate.json --html gate.html", c.words)
+				fileSays(t, "gate.html", c.words)
+				runLine(t, 0, "export --to markdown gate.json", c.words)
 				files = append(files, "gate.json")
 			}
+			runLine(t, 0, "export --to junit run.json", c.words)
 			for _, file := range files {
-				runLine(t, 0, "export --to junit "+file, c.words)
 				if data, err := os.ReadFile(file); !strings.Contains(string(data), strconv.Quote(string(c.code))) {
 					t.Errorf("%s lacks the code %s (error: %v)", file, c.code, err)
 				}

@@ -19,7 +19,8 @@ func TestLongSimulationMemory(t *testing.T) {
 		250: {"--rate", "10k/s", "-d", "31s", "--fault", "crash follower every 100ms for 20ms"},
 	} {
 		run := exec.Command(program, append([]string{"run", "--quiet"}, args...)...)
-		run.Env = append(os.Environ(), "GODEBUG=") // The setting of .ci/run keeps freed pages resident.
+		// Huge pages, which are not used if memory is short, and the setting of .ci/run keep unused memory resident.
+		run.Env = append(os.Environ(), "GODEBUG=disablethp=1")
 		if err := run.Start(); err != nil {
 			t.Fatal(err)
 		}

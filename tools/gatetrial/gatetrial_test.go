@@ -109,7 +109,7 @@ func TestTemplatesAgree(t *testing.T) {
 
 func checkTemplatesAgree(t *testing.T, template string, files int) {
 	gate := regexp.MustCompile(`consbench"? (gate --[^#'\n]*)`)
-	specific := regexp.MustCompile(` -o \S+|( --against) (?:"[^"]*"|\S+)`)
+	specific := regexp.MustCompile(` -o \S+|( --against| --deadline) (?:"[^"]*"|\S+)`)
 	commands := func(text string) (all []string) {
 		for _, found := range gate.FindAllStringSubmatch(text, -1) {
 			all = append(all, strings.TrimSpace(specific.ReplaceAllString(found[1], "$1")))
