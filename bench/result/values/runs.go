@@ -163,7 +163,7 @@ func leaderChanges(r *result.Run) (float64, bool) {
 	return float64(lists.Count(r.Elections, replacedLeader)), recordsElections(r) && r.Groups == nil
 }
 
-// replacedLeader reports whether an election chose another leader than the first one within the measured period.
+// replacedLeader reports whether an election ended within the measured period, and was not the cluster's first.
 func replacedLeader(e result.Election) bool { return !e.Initial && e.Elected != nil && *e.Elected >= 0 }
 
 func recordsElections(r *result.Run) bool {

@@ -88,7 +88,7 @@ var objections = map[finding.Objection]string{
 	finding.FewerReplicas:    "has fewer replicas",
 	finding.NoFaster:         "is not clearly faster",
 	finding.RanksLower:       "is no better by its round-trip times",
-	finding.OnlyCompared:     "is not recommended only because another protocol is listed first",
+	finding.OnlyCompared:     "is never recommended, because another protocol is listed first",
 }
 
 // reasons returns the reason against each other option. If a protocol without a leader looks faster, the rule that
