@@ -72,22 +72,29 @@ type finding struct{ option, value string }
 
 // switches matches an option that has no value although its name suggests a secret, together with the next word.
 var switches = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^\s--?(?:(?:no|skip|disable|enable)-[\w-]* |[\w-]+ +--?[a-z][a-z-]*(?:=|$))`)
+	const (
+		toggle     = `(?:no|skip|disable|enable)-[\w-]* `
+		optionName = `[a-z][a-z-]*(?:=|$)`
+	)
+	// A password may begin with a dash, so a word with one dash counts as an option only after a name such as -auth.
+	return regexp.MustCompile(`^\s--?(?:` + toggle + `|[\w-]+ +--` + optionName + `|[\w-]*auth +-` + optionName + `)`)
 })
 
 // find returns what the first group of a form matches in text, except for the word after a switch.
 func find(form *regexp.Regexp, text string) (all []finding) {
 	for at := form.FindStringSubmatchIndex(text); at != nil; at = form.FindStringSubmatchIndex(text) {
-		if switches().MatchString(text[at[0]:at[1]]) {
-			text = text[at[2]-1:] // That word may be an option that has a secret.
-			continue
-		}
 		f := finding{value: text[at[2]:at[3]]}
 		if strings.HasSuffix(text[:at[2]], "-p") {
 			f.option = "-p"
 		}
-		all = append(all, f)
-		text = text[at[1]:]
+		if !switches().MatchString(text[at[0]:at[1]]) {
+			all = append(all, f)
+		}
+		if strings.HasPrefix(f.value, "-") {
+			text = text[at[2]-1:] // That word may be an option that has a secret.
+		} else {
+			text = text[at[1]:]
+		}
 	}
 	return all
 }

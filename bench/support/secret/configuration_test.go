@@ -60,7 +60,7 @@ func TestFormsOfSecrets(t *testing.T) {
 		"s --user name >output.log",
 		"# a basic example",
 	} {
-		for _, secret := range []string{"hunter2x", "-Hunter2/x="} {
+		for _, secret := range []string{"hunter2x", "-Hunter2/x=", "-hunter"} {
 			var s Set
 			text := strings.ReplaceAll(want, Mask, secret)
 			if s.AddConfiguration(text); s.Redact(text) != want {
@@ -82,6 +82,14 @@ func TestSwitchesInCommands(t *testing.T) {
 	const command = "s --no-auth --data-dir x --password hunter2x"
 	var s Set
 	if s.AddCommand(command); s.Redact(command) != "s --no-auth --data-dir x --password ***" {
+		t.Errorf("got %q", s.Redact(command))
+	}
+}
+
+func TestSecretAfterAnUnknownSwitch(t *testing.T) {
+	const command = "s -use-token -password hunter2x"
+	var s Set
+	if s.AddCommand(command); strings.Contains(s.Redact(command), "hunter2x") {
 		t.Errorf("got %q", s.Redact(command))
 	}
 }
