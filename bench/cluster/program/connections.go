@@ -52,7 +52,7 @@ func (s *servers) reportConnections(o *cluster.Outcome, unqueued uint64) {
 	}
 	fix := "lower the load"
 	if s.UsesSQL {
-		fix += ", or raise connections under sql in " + s.Path
+		fix = "raise connections under sql in " + s.Path + ", and if the throughput then stays the same, the cluster is the limit"
 		o.Setup = append(o.Setup, fmt.Sprintf("the clients had %d SQL connections to each server", s.Connections))
 	}
 	if rejected := &s.rejectedLogins; rejected.count > 0 { // More connections of the clients would not help.
@@ -60,8 +60,9 @@ func (s *servers) reportConnections(o *cluster.Outcome, unqueued uint64) {
 			"(they rejected a login with \"%s\"); raise that limit, such as max_connections, well above the clients' %d "+
 			"connections to each server", workload.Count(rejected.count), excerpt([]byte(rejected.first.Error())), s.Connections))
 	} else if queued := s.queued.Load(); queued > 0 {
-		o.Warn(codeFor(queued, result.WarnLoadGenerator), fmt.Sprintf("the client of consbench limits this run: "+
-			"%d requests waited for one of its %d connections to a server; %s", queued, s.Connections, fix))
+		o.Warn(codeFor(queued, result.WarnLoadGenerator), fmt.Sprintf("the client of consbench may limit this run: "+
+			"%d requests waited for one of its %d connections to a server, which also happens if the servers or their links "+
+			"are overloaded; %s", queued, s.Connections, fix))
 	}
 	if s.UsesSQL && s.openings.count > 0 { // The other protocols need no login.
 		o.Warn(result.WarnOther, fmt.Sprintf("the response times and outages include up to %s for opening an SQL connection, "+

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -118,6 +119,10 @@ func (c *Cluster) explainStart(f *described.Failure) error {
 	}
 	if !c.servers.UsesDir && !f.OldData && (f.Late || f.Starting) {
 		text += "\n" + c.servers.dirAdvice()
+	}
+	if slices.Contains(c.opts.LinkFlags, "--bandwidth") && (f.Late || f.Starting) {
+		text += "\n--bandwidth also slows down a server that copies its data from another one before it starts. " +
+			"If the cluster starts without that flag, it only needs more time."
 	}
 	switch path, limit := c.servers.Path, workload.FormatDuration(time.Duration(c.Limits().Start)); {
 	case f.Late && f.Lasted > described.MistakeLimit:

@@ -100,6 +100,7 @@ func TestIntegrationBadServers(t *testing.T) {
 		{"start: SERVER", "start-timeout: 1s\nstart: sleep 600", "nodes=1", "did not start within 1s. If it needs longer, raise start-timeout"},
 		{"SERVER", "exit 1", "nodes=1", "does not use {dir}, so the nodes may share their files"},
 		{"start: SERVER", "start-timeout: 1s\nstart: sleep 600", "nodes=1", "does not use {dir}"},
+		{"start: SERVER", "start-timeout: 1s\nstart: sleep 600 && SERVER", "bandwidth=1Mbit/s", "--bandwidth also slows down a server"},
 		{".advertised", "", "delay=1ms", "does not use {peer.advertised}"},
 		{"#", "#", "loss=1%", "add --packets cubic"},
 		{"#", "#", "network=sim", "runs only in real time"},
