@@ -1,6 +1,7 @@
 package loadtrace
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -49,6 +50,8 @@ var irregular = []float64{0.067, 0.183, 0.201, 0.275, 1.634, 2.087, 2.341, 2.593
 func TestReadings(t *testing.T) {
 	const (
 		threeRequests = "requests every 1s: 1 0*2 1 0*2 1"
+		exactly       = "requests every 408ms: 0; every 1ms: 1 0*1225 1 0*365"
+		withComma     = "2006-01-02 15:04:05,000"
 		kibana        = "\"@timestamp per minute\",\"Count\"\n2026-02-03 08:00,6000\n2026-02-03 08:01,12000"
 		twoTimes      = "a,b\n2026-03-14 09:30:00,2026-03-14 10:00:00\n2026-03-14 09:30:03,2026-03-14 10:00:01\n" +
 			"2026-03-14 09:30:06,2026-03-14 10:00:02"
@@ -144,6 +147,21 @@ func TestReadings(t *testing.T) {
 		"Kibana, with Unix times": {"@timestamp per 30 seconds,Count of records\n1900000000000,60\n1900000030000,90", Selection{}, "every 30s: 2 3", ""},
 		"Kibana, with a mean":     {"@timestamp per 30 seconds,Average of requests\n0,60\n30,90", Selection{}, "every 30s: 60 90", "--rate-scale 1/30"},
 
+		"commas before milliseconds": {lines("", "@ INFO handled /a", withComma, 0.408, 1.634), Selection{}, exactly, ""},
+		"only times with commas":     {lines("", "@", withComma, 0.008, 1.634), Selection{Length: 9e6}, "requests every 8ms: 0; every 1ms: 1", ""},
+		"times in brackets":          {lines("", "[@] INFO handled /a", withComma, 0.408, 1.634), Selection{}, exactly, ""},
+		"exact times in brackets": {
+			lines("", "@] in", "Jan 2 15:04:05 lb [02/Jan/2006:15:04:05.000", 0.408, 1.634), Selection{Column: countRows}, exactly, "",
+		},
+		"rates after commas": {lines("", "@,$", time.DateTime, 0, 1, 2, 3), Selection{}, "every 1s: 211 248 285 232", ""},
+		"units after commas": {lines("", "@,$ req/s", time.DateTime, 0, 1, 2, 3), Selection{}, "every 1s: 211 248 285 232", ""},
+		"times of batches": {
+			"timestamp,event_time\n1900000010,1900000001\n1900000010,1900000004\n1900000020,1900000012\n1900000020,1900000019",
+			Selection{}, "requests every 1s: 2 0*9 2", "--rate-time event_time",
+		},
+		"counts of pandas": {lines("timestamp,0", "@,$", time.DateTime, 0, 10, 20), Selection{}, "every 10s: 211 248 285", "--rate-scale 1/10"},
+		"counts by status": {"ts,status,count\n0,200,9\n0,500,1\n1,200,7\n1,500,2", Selection{Column: sum}, "every 1s: 10 9", ""},
+
 		"W3C log": {
 			lines("#Version: 1.0\n#Fields: date time cs-method cs-uri-stem sc-status time-taken", "@ GET /a 200 $", time.DateTime, 0, 3, 6),
 			Selection{}, "", "--rate-column count-rows gives 3 requests in 7s",
@@ -164,6 +182,24 @@ func TestReadings(t *testing.T) {
 		}
 		if trace.String() != c.want || !strings.Contains(message, c.message) || (c.message == "" && message != "") {
 			t.Errorf("%s: got %q and %q, want %q and %q", name, trace, message, c.want, c.message)
+		}
+	}
+}
+
+func TestFieldsOfRequestsAreNotOfferedAsSeries(t *testing.T) {
+	for clients, wantsSeries := range map[int]bool{2: true, mostListed + 1: false} {
+		file := "time,client,method,shard\n"
+		for client := range clients {
+			file += lines("", fmt.Sprintf("@,host%d,GET,$", client), withMillis, irregular...)
+		}
+		read, err := readerOf([]byte(file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = read(choice{})
+		a, isAmbiguous := errors.AsType[*ambiguity](err)
+		if !isAmbiguous || a.options[0].column != countRows || (len(a.options) > 1) != wantsSeries {
+			t.Errorf("with %d clients, got %#v", clients, err)
 		}
 	}
 }

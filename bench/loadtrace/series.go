@@ -21,8 +21,8 @@ var (
 	// allRequests matches the headings that load generators give their total rate, beside latencies and failures.
 	allRequests    = regexp.MustCompile(`(?i)^((requests|reqs?|ops)(/| per )(s|sec|second)|[qrt]ps|throughput( ?\(.*\))?)$`)
 	failureHeading = regexp.MustCompile(`(?i)^(fail|err)`)
-	// A heading without a unit may still say that its values are counts.
-	countHeading = regexp.MustCompile(`(?i)(\b|_)(` + nouns + `|total|sum|number)(\b|_)|(?-i)Count`)
+	// A heading without a unit may still say that its values are counts. pandas names them size or 0.
+	countHeading = regexp.MustCompile(`(?i)(\b|_)(` + nouns + `|total|sum|number)(\b|_)|^(n|cnt|size|0)$|(?-i)Count`)
 	// statisticWord matches the words for a statistic that does not grow with the length of a step.
 	statisticWord = regexp.MustCompile(`\b(average|avg|mean|median|min|minimum|max|maximum|last|percentile)\b`)
 )

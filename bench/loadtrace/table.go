@@ -38,7 +38,7 @@ func parseTable(data []byte) (reader, error) {
 			"export a shorter time or a longer step", workload.Count(maxLines))
 	}
 	limit := workload.Count(sheet.MaxCells) + " cells, so export fewer series or a shorter time"
-	cells, err := sheet.Split(data, sheet.MaxCells, limit)
+	cells, err := sheet.Split(withPlainTimes(data), sheet.MaxCells, limit)
 	if err != nil {
 		return nil, err
 	}
@@ -209,11 +209,16 @@ func isFooter(row, first []sheet.Cell) bool {
 // findSeries returns a series for each label and each column of numbers that does not hold times.
 func (t *table) findSeries(times *timeSource) (found []series) {
 	others := lists.Filter(t.columns, func(c column) bool { return !slices.Contains(times.parts, c.number) })
+	holdsLoad := func(c column) bool { return c.form == formNumber && series{values: c}.quantity() >= plainAmount }
+	isLabel := func(c column) bool { // Counts may be grouped by their status.
+		isStatus := statusHeading.MatchString(c.heading.Text) && c.describesRequests()
+		return c.form == formText || (isStatus && slices.ContainsFunc(others, holdsLoad))
+	}
 	numbers := lists.Filter(others, func(c column) bool {
 		isIndex := c.numbersRows() && series{values: c}.quantity() == otherThanLoad
-		return c.form == formNumber && !t.source(c).evident && !isIndex
+		return c.form == formNumber && !t.source(c).evident && !isIndex && !isLabel(c)
 	})
-	labels := lists.Filter(others, func(c column) bool { return c.form == formText })
+	labels := lists.Filter(others, isLabel)
 	amounts := lists.Map(numbers, func(c column) quantity { return series{values: c}.quantity() })
 	for _, group := range groupRows(times.column, labels) {
 		ownTimes := times.only(group.Values)

@@ -244,6 +244,13 @@ func (s *timeSource) tellsRowsApart() bool {
 	return s.evident && (s.form != formDate || s.distinct == len(s.cells))
 }
 
+// mayBatch reports whether s may hold the times at which batches of rows were stored, and other those of the single rows.
+func (s *timeSource) mayBatch(other *timeSource) bool {
+	const rowsPerBatch = 2
+	mayBeArrivals := other != s && other.evident && other.ordered && other.naming != namesEnd
+	return mayBeArrivals && other.distinct >= rowsPerBatch*s.distinct
+}
+
 // clearest returns the sources that no other one beats. Of those that agree, it keeps the most exact.
 func clearest(all []*timeSource, separator rune) []*timeSource {
 	if len(all) < 2 {
@@ -279,7 +286,8 @@ func (t *table) chooseTimes(name string) (*timeSource, error) {
 	if name != "" {
 		return t.namedTimes(name)
 	}
-	best := clearest(t.timeSources(), t.separator)
+	all := t.timeSources()
+	best := clearest(all, t.separator)
 	if len(best) == 0 || best[0].byPosition {
 		isUnreadable := func(c column) bool { return c.form == formText && timeHeading.MatchString(c.heading.Text) }
 		if named := lists.Find(t.columns, isUnreadable); named != nil {
@@ -290,6 +298,9 @@ func (t *table) chooseTimes(name string) (*timeSource, error) {
 	case 0:
 		return nil, errNoColumns
 	case 1:
+		if finer := lists.Find(all, best[0].mayBatch); finer != nil {
+			best[0].rival = (*finer).name
+		}
 		return best[0], nil
 	}
 	slices.SortStableFunc(best, func(a, b *timeSource) int { return cmp.Compare(a.number, b.number) })
