@@ -160,6 +160,7 @@ func (c *core) skipProbe(p *peer) {
 	if acceptsProbe := p.lacks == p.next; acceptsProbe {
 		held = p.sent
 	}
+	p.backlog = c.log.commit
 	c.pipelineAfter(p, held)
 }
 

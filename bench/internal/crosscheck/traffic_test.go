@@ -258,3 +258,13 @@ func TestNewValueBehindOldSkips(t *testing.T) {
 		t.Errorf("%s\nThe run:\n  consbench run %s", strings.Join(c.problems, "\n"), commandLine(flags))
 	}
 }
+
+// TestCatchUpAfterALateVote pins a run in which a new leader of Raft learns from a late vote which entries a peer lacks.
+func TestCatchUpAfterALateVote(t *testing.T) {
+	flags := strings.Fields("seed 1135 protocol raft check-quorum false retain 256KiB delay 14ms jitter 1.4ms bandwidth 5776B/s " +
+		"rate 148.93/s duration 4.326s inflight 1 warmup 0s timeout 210ms size 0B-32B")
+	flags = append(flags, "fault", "disk slow 30ms any at 761ms", "fault", "crash minority at 319ms for 915ms")
+	if c := check(t, flags, false); len(c.problems) > 0 {
+		t.Errorf("%s\nThe run:\n  consbench run %s", strings.Join(c.problems, "\n"), commandLine(flags))
+	}
+}
