@@ -239,7 +239,8 @@ func (r *recording) firstCommits() map[uint64]int64 {
 		if c.answered == never || !r.logged(c) {
 			continue
 		}
-		if term := r.termOf(c); first[term] == 0 || c.answered < first[term] {
+		term := r.termOf(c)
+		if at, isKnown := first[term]; !isKnown || c.answered < at {
 			first[term] = c.answered
 		}
 	}

@@ -37,6 +37,11 @@ func TestFindings(t *testing.T) {
 			},
 		},
 		{
+			name:    "a first commit can be at the start of the measured period",
+			flags:   "cold-start|true|protocol|multipaxos|nodes|1|phase|burst 9 every 600ms for 1s",
+			reached: func(r *recording) bool { return orNever(r.run.Elections[0].FirstCommit) == 0 },
+		},
+		{
 			name:  "the first election of a chosen leader is detected at once",
 			flags: "cold-start|true|duration|1s|clients|1|leader|2",
 			holds: func(r *recording) bool { return orNever(r.run.Elections[0].Detected) == 0 },
