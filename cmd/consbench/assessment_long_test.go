@@ -136,9 +136,8 @@ func checkDowntime(t *testing.T, d drawnRun, a assessed) {
 	}
 	longer := d.runLonger(t, 3*a.config.Duration)
 	finished := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind != result.GapOrdinary && g.Until < a.Measured })
-	total := lists.SumOf(outage.Joined(lists.Map(finished, outage.TimeOf)), measure.Gap.Length)
-	if longer.Downtime.Total < int64(total) {
-		t.Errorf("the finished outages last %v, but the longer run has a downtime of %+v", total, *longer.Downtime)
+	if total := highestTotal(finished); longer.Downtime.Total < total {
+		t.Errorf("the finished outages last %dns, but the longer run has a downtime of %+v", total, *longer.Downtime)
 	}
 	for _, g := range finished {
 		isDismissed := func(other result.Gap) bool {
@@ -148,6 +147,14 @@ func checkDowntime(t *testing.T, d drawnRun, a assessed) {
 			t.Errorf("the outage %+v is ordinary in the longer run", g)
 		}
 	}
+}
+
+// highestTotal adds up the gaps of each set of clients, and returns the highest sum in nanoseconds.
+func highestTotal(gaps []result.Gap) (highest int64) {
+	for _, set := range lists.GroupBy(gaps, result.Gap.Clients) {
+		highest = max(highest, lists.SumOf(set.Values, result.Gap.Length))
+	}
+	return highest
 }
 
 // checkFinalOutage checks that a run that ends in an outage meets no upper limit on the maximum or the mean.
@@ -222,8 +229,8 @@ func checkAgreement(t *testing.T, a assessed) {
 			t.Errorf("the outage %+v is missing from the periods or from the bottleneck: %s", g, a.report)
 		}
 	}
-	if total := lists.SumOf(outages, measure.Gap.Length); a.Downtime.Total < int64(total) {
-		t.Errorf("the downtime of %dns is shorter than the outages %+v", a.Downtime.Total, outages)
+	if a.Downtime.Total != highestTotal(gaps) {
+		t.Errorf("the downtime of %dns is not that of the worst-served clients in %+v", a.Downtime.Total, gaps)
 	}
 	inOpening := a.finding(result.FindingOutage, result.FindingUnscheduledOutage, result.FindingUnrecovered) != nil
 	inBottleneck := a.Limit.Is(result.ResourceOutage)
