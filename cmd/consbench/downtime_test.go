@@ -53,6 +53,19 @@ func TestOutageLimitReplacesTheRule(t *testing.T) {
 	}
 }
 
+// The new leader loses its office because of the message loss. All responses until the healing have waited for a leader,
+// so they raise the limit above the length of that second failover.
+func TestFailoverIsAnOutageWhateverTheLimit(t *testing.T) {
+	run, _ := runWithReport(t, "-d 3s --delay 1ms --seed 532210 --rate 1k/s --leader 1 --window 65KiB --size 4KiB "+
+		"--fault 'loss 20% node 3 at 1s' --fault 'isolate node 1 at 1126ms for 1s'")
+	if len(run.Elections) != 2 || run.Unavailable > run.Downtime.HighestLimit {
+		t.Fatalf("the run no longer has two failovers below its limit, so it needs another seed: %+v", *run.Downtime)
+	}
+	if d := run.Downtime; d.Outages != 2 || d.Total <= run.Unavailable {
+		t.Errorf("the downtime is %+v, and the longest gap %dns", *d, run.Unavailable)
+	}
+}
+
 // The last command is answered 700 ms before the end, which is as long as the outage in the middle of the run.
 func TestIdleEndIsNoStall(t *testing.T) {
 	run, _ := runWithReport(t, "--rate 1/s -d 10s --fault 'crash majority with leader at 3s for 2s'")

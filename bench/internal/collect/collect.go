@@ -68,6 +68,7 @@ type Run struct {
 	gaps       map[clientSet]*measure.Outages
 	unfinished unfinishedOutages
 	gapLimits  *outageLimits
+	elections  []measure.Election // nil if they are hidden, or if there are several groups
 	services   []service
 	lags       *lag.Analysis // nil if the lag is unknown
 
@@ -82,6 +83,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	r.gaps = r.observe()
 	outages := r.gaps[allClients]
 	r.gapLimits = r.newOutageLimits()
+	r.elections = r.findElections()
 	r.services = r.judgeGaps()
 	r.unfinished = r.findUnfinished()
 	ledger := r.ledger()
@@ -135,11 +137,11 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	stalls := r.gaps[committing]
 	run.Livelocks = r.livelocks(stalls)
 	r.addQuorumRecoveries(run.Faults, cmp.Or(r.gaps[allWriters], outages))
-	elections := r.elections(run, ledger.Terms)
+	r.addElections(run)
 	responses := r.responses()
 	r.operations(run, responses, outages, r.gaps[allReaders], r.gaps[allWriters])
 	periods := r.addPeriods(run, &ledger, responses, committing)
-	run.Distributions = r.distributions(elections, run)
+	run.Distributions = r.distributions(r.elections, run)
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) && run.Covers(result.AspectInternals) {
 		totals.Commits += run.Reads.Acknowledged // the state machine cannot tell a read from its retries
 	}

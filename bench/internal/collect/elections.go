@@ -17,12 +17,18 @@ import (
 // notInjected is the measure.Fault.ID of a replica's stop, which has no entry among the faults.
 const notInjected = -1
 
-// elections derives the elections and adds them to run.
-func (r *Run) elections(run *result.Run, terms []client.FirstCommit) (elections []measure.Election) {
-	if run.Covers(result.AspectElections) {
-		elections = r.electionLog(terms).Elections()
+// findElections derives the elections of a run that can observe them.
+func (r *Run) findElections() []measure.Election {
+	if r.Hidden.Has(result.AspectElections) {
+		return nil
 	}
-	for _, e := range elections {
+	terms := lists.FlatMap(r.Clients.Records(), func(w *client.Record) []client.FirstCommit { return w.Ledger.Terms })
+	return r.electionLog(terms).Elections()
+}
+
+// addElections stores the elections in run.
+func (r *Run) addElections(run *result.Run) {
+	for _, e := range r.elections {
 		stored := result.Election{
 			Crash: e.Crash, Detected: e.Detected, Elected: e.Elected, Announced: e.Announced, FirstCommit: e.FirstCommit,
 			Rounds: e.Rounds, Leader: uint32(e.Leader), Term: e.Term, Until: e.Until, Initial: e.Initial, Began: e.Began,
@@ -38,7 +44,6 @@ func (r *Run) elections(run *result.Run, terms []client.FirstCommit) (elections 
 		}
 		run.Elections = append(run.Elections, stored)
 	}
-	return elections
 }
 
 // droppedEvents returns a warning if the run had more election events than are recorded.

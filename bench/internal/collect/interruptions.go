@@ -11,13 +11,14 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// interruptions knows when faults had stopped a leader or removed the quorum. Clients then wait for the cluster and not
-// for a slow response, so the longest gap of such a time is an outage whatever its length.
+// interruptions knows when faults had stopped or deposed a leader, or removed the quorum. Clients then wait for the cluster
+// and not for a slow response, so the longest gap of such a time is an outage whatever its length.
 type interruptions struct {
 	*Run
-	noQuorum []measure.Gap
-	stops    []stop
-	terms    [][]leadership // by group, in order of time
+	noQuorum  []measure.Gap
+	failovers []measure.Gap // each lasts until the next leader is elected
+	stops     []stop
+	terms     [][]leadership // by group, in order of time
 }
 
 // stop is a fault that took replicas out of service.
@@ -35,6 +36,12 @@ type leadership struct {
 
 func (r *Run) findInterruptions() *interruptions {
 	in := &interruptions{Run: r, terms: lists.Map(r.Outcome.AllGroups(), r.leaderships)}
+	for _, e := range r.elections {
+		if e.Crash != nil {
+			elected := cmp.Or(e.Elected, new(int64(smr.Never)))
+			in.failovers = append(in.failovers, measure.Gap{From: smr.Time(*e.Crash), To: smr.Time(*elected)})
+		}
+	}
 	faults := r.injected()
 	ends := slices.Sorted(slices.Values(lists.Map(faults, func(f *inject.Applied) smr.Time { return f.Until })))
 	ends = ends[:passed(ends, r.To-r.From)]
@@ -87,7 +94,7 @@ func (in *interruptions) of(clients clientSet, group int) []measure.Gap {
 	if group < len(in.terms) {
 		terms = in.terms[group]
 	}
-	times := slices.Clone(in.noQuorum)
+	times := slices.Concat(in.noQuorum, in.failovers)
 	for _, s := range in.stops {
 		next, _ := slices.BinarySearchFunc(terms, s.From+1, func(l leadership, t smr.Time) int { return cmp.Compare(l.from, t) })
 		if !in.stoppedServerOf(clients, s, terms[:next]) {

@@ -225,6 +225,13 @@ func (j *judge) interruptions(a audience) (certain, possible []span) {
 		}
 		return s
 	}
+	if j.cfg.Groups <= 1 {
+		for _, e := range j.elections() {
+			if e.cause != noFault {
+				certain = append(certain, span{e.from, e.elected})
+			}
+		}
+	}
 	for _, f := range j.faults {
 		switch {
 		case !isSimple:
