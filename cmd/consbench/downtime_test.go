@@ -80,6 +80,15 @@ func TestOpeningStatesAnOutageOfARegionInAnOperation(t *testing.T) {
 	mustMatch(t, report, `The downtime of the clients in iad was \d+ms in \d outage`)
 }
 
+// The other replicas of Mencius take over the slots of the slow one, which a longer timeout would delay.
+func TestNoAdviceOnTimeoutsAfterAQuickRecoveryWithoutALeader(t *testing.T) {
+	run, _ := runWithReport(t, "-p mencius -d 3s --delay 3ms --rate 200/s "+
+		"--fault 'pause node 1 at 1s for 30ms' --fault 'disk slow 2s node 2 at 1s for 400ms'")
+	if run.Warned(result.WarnTimers) {
+		t.Errorf("the longest gap is %dns, and the warnings are %q", run.Unavailable, run.Warnings)
+	}
+}
+
 func TestOutageLimitChangesNoWarning(t *testing.T) {
 	const slowDisks = "--rate 200/s -d 6s --fault 'disk slow 400ms all at 1s for 4s'"
 	measured, _ := runWithReport(t, slowDisks)

@@ -95,7 +95,8 @@ func (r *Run) syncTime(run *result.Run) time.Duration {
 		slower = max(slower, o.quorumSlowed())
 	}
 	// A longer timeout cannot shorten the outages of a cluster that has recovered sooner than it would expire.
-	recovered := len(run.Elections) > 0 && !run.UnavailableAtLeast
+	mayHaveTimedOut := len(run.Elections) > 0 || !r.Protocol.Routing().HasLeader()
+	recovered := mayHaveTimedOut && !run.UnavailableAtLeast
 	if recovered && smr.Time(run.Unavailable) < 4*slower {
 		return time.Duration(sync)
 	}
