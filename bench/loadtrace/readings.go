@@ -114,7 +114,7 @@ func (c *contents) askForSeries(some []series, mayBeLog bool) error {
 	}
 	offersSum := len(some) > 1 && len(some) == len(c.series) && c.haveOneUnit() && !mayBeLog
 	some = slices.Clone(some)
-	if len(some) > mostListed+1 { // The likely ones must not be omitted.
+	if len(some) > mostListed+1 { // Omitting a single series would save no line. The likely ones must not be omitted.
 		slices.SortStableFunc(some, func(a, b series) int { return cmp.Compare(b.amount, a.amount) })
 		some, a.omitted = some[:mostListed], len(some)-mostListed
 	}
