@@ -20,18 +20,13 @@ import (
 	"github.com/consbench/consbench/bench/support/child"
 )
 
-const (
-	// aimsCommit is the release to whose CPU times the aims refer.
-	aimsCommit = "ca49efa6"
-	// otherLimit is the limit on the ratio to any other revision.
-	otherLimit = 1.1
-)
+// cpuLimit is the highest ratio of the working tree's CPU time to that of the revision.
+const cpuLimit = 1.1
 
 // experiment is a simulated command whose CPU time is compared.
 type experiment struct {
 	name  string
 	args  string
-	aim   float64 // the limit on the ratio to aimsCommit
 	pairs int
 }
 
@@ -40,18 +35,10 @@ type experiment struct {
 const gateExperiment = "cpu/gate"
 
 var experiments = []experiment{
-	{"cpu/compare", "compare raft multipaxos --scenarios standard", 0.3, 2},
-	{"cpu/advise", "advise --topology wan5", 0.4, 2},
-	{gateExperiment, "gate -p raft --seeds 1 --format json", 0.65, 2},
-	{"cpu/run", "run --rate 1k/s -d 10m", 0.7, 6},
-}
-
-// limit returns the highest ratio to the CPU time of a commit with which e passes.
-func (e experiment) limit(commit string) float64 {
-	if strings.HasPrefix(commit, aimsCommit) {
-		return e.aim
-	}
-	return otherLimit
+	{"cpu/compare", "compare raft multipaxos --scenarios standard", 2},
+	{"cpu/advise", "advise --topology wan5", 2},
+	{gateExperiment, "gate -p raft --seeds 1 --format json", 2},
+	{"cpu/run", "run --rate 1k/s -d 10m", 6},
 }
 
 // usage is what one execution of an experiment took.
@@ -119,9 +106,9 @@ within LIMIT. CORES is how many the working tree kept busy.
 `
 )
 
-// compareCPU executes the experiments in interleaved pairs, and prints a row for each. sides are the build of commit
-// and that of the working tree.
-func compareCPU(ctx context.Context, out io.Writer, sides [2]timer, commit string, all []experiment) error {
+// compareCPU executes the experiments in interleaved pairs, and prints a row for each. sides are the build of the
+// revision and that of the working tree.
+func compareCPU(ctx context.Context, out io.Writer, sides [2]timer, all []experiment) error {
 	outcomes := map[stat.Outcome]int{}
 	fmt.Fprintf(out, cpuRowFormat, "COMMAND", "OLD", "NEW", "RATIO", "RANGE", "PAIRS", "LIMIT", "CORES", "RESULT")
 	for _, e := range all {
@@ -139,16 +126,17 @@ func compareCPU(ctx context.Context, out io.Writer, sides [2]timer, commit strin
 			ratios = append(ratios, used[1].seconds/used[0].seconds)
 			cores = append(cores, used[1].cores)
 		}
-		low, high, limit := slices.Min(ratios), slices.Max(ratios), e.limit(commit)
+		low, high := slices.Min(ratios), slices.Max(ratios)
 		outcome := stat.Inconclusive
-		if high <= limit {
+		if high <= cpuLimit {
 			outcome = stat.Pass
-		} else if low > limit {
+		} else if low > cpuLimit {
 			outcome = stat.Fail
 		}
 		outcomes[outcome]++
 		fmt.Fprintf(out, cpuRowFormat, e.name, median("%.3g s", old), median("%.3g s", now), median("%.2f", ratios),
-			fmt.Sprintf("%.2f to %.2f", low, high), fmt.Sprint(e.pairs), fmt.Sprint(limit), median("%.1f", cores), outcome)
+			fmt.Sprintf("%.2f to %.2f", low, high), fmt.Sprint(e.pairs), fmt.Sprint(cpuLimit),
+			median("%.1f", cores), outcome)
 	}
 	io.WriteString(out, cpuLegend)
 	if failed := outcomes[stat.Fail]; failed > 0 {

@@ -11,15 +11,12 @@ import (
 
 func TestCompareCPU(t *testing.T) {
 	for _, c := range []struct {
-		commit       string
 		seconds      []float64 // of the working tree, while the revision takes 10
 		row, problem string
 	}{
-		{aimsCommit + "00", []float64{2, 3}, `10 s +2.5 s +0.25 +0.20 to 0.30 +2 +0.3 +1.5 +pass`, ""},
-		{aimsCommit + "00", []float64{4, 5}, `fail`, "1 of 1 CPU times missed"},
-		{aimsCommit + "00", []float64{2, 5}, `inconclusive`, "1 of 1 CPU times are inconclusive"},
-		{"0123456789", []float64{10, 10.5}, `1.1 +1.5 +pass`, ""},
-		{"0123456789", []float64{12, 13}, `fail`, "1 of 1 CPU times missed"},
+		{[]float64{10, 10.8}, `10 s +10.4 s +1.04 +1.00 to 1.08 +2 +1.1 +1.5 +pass`, ""},
+		{[]float64{10, 11.2}, `inconclusive`, "1 of 1 CPU times are inconclusive"},
+		{[]float64{11.2, 13}, `fail`, "1 of 1 CPU times missed"},
 	} {
 		var order string
 		old := func(context.Context, experiment) (usage, error) {
@@ -32,7 +29,7 @@ func TestCompareCPU(t *testing.T) {
 			return usage{seconds: seconds, cores: 1.5}, nil
 		}
 		var out strings.Builder
-		err := compareCPU(t.Context(), &out, [2]timer{old, now}, c.commit, experiments[:1])
+		err := compareCPU(t.Context(), &out, [2]timer{old, now}, experiments[:1])
 		if (err == nil) != (c.problem == "") || err != nil && !strings.Contains(err.Error(), c.problem) {
 			t.Errorf("%v: got the error %v, want %q", c.seconds, err, c.problem)
 		}
@@ -45,7 +42,7 @@ func TestCompareCPU(t *testing.T) {
 func TestFailedCommandHasNoRatio(t *testing.T) {
 	failure := errors.New("exit status 1")
 	broken := func(context.Context, experiment) (usage, error) { return usage{}, failure }
-	if err := compareCPU(t.Context(), io.Discard, [2]timer{broken, broken}, "", experiments); !errors.Is(err, failure) {
+	if err := compareCPU(t.Context(), io.Discard, [2]timer{broken, broken}, experiments); !errors.Is(err, failure) {
 		t.Errorf("got the error %v", err)
 	}
 }

@@ -87,7 +87,7 @@ func run(ctx context.Context, against string, selected selection, budget time.Du
 	}
 	var slower error
 	if len(selected.simulated) > 0 {
-		slower = compareCPU(ctx, os.Stdout, [2]timer{timerOf(old), timerOf(now)}, old.Commit, selected.simulated)
+		slower = compareCPU(ctx, os.Stdout, [2]timer{timerOf(old), timerOf(now)}, selected.simulated)
 	}
 	if len(selected.live) == 0 || ctx.Err() != nil {
 		return slower
