@@ -23,11 +23,15 @@ import (
 // cpuLimit is the highest ratio of the working tree's CPU time to that of the revision.
 const cpuLimit = 1.1
 
+// morePairs are the numbers of pairs at which an inconclusive row is judged again. The same binary can take a quarter
+// more or less CPU time in one pair, so a single pair must not keep a row from passing.
+var morePairs = []int{12, 24, 48}
+
 // experiment is a simulated command whose CPU time is compared.
 type experiment struct {
 	name  string
 	args  string
-	pairs int
+	pairs int // the first pairs, which decide the row if they agree
 }
 
 // gateExperiment checks each build against its own baselines, because the definitions of metrics may differ. It is
@@ -101,42 +105,79 @@ const (
 	cpuLegend    = `
 OLD and NEW are the median CPU times of the revision and the working tree. For
 the gate, they are those of one simulated run. RATIO is the median of new to old
-in the pairs, and RANGE spans all pairs. A row passes if its whole range is
-within LIMIT. CORES is how many the working tree kept busy.
+in the pairs. RANGE spans the first pairs. If they disagree about LIMIT, the row
+gets more pairs, and RANGE is the 95% confidence interval of the ratio. A row
+passes if its whole range is within LIMIT. CORES is how many the working tree
+kept busy.
 `
 )
 
-// compareCPU executes the experiments in interleaved pairs, and prints a row for each. sides are the build of the
-// revision and that of the working tree.
+// timings are the pairs of one experiment.
+type timings struct {
+	old, now, ratios, cores []float64
+	low, high               float64 // the range of the ratio
+}
+
+func (t *timings) outcome() stat.Outcome {
+	switch {
+	case t.high <= cpuLimit:
+		return stat.Pass
+	case t.low > cpuLimit:
+		return stat.Fail
+	}
+	return stat.Inconclusive
+}
+
+// extend executes e in interleaved pairs until t has the given number of them.
+func (t *timings) extend(ctx context.Context, sides [2]timer, e experiment, pairs int) error {
+	for pair := len(t.ratios); pair < pairs; pair++ {
+		var used [2]usage
+		for _, side := range []int{stat.First(pair), 1 - stat.First(pair)} {
+			var err error
+			if used[side], err = sides[side](ctx, e); err != nil {
+				return err
+			}
+		}
+		t.old = append(t.old, used[0].seconds)
+		t.now = append(t.now, used[1].seconds)
+		t.ratios = append(t.ratios, used[1].seconds/used[0].seconds)
+		t.cores = append(t.cores, used[1].cores)
+	}
+	return nil
+}
+
+// timeExperiment measures the first pairs of e, and more while they are inconclusive.
+func timeExperiment(ctx context.Context, sides [2]timer, e experiment) (*timings, error) {
+	t := new(timings)
+	if err := t.extend(ctx, sides, e, e.pairs); err != nil {
+		return nil, err
+	}
+	t.low, t.high = slices.Min(t.ratios), slices.Max(t.ratios)
+	for _, pairs := range morePairs {
+		if t.outcome() != stat.Inconclusive {
+			break
+		}
+		if err := t.extend(ctx, sides, e, pairs); err != nil {
+			return nil, err
+		}
+		_, t.low, t.high = stat.Median(t.ratios, stat.Simultaneous(stat.DefaultConfidence, len(morePairs)))
+	}
+	return t, nil
+}
+
+// compareCPU prints a row for each experiment. sides are the build of the revision and that of the working tree.
 func compareCPU(ctx context.Context, out io.Writer, sides [2]timer, all []experiment) error {
 	outcomes := map[stat.Outcome]int{}
 	fmt.Fprintf(out, cpuRowFormat, "COMMAND", "OLD", "NEW", "RATIO", "RANGE", "PAIRS", "LIMIT", "CORES", "RESULT")
 	for _, e := range all {
-		var old, now, ratios, cores []float64
-		for pair := range e.pairs {
-			var used [2]usage
-			for _, side := range []int{stat.First(pair), 1 - stat.First(pair)} {
-				var err error
-				if used[side], err = sides[side](ctx, e); err != nil {
-					return fmt.Errorf("%s: %w", e.name, err)
-				}
-			}
-			old = append(old, used[0].seconds)
-			now = append(now, used[1].seconds)
-			ratios = append(ratios, used[1].seconds/used[0].seconds)
-			cores = append(cores, used[1].cores)
+		t, err := timeExperiment(ctx, sides, e)
+		if err != nil {
+			return fmt.Errorf("%s: %w", e.name, err)
 		}
-		low, high := slices.Min(ratios), slices.Max(ratios)
-		outcome := stat.Inconclusive
-		if high <= cpuLimit {
-			outcome = stat.Pass
-		} else if low > cpuLimit {
-			outcome = stat.Fail
-		}
-		outcomes[outcome]++
-		fmt.Fprintf(out, cpuRowFormat, e.name, median("%.3g s", old), median("%.3g s", now), median("%.2f", ratios),
-			fmt.Sprintf("%.2f to %.2f", low, high), fmt.Sprint(e.pairs), fmt.Sprint(cpuLimit),
-			median("%.1f", cores), outcome)
+		outcomes[t.outcome()]++
+		fmt.Fprintf(out, cpuRowFormat, e.name, median("%.3g s", t.old), median("%.3g s", t.now), median("%.2f", t.ratios),
+			fmt.Sprintf("%.2f to %.2f", t.low, t.high), fmt.Sprint(len(t.ratios)), fmt.Sprint(cpuLimit),
+			median("%.1f", t.cores), t.outcome())
 	}
 	io.WriteString(out, cpuLegend)
 	if failed := outcomes[stat.Fail]; failed > 0 {

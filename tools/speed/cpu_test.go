@@ -11,11 +11,13 @@ import (
 
 func TestCompareCPU(t *testing.T) {
 	for _, c := range []struct {
-		seconds      []float64 // of the working tree, while the revision takes 10
+		seconds      []float64 // of the working tree, in a cycle, while the revision takes 10
 		row, problem string
 	}{
 		{[]float64{10, 10.8}, `10 s +10.4 s +1.04 +1.00 to 1.08 +2 +1.1 +1.5 +pass`, ""},
-		{[]float64{10, 11.2}, `inconclusive`, "1 of 1 CPU times are inconclusive"},
+		{[]float64{10, 12.5, 9.8, 10.1, 9.9, 10.2}, `24 +1.1 +1.5 +pass`, ""},
+		{[]float64{10, 12.5, 12.1, 12.2, 11.9, 12.3, 12, 12.4}, `24 +1.1 +1.5 +fail`, "1 of 1 CPU times missed"},
+		{[]float64{10, 12, 9.5, 12.7, 10.7, 11.4}, `48 +1.1 +1.5 +inconclusive`, "1 of 1 CPU times are inconclusive"},
 		{[]float64{11.2, 13}, `fail`, "1 of 1 CPU times missed"},
 	} {
 		var order string
@@ -24,7 +26,7 @@ func TestCompareCPU(t *testing.T) {
 			return usage{seconds: 10, cores: 1}, nil
 		}
 		now := func(context.Context, experiment) (usage, error) {
-			seconds := c.seconds[strings.Count(order, "B")]
+			seconds := c.seconds[strings.Count(order, "B")%len(c.seconds)]
 			order += "B"
 			return usage{seconds: seconds, cores: 1.5}, nil
 		}
@@ -33,7 +35,8 @@ func TestCompareCPU(t *testing.T) {
 		if (err == nil) != (c.problem == "") || err != nil && !strings.Contains(err.Error(), c.problem) {
 			t.Errorf("%v: got the error %v, want %q", c.seconds, err, c.problem)
 		}
-		if order != "ABBA" || !regexp.MustCompile(`\ncpu/compare .*`+c.row+`\n`).MatchString(out.String()) {
+		row := regexp.MustCompile(`\ncpu/compare .*` + c.row + `\n`)
+		if !strings.HasPrefix(order, "ABBA") || !row.MatchString(out.String()) {
 			t.Errorf("%v: the order is %s, and the output is\n%s", c.seconds, order, &out)
 		}
 	}
