@@ -115,14 +115,15 @@ func TestLongAssessmentsAreConsistent(t *testing.T) {
 			checkAgreement(t, a)
 			checkBlame(t, d, a)
 			checkAdvice(t, d, a)
-			checkDowntime(t, d, a)
+			checkDowntime(t, a)
+			checkLongerRun(t, d, time.Duration(a.Downtime.Limit))
 			checkFinalOutage(t, a)
 		})
 	}
 }
 
-// checkDowntime checks the gaps against the stated limit, and that a longer run keeps the outages.
-func checkDowntime(t *testing.T, d drawnRun, a assessed) {
+// checkDowntime checks the gaps against the stated limit.
+func checkDowntime(t *testing.T, a assessed) {
 	worstServed := cmp.Or(a.Downtime.Clients, new(result.Clients))
 	var short int
 	for _, g := range lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Clients() == *worstServed }) {
@@ -134,6 +135,13 @@ func checkDowntime(t *testing.T, d drawnRun, a assessed) {
 			t.Errorf("the gap %+v has the wrong kind for the downtime %+v", g, *a.Downtime)
 		}
 	}
+}
+
+// checkLongerRun checks that a longer run keeps the outages of a shorter one. Both get the same limit, because the
+// longer run could measure another.
+func checkLongerRun(t *testing.T, d drawnRun, limit time.Duration) {
+	d.flags += fmt.Sprintf(" --outage-limit %dus", limit.Microseconds())
+	a := d.run(t, "")
 	longer := d.runLonger(t, 3*a.config.Duration)
 	finished := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind != result.GapOrdinary && g.Until < a.Measured })
 	if total := highestTotal(finished); longer.Downtime.Total < total {
