@@ -23,8 +23,8 @@ type interval struct {
 
 // writeHlog writes HdrHistogram's log format 1.3 with V2 histograms in nanoseconds:
 // a line per run and kind of latency, tagged by [histogramTag]. Runs of a file
-// follow each other from the time that it was started. The column of the maximum is
-// in milliseconds, as the log's readers expect.
+// follow each other from the time that it was started, and a period has its own start
+// and length. The column of the maximum is in milliseconds, as the log's readers expect.
 func writeHlog(o *output, docs []Document, _ Options) error {
 	var all []interval
 	for i := range docs {
@@ -62,29 +62,39 @@ type distribution struct {
 	kind    string // such as response or response@eu-west-1
 	path    string // in the JSON of the run
 	latency *result.Latency
+	period  *result.Period // nil if it covers the whole measured period
+}
+
+// span returns the start and the end of the time that l covers, relative to the start of the measured period.
+func (l distribution) span(r *result.Run) (from, until int64) {
+	if l.period == nil {
+		return 0, r.Measured
+	}
+	from = max(l.period.From, 0)
+	return from, max(l.period.Until, from)
 }
 
 // distributions returns the latencies of r, followed by those of each region and named period. Some may be nil.
 func distributions(r *result.Run) (all []distribution) {
-	add := func(path, region string, l result.Latencies) {
+	add := func(path, region string, period *result.Period, l result.Latencies) {
 		kinds := []string{"response", "service", "commit", "execution", "read", "write"}
 		for i, latency := range []*result.Latency{&l.Response, &l.Service, &l.Commit, l.Execution, l.Read, l.Write} {
-			all = append(all, distribution{measure.InRegion(kinds[i], result.NameWord(region)), path + "." + kinds[i], latency})
+			all = append(all, distribution{measure.InRegion(kinds[i], result.NameWord(region)), path + "." + kinds[i], latency, period})
 		}
 	}
-	add("latency_ns", "", r.Latency)
+	add("latency_ns", "", nil, r.Latency)
 	for _, name := range slices.Sorted(maps.Keys(r.Histograms)) {
-		all = append(all, distribution{name, "histograms_ns." + name, r.Histograms[name]})
+		all = append(all, distribution{name, "histograms_ns." + name, r.Histograms[name], nil})
 	}
 	for i, g := range r.Regions {
 		if g.Name != "" {
-			add(fmt.Sprintf("regions[%d]", i), g.Name, result.Latencies{Response: g.Response, Service: g.Service, Read: g.Read, Write: g.Write})
+			add(fmt.Sprintf("regions[%d]", i), g.Name, nil, result.Latencies{Response: g.Response, Service: g.Service, Read: g.Read, Write: g.Write})
 		}
 	}
 	addPeriods := func(key string, periods []result.Period) {
 		for i := range periods {
 			for _, name := range periods[i].Names {
-				add(fmt.Sprintf("%s[%d]", key, i), name, periods[i].Latencies())
+				add(fmt.Sprintf("%s[%d]", key, i), name, &periods[i], periods[i].Latencies())
 			}
 		}
 	}
@@ -120,8 +130,9 @@ func intervals(o *output, d *Document) ([]interval, error) {
 				return nil, fmt.Errorf("runs[%d].%s.hdr: the histogram has %d values, but count is %d", i, l.path, n, l.latency.Count)
 			}
 			h.SetTag(histogramTag(d.Result.ConfigName(r), l.kind))
-			h.SetStartTimeMs(start)
-			h.SetEndTimeMs(start + r.Measured/1e6)
+			from, until := l.span(r)
+			h.SetStartTimeMs(start + from/1e6)
+			h.SetEndTimeMs(start + until/1e6)
 			about := comment(d.Name + ": " + identity(r))
 			if n := l.latency.Overflow; n > 0 {
 				o.note("%s: %s: %s %s latencies exceeded the range of the histogram and are counted in its last bucket",
