@@ -316,17 +316,26 @@ func figure(m measure.Metric, v result.Average) values.Figure {
 }
 
 // show formats an average with three digits in the unit of a limit, or with five if it would seem to equal the limit.
+// It adds digits if a miss needs them.
 func show(t stat.Threshold, v result.Average) string {
-	text := strconv.FormatFloat(v.Value, 'g', 4, 64)
+	rounded := func(digits int) float64 {
+		digits = max(digits, t.DigitsOfMiss(v.Value))
+		value, _ := strconv.ParseFloat(strconv.FormatFloat(v.Value, 'g', digits, 64), 64)
+		return value
+	}
+	text := strconv.FormatFloat(rounded(4), 'f', -1, 64)
 	if t.Metric.Unit == measure.Fraction {
-		text = strconv.FormatFloat(100*v.Value, 'g', 5, 64) + "%"
+		text = Share.at(rounded(5)).Text
 	}
 	if kind := (map[string]Kind{measure.Nanoseconds: Duration, measure.PerSecond: Rate, measure.Bytes: Size})[t.Metric.Unit]; kind != Word {
-		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v.Value, 'g', 3, 64), 64)
-		if rounded == t.Limit {
-			rounded, _ = strconv.ParseFloat(strconv.FormatFloat(v.Value, 'g', 5, 64), 64)
+		value := rounded(3)
+		if value == t.Limit {
+			value = rounded(5)
 		}
-		text = kind.at(rounded).Text
+		text = kind.at(value).Text
+		if kind == Size && value != math.Trunc(value) { // A size has only whole bytes.
+			text = strconv.FormatFloat(value, 'f', -1, 64) + "B"
+		}
 	}
 	if v.AtLeast {
 		return ">" + text

@@ -226,6 +226,26 @@ func (t Threshold) within(v float64) bool {
 	return v <= t.Limit*(1+slack)
 }
 
+// DigitsOfMiss returns the fewest significant digits from which on a rounded value still misses t. The value is a
+// relative change, such as 0.05, if t is relative. The result is 0 if the value meets t.
+func (t Threshold) DigitsOfMiss(value float64) int {
+	const mostDigits = 12 // enough for any difference above the slack
+	meets := t.within
+	if t.Relative {
+		meets = func(change float64) bool { return t.within(1 + change) }
+	}
+	if meets(value) {
+		return 0
+	}
+	for digits := mostDigits; digits > 0; digits-- {
+		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(value, 'g', digits, 64), 64) // It parses all formatted values.
+		if meets(rounded) {
+			return digits + 1
+		}
+	}
+	return 1
+}
+
 // Widen returns t with its limit relaxed by precision, the relative error of the values that it is
 // checked against. A strict limit stays as it is, because a value that equals it must still fail.
 func (t Threshold) Widen(precision float64) Threshold {

@@ -209,6 +209,25 @@ func (u Unit) Format(v float64) string {
 	return Number(v) + suffixes[u]
 }
 
+// FormatDigits is like [Unit.Format], but shows at least the given number of significant digits. It is for a change
+// and for the units of metrics.
+func (u Unit) FormatDigits(v float64, digits int) string {
+	const usual, usualOfChange = 3, 2
+	precise := func(u Unit) string {
+		text, _ := u.AlikeFrom(v, v, max(digits, usual))
+		return text
+	}
+	switch {
+	case u == Change && digits > usualOfChange && v > 0:
+		return "+" + precise(Fraction)
+	case u == Change && digits > usualOfChange:
+		return precise(Fraction)
+	case digits > usual:
+		return precise(u)
+	}
+	return u.Format(v)
+}
+
 // Between formats a range and writes the unit once if it suits both ends: 33,493-33,920/s.
 func (u Unit) Between(low, high float64) string {
 	switch u {

@@ -177,10 +177,10 @@ func gateSentence(r *result.GateRow) string {
 	before, now := gatereport.Values(r)
 	s := "was " + before + ", now " + now
 	c := gatereport.Change(r)
-	if c.Unit != "" {
-		s += ": " + c.Unit.Format(c.Value)
-	} else if c.Text != "" {
+	if c.Text != "" {
 		s += ": " + c.Text
+	} else if c.Unit != "" {
+		s += ": " + c.Unit.Format(c.Value)
 	}
 	if c.Bounded() {
 		s += " [" + c.Unit.Format(c.Low) + ", " + c.Unit.Format(c.High) + "]"

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -22,7 +23,7 @@ func Found(s *result.ElectionSetting, x *result.ElectionExpectation) string {
 	default:
 		return "no value"
 	}
-	return doc.Bound(doc.Unit(m.Unit).Format(*x.Value), x.AtLeast)
+	return doc.Bound(wording.Judged(x.Metric, x.Threshold, *x.Value, x.Met), x.AtLeast)
 }
 
 // missedThresholds returns a sentence about the thresholds that were missed, or "" if there are none.

@@ -210,7 +210,7 @@ func describeChange(c *finding.GateChange) string {
 	case limitsValue(first):
 		return metric + " is " + now + ", which misses the limit " + first.Limit
 	case first.Change != nil && first.LimitKind == result.LimitReversed: // It can fail although nothing got worse.
-		return metric + " changed by " + doc.Change.Format(*first.Change) + ", which misses the limit " + first.Limit
+		return metric + " changed by " + changeText(first) + ", which misses the limit " + first.Limit
 	case showsShares(first):
 		return "With " + first.Protocol + ", " + events[first.Metric] + " in " + percent(first.NewShare) +
 			" of the seeds, instead of " + percent(first.OldShare)

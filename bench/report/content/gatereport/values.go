@@ -6,6 +6,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -64,6 +65,9 @@ func meanValues(r *result.GateRow) (before, now string) {
 		b = a * (1 + *r.Change)
 	}
 	digits := digitsFor(a, b)
+	if limitsValue(r) {
+		digits = max(digits, digitsOfMiss(r, b))
+	}
 	if r.Layer == result.LayerMeasured && unit == doc.PerSecond { // further digits are noise
 		a = significant(a, max(digits, 4))
 		b = significant(b, max(digits, 4))
@@ -76,6 +80,21 @@ func meanValues(r *result.GateRow) (before, now string) {
 		now = "-"
 	}
 	return doc.Bound(before, r.OldAtLeast), doc.Bound(now, r.NewAtLeast)
+}
+
+// digitsOfMiss returns the number of significant digits that show that a row missed its threshold, or 0 if it did not.
+// value is the figure that the threshold limits.
+func digitsOfMiss(r *result.GateRow, value float64) int {
+	t, err := stat.ParseThreshold(r.Metric + r.Limit) // A default limit is not a threshold.
+	if err != nil || r.Outcome == stat.Pass.String() {
+		return 0
+	}
+	return t.DigitsOfMiss(value)
+}
+
+// changeText formats the relative change of a row, which must have one.
+func changeText(r *result.GateRow) string {
+	return doc.Change.FormatDigits(*r.Change, digitsOfMiss(r, *r.Change))
 }
 
 // digitsFor returns the number of significant digits at which rounding a and b changes their difference by at
@@ -120,6 +139,9 @@ func Change(r *result.GateRow) doc.Cell {
 		return doc.Cell{Value: r.NewShare/r.OldShare - 1, Unit: doc.Change}
 	}
 	c := doc.Cell{Value: *r.Change, Unit: doc.Change}
+	if text := changeText(r); !limitsValue(r) && text != c.Unit.Format(c.Value) {
+		c.Text = text
+	}
 	switch {
 	case r.Judgement == result.JudgedInconclusive && r.Low != nil && r.High != nil:
 		c.Low, c.High = *r.Low, *r.High

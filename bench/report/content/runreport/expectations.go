@@ -166,7 +166,7 @@ func foundValue(x *result.Expectation) string {
 	if x.Value == nil {
 		return noValue
 	}
-	return doc.Bound(doc.Unit(measure.Lookup(x.Metric).Unit).Format(*x.Value), x.AtLeast)
+	return doc.Bound(wording.Judged(x.Metric, x.Threshold, *x.Value, x.Met), x.AtLeast)
 }
 
 // missed returns an alarm that lists the scenario expectations that were not met.
