@@ -28,7 +28,7 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 	var conditions doc.Facts
 	if len(all) > 0 {
 		conditions = append(electionConditions(all), seriesConditions(all)...)
-		top.Add(conditions, wording.LinkModel(*all[0].Config.Place()))
+		top.Add(slices.Concat(conditions, unlikeRun(all)), wording.LinkModel(*all[0].Config.Place()))
 		if all[0].Config.Place().SyncDistribution != nil {
 			top.Add(doc.Note(wording.DrawnSyncs))
 		}
@@ -368,6 +368,8 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	}
 	if slices.ContainsFunc(all, hasPreVote) {
 		parts = append(parts, "pre-vote")
+	} else if lackPreVote(all) {
+		parts = append(parts, "no pre-vote")
 	}
 	if c.CheckQuorum {
 		parts = append(parts, "check-quorum")
