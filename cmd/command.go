@@ -94,7 +94,9 @@ func (in *invocation) warnOfMisreadings(settings *config.Input) {
 	if in.scenario != nil {
 		dir = in.scenario.Dir
 	}
-	in.warn(append(settings.AmbiguousShares(), settings.ShadowedCost(dir))...)
+	in.warn(settings.AmbiguousShares()...)
+	in.warn(settings.AmbiguousBandwidths()...)
+	in.warn(settings.ShadowedCost(dir))
 }
 
 // warn prints each warning that is not empty and was not printed before.
@@ -120,6 +122,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 		return c
 	}
 	settings := withDefaultProtocol(k.settings, p.protocols)
+	settings = withExportFormats(settings, k.name())
 	settings = settings.With(func(s *config.Setting) { s.Hidden = s.Hidden || s.ExcludedFrom(k.settingsUse) != nil })
 	if !slices.ContainsFunc(p.protocols, func(p smr.Protocol) bool { return p.Service != nil }) {
 		settings = settings.With(func(s *config.Setting) { s.Hidden = s.Hidden || s.Group == config.GroupService })
@@ -130,20 +133,21 @@ func (p program) cobraCommand(k command) *cobra.Command {
 		Aliases:           k.aliases,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		Args: func(c *cobra.Command, args []string) error {
-			refusal := k.refuseArgs(c, args)
+			in.args = in.takeProtocols(&k, args)
+			refusal := k.refuseArgs(c, in.args)
 			if cause := in.checkOmittedValues(); refusal != nil && cause != nil { // The argument was meant as a value.
 				return cause
 			}
-			return in.withExecAdvice(args, refusal)
+			return in.withExecAdvice(in.args, refusal)
 		},
-		RunE: func(c *cobra.Command, args []string) error {
-			in.args, in.stdin = args, c.InOrStdin()
+		RunE: func(c *cobra.Command, _ []string) error {
+			in.stdin = c.InOrStdin()
 			in.repeating = packets.Restarted()
 			var needs networkNeeds
 			in.Observe(needs.add)
 			refused := in.refuseFlags(&k)
 			if err := in.readLowerSources(&k); err != nil {
-				return in.withExecAdvice(args, err)
+				return in.withExecAdvice(in.args, err)
 			}
 			if err := in.allowProgram(in.Input); err != nil {
 				return err
@@ -189,6 +193,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 	}
 	c.Flags().SortFlags = false
 	addFlags(c.Flags(), in.Input, "")
+	addAliases(c.Flags(), in.Input)
 	c.SetHelpFunc(func(c *cobra.Command, _ []string) { k.writeHelp(c, in.Input) })
 	if p.completes {
 		p.registerCompletions(c, settings)
@@ -367,10 +372,15 @@ func variableSettings(commands []command) (names []string) {
 	return lists.Unique(names)
 }
 
-// withDefaultProtocol returns a copy of the settings whose default protocol is one of the given ones.
+// withDefaultProtocol returns a copy of the settings whose default protocol is one of the given ones, and in which
+// --protocol accepts other spellings of their names.
 func withDefaultProtocol(settings config.Settings, protocols []smr.Protocol) config.Settings {
 	return settings.With(func(s *config.Setting) {
-		if s.Name == "protocol" && s.Var == nil {
+		if s.Name != "protocol" {
+			return
+		}
+		s.Names = config.ProtocolNames(protocols)
+		if s.Var == nil {
 			s.Default = defaultProtocol(protocols)
 		}
 	})

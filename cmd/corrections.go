@@ -13,18 +13,29 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// This file rewrites a refused command line that has the flag of a neighbouring command.
+// This file rewrites a refused command line that has the flag of a neighbouring command, or those of wrk2.
 
 // countFlags are the names that the commands give to their number of runs. A command may have several, of which the
 // first is suggested.
 var countFlags = []string{"trials", "pairs", "repeat", "seeds"}
 
+// The flags with which wrk2 and similar tools set their numbers of connections and threads.
+var (
+	connectionFlags = []string{"c", "concurrency", "vus", "connections", "conns"}
+	threadFlags     = []string{"t", "threads"}
+)
+
+// attachedNumber matches a one-letter flag that is directly followed by its value, such as -c64.
+var attachedNumber = regexp.MustCompile(`^-([a-zA-Z])([0-9].*)`)
+
 // typedArg is an argument, or a flag together with its value.
 type typedArg struct {
 	flag, value string          // empty for an argument
+	typed       string          // the name of the flag as it was typed, without dashes
 	setting     *config.Setting // nil unless the command has the flag
 	words       []string        // as they were typed
 }
@@ -36,15 +47,22 @@ func readTyped(c *cobra.Command, words []string) (args []typedArg) {
 		if strings.HasPrefix(words[0], "-") {
 			var hasValue bool
 			a.flag, a.value, hasValue = strings.Cut(strings.TrimLeft(words[0], "-"), "=")
+			if match := attachedNumber.FindStringSubmatch(words[0]); match != nil {
+				a.flag, a.value, hasValue = match[1], match[2], true
+			}
+			a.typed = a.flag
 			f := c.Flags().Lookup(a.flag)
 			if len(a.flag) == 1 {
 				f = c.Flags().ShorthandLookup(a.flag)
 			}
 			if f != nil {
-				own, _ := f.Value.(flagValue)
-				a.flag, a.setting = f.Name, own.setting
+				a.flag = f.Name
+				if own, isSetting := f.Value.(flagValue); isSetting {
+					a.flag, a.setting = own.setting.Name, own.setting
+				}
 			}
-			needsValue := slices.Contains(countFlags, a.flag) || (f != nil && f.NoOptDefVal == "")
+			isCount := slices.Contains(slices.Concat(countFlags, connectionFlags, threadFlags), a.flag)
+			needsValue := isCount || (f != nil && f.NoOptDefVal == "")
 			if needsValue && !hasValue && len(words) > 1 {
 				a.value, a.words = words[1], words[:2]
 			}
@@ -66,7 +84,9 @@ func (a typedArg) isList() bool {
 	if groupedDigits.MatchString(a.value) {
 		return false
 	}
-	isInvalid := func(value string) bool { return a.setting.Value(new(config.Config)).Set(value) != nil }
+	isInvalid := func(value string) bool {
+		return a.setting.Value(new(config.Config)).Set(a.setting.Spelling(value)) != nil
+	}
 	isValidList := isInvalid(a.value) && !slices.ContainsFunc(strings.Split(a.value, ","), isInvalid)
 	return isValidList && s.ExcludedFrom(config.InAxis) == nil
 }
@@ -85,6 +105,9 @@ func correction(root *cobra.Command, words []string) error {
 	}
 	name, args := c.Name(), readTyped(c, words)
 	renamed := renameCounts(args, flagNames(c))
+	if err := withoutConnections(name, args); err != nil {
+		return err
+	}
 	list := slices.IndexFunc(args, func(a typedArg) bool {
 		isShortAxis := name == "sweep" && a.flag == "nodes"
 		return !isShortAxis && a.isList()
@@ -102,6 +125,42 @@ func correction(root *cobra.Command, words []string) error {
 		return errors.New("try: " + typedLine(name, args))
 	}
 	return nil
+}
+
+// withoutConnections suggests the command without the connections and threads that wrk2 needs besides its rate. It
+// returns nil if args have none to remove.
+func withoutConnections(name string, args []typedArg) error {
+	has := func(setting string) bool {
+		return slices.ContainsFunc(args, func(a typedArg) bool { return a.setting != nil && a.flag == setting })
+	}
+	var extra []string
+	var reason string
+	switch {
+	case has("rate"):
+		extra = slices.Concat(connectionFlags, threadFlags)
+		reason = "a rate needs no connections or threads: each command is sent when it is due, however many are waiting"
+	case has("clients"):
+		extra = threadFlags
+		reason = "the clients need no threads of their own"
+	}
+	var kept []typedArg
+	var removed []string
+	for i, a := range args {
+		lacksValue := a.value == "" && (i+1 == len(args) || args[i+1].flag != "")
+		switch {
+		case slices.Contains(extra, a.typed) && len(a.typed) == 1:
+			removed = append(removed, "-"+a.typed)
+		case slices.Contains(extra, a.typed):
+			removed = append(removed, "--"+a.typed)
+		case (a.typed == "latency" || a.typed == "L") && lacksValue: // It asks wrk2 for what every report shows.
+		default:
+			kept = append(kept, a)
+		}
+	}
+	if len(removed) == 0 {
+		return nil
+	}
+	return fmt.Errorf("remove %s, because %s; try:\n  %s", doc.And(lists.Unique(removed)), reason, typedLine(name, kept))
 }
 
 // renameCounts replaces the count flags that are not among the known ones, and reports whether there were any.

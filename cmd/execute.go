@@ -168,6 +168,9 @@ func (p program) show(o *outcome, out *output) error {
 	if out.html == "-" {
 		return wrote(o.writePage(p.stdout, out))
 	}
+	if out.exports() {
+		return p.exportOutcome(o, out)
+	}
 	if out.format == "markdown" {
 		if f := o.resultFile(out); f != nil {
 			return wrote(f.WriteMarkdown(p.stdout, markdownName, out.detailed))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/export"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/fserr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -139,21 +140,41 @@ func (k *exporting) run() error {
 	if err != nil {
 		return failed(err)
 	}
-	for i := range docs {
-		docs[i] = newResultFile(docs[i]).Document
-	}
-	if err := export.Check(k.format, docs, k.data); err != nil {
+	return k.writeExport(target, k.format, docs, k.data)
+}
+
+// writeExport converts docs, and writes all of the export or nothing. A nil target stands for standard output.
+func (p program) writeExport(t *target, format string, docs []export.Document, data export.Options) error {
+	docs = lists.Map(docs, func(d export.Document) export.Document { return newResultFile(d).Document })
+	if err := export.Check(format, docs, data); err != nil {
 		return err
 	}
 	var out bytes.Buffer
-	notes, err := export.Write(&out, k.format, docs, k.data)
+	notes, err := export.Write(&out, format, docs, data)
 	if err != nil {
 		return failed(err)
 	}
 	for _, n := range notes {
-		say(k.stderr, n)
+		say(p.stderr, n)
 	}
-	return deliver(target, k.stdout, contentOf(out.Bytes()))
+	return deliver(t, p.stdout, contentOf(out.Bytes()))
+}
+
+// exportOutcome prints what export would print for the saved outcome.
+func (p program) exportOutcome(o *outcome, out *output) error {
+	f := o.resultFile(out)
+	if f == nil {
+		return &config.FieldError{Flag: "format", Msg: "this result cannot be shown as " + out.format + "; use json"}
+	}
+	var saved bytes.Buffer // Saving and reading remove secrets and derive some figures.
+	if err := result.Write(&saved, o.file); err != nil {
+		return failed(err)
+	}
+	d, err := export.Read(f.Name, &saved)
+	if err != nil {
+		return failed(err)
+	}
+	return p.writeExport(nil, out.format, []export.Document{d}, export.Options{})
 }
 
 // readDocuments calls [readDocument] for each name, and reports the errors of all of them.

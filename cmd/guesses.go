@@ -15,34 +15,34 @@ import (
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
-// guesses maps flags that users know from other tools, or from other commands, to what they mean here.
+// guesses maps flags that users know from other tools, or from other commands, to what they may mean here. They are
+// refused, because they need a conversion or have several meanings. See [aliases] for those that are accepted.
 var guesses = []struct {
 	names []string
 	meant []string // a flag and any text that follows it; the first flag that the command has is suggested
 }{
-	{[]string{"c", "concurrency", "connections", "conns", "threads", "vus"}, []string{"clients"}},
-	{[]string{"R", "qps", "rps", "tps"}, []string{"rate, as in --rate 1000/s"}},
-	{[]string{"json"}, []string{"format json", "to jsonl"}},
+	{[]string{"connections", "conns", "threads"}, []string{"clients"}},
 	{[]string{"runs", "seeds", "iterations", "trials", "pairs", "repeat"}, countFlags},
 	{[]string{"rtt"}, []string{"delay, which is half the round-trip time"}},
 	{[]string{"latency"}, []string{"delay"}},
-	{[]string{"replicas", "servers"}, []string{"nodes"}},
+	{[]string{"servers"}, []string{"nodes"}},
 	{[]string{"expect", "slo"}, []string{"threshold", "find-max"}},
 	{[]string{"workload", "P"}, []string{"mix"}},
-	{[]string{"value-size", "val-size", "payload-size", "record-size", "fieldlength"}, []string{"size"}},
+	{[]string{"record-size", "fieldlength"}, []string{"size"}},
 	{[]string{"time", "runtime", "time-limit", "maxexecutiontime"}, []string{"duration"}},
 	{[]string{"total", "requests", "operationcount"}, []string{"duration, which limits a run by time"}},
-	{[]string{"records", "recordcount", "key-space-size"}, []string{"keys"}},
 	{[]string{"nemesis"}, []string{"fault"}},
-	{[]string{"node-count"}, []string{"nodes"}},
 	{[]string{"bin"}, []string{"exec"}},
-	{[]string{"tcp", "live", "real", "real-time"}, []string{"network tcp"}},
-	{[]string{"inproc", "in-process"}, []string{"network inproc"}},
-	{[]string{"sim", "simulate"}, []string{"network sim"}},
-	{[]string{"q", "silent"}, []string{"quiet"}},
-	{[]string{"export-json", "out", "summary-export"}, []string{"output, which saves the result as JSON"}},
-	{[]string{"export-csv", "export-markdown"}, []string{"output, followed by consbench export"}},
+	{[]string{"live", "real", "real-time"}, []string{"network tcp"}},
+	{[]string{"transport"}, []string{"network, as in --network tcp"}},
+	{[]string{"out"}, []string{"output, which saves the result as JSON"}},
+	{[]string{"export-csv"}, []string{"format csv, which prints to standard output"}},
+	{[]string{"export-markdown"}, []string{"format markdown, which prints to standard output"}},
 }
+
+// percentilesHint is the end of the error about --percentiles, which has no counterpart.
+const percentilesHint = "; remove it, because reports show p50, p90, p99 and higher percentiles if they have enough samples; " +
+	"for any other, save the result with -o and use consbench export --to csv --histograms"
 
 // offValues holds the values that turn off the settings that are not switches.
 var offValues = map[string]string{
@@ -66,6 +66,9 @@ func guessHint(c *cobra.Command, name string) string {
 	}
 	if slices.Contains([]string{"scenario", "config", "file", "from", "f"}, name) && strings.Contains(c.Use, "[SCENARIO") {
 		return "; give the scenario or result as an argument, without a flag"
+	}
+	if name == "percentiles" || name == "percentile" {
+		return percentilesHint
 	}
 	for _, g := range guesses {
 		if !slices.Contains(g.names, name) {

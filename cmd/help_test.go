@@ -44,7 +44,9 @@ func TestFlagsAreSettings(t *testing.T) {
 	var visit func(*cobra.Command)
 	visit = func(c *cobra.Command) {
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if _, is := f.Value.(flagValue); !is {
+			_, isSetting := f.Value.(flagValue)
+			_, isAlias := f.Value.(fixedFlag)
+			if !isSetting && !(isAlias && f.Hidden) {
 				t.Errorf("%s --%s is a %T", c.CommandPath(), f.Name, f.Value)
 			}
 			flags++

@@ -10,6 +10,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/historyreport"
+	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
@@ -72,6 +73,9 @@ func (h *history) show(in *invocation) error {
 	stored, err := loadStored(s, found[0])
 	if err != nil {
 		return err
+	}
+	if h.out.exports() {
+		return h.writeExport(nil, h.out.format, []export.Document{stored}, export.Options{})
 	}
 	f := newResultFile(stored)
 	if h.out.format == "json" {

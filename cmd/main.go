@@ -361,7 +361,7 @@ func flagError(c *cobra.Command, err error) error {
 	case errors.As(err, &noValue):
 		flag := noValue.GetFlag()
 		if v, ok := flag.Value.(flagValue); ok {
-			return fmt.Errorf("--%s: needs a value, such as --%s %s", flag.Name, flag.Name, config.Quote(v.setting.Example))
+			return fmt.Errorf("--%s: needs a value, such as --%[1]s %s", v.setting.Name, config.Quote(v.setting.Example))
 		}
 		return fmt.Errorf("--%s: needs a value", flag.Name)
 	}

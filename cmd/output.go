@@ -8,12 +8,16 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/report/web"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // output is where and how the result of a command is shown.
@@ -88,6 +92,37 @@ func (o *output) formatSetting() config.Setting {
 		Kind: "table|json|markdown", Example: "json", Default: "table", Choices: formats, Var: &o.format,
 	}
 }
+
+// exportFormats lists the formats of export that --format also accepts, by command. Those of a command that shows
+// saved results depend on the file.
+var exportFormats = map[string][]string{
+	"run":       export.FormatsOf(export.Result),
+	"compare":   export.FormatsOf(export.Comparison),
+	"elections": export.FormatsOf(export.Elections),
+	"sweep":     export.FormatsOf(export.Sweep),
+	"gate":      export.FormatsOf(export.Verdict),
+	"report":    export.Formats(),
+	"show":      export.Formats(),
+}
+
+// withExportFormats returns a copy of the settings of a command in which --format accepts its [exportFormats].
+func withExportFormats(settings config.Settings, command string) config.Settings {
+	added := lists.Filter(exportFormats[command], isExportFormat)
+	return settings.With(func(s *config.Setting) {
+		if s.Name == "format" && len(added) > 0 {
+			s.Choices = slices.Concat(s.Choices, added)
+			s.Help += ". These formats of consbench export also work: " + strings.Join(added, ", ")
+		}
+	})
+}
+
+// isExportFormat reports whether a format is one that only export defines.
+func isExportFormat(format string) bool {
+	return slices.Contains(export.Formats(), format) && !slices.Contains(formats, format)
+}
+
+// exports reports whether --format asks for the output of export.
+func (o *output) exports() bool { return isExportFormat(o.format) }
 
 // textFormatSetting is --format for a command that has no JSON output.
 func (o *output) textFormatSetting() config.Setting {

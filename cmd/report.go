@@ -22,6 +22,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/play/page"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
@@ -114,6 +115,7 @@ func (k *reporting) check(args []string) error {
 	errs.addIf(k.play && (k.html == "" || k.html == "-"), "play", "needs an HTML report to link from; add --html report.html")
 	errs.addIf(k.IsSet("format") && (k.html != "" || k.out.svg != ""), "format",
 		"applies to the printed report, which --html and --svg replace; use a separate command")
+	errs.addIf(k.IsSet("metrics") && k.out.exports(), "metrics", "does not apply to --format %s, which has all metrics", k.out.format)
 	errs.addIf(k.IsSet("store") && k.store == "", "store", "needs a directory, such as results")
 	if err := k.out.checkSVG(k.Input); err != nil {
 		errs = append(errs, err)
@@ -145,6 +147,9 @@ func (k *reporting) run() error {
 	docs, err := readDocuments(paths, k.stdin)
 	if err := errors.Join(append(errs, err)...); err != nil {
 		return failed(err)
+	}
+	if k.out.exports() {
+		return k.writeExport(nil, k.out.format, docs, export.Options{})
 	}
 	files := lists.Map(docs, newResultFile)
 	if err := errors.Join(lists.Map(files, k.selectMetrics)...); err != nil {

@@ -58,7 +58,7 @@ const runExamples = `  consbench run
   consbench run -p multipaxos -n 5 --q1 4 --q2 2 --delay 10ms`
 
 const runEnding = `
-Sizes, times and rates need a unit: 256B, 64KiB, 150ms, 2s, 10k/s.
+Write sizes, times and rates with a unit: 256B, 64KiB, 150ms, 2s, 10k/s.
 Exit status: 0 success, 1 the run failed, 2 usage error, 3 INCORRECT,
 5 an external cluster was left unhealthy, 99 a threshold or a scenario's
 expectation was missed, 130 interrupted.
@@ -149,6 +149,8 @@ func checkTranscript(in *invocation, path string, out *output) error {
 		wrong = refusal
 	case path == "-" && (out.path == "-" || out.format == "json"):
 		wrong = "the transcript and the JSON result cannot both go to standard output; name a file, such as run.txt"
+	case path == "-" && out.exports():
+		wrong = "the transcript and --format " + out.format + " cannot both go to standard output; name a file, such as run.txt"
 	case path == "-" && out.html == "-":
 		wrong = "the transcript and the HTML report cannot both go to standard output; name a file, such as run.txt"
 	case path != "-" && path == out.path:

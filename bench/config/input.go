@@ -97,7 +97,7 @@ func (in *Input) Assign(a Assignment) {
 		return
 	}
 	s := in.Settings.Find(a.Name)
-	a.Value = s.spelling(a.Value)
+	a.Value = s.Spelling(a.Value)
 	if s.Var != nil { // set it only once, or a repeatable flag would collect duplicates
 		a.err = s.Value(nil).Set(a.Value)
 	}
@@ -114,7 +114,7 @@ func (in *Input) AssignFlag(name, value string) {
 		if a.Name != name || a.Origin.Source != FromFlag || !s.isList() {
 			continue
 		}
-		a.Value += "," + value
+		a.Value += "," + s.Spelling(value)
 		if s.Var != nil {
 			a.err = s.Value(nil).Set(a.Value)
 		}

@@ -27,6 +27,7 @@ type Setting struct {
 	Example  string   // a valid value
 	Choices  []string // the allowed values, if there is a fixed list
 	Common   []string // the values that a shell completes, if there is no fixed list
+	Names    []string // the names that the items of a list stand for, if they differ only in case or separators
 	Min, Max int      // inclusive range of an integer; unspecified if both are 0
 
 	Default     string // default as a user would type it; empty means the zero value

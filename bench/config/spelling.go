@@ -1,11 +1,15 @@
 package config
 
 import (
+	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // noFaults is the value of --fault that removes the faults of a scenario or a result.
@@ -53,11 +57,21 @@ var (
 	stdoutPaths = []string{"/dev/stdout", "/dev/fd/1", "/proc/self/fd/1"}
 )
 
-// spelling returns the choice of the setting that value stands for, or value itself if there is none. A path of
-// standard output stands for -, so that nothing else is printed there.
-func (s *Setting) spelling(value string) string {
-	if s.Writes && slices.Contains(printable, s.Name) && slices.Contains(stdoutPaths, value) {
+// Spelling returns the standard form of a value, or the value itself if it has no other. It completes a rate or a size
+// without a unit, and finds the choice or the name that a word stands for. A path of standard output stands for -, so
+// that nothing else is printed there.
+func (s *Setting) Spelling(value string) string {
+	switch {
+	case s.Writes && slices.Contains(printable, s.Name) && slices.Contains(stdoutPaths, value):
 		return "-"
+	case s.Name == "rate":
+		return perSecond(value)
+	case s.Name == "size":
+		return inBytes(value)
+	case s.Name == "over" && strings.HasPrefix(value, "size="):
+		return "size=" + inBytes(strings.TrimPrefix(value, "size="))
+	case len(s.Names) > 0:
+		return strings.Join(lists.Map(strings.Split(value, ","), s.standardName), ",")
 	}
 	choices := s.Choices
 	if s.IsSwitch() {
@@ -85,10 +99,69 @@ func (s *Setting) spelling(value string) string {
 	return value
 }
 
+// standardName returns the one of [Setting.Names] that word stands for, or word itself if there is none.
+func (s *Setting) standardName(word string) string {
+	alike := lists.Filter(s.Names, func(name string) bool { return fold(name) == fold(word) })
+	if len(alike) != 1 {
+		return word
+	}
+	return alike[0]
+}
+
+// perSecond adds the unit of time to a rate that is valid except that it has none.
+func perSecond(rate string) string {
+	if _, err := workload.ParseRate(rate + "/s"); err != nil {
+		return rate
+	}
+	return rate + "/s"
+}
+
+// bareSize matches a whole number or a range of two, and its weight if it has one.
+const bareSize = `(0|[1-9]\d*)((-|\.\.)[1-9]\d*)?(=[\d.]+%?)?`
+
+var (
+	bareSizes  = regexp.MustCompile(`^` + bareSize + `(, ?` + bareSize + `)*(:(lin|log)\d+)?$`)
+	sizeNumber = regexp.MustCompile(`(^|, ?|-|\.\.)\d+`)
+)
+
+// inBytes adds the unit to each size of a value or an axis, if none has one. In 1-4KiB, the 1 may not mean one byte.
+func inBytes(sizes string) string {
+	if !bareSizes.MatchString(sizes) {
+		return sizes
+	}
+	return sizeNumber.ReplaceAllString(sizes, "${0}B")
+}
+
+// lowerCaseBytes matches a bandwidth whose unit has a b that is read as bytes, such as 8mb/s. Its groups are the number
+// and the prefix.
+var lowerCaseBytes = regexp.MustCompile(`([\d.]+) ?((?i:[kmg]i?)?)b/s`)
+
+// AmbiguousBandwidths returns a warning for each bandwidth of a link that is read as bytes per second, although the
+// user may have meant bits.
+func (in *Input) AmbiguousBandwidths() (warnings []string) {
+	for _, a := range in.assigned {
+		isAxis := a.Name == "over" && strings.HasPrefix(a.Value, "bandwidth=")
+		if a.Name != "bandwidth" && a.Name != "fault" && !isAxis {
+			continue
+		}
+		for _, match := range lowerCaseBytes.FindAllStringSubmatch(a.Value, -1) {
+			typed, number, prefix := match[0], match[1], match[2]
+			bandwidth, _, err := workload.ParseBandwidth(typed)
+			if err != nil || bandwidth == 0 {
+				continue
+			}
+			prefix = strings.ReplaceAll(strings.ToUpper(prefix), "I", "i")
+			warnings = append(warnings, fmt.Sprintf("%s: %s is read as bytes per second, which is %v; for bits, write %s%sbit/s",
+				a.Origin.describe(), typed, bandwidth, number, prefix))
+		}
+	}
+	return warnings
+}
+
 // ChoiceHint returns advice to append to an error about a value that is not one of the choices, or "".
 func (s *Setting) ChoiceHint(value string) string {
 	if advice := equivalents[[2]string{s.Name, fold(value)}]; advice != "" {
 		return "; " + advice
 	}
-	return suggest.Hint(s.spelling(value), s.Choices)
+	return suggest.Hint(s.Spelling(value), s.Choices)
 }

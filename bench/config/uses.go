@@ -67,7 +67,7 @@ func (s *Setting) Accepts(use Use, value string) bool {
 		return e == nil
 	}
 	given := s.Value(new(Config))
-	return given.Set(s.spelling(value)) == nil && given.String() == s.usualValue()
+	return given.Set(s.Spelling(value)) == nil && given.String() == s.usualValue()
 }
 
 // UsableIn returns the settings that can be given in a use.

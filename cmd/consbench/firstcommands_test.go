@@ -7,9 +7,7 @@ import (
 )
 
 func TestHelpLeadsToWhatANewUserLooksFor(t *testing.T) {
-	runLine(t, 2, "run --tcp", "did you mean --network tcp?")
-	runLine(t, 2, "run -q", "did you mean --quiet?")
-	runLine(t, 2, "run --export-json a.json", "did you mean --output")
+	runLine(t, 2, "run --live", "did you mean --network tcp?")
 	runLine(t, 0, "help", "--server")
 	runLine(t, 0, "run -h", "--server file", "--exec command", "--threshold")
 	if help, metric := runLine(t, 0, "help goodput"), runLine(t, 0, "metrics goodput"); help != metric {

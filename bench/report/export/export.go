@@ -62,6 +62,11 @@ var formats = []format{
 // Formats returns the names of the formats.
 func Formats() []string { return namesOf(formats) }
 
+// FormatsOf returns the names of the formats that support a kind of file.
+func FormatsOf(kind Kind) []string {
+	return namesOf(lists.Filter(formats, func(f format) bool { return slices.Contains(f.kinds, kind) }))
+}
+
 func namesOf(some []format) []string { return lists.Map(some, func(f format) string { return f.name }) }
 
 // About returns the help text of the named format.
@@ -94,7 +99,7 @@ func Check(name string, docs []Document, o Options) error {
 		switch kind := d.Kind(); {
 		case !slices.Contains(f.kinds, kind):
 			errs = append(errs, fmt.Errorf("%s is %s, which the %s format does not support; use one of: %s",
-				d.Name, kind, name, list(func(f format) bool { return slices.Contains(f.kinds, kind) })))
+				d.Name, kind, name, strings.Join(FormatsOf(kind), ", ")))
 		case o.Histograms && kind == Elections:
 			errs = append(errs, fmt.Errorf("%s is %s, which has no %s; use --samples to export its trials", d.Name, kind, data))
 		case data != "" && !slices.Contains(kindsWithData, kind):
