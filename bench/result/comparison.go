@@ -15,8 +15,9 @@ const ComparisonSchema = "consbench.comparison/v1"
 // ComparisonRules is the current value of [Comparison.Rules]. Since version 1, no verdict rests on one
 // seed or on unequal workloads, and regions have verdicts. Since version 2, all outcomes share one
 // significance level. Since version 3, equal figures need as many seeds as different ones. Since version 4,
-// availabilities are compared by the shares of failed commands. A report judges the samples of an older file again.
-const ComparisonRules = 4
+// availabilities are compared by the shares of failed commands. Since version 5, a throughput that the clients limit is
+// not ranked even if the disks never rest. A report judges the samples of an older file again.
+const ComparisonRules = 5
 
 // Comparison is the result of consbench compare: the runs of each side and the statistical
 // comparison of the sides.

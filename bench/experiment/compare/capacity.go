@@ -9,10 +9,6 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// diskBusy is the disk utilization above which the disks, not the number of clients, determine the
-// throughput.
-const diskBusy = 0.9
-
 // slowerHasRoom reports whether the side with the lower throughput in l could have served more load. The
 // difference then only repeats that of the response times, and more load could reverse it.
 func (b *both) slowerHasRoom(l *result.Line) bool {
@@ -20,18 +16,15 @@ func (b *both) slowerHasRoom(l *result.Line) bool {
 }
 
 // hasRoom reports whether the load, and not the cluster, limited the throughput of side 0 or 1. If its runs do not
-// say, that is the case in a simulation without limits.
+// say, that is the case in a simulation without limits. A disk that never rests is no limit by itself, because with
+// group commit, one sync covers any number of commands.
 func (b *both) hasRoom(side int) bool {
 	cfg := &b.configs[side]
 	limit := result.TypicalBottleneck(lists.Map(b.pairs, func(p [2]*result.Sample) *result.Bottleneck { return p[side].Limit.WhileServing() }))
 	if cfg.Saturate || limit != nil && limit.Saturated {
 		return false
 	}
-	busy := lists.Map(b.pairs, func(p [2]*result.Sample) float64 { // of a replica's disk, mean
-		v := p[side].Values
-		return costOf(v, "fsyncs") * v["throughput"] * cfg.SyncLatency.Seconds() / float64(cfg.Nodes)
-	})
-	return stat.Summarize(busy).Median < diskBusy && (limit.Is(result.ResourceClients) || !cfg.RanksThroughput())
+	return limit.Is(result.ResourceClients) || !cfg.RanksThroughput()
 }
 
 // allowForSearches withdraws the verdicts that the searches of --clients max can explain.

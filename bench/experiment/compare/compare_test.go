@@ -15,6 +15,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/builtin"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
@@ -95,17 +96,29 @@ func TestClosedForm(t *testing.T) {
 	}
 }
 
-// TestDiskRanks: throughput in virtual time is a verdict where disks never rest, and none where they
-// wait for clients.
-func TestDiskRanks(t *testing.T) {
-	for clients, want := range map[int]string{64: result.NotRanked, 512: "worse"} {
+// With group commit, more clients raise the throughput even if the disks never rest. Pauses keep the clients from sharing
+// one sync, and so keep the disks busy.
+func TestBusyDisksRankThroughputOnlyIfTheyLimitIt(t *testing.T) {
+	for name, test := range map[string]struct {
+		change func(*bench.Config)
+		want   string
+	}{
+		"simultaneous clients": {func(*bench.Config) {}, result.NotRanked},
+		"many clients":         {func(c *bench.Config) { c.Clients = 512 }, result.NotRanked},
+		"short pauses":         {func(c *bench.Config) { c.BlockingSync, c.ThinkMax = true, 10*time.Microsecond }, result.NotRanked},
+		"long pauses":          {func(c *bench.Config) { c.ThinkMax = 5 * time.Millisecond }, result.NotRanked},
+		"a sync for each command": {
+			func(c *bench.Config) { c.Storage, c.Fsync, c.Batch, c.Clients = config.StorageDisk, "always", 1, 8 }, "worse",
+		},
+	} {
 		a, b := virtual("raft"), virtual("raft")
 		for _, s := range []*compare.Side{&a, &b} {
-			s.Config.Clients, s.Config.SyncLatency, s.Config.Duration = clients, 2*time.Millisecond, 200*time.Millisecond
+			s.Config.Clients, s.Config.SyncLatency, s.Config.Duration = 64, 2*time.Millisecond, 200*time.Millisecond
+			test.change(&s.Config)
 		}
 		b.Config.SyncLatency = 4 * time.Millisecond
-		if l := find(t, run(t, []compare.Side{a, b}, 6, carryOut).Against[0], "throughput"); l.Verdict != want {
-			t.Errorf("%d clients: %s, want %s", clients, l.Verdict, want)
+		if l := find(t, run(t, []compare.Side{a, b}, 6, carryOut).Against[0], "throughput"); l.Verdict != test.want {
+			t.Errorf("%s: the throughput is %q, want %q", name, l.Verdict, test.want)
 		}
 	}
 }

@@ -15,7 +15,7 @@
 //
 //   - Throughput, if both sides kept up with an open loop. Goodput is still ranked if more than 2% of a side's
 //     responses were late.
-//   - Throughput, if the clients limited the slower side and its disks had idle time.
+//   - Throughput, if the clients limited the slower side.
 //   - The overall latencies of a closed loop, if the shares of the regions differ by more than 5% between the sides.
 //
 // [Elections] compares result files of consbench elections. Simulated trials with the same seed

@@ -395,14 +395,6 @@ func (d *draft) average(sides [2][]float64) {
 	d.Arithmetic = true
 }
 
-// costOf returns a cost per acknowledged command, such as fsyncs, from the values of a sample.
-func costOf(values map[string]float64, cost string) float64 {
-	if v, reads := values[cost+"/op"]; reads {
-		return v
-	}
-	return values[cost+"/commit"]
-}
-
 // limited reports whether the throughput of a side equals its offered rate.
 func (b *both) limited(side int) bool {
 	cfg := &b.configs[side]
