@@ -1,6 +1,9 @@
 package doc
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Table is rows of cells. Each row has a cell for every column.
 type Table struct {
@@ -118,15 +121,16 @@ func (c *Cell) Empty() bool { return c.Text == "" && c.Unit == "" && c.Note == "
 // Bounded reports whether the value has bounds.
 func (c *Cell) Bounded() bool { return c.Low != 0 || c.High != 0 }
 
-// SmallPrint returns the interval of the cell or, if it has none, its note.
+// SmallPrint returns the interval of the cell and its note. It may lack either.
 func (c *Cell) SmallPrint() string {
-	switch {
-	case !c.Bounded():
+	if !c.Bounded() {
 		return c.Note
-	case c.Unit == Change, c.HighAtLeast:
-		return c.Unit.Format(c.Low) + " to " + Bound(c.Unit.Format(c.High), c.HighAtLeast)
 	}
-	return c.Unit.Between(c.Low, c.High)
+	interval := c.Unit.Between(c.Low, c.High)
+	if c.Unit == Change || c.HighAtLeast {
+		interval = c.Unit.Format(c.Low) + " to " + Bound(c.Unit.Format(c.High), c.HighAtLeast)
+	}
+	return strings.TrimSpace(interval + " " + c.Note)
 }
 
 // Texts returns the cells as text, without their small print. Each time has the unit that suits it, so

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -75,16 +76,32 @@ func representative(g []namedRun) []namedRun {
 	return g
 }
 
-// groupCell returns the median and range of a metric over the representative runs of a group.
-func groupCell(g []namedRun, m measure.Metric) doc.Cell {
-	good := representative(g)
-	var all []float64
-	var figures []values.Figure
-	for _, r := range good {
+// figuresOf returns the figures for a metric of those runs that have one, and their values.
+func figuresOf(runs []namedRun, m measure.Metric) (figures []values.Figure, all []float64) {
+	for _, r := range runs {
 		if f, known := values.Of(r.Run, m.Name); known {
 			all, figures = append(all, f.Value), append(figures, f)
 		}
 	}
+	return figures, all
+}
+
+// meanCell returns the mean of a metric over the same runs as [groupCell].
+func meanCell(g []namedRun, m measure.Metric) doc.Cell {
+	figures, all := figuresOf(representative(g), m)
+	if len(all) == 0 {
+		return doc.Cell{}
+	}
+	cell := wording.Cell(m, stat.Mean(all), g[0].Network != config.NetworkSim)
+	cell.AtLeast = values.AnyAtLeast(figures)
+	return cell
+}
+
+// groupCell returns the median and range of a metric over the representative runs of a group. It says so if only some of
+// them have the metric, as only runs with an election have a failover time.
+func groupCell(g []namedRun, m measure.Metric) doc.Cell {
+	good := representative(g)
+	figures, all := figuresOf(good, m)
 	if len(all) == 0 {
 		return doc.Cell{}
 	}
@@ -95,6 +112,7 @@ func groupCell(g []namedRun, m measure.Metric) doc.Cell {
 		cell.Low, cell.High, cell.HighAtLeast = least.Value, most.Value, values.AnyAtLeast(figures)
 	}
 	cell.AtLeast = values.Median(figures).AtLeast
+	cell.Note = wording.InSomeRuns(len(all), len(good))
 	if len(good) == 1 {
 		switch m.Name {
 		case "unavailable":
@@ -130,12 +148,23 @@ func columnsOfGroups(groups [][]namedRun) []doc.Column {
 }
 
 // sideBySide returns the table that compares runs. Runs that differ only by seed share a column of
-// medians.
+// medians. If that is the only column, the means follow it, because those are what compare, sweep and advise show.
 func sideBySide(runs []namedRun) *doc.Table {
 	groups := groupByFamily(runs)
 	t := &doc.Table{Title: "Side by side", Columns: columnsOfGroups(groups), ByRow: true}
 	if len(groups) < len(runs) {
 		t.Title = "Medians"
+	}
+	hasMeans := len(groups) == 1 && len(runs) > 1
+	if hasMeans {
+		t.Columns = append(t.Columns, doc.Column{Name: "mean"})
+	}
+	addRow := func(name doc.Cell, m measure.Metric) {
+		cells := lists.Map(groups, func(g []namedRun) doc.Cell { return groupCell(g, m) })
+		if hasMeans {
+			cells = append(cells, meanCell(runs, m))
+		}
+		t.AddKnown(name, cells)
 	}
 	reads := allHaveReads(runs)
 	metrics := measure.SideBySide()
@@ -153,11 +182,35 @@ func sideBySide(runs []namedRun) *doc.Table {
 		if reads && strings.HasSuffix(m.Name, "/commit") { // the costs per operation replace them
 			continue
 		}
-		t.AddKnown(doc.Words(m.Name), lists.Map(groups, func(g []namedRun) doc.Cell { return groupCell(g, m) }))
+		addRow(doc.Words(m.Name), m)
+		for _, region := range regionsBelow(m, runs) {
+			regional := m
+			regional.Name = measure.InRegion(m.Name, region)
+			addRow(doc.Cell{Text: region, Nested: true}, regional)
+		}
 	}
 	for _, m := range periodMedians(reads) {
-		t.AddKnown(doc.Words(m.Name), lists.Map(groups, func(g []namedRun) doc.Cell { return groupCell(g, m) }))
+		addRow(doc.Words(m.Name), m)
 	}
-	t.Rows = append(t.Rows, append([]doc.Cell{doc.Words("verdict")}, lists.Map(groups, groupVerdict)...))
+	verdicts := lists.Map(groups, groupVerdict)
+	if hasMeans {
+		verdicts = append(verdicts, doc.Cell{})
+	}
+	t.AddKnown(doc.Words("verdict"), verdicts)
 	return t
+}
+
+// regionsBelow returns the regions that have rows of their own below that of m. Only the median response times of
+// repeated runs have such rows, because other runs have a table of the regions.
+func regionsBelow(m measure.Metric, runs []namedRun) []string {
+	medians := []string{"response.p50"}
+	if allHaveReads(runs) {
+		medians = []string{"read.p50", "write.p50"}
+	}
+	all := lists.FlatMap(runs, func(r namedRun) []result.Region { return r.Regions })
+	regions := lists.Distinct(all, func(r result.Region) string { return r.Name })
+	if !isRepeated(runs) || len(regions) < 2 || !slices.Contains(medians, m.Name) {
+		return nil
+	}
+	return regions
 }

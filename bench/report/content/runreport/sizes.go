@@ -61,6 +61,7 @@ func sizeRow(name string, results []result.SizeClass) []doc.Cell {
 		var cell doc.Cell
 		if len(figures) > 0 {
 			cell = wording.FigureCell(values.Median(figures), true)
+			cell.Note = wording.InSomeRuns(len(figures), len(results))
 		}
 		row = append(row, cell)
 	}
