@@ -155,8 +155,6 @@ func adviseSettings() config.Settings {
 			s.DefaultHelp = "all"
 		case "rate":
 			s.DefaultHelp = lightRate
-		case "arrival":
-			s.DefaultHelp = "constant with --topology, otherwise poisson"
 		case "cost":
 			s.Help = "cost model for estimating the maximum load"
 			s.DefaultHelp = "\"epyc\", which is built in"
@@ -184,7 +182,6 @@ func (in *invocation) advisedConfig(disk config.Value, protocol string) func(own
 		add("rate", lightRate)
 		if in.IsSet("topology") {
 			add("client-regions", "all")
-			add("arrival", "constant") // every region sends exactly its share of the commands
 		}
 		if in.IsSet("disk") {
 			defaults = append(defaults, "sync-latency", disk.String())

@@ -9,12 +9,14 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/report/content/advicereport"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
@@ -184,7 +186,7 @@ func TestLongAdviceForOneProtocol(t *testing.T) {
 // timeouts, have longer outages than the recommended ones in three regions.
 func checkOutageVerdicts(t *testing.T, a *result.Advice) {
 	t.Helper()
-	seeds := a.LeaderCrash().Values["unavailable"].Count
+	seeds := a.LeaderCrash().Values["downtime"].Count
 	if seeds < result.MinElections {
 		t.Errorf("the crash ran with %d seeds, want at least %d", seeds, result.MinElections)
 	}
@@ -201,7 +203,7 @@ func checkOutageVerdicts(t *testing.T, a *result.Advice) {
 		if !slices.Contains(p.Crash.More, "--repeat "+strconv.Itoa(seeds)) {
 			t.Errorf("%v does not repeat all %d seeds", p.Crash.More, seeds)
 		}
-		isLonger := func(l result.Line) bool { return l.Metric == "unavailable" && l.Verdict == "worse" }
+		isLonger := func(l result.Line) bool { return l.Metric == "downtime" && l.Verdict == "worse" }
 		if inFiveRegions := slices.Contains(p.Regions, "lima"); inFiveRegions && !slices.ContainsFunc(p.Crash.Versus, isLonger) {
 			t.Errorf("the outage in %v is not judged worse: %+v", p.Regions, p.Crash.Versus)
 		}
@@ -266,4 +268,26 @@ func TestLongMaxLoadHoldsForEveryVoter(t *testing.T) {
 	if l := a.Load; l.Voter == nil || l.Voter.Region != "c" || l.Rate < 120 || l.Rate > 180 {
 		t.Errorf("got the maximum load %+v, limited by %+v", l, l.Voter)
 	}
+}
+
+// Mencius would win here if the arrivals were evenly spaced. EPaxos goes on serving most clients after a crash.
+func TestLongAdviceForRandomArrivalsAndTheWorstServedClients(t *testing.T) {
+	a := advise(t, words("--topology 'fra dub 24ms; fra iad 88ms; dub iad 68ms' --sync-latency 2ms --conflicts 2% "+
+		"-n 5 -p raft,mencius,epaxos")...)
+	f := finding.Advise(a)
+	best := f.Options[0]
+	if best.Protocol != "epaxos" {
+		t.Fatalf("recommended %s, want epaxos", best.Protocol)
+	}
+	outage := best.Cell(finding.Aspect{Metric: f.Outage, Crash: true}).Value
+	if ofCluster := best.Crash.Values["unavailable"].High; outage < 2*ofCluster {
+		t.Errorf("the outage is %g ns, and the longest gap of the whole cluster is up to %g ns", outage, ofCluster)
+	}
+	// The commands of the advice show its figures as their means.
+	meanOf := func(row string, ns float64) string {
+		return ` ` + row + ` \S+( \(\S+\))? ` + regexp.QuoteMeta(doc.Duration(ns)) + ` `
+	}
+	checkOutput(t, words(strings.Join(best.Crash.More, " "))[1:], meanOf("downtime", outage))
+	inRegion := best.Cell(finding.Aspect{Metric: "response.p50", Region: "iad"}).Value
+	checkOutput(t, words(strings.Join(best.Usual.More, " "))[1:], meanOf("iad", inRegion))
 }

@@ -146,7 +146,7 @@ func chooseProtocol(advice *result.Advice) {
 // verdict compares alt with the runs of a protocol that has a leader, without faults and with a crash
 // of that leader. A gain counts only if alt.Versus, its comparison with faultFree, finds it significant.
 func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun) result.AdvisedVerdict {
-	const median, tail, outage = "response.p50", "response.p99", "unavailable"
+	const median, tail, outage = "response.p50", "response.p99", outageMetric
 	// Outages vary widely, so a longer one counts only if it is significant or beyond the leader's whole range.
 	longest := crash.Values[outage]
 	longest.Mean = &longest.High

@@ -9,7 +9,7 @@ import (
 // measuredAs returns a run with the given times in milliseconds. A negative time is a lower bound.
 func measuredAs(median, p99, outage float64) result.AdvisedRun {
 	r := result.AdvisedRun{Values: map[string]result.Seeds{}}
-	for metric, ms := range map[string]float64{"response.p50": median, "response.p99": p99, "unavailable": outage} {
+	for metric, ms := range map[string]float64{"response.p50": median, "response.p99": p99, "downtime": outage} {
 		ns := max(ms, -ms) * 1e6
 		r.Values[metric] = result.Seeds{Count: seeds, Low: ns, Median: ns, High: ns, AtLeast: ms < 0}
 	}
@@ -89,7 +89,7 @@ func TestFiveReplicasMayShareRegions(t *testing.T) {
 func TestVerdictUsesMeanOutage(t *testing.T) {
 	alt := result.AdvisedAlternative{AdvisedRun: measuredAs(50, 100, 0), Crash: measuredAs(150, 1000, 100)}
 	alt.Versus = []result.Line{{Metric: "response.p50", Verdict: "better"}}
-	alt.Crash.Values["unavailable"] = result.Seeds{Count: seeds, Low: 1e8, Median: 1e8, High: 9e9, Mean: new(3e9)}
+	alt.Crash.Values["downtime"] = result.Seeds{Count: seeds, Low: 1e8, Median: 1e8, High: 9e9, Mean: new(3e9)}
 	if got := verdict(&alt, new(measuredAs(100, 200, 0)), new(measuredAs(150, 1500, 1500))); got != result.LongerOutage {
 		t.Errorf("the verdict is %s, want %s", got, result.LongerOutage)
 	}
@@ -98,13 +98,25 @@ func TestVerdictUsesMeanOutage(t *testing.T) {
 // The leader's longest outage grows with the number of seeds, so it cannot be the only limit.
 func TestSignificantlyLongerOutageLoses(t *testing.T) {
 	crash := measuredAs(150, 1500, 1500)
-	crash.Values["unavailable"] = result.Seeds{Count: 100, Low: 1e9, Median: 1.5e9, High: 4e9, Mean: new(1.5e9)}
+	crash.Values["downtime"] = result.Seeds{Count: 100, Low: 1e9, Median: 1.5e9, High: 4e9, Mean: new(1.5e9)}
 	for outage, want := range map[string]result.AdvisedVerdict{"worse": result.LongerOutage, "cannot tell": result.Better} {
 		alt := result.AdvisedAlternative{AdvisedRun: measuredAs(50, 100, 0), Crash: measuredAs(150, 1000, 3000)}
 		alt.Versus = []result.Line{{Metric: "response.p50", Verdict: "better"}}
-		alt.Crash.Versus = []result.Line{{Metric: "unavailable", Verdict: outage}}
+		alt.Crash.Versus = []result.Line{{Metric: "downtime", Verdict: outage}}
 		if got := verdict(&alt, new(measuredAs(100, 200, 0)), &crash); got != want {
 			t.Errorf("with an outage that is judged %q, the verdict is %s, want %s", outage, got, want)
 		}
+	}
+}
+
+// A cluster without a leader answers most clients at once, while those of the crashed replica wait.
+func TestOutageIsThatOfTheWorstServedClients(t *testing.T) {
+	alt := result.AdvisedAlternative{AdvisedRun: measuredAs(50, 100, 0), Crash: measuredAs(150, 1000, 3000)}
+	alt.Versus = []result.Line{{Metric: "response.p50", Verdict: "better"}}
+	crash := measuredAs(150, 1500, 1500)
+	crash.Values["unavailable"] = crash.Values["downtime"]
+	alt.Crash.Values["unavailable"] = result.Seeds{Count: seeds, Low: 7e7, Median: 7e7, High: 7e7}
+	if got := verdict(&alt, new(measuredAs(100, 200, 0)), &crash); got != result.LongerOutage {
+		t.Errorf("the verdict is %s, want %s", got, result.LongerOutage)
 	}
 }

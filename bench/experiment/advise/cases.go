@@ -22,8 +22,12 @@ const (
 	latestFailure = 5 * time.Second     // the latest time at which a replica crashes or is cut off
 )
 
+// outageMetric decides how long a failure stops a candidate. It is that of the worst-served clients, because a cluster
+// without a leader goes on serving the others.
+const outageMetric = "downtime"
+
 // caseMetrics measure how a failure affects clients.
-var caseMetrics = []string{"unavailable", "read.unavailable", "write.unavailable", "response.p50", "response.p99"}
+var caseMetrics = []string{outageMetric, "unavailable", "read.unavailable", "write.unavailable", "response.p50", "response.p99"}
 
 // targets says which replicas the failures of a protocol hit, and what the report calls them.
 type targets struct {

@@ -123,7 +123,11 @@ func (a *advisor) versus(runs []*result.AdvisedRun, base int, metrics []string) 
 			continue
 		}
 		sides := append([]compare.Side{a.side(runs[base])}, lists.Map(others, a.side)...)
-		c, err := compare.Run(a.ctx, sides, compare.Options{})
+		var options compare.Options
+		if slices.Contains(metrics, outageMetric) { // It is then judged as a key metric.
+			options.Metrics = []string{outageMetric}
+		}
+		c, err := compare.Run(a.ctx, sides, options)
 		if err != nil {
 			return err
 		}

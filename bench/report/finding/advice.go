@@ -41,8 +41,13 @@ type Advice struct {
 
 	Etcd *EtcdDisk // nil unless the main option is Raft with a disk
 
-	Outage string // the metric that measures an outage
+	// Outage is the metric that measures an outage. It is the downtime of the worst-served clients or, in an older file,
+	// the longest gap of the whole cluster.
+	Outage string
 }
+
+// HasDowntime reports whether the outages are those of the worst-served clients.
+func (f *Advice) HasDowntime() bool { return f.Outage == "downtime" }
 
 // Option is a protocol in a placement.
 type Option struct {
@@ -165,6 +170,9 @@ func Advise(a *result.Advice) *Advice {
 		if r.Mode == string(smr.ReadStale) { // reads succeed while writes wait
 			f.Outage = "write.unavailable"
 		}
+	}
+	if crash := f.Options[0].Crash; crash != nil && crash.Values["downtime"].Count > 0 {
+		f.Outage = "downtime"
 	}
 	for _, kind := range kinds {
 		f.addRow(Aspect{Metric: kind + ".p50"})

@@ -60,7 +60,7 @@ func (f *Advice) reason(i int) Reason {
 		case result.HigherTail:
 			return because(Slower, overallTail, f.Main)
 		case result.LongerOutage:
-			return because(Slower, Aspect{Metric: "unavailable", Crash: true}, f.Main)
+			return because(Slower, Aspect{Metric: f.Outage, Crash: true}, f.Main)
 		case result.SlowerAfterCrash:
 			return because(Slower, Aspect{Metric: overallMedian.Metric, Crash: true}, f.Main)
 		case result.Similar:

@@ -49,7 +49,7 @@ func aspectName(a finding.Aspect) string {
 		return a.Metric + " in " + a.Region
 	case !a.Crash:
 		return a.Metric
-	case a.Metric == "unavailable":
+	case a.Metric == "downtime", a.Metric == "unavailable":
 		return "crash outage"
 	case a.Metric == "write.unavailable":
 		return "write outage"
@@ -96,6 +96,9 @@ func (t *report) legend() string {
 	}
 	if !t.f.Tested {
 		return text + "; rerun this older result for regions and verdicts"
+	}
+	if t.f.HasDowntime() {
+		text += "; crash outage: the downtime of the worst-served clients"
 	}
 	return text + "; verdicts are against the first column"
 }

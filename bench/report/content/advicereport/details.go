@@ -97,8 +97,11 @@ func (t *report) options() []doc.Block {
 		}
 		blocks = append(blocks, doc.Note(text+"."))
 	}
-	note = "In every seed, the leader crashes, or else the first replica. The outage is the longest time in which no client " +
-		"gets a response; the clients of the crashed replica may wait longer. The percentiles cover the whole run."
+	outage := "the longest time in which no client gets a response; the clients of the crashed replica may wait longer"
+	if t.f.HasDowntime() {
+		outage = "the downtime of the worst-served clients"
+	}
+	note = "In every seed, the leader crashes, or else the first replica. The outage is " + outage + ". The percentiles cover the whole run."
 	if len(crash.Rows) < len(table.Rows) {
 		note += " The other options did not run with a crash."
 	}

@@ -39,9 +39,10 @@ func (t *report) headline() []doc.Block {
 	if l := t.f.LargestLoss; l != nil {
 		other := &t.f.Options[l.Option]
 		loss := figures(l.Aspect, best.Cell(l.Aspect), other.Cell(l.Aspect)) + " for " + other.Name()
-		// The clients of a crashed replica can wait much longer than the outage of a leaderless cluster.
+		// The clients of a crashed replica can wait much longer than the longest gap of a leaderless cluster.
 		tail := other.Cell(finding.Aspect{Metric: "response.p99", Crash: true})
-		if l.Aspect.Metric == t.f.Outage && other.Leaderless && tail.Known {
+		isLongestGap := l.Aspect.Metric == t.f.Outage && !t.f.HasDowntime()
+		if isLongestGap && other.Leaderless && tail.Known {
 			loss += ", whose p99 is " + timeOf(tail)
 		}
 		facts.Add("Loss", loss)
