@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/comparereport"
 	"github.com/consbench/consbench/bench/report/content/historyreport"
 	"github.com/consbench/consbench/bench/report/content/sweepreport"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
@@ -65,7 +66,20 @@ func (h *history) diff(in *invocation) error {
 		return failed(fmt.Errorf("%s and %s have no %s in common", found[0].Short(), found[1].Short(), part))
 	}
 	report := comparereport.Comparisons(all, comparereport.DetailOf(false, h.all))
-	return h.out.print(h.stdout, all, historyreport.WithOrigins(found[0], found[1], report))
+	report = historyreport.WithOrigins(found[0], found[1], report)
+	if omitted := historyreport.NotCompared(protocolsIn(files[0]), protocolsIn(files[1]), all); omitted != "" {
+		report.Sections[0].Blocks = slices.Insert(report.Sections[0].Blocks, 0, doc.Block(doc.Finding(omitted)))
+		all[0].Notes = append(all[0].Notes, omitted) // for --format json
+	}
+	return h.out.print(h.stdout, all, report)
+}
+
+// protocolsIn returns the protocols of a result of run or elections.
+func protocolsIn(d export.Document) []string {
+	if d.Elections != nil {
+		return lists.Distinct(d.Elections.Settings, func(s result.ElectionSetting) string { return s.Config.Protocol })
+	}
+	return lists.Distinct(d.Result.Runs, func(r result.Run) string { return r.Protocol })
 }
 
 // isLive reports whether any part of a result of run, elections or sweep was measured in real time.
@@ -82,7 +96,7 @@ func isLive(d export.Document) bool {
 
 // diffRuns compares the runs of each protocol that both files have.
 func diffRuns(found []*store.Entry, files [2]export.Document) (all []*result.Comparison, _ error) {
-	for _, p := range sharedProtocols(files[0].Result.Runs, files[1].Result.Runs, func(r result.Run) string { return r.Protocol }) {
+	for _, p := range sharedProtocols(files) {
 		var sides []compare.Side
 		for i, e := range found {
 			cfg, err := config.Read(files[i].Result.Config)
@@ -102,8 +116,7 @@ func diffRuns(found []*store.Entry, files [2]export.Document) (all []*result.Com
 
 // diffElections compares the settings that both files have, protocol by protocol.
 func diffElections(found []*store.Entry, files [2]export.Document) (all []*result.Comparison, _ error) {
-	protocol := func(s result.ElectionSetting) string { return s.Config.Protocol }
-	for _, p := range sharedProtocols(files[0].Elections.Settings, files[1].Elections.Settings, protocol) {
+	for _, p := range sharedProtocols(files) {
 		var sides []compare.Electing
 		for i, e := range found {
 			sides = append(sides, compare.Electing{Name: e.Short() + ":" + p, Path: e.Path, Protocol: p, File: files[i].Elections})
@@ -119,8 +132,8 @@ func diffElections(found []*store.Entry, files [2]export.Document) (all []*resul
 	return all, nil
 }
 
-// sharedProtocols returns the protocols that occur in both lists, in the order of the first.
-func sharedProtocols[T any](a, b []T, protocol func(T) string) []string {
-	inB := lists.Distinct(b, protocol)
-	return lists.Filter(lists.Distinct(a, protocol), func(p string) bool { return slices.Contains(inB, p) })
+// sharedProtocols returns the protocols that occur in both files, in the order of the first.
+func sharedProtocols(files [2]export.Document) []string {
+	inB := protocolsIn(files[1])
+	return lists.Filter(protocolsIn(files[0]), func(p string) bool { return slices.Contains(inB, p) })
 }

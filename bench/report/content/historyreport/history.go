@@ -94,6 +94,7 @@ func medians(runs []store.Head) []doc.Cell {
 	var p99 doc.Cell
 	if tails != nil {
 		p99 = wording.FigureCell(values.Median(tails), true)
+		p99.Note = wording.InSomeRuns(len(tails), len(runs))
 	}
 	return []doc.Cell{doc.Words(name), {Value: rate, Unit: doc.One}, p99, wording.FigureCell(values.Median(outages), true)}
 }
@@ -140,4 +141,29 @@ func WithOrigins(a, b *store.Entry, d *doc.Document) *doc.Document {
 		facts = append(facts, wording.OtherDefinitions("A", "B", x.Definitions, y.Definitions))
 	}
 	return wording.AfterOpening(d, doc.Section{Name: "Results", Blocks: []doc.Block{facts}})
+}
+
+// NotCompared returns the sentences that name the protocols of the results A and B that no comparison covers, or "" if
+// there are none.
+func NotCompared(inA, inB []string, compared []*result.Comparison) (text string) {
+	omitted := lists.Filter(lists.Unique(slices.Concat(inA, inB)), func(protocol string) bool {
+		return !slices.ContainsFunc(compared, func(c *result.Comparison) bool { return c.Sides[0].Protocol == protocol })
+	})
+	reason := func(protocol string) string {
+		switch {
+		case !slices.Contains(inB, protocol):
+			return "B has no such runs"
+		case !slices.Contains(inA, protocol):
+			return "A has no such runs"
+		}
+		return "A and B have no setting in common there"
+	}
+	for _, g := range lists.GroupBy(omitted, reason) {
+		verb := " was"
+		if len(g.Values) > 1 {
+			verb = " were"
+		}
+		text = wording.Sentences(text, doc.And(g.Values)+verb+" not compared, because "+g.Key+".")
+	}
+	return text
 }

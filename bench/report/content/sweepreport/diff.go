@@ -31,9 +31,26 @@ func Diff(d *result.SweepDiff) *doc.Document {
 		notes = append(notes, "The sweeps were recorded with different versions of the metric definitions, so their knees, overloads and search results may differ for that reason alone. Run the older sweep again.")
 	}
 	var top, s doc.Section
-	top.Add(wording.StartWith(headline(f, text, nil), wording.FailedRuns(f.FailedRuns))...)
+	top.Add(wording.StartWith(headline(f, text, nil), wording.FailedRuns(f.FailedRuns), notCompared(d))...)
 	s.Add(diffTable(d, f), sweepLegend(f, d.Exact), append(facts, wording.Remarks(notes)...))
 	return &doc.Document{Title: "Sweeps over " + d.Setting, Sections: []doc.Section{top, s}}
+}
+
+// notCompared returns a sentence that names the curves and points that only one sweep has, or "" if there are none.
+func notCompared(d *result.SweepDiff) string {
+	omitted := slices.Concat(d.OnlyCurve[0], d.OnlyCurve[1])
+	for _, c := range d.Curves {
+		for _, value := range slices.Concat(c.Only[0], c.Only[1]) {
+			omitted = append(omitted, c.Curve+" at "+d.Setting+" "+value)
+		}
+	}
+	switch len(omitted) {
+	case 0:
+		return ""
+	case 1:
+		return omitted[0] + " was not compared, because only one sweep has figures for it."
+	}
+	return wording.FirstFew(omitted) + " were not compared, because only one sweep has figures for them."
 }
 
 // diffTable returns the table of both sweeps. A figure without a verdict shows its change.
