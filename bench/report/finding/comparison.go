@@ -28,6 +28,10 @@ type Comparison struct {
 
 	Simulated bool // no side ran in real time
 
+	// GuaranteesDiffer says that sides which are compared with each other promise different things. In a sweep, those are
+	// the points of one group.
+	GuaranteesDiffer bool
+
 	// DefaultLeader says that the leader's region was not chosen, and that the answer may change with it.
 	DefaultLeader bool
 
@@ -161,6 +165,7 @@ func compare(c *result.Comparison, brief bool) *Comparison {
 			f.Derived = append(f.Derived, d)
 		}
 	}
+	f.GuaranteesDiffer = guaranteesDiffer(lists.Map(f.Sides, func(s Side) Guarantees { return s.Guarantees }))
 	f.Untried = untried(configs)
 	f.MissesCapacity = missesCapacity(configs, c.Sides)
 	hasLeaderRegion := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Leader != "" })

@@ -19,6 +19,19 @@ type Guarantees struct {
 	Reads   Consistency
 }
 
+// guaranteesDiffer reports whether some guarantee is known to differ among all.
+func guaranteesDiffer(all []Guarantees) bool {
+	return knownValuesDiffer(all, "", func(g Guarantees) Durability { return g.Durability }) ||
+		knownValuesDiffer(all, Unknown, func(g Guarantees) int { return g.Failures }) ||
+		knownValuesDiffer(all, Unknown, func(g Guarantees) int { return g.Regions }) ||
+		knownValuesDiffer(all, "", func(g Guarantees) Consistency { return g.Reads })
+}
+
+func knownValuesDiffer[T comparable](all []Guarantees, unknown T, value func(Guarantees) T) bool {
+	known := lists.Filter(lists.Distinct(all, value), func(v T) bool { return v != unknown })
+	return len(known) > 1
+}
+
 // Unknown is the value of a count in [Guarantees] that does not apply.
 const Unknown = -1
 

@@ -170,7 +170,9 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 		}
 	}
 	f.Workload = slices.Compact(slices.Sorted(slices.Values(f.Workload)))
-	f.Guaranteed = guaranteesOfPoints(named)
+	if f.GuaranteesDiffer { // The question is what differs between the sweeps, and not along them.
+		f.Guaranteed = guaranteesOfPoints(named)
+	}
 	f.Warnings = d.RunWarnings
 	f.FailedRuns = d.FailedRuns
 	f.fill(d.Exact, MetricsNamed("throughput", "response.p99"))
@@ -185,6 +187,8 @@ func (f *Sweep) addGroup(name string, sides []string, points []*result.SweepPoin
 	if len(points) == len(f.Sides) && f.Points[name] == nil { // otherwise the file is damaged
 		f.Groups = append(f.Groups, name)
 		f.Points[name] = points
+		measured := lists.Filter(points, func(p *result.SweepPoint) bool { return p != nil && p.Good > 0 })
+		f.GuaranteesDiffer = f.GuaranteesDiffer || guaranteesDiffer(lists.Map(measured, guaranteesOfPoint))
 	}
 }
 

@@ -19,6 +19,7 @@ func (f *Sweep) headline(judged [][]*result.Line) *Comparison {
 	}
 	merged := &Comparison{GroupOf: map[*result.Line]string{}, Workload: f.Workload, Warnings: f.Warnings, Untried: f.Untried}
 	merged.MissesCapacity = f.MissesCapacity
+	merged.GuaranteesDiffer = f.GuaranteesDiffer
 	merged.FailedRuns = f.FailedRuns
 	var points []*result.SweepPoint
 	for side := 1; side < len(f.Sides); side++ {
@@ -66,6 +67,8 @@ func sideAlone(s result.Side) Side {
 	return SideOf(&result.Comparison{Sides: []result.Side{s}}, 0)
 }
 
+func guaranteesOfPoint(p *result.SweepPoint) Guarantees { return sideAlone(p.Side()).Guarantees }
+
 // namedPoint is a point with a name for each of its coordinates, such as "nodes=3" and "raft".
 type namedPoint struct {
 	*result.SweepPoint
@@ -81,7 +84,7 @@ func guaranteesOfPoints(points []namedPoint) (out []Side) {
 	}
 	var durability, failures, reads []Guarantees // by point; each holds only one kind of guarantee
 	for _, p := range points {
-		g := sideAlone(p.Side()).Guarantees
+		g := guaranteesOfPoint(p.SweepPoint)
 		durability = append(durability, Guarantees{Durability: g.Durability, Failures: Unknown, Regions: Unknown})
 		failures = append(failures, Guarantees{Failures: g.Failures, Regions: g.Regions})
 		reads = append(reads, Guarantees{Reads: g.Reads, Failures: Unknown, Regions: Unknown})

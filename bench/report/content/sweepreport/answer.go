@@ -36,8 +36,9 @@ func missingRuns(s *result.Sweep, f *finding.Sweep) string {
 	return failed
 }
 
-// sweepConclusion returns the one or two sentences that state the result of a sweep, or "" if a ranking does.
-func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
+// sweepConclusion returns the sentences that state the result of a sweep, or "" if a ranking does. hasAsked says that a
+// sentence about the user's own metric precedes them.
+func sweepConclusion(s *result.Sweep, f *finding.Sweep, hasAsked bool) string {
 	good := lists.SumOf(allPoints(s), func(p *result.SweepPoint) int { return p.Good })
 	switch {
 	case good == 0 && s.Interrupted && len(s.Objective) > 0:
@@ -48,8 +49,15 @@ func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 		return "No conclusion is drawn from the other runs."
 	case len(s.Objective) > 0:
 		return searchConclusion(s, f)
-	case !f.Along || f.Judged > 0 || f.FewRuns != nil || f.Workload != nil:
-		return whyUnranked(f)
+	case f.Judged > 0:
+		return ""
+	}
+	figures := ""
+	if !hasAsked {
+		figures = movements(s)
+	}
+	if !f.Along || f.FewRuns != nil || f.Workload != nil {
+		return wording.Sentences(figures, whyUnranked(f))
 	}
 	c, text := &s.Curves[0], ""
 	if k := c.Knee; k != nil && k.Edge == "" {
@@ -58,7 +66,7 @@ func sweepConclusion(s *result.Sweep, f *finding.Sweep) string {
 	if where, _ := c.Overloaded(); where != "" {
 		text = wording.Sentences(text, finding.CurveName(s, c)+" is overloaded "+where+".")
 	}
-	return cmp.Or(text, "The values of "+s.Over[0].Setting+" are not ranked.")
+	return cmp.Or(text, wording.Sentences(figures, "The values of "+s.Over[0].Setting+" are not ranked."))
 }
 
 // searchConclusion states the result of a single search. It does not rank several.

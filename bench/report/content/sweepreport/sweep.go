@@ -42,7 +42,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	}
 	peaks := peaksOf(s)
 	caveats := slices.Concat(uncertainBounds(s), overloads(s, verbose), stalls(s), peaks.Caveats())
-	opening := headline(f, sweepConclusion(s, f), caveats)
+	opening := headline(f, sweepConclusion(s, f, len(metrics) > 0), caveats)
 	if len(s.Objective) == 0 {
 		opening = wording.WithAsked(opening, &f.Comparison, metrics, !s.Exact)
 	}

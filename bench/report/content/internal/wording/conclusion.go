@@ -43,7 +43,7 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 		capacity = "To compare capacity, use " + doc.Keep("--clients max") + "."
 	}
 	guarantees := ""
-	if slices.ContainsFunc(limits, func(limit doc.Fact) bool { return limit.Label == guaranteesLabel }) {
+	if f.GuaranteesDiffer {
 		guarantees = "Their guarantees differ."
 	}
 	scope := ""
@@ -194,8 +194,6 @@ func Limits(f *finding.Comparison) doc.Facts {
 	return slices.Concat(out, LabeledLines("Routing", doc.Doubt, routes), LabeledLines("Model", doc.Doubt, models))
 }
 
-const guaranteesLabel = "Guarantees"
-
 // DifferentGuarantees returns a line for each guarantee that is known to differ between the sides.
 func DifferentGuarantees(sides []finding.Side) doc.Facts {
 	var lines []string
@@ -222,7 +220,7 @@ func DifferentGuarantees(sides []finding.Side) doc.Facts {
 		add("region failures tolerated", func(g finding.Guarantees) string { return count(g.Regions) })
 	}
 	add("reads", func(g finding.Guarantees) string { return string(g.Reads) })
-	return LabeledLines(guaranteesLabel, doc.Doubt, lines)
+	return LabeledLines("Guarantees", doc.Doubt, lines)
 }
 
 // LeaderHits says in how many runs of each side a fault hit the leader. If it did so only in some, the outage of
