@@ -47,6 +47,7 @@ func hasFaults(c *config.Config) bool { return len(c.Faults) > 0 }
 type comparing struct {
 	pairs        int
 	all, verbose bool
+	failOnError  bool
 	metrics      []string
 	scenarioList string    // the value of --scenarios
 	tableSides   []sideArg // with --scenarios, the parsed arguments
@@ -145,6 +146,7 @@ func (k *comparing) settings() config.Settings {
 			Kind: "names", Example: "p99,messages/commit",
 			Var: &k.metrics,
 		},
+		failOnErrorSetting(&k.failOnError),
 		verboseSetting(&k.verbose,
 			"add the ratios with their intervals, the other latencies of each region, the method and the machine"),
 		switchSetting(&k.all, "all", "like --verbose, with all metrics instead of the key ones"),
@@ -206,8 +208,9 @@ const compareEnding = `
 Exit status: 0 success, 1 a run was UNDECIDED or nothing could be compared,
 2 usage error, 3 a run was INCORRECT, 130 interrupted (the completed pairs are
 still compared). A run is UNDECIDED if a correctness check could not be
-completed. With an external cluster: 1 a run was ABORTED to protect the cluster,
-5 a run left the cluster UNHEALTHY.
+completed. If only some runs fail, the status is 0, or 1 with --fail-on-error.
+With an external cluster: 1 a run was ABORTED to protect the cluster, 5 a run
+left the cluster UNHEALTHY.
 `
 
 // check validates the flags that are specific to compare.
@@ -255,9 +258,7 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 		return nil, failed(err)
 	}
 	k.annotate(ex, c, sides, file)
-	o := k.outcome(file, file.Rerun)
-	o.status, o.messages = judgeComparison(file, ex.status())
-	return o, nil
+	return k.judgedOutcome(file, file.Rerun, ex.status()), nil
 }
 
 // start makes the sides ready to run, and returns the options of their comparison.
@@ -305,6 +306,16 @@ func (k *comparing) annotate(ex *execution, c *invocation, sides []compare.Side,
 func (k *comparing) outcome(file *result.Comparison, rerun []string) *outcome {
 	file.Rerun = rerun
 	return &outcome{file: file, document: comparereport.Comparison(file, comparereport.DetailOf(k.verbose, k.all), rerun)}
+}
+
+// judgedOutcome is like outcome, and adds the exit status. signalled is the status for an interruption.
+func (k *comparing) judgedOutcome(file *result.Comparison, rerun []string, signalled int) *outcome {
+	o := k.outcome(file, rerun)
+	o.status, o.messages = judgeComparison(file, signalled)
+	if k.failOnError {
+		o.requireValidRuns(finding.FailedRuns(file))
+	}
+	return o
 }
 
 // judgeComparison returns the exit status of a comparison and the errors that explain it.

@@ -60,7 +60,13 @@ func (k *comparing) sweeps(c *invocation, out *output) (action, error) {
 	d, err := diffOfSweeps([2]*result.Sweep{files[0].Sweep, files[1].Sweep}, [2]string(c.args))
 	return func(_ context.Context, ex *execution) (*outcome, error) {
 		o := &outcome{file: d, document: sweepreport.DiffOfFiles(d, [2]string(c.args))}
-		return nil, failed(errors.Join(c.show(o, out), ex.savePage(o, out)))
+		if k.failOnError {
+			o.requireValidRuns(d.FailedRuns)
+		}
+		if err := errors.Join(c.show(o, out), ex.savePage(o, out)); err != nil || o.status == exitGood {
+			return nil, failed(err)
+		}
+		return nil, &failure{o.status, errors.Join(o.messages...)}
 	}, err
 }
 

@@ -68,9 +68,7 @@ func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, 
 	}
 	table := compare.Table(sides, lists.Map(rows, func(r *plannedRow) result.ScenarioRow { return r.ScenarioRow }), started)
 	table.Interrupted = stopped == interruptedRow
-	o := k.outcome(table, c.commandLine("compare", c.RunFlags(), c.CommandFlags()))
-	o.status, o.messages = judgeComparison(table, ex.status())
-	return o, nil
+	return k.judgedOutcome(table, c.commandLine("compare", c.RunFlags(), c.CommandFlags()), ex.status()), nil
 }
 
 // begin sets the comparison of a row. If the table chooses the number of its seeds, only the first ones have run, and

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -53,4 +54,25 @@ func (ex *execution) stoppedBy(err error) error {
 		return &failure{exitStatus(e.Outcome, ex.status()), err}
 	}
 	return failed(err)
+}
+
+// failOnErrorSetting returns the flag --fail-on-error of compare and sweep.
+func failOnErrorSetting(on *bool) config.Setting {
+	return switchSetting(on, "fail-on-error", "exit with status 1 if any run fails, instead of only leaving that run out")
+}
+
+// requireValidRuns gives an outcome that would succeed the exit status of its runs without valid figures, if it has any.
+func (o *outcome) requireValidRuns(failed []result.FailedRuns) {
+	if o.status != exitGood {
+		return
+	}
+	p := problems{}
+	for _, f := range failed {
+		kind := result.OutcomeFailed
+		if f.Status == result.Incorrect { // Otherwise, only a comparison of saved sweeps succeeds with such runs.
+			kind = result.OutcomeIncorrect
+		}
+		p.add(kind, "--fail-on-error: %s: %d of %d runs gave no valid figures", f.Name, f.Runs, f.Of)
+	}
+	o.status, o.messages = p.exit(0)
 }

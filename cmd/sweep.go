@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/sweepreport"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -43,6 +44,8 @@ type sweeping struct {
 	metrics   []string
 	jobs      int
 	verbose   bool
+
+	failOnError bool
 }
 
 const sweepAbout = `Run a benchmark for each value of one or two settings. The report is a table of
@@ -90,6 +93,7 @@ Exit status: 0 success, 1 failure, 2 usage error, 3 a run was INCORRECT,
 130 interrupted (completed runs are kept). A sweep fails if all of its runs fail
 or if no value meets the objective. Without an objective, it also fails if a run
 is UNDECIDED, which means that a correctness check could not be completed.
+With --fail-on-error, it fails if any run fails or is UNDECIDED.
 With an external cluster: 1 a run was ABORTED to protect the cluster, 5 a run
 left the cluster UNHEALTHY.
 `
@@ -178,6 +182,7 @@ func (k *sweeping) settings() config.Settings {
 			Kind: "names", Example: "throughput,p99,messages/commit",
 			Var: &k.metrics,
 		},
+		failOnErrorSetting(&k.failOnError),
 		verboseSetting(&k.verbose, "also show a table for each curve and the machine"),
 		{
 			Name: "jobs", Aside: true,
@@ -217,6 +222,9 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 		return nil, failed(err)
 	}
 	out.status, out.messages = judgeSweep(file, ex.status())
+	if k.failOnError {
+		out.requireValidRuns(finding.FailedRunsOfSweep(file))
+	}
 	file.Exit = out.status
 	return out, nil
 }

@@ -30,3 +30,21 @@ func TestComparisonNamesFailedRunsFirst(t *testing.T) {
 	prints(t, 0, "compare raft raft:delay=100ms multipaxos"+briefLoad, failed, notEqual)
 	prints(t, 0, "compare raft raft:delay=100ms multipaxos --metrics p50"+briefLoad, failed)
 }
+
+func TestFailOnError(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeScenario(t, "workload: {rate: 100/s}")
+	const flag, named = " --fail-on-error", `--fail-on-error: raft\b.*100ms.*: 1 of 1 runs`
+	for _, command := range []string{
+		"sweep --over delay=1ms,100ms --repeat 1 -o a.json" + briefLoad,
+		"compare a.json a.json",
+		"sweep --over delay=50ms..100ms --find-max max<=1s --precision 50% --repeat 1" + briefLoad,
+		"compare raft raft:delay=100ms multipaxos --pairs 1" + briefLoad,
+		"compare raft raft:delay=100ms multipaxos --pairs 1 --scenarios s.yaml" + briefLoad,
+	} {
+		prints(t, 0, command)
+		prints(t, 1, command+flag, named)
+	}
+	prints(t, 0, "sweep --over delay=1ms,2ms --repeat 1"+briefLoad+flag)
+	prints(t, 0, "compare raft multipaxos --pairs 1"+briefLoad+flag)
+}
