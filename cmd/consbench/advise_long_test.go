@@ -155,9 +155,9 @@ func TestLongAdvice(t *testing.T) {
 }
 
 // TestLongAdviceSharesRegions checks that five replicas can use the regions of three, and that the report says what
-// each layout survives.
+// each layout survives. Evenly spaced arrivals keep the median of two equal regions from changing with the seed.
 func TestLongAdviceSharesRegions(t *testing.T) {
-	const command = "advise --topology wan9 --client-regions eu-west-1,eu-central-1 --like etcd"
+	const command = "advise --topology wan9 --client-regions eu-west-1,eu-central-1 --like etcd --arrival constant"
 	checkOutput(t, words(command),
 		`^Run raft on 5 replicas in 3 regions \(2\+2\+1\) with the leader in eu-west-1\. GUARANTEES survives the loss of 2 nodes or 1 region`,
 		`raft .3 \(survives the loss of 1 node or 1 region\) has fewer replicas: p50 23\.\dms vs 23\.\dms`,
