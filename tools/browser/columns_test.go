@@ -68,6 +68,30 @@ func TestEveryColumnIsReachable(t *testing.T) {
 	}
 }
 
+// TestNoTableScrollsOnALaptop checks all tables, also the folded ones, and that none covers the contents.
+func TestNoTableScrollsOnALaptop(t *testing.T) {
+	const coversContents = `[...document.querySelectorAll(".scroll")].filter((e) => {
+		const nav = document.querySelector("nav"), edge = getComputedStyle(nav).position === "fixed" ? nav.getBoundingClientRect().right : 0;
+		return e.getBoundingClientRect().left < edge;
+	}).map((e) => e.ariaLabel + " reaches too far to the left")`
+	b := open(t)
+	for _, name := range []string{"closed", "comparison", "elections", "sweep", "gate", "protocols", "sides"} {
+		path := page(t, name)
+		for _, width := range []int{1280, 1440} {
+			b.load(path, width, "light")
+			b.do(chromedp.Evaluate(unreachable, nil, awaited))
+			for _, expression := range []string{cut, outside, coversContents} {
+				var problems []string
+				b.ask(expression, &problems)
+				for _, p := range problems {
+					t.Errorf("%s, %d px: %s", name, width, p)
+				}
+			}
+		}
+		b.quiet(path)
+	}
+}
+
 // TestNoScriptHidesNoColumn checks that a page without its script, and so without buttons, shows every
 // column.
 func TestNoScriptHidesNoColumn(t *testing.T) {

@@ -42,6 +42,13 @@ var commands = map[string][]string{
 	"ten":        {"run", "-p", "raft,multipaxos", "--repeat", "5", "-d", "60s", "--rate", "300/s", "--fault", "crash leader every 5s for 1s", "--quiet"},
 }
 
+// wideCommands write pages whose tables need a wide screen.
+var wideCommands = map[string][]string{
+	"protocols": {"run", "-p", "raft,multipaxos,paxos,epaxos,mencius", "--topology", "wan5", "--rate", "300/s", "-d", "3s",
+		"--read-ratio", "50%", "--fault", "crash node 1 at 1s for 1s", "--quiet"},
+	"sides": {"compare", "raft", "multipaxos", "epaxos", "mencius", "--topology", "wan5", "--rate", "200/s", "-d", "1s", "--quiet"},
+}
+
 func init() { commands["pictures"] = append(slices.Clone(webtest.PicturesOf), "--quiet") }
 
 var made struct {
@@ -73,7 +80,7 @@ func page(t testing.TB, name string) string {
 		return html
 	}
 	file := filepath.Join(made.dir, name+".json")
-	consbench(t, 0, append(commands[name][:len(commands[name]):len(commands[name])], "-o", file)...)
+	consbench(t, 0, slices.Concat(commands[name], wideCommands[name], []string{"-o", file})...)
 	if name == "gate" { // a baseline with figures that no run has again
 		faster(t, file)
 		baseline := file
