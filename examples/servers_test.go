@@ -48,6 +48,12 @@ func TestIntegrationDescribedEtcd(t *testing.T) {
 	r := runServers(t, "servers/etcd.yaml", "--delay=5ms", "--rate=50/s", "-d=6s", "--warmup=0s", "--size=1KiB",
 		"--election-timeout=500ms-1s", "--heartbeat=50ms", "--fault=crash leader at 500ms until healed")
 	wantFailover(t, r)
+	crash := r.Faults[0]
+	if l := crash.NewLeader; l == nil || l.Node == crash.Nodes[0] || l.Earliest < crash.At || l.Seen <= l.Earliest {
+		t.Errorf("the crash of n%d at %d has the new leader %+v", crash.Nodes[0], crash.At, l)
+	} else if crash.Resumed != nil && *crash.Resumed < l.Earliest {
+		t.Errorf("the outage ended at %d, before the election of %+v", *crash.Resumed, l)
+	}
 	if _, err := os.Stat(foreignLog); err == nil || !r.Warned(result.WarnEnvironment) {
 		t.Errorf("the run must remove ETCD_WAL_DIR and say so; its warnings are %q", r.Warnings)
 	}

@@ -372,6 +372,9 @@ type Fault struct {
 	// are hidden have it, and only if the outage ended.
 	Resumed *int64 `json:"resumed_ns,omitempty"`
 
+	// NewLeader is the successor of a leader that the fault hit. Only described servers have it.
+	NewLeader *PolledLeader `json:"new_leader,omitempty"`
+
 	// QuorumRecovery is the time from the end of this fault until the next acknowledgement, if that end restored a quorum
 	// while a client was waiting. QuorumRecoveryAtLeast marks it as a lower bound.
 	QuorumRecovery        *int64 `json:"quorum_recovery_ns,omitempty"`
@@ -395,6 +398,14 @@ type Fault struct {
 
 	// UnavailableAtLeast marks Unavailable as a lower bound, because an outage had not ended.
 	UnavailableAtLeast bool `json:"unavailable_at_least,omitempty"`
+}
+
+// PolledLeader is a new leader that a poll of its status has shown. It began to lead between Earliest and Seen, which
+// are nanoseconds since the start of the measured period.
+type PolledLeader struct {
+	Node     uint32 `json:"node"`
+	Earliest int64  `json:"earliest_ns"` // when the last poll that showed it as a follower was sent, but not before the fault
+	Seen     int64  `json:"seen_ns"`     // when the first poll that showed it as the leader was answered
 }
 
 // Instant reports whether the fault was a one-time event without a duration.

@@ -83,7 +83,7 @@ func TestFailoverOfASlowClusterIsDowntime(t *testing.T) {
 func TestSlowCommitAtTheEndIsAStallOnlyAboveTheLimit(t *testing.T) {
 	const run = "run -d 3s --rate 1k/s --sync-latency 2ms --fault 'disk slow 2s all at 1s for 400ms'"
 	runLine(t, 0, run, "an outage had not ended", "DOWNTIME 2.00s in 1 outage")
-	runLine(t, 0, run+" --outage-limit 3s", "BOTTLENECK the run kept up with the offered rate", "UNAVAILABLE 2.00s: no outage")
+	runLine(t, 0, run+" --outage-limit 3s", "BOTTLENECK the run kept up with the offered rate", "UNAVAILABLE 2.00s (no outage; the limit is 3.00s)")
 }
 
 func TestBatchesOfAClosedLoopAreNoDowntime(t *testing.T) {

@@ -20,8 +20,8 @@ func checkBriefReport(t *testing.T, flags string, labels ...string) {
 	if !hasSeveralRuns {
 		answer, _, _ = strings.Cut(text, "\n\n")
 	}
-	if strings.Count(answer, "\n") >= 9 || !hasSeveralRuns && !strings.HasSuffix(answer, ".") {
-		t.Errorf("run %s: the first ten lines lack the answer:\n%s", flags, text)
+	if strings.Count(answer, "\n") >= 10 || !hasSeveralRuns && !strings.HasSuffix(answer, ".") {
+		t.Errorf("run %s: the first eleven lines lack the answer:\n%s", flags, text)
 	}
 	previous := ""
 	for line := range strings.Lines(text) {
@@ -52,6 +52,20 @@ func TestVerboseRunReport(t *testing.T) {
 		}
 		if strings.Contains(brief, "See the warning") || strings.Contains(full, "percentiles that need more samples") {
 			t.Errorf("%s must not warn about percentiles that nobody asked for:\n%s", args[0], brief)
+		}
+	}
+}
+
+// TestOnlyAnOutagePrecedesTheLatency checks the place and the length of the line UNAVAILABLE.
+func TestOnlyAnOutagePrecedesTheLatency(t *testing.T) {
+	t.Setenv("COLUMNS", "80")
+	for flags, order := range map[string]string{
+		"":                                `(?s)\nLATENCY .*\nCOMMIT .*#.*\n\nUNAVAILABLE \S+ \(no outage; the limit is 50.0ms\)\n+CORRECT`,
+		"--fault 'crash leader at 200ms'": `(?s)\nUNAVAILABLE .*\nLATENCY `,
+	} {
+		text := succeeds(t, words("run --quiet --rate 200/s -d 1s "+flags)...)
+		if !regexp.MustCompile(order).MatchString(text) || strings.Count(text, "\nUNAVAILABLE ") != 1 {
+			t.Errorf("run %s does not match %s:\n%s", flags, order, text)
 		}
 	}
 }

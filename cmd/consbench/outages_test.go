@@ -6,7 +6,7 @@ import (
 
 func TestLastGapOfSlowPeriodIsNoOutage(t *testing.T) {
 	const run = "run --like etcd --sync-latency 2ms --rate 500/s --fault 'disk slow 50ms leader at 2s for 2s'"
-	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median", "no outage, only the longest ordinary wait"), "an outage", "the outage", "no command was acknowledged")
+	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median", "(no outage; the limit is"), "an outage", "the outage", "no command was acknowledged")
 }
 
 func TestSeveralRunsNameAnOutageOfWrites(t *testing.T) {

@@ -53,6 +53,6 @@ func TestBottleneckNamesTheDisk(t *testing.T) {
 func TestDistantGroupsHaveNoOutage(t *testing.T) {
 	const load = "run -p multipaxos --groups 20 --topology wan5 --rate 17/s -d 4s --warmup 0s "
 	report := runLine(t, 0, load+"--fault 'delay 1ms node 2 at 1s for 300ms'", "BOTTLENECK the run kept up with the offered rate")
-	lacks(t, strings.Replace(report, "no outage, only the longest ordinary wait", "", 1), "outage")
+	lacks(t, strings.Replace(report, "(no outage; the limit is", "", 1), "outage")
 	runLine(t, 0, load+"--fault 'crash node 2 at 1s'", "BOTTLENECK none apart from")
 }

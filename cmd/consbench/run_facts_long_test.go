@@ -22,12 +22,12 @@ func TestLongReportedFacts(t *testing.T) {
 	const run = "run --rate 100/s -d 1s "
 	const distant = "run --rate 100/s -d 1s --topology wan5 --client-regions eu-west-1 --arrival constant "
 	for _, test := range []struct{ command, want, not string }{
-		{command: distant, want: `COMMIT share count RESPONSE share count 63-71ms 100% \d+ #+ 140-160ms 100% 100 #+`},
-		{command: distant + "-v", want: `COMMIT share count 63-71ms .* RESPONSE share count 140-160ms`},
-		{command: distant + "-p raft,multipaxos", want: `COMMIT raft multipaxos 63-71ms`, not: "RESPONSE"},
-		{command: distant + "--repeat 2", want: `COMMIT raft 63-71ms`, not: "RESPONSE"},
-		{command: distant + "--repeat 2 -v", want: `COMMIT raft 63-71ms .* RESPONSE raft 140-160ms`},
-		{command: distant + "--html -", want: `Buckets.*>Commit<.*63.71.*>Response<.*140.160`},
+		{command: distant, want: `COMMIT share count RESPONSE share count 70.4-71.2ms 100% \d+ #+ 141-142.5ms 100% 100 #+`},
+		{command: distant + "-v", want: `COMMIT share count 70.4-71.2ms .* RESPONSE share count 141-142.5ms`},
+		{command: distant + "-p raft,multipaxos", want: `COMMIT raft multipaxos 70.4-71.2ms`, not: "RESPONSE"},
+		{command: distant + "--repeat 2", want: `COMMIT raft 70.4-71.2ms`, not: "RESPONSE"},
+		{command: distant + "--repeat 2 -v", want: `COMMIT raft 70.4-71.2ms .* RESPONSE raft 141-142.5ms`},
+		{command: distant + "--html -", want: `Buckets.*>Commit<.*70.4.71.2.*>Response<.*141.142.5`},
 		{command: run + "--read-mode lease", want: `RESPONSE share`, not: "COMMIT share"},
 		{command: run + "--read-mode lease --repeat 2", want: `RESPONSE raft`, not: "COMMIT raft"},
 		{

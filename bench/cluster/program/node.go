@@ -85,6 +85,7 @@ type incarnation struct {
 	applied     uint64   // the count in its last progress message
 	reportedAt  smr.Time // when a described server was asked for that count
 	ledWriteAt  smr.Time // when it first acknowledged a write as the leader, or 0
+	followedAt  smr.Time // when a described server was last asked for a status in which it did not lead
 	polledTerm  uint64   // that a described server has last reported
 
 	reportsStatus   bool // it has declared [Status]

@@ -133,6 +133,9 @@ const hops = 3
 func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
 	c.disks.Report(o, run)
 	c.reportReplication(o, run)
+	if c.servers != nil {
+		addNewLeaders(run, c.servers.successions, c.opts.Measured.From(), c.opts.Replica.Core.ElectionMax)
+	}
 	run.DataDir = c.KeptDir()
 	run.Commands.Retried = c.retries // The clients also count the copies that no node got.
 	run.Commands.Errors = min(c.failed.givenUp+uint64(len(c.failed.open)), run.Commands.Offered-run.Commands.Acknowledged)

@@ -38,8 +38,9 @@ type servers struct {
 
 	described.Findings // valid once tried is set
 
-	claims rivalClaims
-	reads  clientReads
+	claims      rivalClaims
+	successions []succession
+	reads       clientReads
 
 	queued         atomic.Uint64 // the requests of the measured period that had to wait for a connection
 	openings       openings

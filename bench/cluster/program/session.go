@@ -313,13 +313,20 @@ func (n *node) polled(p poll) {
 		n.session.freshUntil = c.Now() + 2*(interval+took) + pollGrace
 		n.entering = false
 	}
+	if !p.failed && !p.Leads {
+		n.followedAt = n.session.polledAt
+	}
 	isOutdated := c.leader != nil && c.leader != n && c.leader.status.Role == smr.Leader && p.Term < c.leader.polledTerm
 	role := smr.Follower
 	if p.Leads && !p.failed && !isOutdated {
 		role = smr.Leader
 	}
 	if c.Uses(Status) {
+		former := c.leader
 		n.setRole(role, smr.None)
+		if former != n && c.leader == n {
+			n.recordSuccession()
+		}
 		c.compareClaims()
 	}
 }

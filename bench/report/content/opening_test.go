@@ -49,7 +49,8 @@ func TestSideBySideComesFirst(t *testing.T) {
 		}
 	}
 	const ranges = "In these 2 simulated runs, throughput was 9,971 commands per second, and the median response time was " +
-		"1.90ms to 3.81ms. With injected faults, the longest time without an acknowledgement was 240ms to 480ms."
+		"1.90ms to 3.81ms. With injected faults, the longest time without an acknowledgement was 240ms to 480ms. " +
+		"A new leader was elected 213ms after the fault."
 	if !slices.Equal(findings, []string{ranges, ranges}) {
 		t.Errorf("the report and the page must give ranges and name no winner, but they have the findings %q", findings)
 	}

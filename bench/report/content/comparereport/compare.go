@@ -347,8 +347,14 @@ func upperBoundShares(c *result.Comparison, f *finding.Comparison) (out []string
 				floors, shares = append(floors, s.Values["floor"]), append(shares, share)
 			}
 		}
-		if len(shares) > 0 {
-			out = append(out, fmt.Sprintf("%s %s of %s/s", f.Sides[i].Name, wording.Ratio(stat.Summarize(shares).Median), doc.Number(doc.FourDigits(stat.Summarize(floors).Median))))
+		if len(shares) == 0 {
+			continue
+		}
+		share, bound := stat.Summarize(shares).Median, doc.Number(doc.FourDigits(stat.Summarize(floors).Median))
+		if share > 1 {
+			out = append(out, fmt.Sprintf("%s exceeded %s/s, so %s", f.Sides[i].Name, bound, wording.WrongBound))
+		} else {
+			out = append(out, fmt.Sprintf("%s %s of %s/s", f.Sides[i].Name, wording.Ratio(share), bound))
 		}
 	}
 	return out

@@ -51,12 +51,17 @@ func briefRun(named namedRun) doc.Section {
 		return run(named)
 	}
 	s := doc.Section{Title: doc.List(wording.Texts(wording.Headline(c, r))...)}
-	s.Add(slices.Concat(throughput(c, r), unavailable(c, r), atRisk(r), slowSnapshots(r), fastPath(c, r), slowestGroup(r),
+	outages := unavailable(c, r)
+	var ordinaryWait doc.Facts
+	if hadNoOutage(r) { // The figure then matters less than the latency.
+		outages, ordinaryWait = nil, outages
+	}
+	s.Add(slices.Concat(throughput(c, r), outages, atRisk(r), slowSnapshots(r), fastPath(c, r), slowestGroup(r),
 		doc.Labeled("Staleness", staleness(r)...), syncModel(c, r)))
 	s.Add(briefLatency(named)...)
 	s.Add(responseBySize(named)...)
 	s.Add(briefChart(named)...)
-	s.Add(briefRegions(r), generators(r))
+	s.Add(ordinaryWait, briefRegions(r), generators(r))
 	s.Add(periodBlocks(named, briefPeriods)...)
 	s.Add(briefFaultTable(r)...)
 	s.Add(faultNotes(r, false)...)

@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -22,38 +23,165 @@ var series = [][]float64{
 	{1},
 }
 
+// evenWidths lists the candidate widths of equal buckets within a decade. They are so close together that one of them
+// fills at least two thirds of the lines of a histogram.
+var evenWidths = []float64{1, 1.5, 2, 3, 4, 5, 6, 8}
+
 // bucket is one row of a histogram. It counts the values with from <= t < to, in nanoseconds.
 type bucket struct {
 	from, to float64
 	counts   []int64 // one for each distribution
 }
 
-// The largest number of buckets in the full and in the brief report.
+// tally says how often each distribution has a value.
+type tally struct {
+	value  float64
+	counts []int64
+}
+
+// A grid returns the edges of the bucket that has a value.
+type grid func(value float64) (from, to float64)
+
+// The largest number of lines of a histogram, and of those that its tail may take from its body.
 const (
-	maxBars   = 14
-	briefBars = 6
+	maxLines  = 14
+	tailLines = 6
 )
 
-// The shares of the lowest and the highest values of a distribution that count as outliers.
-const (
-	lowOutliers  = 0.01
-	highOutliers = 0.05
-)
-
-// buckets groups distributions into the finest logarithmic buckets of which at most limit have values, or else
-// into decades. Outliers share wider buckets if necessary, and empty buckets are omitted. Each distribution
+// buckets groups distributions into at most [maxLines] lines. It tries equal and logarithmic buckets, for all values
+// and for the body alone, and chooses those that spread the values best. Empty buckets are omitted. Each distribution
 // pools a list of latencies.
-func buckets(limit int, distributions ...[]*result.Latency) (out []bucket, err error) {
-	counts, err := countsByValue(distributions)
-	if err != nil {
+func buckets(distributions ...[]*result.Latency) ([]bucket, error) {
+	all, err := tallies(distributions)
+	if err != nil || len(all) == 0 {
 		return nil, err
 	}
+	var candidates [][]bucket
+	for _, g := range gridsUpTo(all[len(all)-1].value) {
+		candidates = append(candidates, group(all, g))
+	}
+	decades := candidates[len(candidates)-1]
+	low, high := body(all)
+	for _, g := range gridsUpTo(high) {
+		candidates = append(candidates, bodyAndOutliers(all, g, low, high))
+	}
+	fitting := lists.Filter(candidates, func(rows []bucket) bool { return height(rows) <= maxLines && !hidesFastValues(rows) })
+	if len(fitting) == 0 {
+		return decades, nil
+	}
+	return slices.MinFunc(fitting, func(a, b []bucket) int { return cmp.Compare(crowding(a), crowding(b)) }), nil
+}
+
+// gridsUpTo returns the equal and then the logarithmic grids for values up to highest, each kind with its finest first.
+func gridsUpTo(highest float64) (grids []grid) {
+	narrowest := highest / 100 // The stored bins are 0.1% wide, so narrower buckets would get unequal numbers of them.
+	for scale := 1.0; scale <= highest; scale *= 10 {
+		for _, width := range evenWidths {
+			if width*scale >= narrowest {
+				grids = append(grids, even(width*scale))
+			}
+		}
+	}
+	return append(grids, lists.Map(series, logarithmic)...)
+}
+
+func even(width float64) grid {
+	return func(value float64) (from, to float64) {
+		index := math.Floor(value / width)
+		return index * width, (index + 1) * width
+	}
+}
+
+// logarithmic returns the grid that has the given edges within each decade.
+func logarithmic(edges []float64) grid {
+	return func(value float64) (from, to float64) { return enclose(value, edges) }
+}
+
+// body returns the lowest and the highest value that is no outlier in some distribution. Outliers lie beyond Tukey's
+// fences on a logarithmic scale, here two interquartile ranges away from the quartiles.
+func body(all []tally) (low, high float64) {
+	low = math.Inf(1)
+	for k := range all[0].counts {
+		own := lists.Filter(all, func(t tally) bool { return t.counts[k] > 0 })
+		if len(own) == 0 {
+			continue
+		}
+		lower, upper := quantileOf(own, k, 0.25), quantileOf(own, k, 0.75)
+		spread := max(upper, 1) / max(lower, 1)
+		reach := spread * spread
+		inside := lists.Filter(own, func(t tally) bool { return lower/reach <= t.value && t.value <= upper*reach })
+		low = min(low, inside[0].value)
+		high = max(high, inside[len(inside)-1].value)
+	}
+	return low, high
+}
+
+// quantileOf returns a quantile of distribution k.
+func quantileOf(all []tally, k int, q float64) float64 {
+	missing := q * lists.SumOf(all, func(t tally) float64 { return float64(t.counts[k]) })
+	for _, t := range all {
+		missing -= float64(t.counts[k])
+		if missing <= 0 {
+			return t.value
+		}
+	}
+	return all[len(all)-1].value
+}
+
+// bodyAndOutliers groups the values from low to high by g. Those below share one bucket, and the tail above gets
+// logarithmic buckets.
+func bodyAndOutliers(all []tally, g grid, low, high float64) (rows []bucket) {
+	start, _ := g(low)
+	_, end := g(high)
+	below := lists.Filter(all, func(t tally) bool { return t.value < start })
+	tail := lists.Filter(all, func(t tally) bool { return t.value >= end })
+	if len(below) > 0 {
+		from, _ := enclose(below[0].value, series[0])
+		_, to := enclose(below[len(below)-1].value, series[0])
+		rows = group(below, func(float64) (float64, float64) { return from, min(to, start) })
+	}
+	rows = append(rows, group(all[len(below):len(all)-len(tail)], g)...)
+	if len(tail) == 0 {
+		return rows
+	}
+	room := max(tailLines, maxLines-height(rows))
+	var whole []bucket
 	for _, edges := range series {
-		if out = mergeOutliers(group(counts, edges), limit); len(out) <= limit {
+		above := group(tail, logarithmic(edges))
+		above[0].from = max(above[0].from, end)
+		whole = slices.Concat(rows, above)
+		if height(whole)-height(rows) <= room {
 			break
 		}
 	}
-	return out, nil
+	return whole
+}
+
+// hidesFastValues reports whether many values share a bucket that begins at 0, which leaves even their order of magnitude
+// unknown.
+func hidesFastValues(rows []bucket) bool {
+	first := rows[0]
+	if first.from > 0 || first.to <= 1 {
+		return false
+	}
+	for k, n := range first.counts {
+		if n > total(rows, k)/8 {
+			return true
+		}
+	}
+	return false
+}
+
+// crowding returns the probability that two values of a distribution share a bucket, summed over the distributions.
+func crowding(rows []bucket) (sum float64) {
+	for k := range rows[0].counts {
+		all := float64(max(total(rows, k), 1))
+		for _, b := range rows {
+			share := float64(b.counts[k]) / all
+			sum += float64(share * share) // The conversion prevents a fused operation, which only some CPUs have.
+		}
+	}
+	return sum
 }
 
 // fineBuckets returns buckets for a chart, which are narrow enough to show the shape of a narrow distribution. It
@@ -64,8 +192,8 @@ func fineBuckets(distributions [][]*result.Latency) (out []bucket, perDecade int
 		leastInEach  = 30  // The mean number of samples, below which the shape would be noise.
 		mostInDecade = 160 // The stored histograms have about 2,000 bins in a decade.
 	)
-	counts, err := countsByValue(distributions)
-	if err != nil || len(counts) == 0 {
+	all, err := tallies(distributions)
+	if err != nil || len(all) == 0 {
 		return nil, 0, err
 	}
 	for perDecade = mostInDecade; perDecade > len(series[0]); perDecade /= 2 {
@@ -73,29 +201,29 @@ func fineBuckets(distributions [][]*result.Latency) (out []bucket, perDecade int
 		for i := range edges {
 			edges[i] = math.Pow(10, float64(i)/float64(perDecade))
 		}
-		out = group(counts, edges)
+		out = group(all, logarithmic(edges))
 		across := float64(perDecade) * math.Log10(out[len(out)-1].to/max(out[0].from, 1))
 		if across <= mostAcross && total(out, 0) >= int64(leastInEach*len(out)) {
 			return out, perDecade, nil
 		}
 	}
-	return group(counts, series[0]), len(series[0]), nil
+	return group(all, logarithmic(series[0])), len(series[0]), nil
 }
 
-// group returns the buckets that have values, given their edges within a decade.
-func group(counts map[int64][]int64, edges []float64) (out []bucket) {
-	for _, v := range slices.Sorted(maps.Keys(counts)) {
-		if len(out) == 0 || float64(v) >= out[len(out)-1].to {
-			from, to := enclose(float64(v), edges)
-			out = append(out, bucket{from, to, make([]int64, len(counts[v]))})
+// group returns the buckets of g that have values.
+func group(all []tally, g grid) (out []bucket) {
+	for _, t := range all {
+		if len(out) == 0 || t.value >= out[len(out)-1].to {
+			from, to := g(t.value)
+			out = append(out, bucket{from, to, make([]int64, len(t.counts))})
 		}
-		out[len(out)-1].add(counts[v])
+		out[len(out)-1].add(t.counts)
 	}
 	return out
 }
 
-// countsByValue returns how often each distribution has each value.
-func countsByValue(distributions [][]*result.Latency) (map[int64][]int64, error) {
+// tallies returns the values of the distributions in ascending order.
+func tallies(distributions [][]*result.Latency) ([]tally, error) {
 	counts := map[int64][]int64{}
 	for i, pooled := range distributions {
 		for _, l := range pooled {
@@ -107,13 +235,13 @@ func countsByValue(distributions [][]*result.Latency) (map[int64][]int64, error)
 				return nil, err
 			}
 			for _, bin := range h.Distribution() {
-				if bin.Count == 0 {
+				if bin.Count <= 0 { // Only a damaged file has a negative count.
 					continue
 				}
 				// An HDR bin is 0.1% wide. As for quantiles, its upper end decides the
 				// bucket, so that 20 ms is not counted in 18-20 ms.
 				if l.Max != nil {
-					bin.To = min(bin.To, *l.Max)
+					bin.To = min(bin.To, max(*l.Max, 0))
 				}
 				if counts[bin.To] == nil {
 					counts[bin.To] = make([]int64, len(distributions))
@@ -122,7 +250,8 @@ func countsByValue(distributions [][]*result.Latency) (map[int64][]int64, error)
 			}
 		}
 	}
-	return counts, nil
+	values := slices.Sorted(maps.Keys(counts))
+	return lists.Map(values, func(v int64) tally { return tally{float64(v), counts[v]} }), nil
 }
 
 func (b *bucket) add(counts []int64) {
@@ -148,41 +277,6 @@ func height(rows []bucket) int {
 		}
 	}
 	return lines
-}
-
-// mergeOutliers joins neighboring buckets of outliers, the narrowest first, until rows fit in limit lines or no
-// such neighbors are left.
-func mergeOutliers(rows []bucket, limit int) []bucket {
-	for height(rows) > limit {
-		first := -1
-		narrowest := math.Inf(1)
-		for i := range len(rows) - 1 {
-			if width := rows[i+1].to / max(rows[i].from, 1); width < narrowest && onlyOutliers(rows, i, i+2) {
-				first = i
-				narrowest = width
-			}
-		}
-		if first < 0 {
-			break
-		}
-		rows[first].to = rows[first+1].to
-		rows[first].add(rows[first+1].counts)
-		rows = slices.Delete(rows, first+1, first+2)
-	}
-	return rows
-}
-
-// onlyOutliers reports whether rows[from:to] has nothing but outliers of each distribution.
-func onlyOutliers(rows []bucket, from, to int) bool {
-	for k := range rows[from].counts {
-		all := float64(total(rows, k))
-		low := float64(total(rows[:to], k)) <= lowOutliers*all
-		high := float64(total(rows[from:], k)) <= highOutliers*all
-		if !low && !high {
-			return false
-		}
-	}
-	return true
 }
 
 // enclose returns the adjacent edges with from <= v < to.

@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -39,9 +40,14 @@ func peakSentence(runs []namedRun) string {
 		return ""
 	}
 	families := groupByFamily(runs)
+	doubt := doubtAboutPeaks(runs)
 	var parts []string
 	for i, family := range families {
 		text := rangeOf(family, "throughput", func(f values.Figure) string { return rate(family[0].Run, f.Value) })
+		if own := peaks(family); doubt != "" && len(own) > 0 {
+			low, high := own[0].Range()
+			text = strings.Join(slices.Compact([]string{rate(family[0].Run, low), rate(family[0].Run, high)}), " to ")
+		}
 		if family[0].Capacity.IsLowerBound() {
 			text = "at least " + text
 		}
@@ -56,7 +62,31 @@ func peakSentence(runs []namedRun) string {
 		}
 		parts = append(parts, text)
 	}
-	return "Peak throughput was " + doc.And(parts) + "."
+	figures := "Peak throughput was " + doc.And(parts)
+	if doubt == "" {
+		return figures + "."
+	}
+	warning := "The peak has no single figure"
+	if len(families) > 1 {
+		warning = "The peaks of " + doc.And(lists.Map(families, runsName)) + " cannot be ranked"
+	}
+	return warning + ", because " + doubt + ". " + figures + ", in the final run and the best runs of the search."
+}
+
+// doubtAboutPeaks returns the reason why the final runs alone do not show the peaks, or "" if there is none.
+func doubtAboutPeaks(runs []namedRun) string {
+	someWarn := func(code result.WarningCode) bool {
+		return slices.ContainsFunc(runs, func(r namedRun) bool { return r.Warned(code) })
+	}
+	switch {
+	case someWarn(result.WarnDisturbed):
+		return "other programs kept the processors busy"
+	case someWarn(result.WarnThrottled):
+		return "the program used up its CPU quota"
+	case slices.ContainsFunc(peaks(runs), wording.Peak.Varies):
+		return "the throughput varied from run to run"
+	}
+	return ""
 }
 
 func hadSearch(r result.Run) bool { return r.Capacity != nil }

@@ -169,7 +169,7 @@ func storage(e *result.Environment, r *result.Run) []string {
 	beside := fmt.Sprintf("256B append + %s on %d files in parallel, measured with this run", result.SyncCall(e.OS), r.Nodes)
 	switch {
 	case s.Sync.P50 != nil && s.Floor != nil && *s.Floor > 0:
-		items = append(items, fmt.Sprintf("sync p50 %s, %.2f × the hardware lower bound of %s (%s)", doc.Duration(float64(*s.Sync.P50)), float64(*s.Sync.P50)/float64(*s.Floor), doc.Duration(float64(*s.Floor)), beside))
+		items = append(items, againstSyncBound(float64(*s.Sync.P50), float64(*s.Floor))+" ("+beside+")")
 	case s.Sync.P50 != nil:
 		items = append(items, "sync p50 "+doc.Duration(float64(*s.Sync.P50)))
 	case s.Floor != nil:

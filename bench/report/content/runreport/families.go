@@ -107,6 +107,9 @@ func groupCell(g []namedRun, m measure.Metric) doc.Cell {
 	}
 	live := g[0].Network != config.NetworkSim
 	s := stat.Summarize(all)
+	if m.Name == boundShare && s.Max > 1 {
+		return doc.Words("bound mismeasured")
+	}
 	cell, least, most := wording.Cell(m, s.Median, live), wording.Cell(m, s.Min, live), wording.Cell(m, s.Max, live)
 	if least.Unit.Format(least.Value) != most.Unit.Format(most.Value) {
 		cell.Low, cell.High, cell.HighAtLeast = least.Value, most.Value, values.AnyAtLeast(figures)

@@ -127,26 +127,37 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 		return nil
 	}
 	text := wording.Time(f) + ": the longest time without an acknowledgement" + inOneGroup(r)
-	switch d := r.Downtime; {
+	d := r.Downtime
+	switch {
 	case f.AtLeast:
 		text += "; a gap was still open at the end"
-	case d == nil || d.Outages > 0:
-	case len(r.Failovers()) == 0: // A failover can be shorter than the limit, but is no ordinary wait.
-		text = wording.Time(f) + ": no outage, only the longest ordinary wait for the next response" + inOneGroup(r)
-		fallthrough
-	default:
-		if d.Limit > 0 {
-			text += "; downtime counts " + gapsAbove(c, d)
-		}
-		if hasLostAvailability(r) {
-			text += answeredInTime(c, r)
-		}
+	case hadNoOutage(r):
+		text = wording.Time(f) + inOneGroup(r) + " (no outage" + outageLimit(d) + ")"
+	case d != nil && d.Outages == 0 && d.Limit > 0:
+		text += "; downtime counts " + gapsAbove(c, d)
+	}
+	if !f.AtLeast && d != nil && d.Outages == 0 && hasLostAvailability(r) {
+		text += answeredInTime(c, r)
 	}
 	facts := doc.Labeled("Unavailable", text)
 	if writes, longer := longerWriteOutage(r); longer {
 		facts.Add("No writes", wording.Time(writes)+": the longest time without an acknowledged write")
 	}
 	return append(facts, downtime(c, r)...)
+}
+
+// hadNoOutage reports whether all gaps of a run were ordinary waits. A failover is none, even if it is shorter than the limit.
+func hadNoOutage(r *result.Run) bool {
+	return r.Downtime != nil && r.Downtime.Outages == 0 && !r.UnavailableAtLeast && len(r.Failovers()) == 0
+}
+
+// outageLimit returns a further clause with the length above which a gap is an outage, or "" if that is not known.
+func outageLimit(d *result.Downtime) string {
+	if d.Limit == 0 {
+		return ""
+	}
+	limits := slices.Compact([]string{doc.Duration(float64(d.Limit)), doc.Duration(float64(max(d.Limit, d.HighestLimit)))})
+	return "; the limit is " + strings.Join(limits, " to ")
 }
 
 // downtime returns the sum of the outages with their limit, or nil if there was none.
@@ -157,6 +168,10 @@ func downtime(c *config.Config, r *result.Run) doc.Facts {
 	}
 	d := r.Downtime
 	text := wording.Time(total) + " in " + doc.Plural(d.Outages, "outage") + worstServed(d)
+	ofSomeClients := d.Clients != nil && *d.Clients != result.Clients{}
+	if d.Outages == 1 && ofSomeClients && wording.Time(total) != doc.Duration(float64(r.Unavailable)) {
+		text += " (a response to anyone ends UNAVAILABLE)"
+	}
 	if d.Total > r.Measured && !d.AtLeast {
 		text += ", including the wait after the end of the run"
 	}
@@ -256,6 +271,10 @@ func list(r *result.Run, limit int) []doc.Block {
 			if f.Skipped == "" && r.Commands.Offered > 0 {
 				row[6] = wording.FigureCell(values.Outage(f), true)
 			}
+			if l := f.NewLeader; l != nil {
+				row[3] = doc.Time(new(l.Seen - f.At))
+				row[8].Text = smr.NodeID(l.Node).String()
+			}
 		}
 		if e := c.Election; e != nil {
 			for i, f := range values.Phases(r, e, c.At()) {
@@ -274,6 +293,9 @@ func list(r *result.Run, limit int) []doc.Block {
 	out := []doc.Block{t}
 	if slices.ContainsFunc(t.Columns, func(c doc.Column) bool { return c.Name == "announced" }) {
 		out = append(out, doc.Note(wording.Announced))
+	}
+	if slices.ContainsFunc(r.Faults, func(f result.Fault) bool { return f.NewLeader != nil }) {
+		out = append(out, doc.Note("elected: a poll of the status first showed the new leader"))
 	}
 	if unfinished {
 		out = append(out, unfinishedNote)

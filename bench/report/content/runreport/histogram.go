@@ -37,8 +37,8 @@ func measuresCommits(r *result.Run) bool {
 
 // histograms returns the histograms of the commit latency and the response time, each with its own buckets. If they
 // are equal, one table stands for both.
-func histograms(limit int, runs ...namedRun) []doc.Block {
-	blocks := []doc.Block{histogram(commitLatency, limit, runs), histogram(responseTime, limit, runs)}
+func histograms(runs ...namedRun) []doc.Block {
+	blocks := []doc.Block{histogram(commitLatency, runs), histogram(responseTime, runs)}
 	tables := doc.Only[*doc.Table](blocks)
 	if len(tables) == 2 && reflect.DeepEqual(tables[0].Rows, tables[1].Rows) {
 		tables[0].Title = "Commit and response"
@@ -49,7 +49,7 @@ func histograms(limit int, runs ...namedRun) []doc.Block {
 
 // briefHistograms returns both histograms of a run side by side.
 func briefHistograms(r namedRun) []doc.Block {
-	blocks := histograms(briefBars, r)
+	blocks := histograms(r)
 	tables := doc.Only[*doc.Table](blocks)
 	if len(tables) < 2 {
 		return blocks
@@ -73,7 +73,7 @@ func briefHistograms(r namedRun) []doc.Block {
 // overviewHistogram returns the histogram of the commit latencies of several runs. If one of them has only
 // response times, it returns the histogram of those.
 func overviewHistogram(runs []namedRun) doc.Block {
-	return histogram(mainLatency(runs), briefBars, runs)
+	return histogram(mainLatency(runs), runs)
 }
 
 // mainLatency returns the commit latency, or the response time if one of the runs has only that.
@@ -116,7 +116,7 @@ func histogramFigure(runs []namedRun) doc.Block {
 	if slices.ContainsFunc(slices.Concat(distributions...), func(l *result.Latency) bool { return l.Incomplete() }) {
 		f.Caption += " The times of unanswered commands, and of those in an unfinished outage, are lower bounds."
 	}
-	f.Values, _ = histogram(kind, maxBars, runs).(*doc.Table)
+	f.Values, _ = histogram(kind, runs).(*doc.Table)
 	return f
 }
 
@@ -139,9 +139,9 @@ func outline(rows []bucket, k int) doc.Curve {
 	return c
 }
 
-// histogram returns a latency as a table of about limit rows, or nil if it has no samples. Runs that differ only
+// histogram returns a latency as a table, or nil if it has no samples. Runs that differ only
 // by seed share a column of bars.
-func histogram(kind histogramKind, limit int, runs []namedRun) doc.Block {
+func histogram(kind histogramKind, runs []namedRun) doc.Block {
 	t := &doc.Table{Title: kind.title, Columns: []doc.Column{{}}}
 	var distributions [][]*result.Latency
 	for _, g := range groupByFamily(runs) {
@@ -151,7 +151,7 @@ func histogram(kind histogramKind, limit int, runs []namedRun) doc.Block {
 	if len(runs) == 1 {
 		t.Columns = []doc.Column{{}, {Name: "share"}, {Name: "count", Optional: 1}, {}}
 	}
-	rows, err := buckets(limit, distributions...)
+	rows, err := buckets(distributions...)
 	if err != nil {
 		return doc.Note("cannot decode the histogram: " + err.Error())
 	}
@@ -193,7 +193,7 @@ func histogram(kind histogramKind, limit int, runs []namedRun) doc.Block {
 
 // label returns the range of b. The ends of a wide bucket have their own units.
 func (b *bucket) label() string {
-	if b.to > 10*max(b.from, 1) {
+	if b.from > 0 && b.to > 10*b.from {
 		return doc.Short(int64(math.Round(b.from))) + "-" + doc.Short(int64(math.Round(b.to)))
 	}
 	return doc.Range(b.from, b.to)

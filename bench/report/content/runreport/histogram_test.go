@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -40,7 +41,7 @@ func TestBuckets(t *testing.T) {
 				values[i] = min(v, 50e9)
 			}
 			l := drawn(t, values)
-			bars, err := buckets(maxBars, []*result.Latency{&l})
+			bars, err := buckets([]*result.Latency{&l})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -48,7 +49,7 @@ func TestBuckets(t *testing.T) {
 			for _, b := range bars {
 				sum += b.counts[0]
 			}
-			if sum != int64(n) || len(bars) > maxBars {
+			if sum != int64(n) || height(bars) > maxLines {
 				t.Errorf("n %d, spread %g: %d bars hold %d values", n, spread, len(bars), sum)
 			}
 		}
@@ -62,40 +63,71 @@ func TestBuckets(t *testing.T) {
 	}
 }
 
-func TestOutliersDoNotWidenBuckets(t *testing.T) {
-	var usual []int64
-	for v := int64(1_610_000); v < 2_200_000; v += 500 {
-		usual = append(usual, v)
+// evenly returns n evenly spaced values from low up to high.
+func evenly(n int, low, high int64) (values []int64) {
+	for i := range int64(n) {
+		values = append(values, low+i*(high-low)/int64(n))
 	}
-	outliers := []int64{0, 900, 40_000}
+	return values
+}
+
+// TestBucketsShowBodyAndTail checks that a histogram has at least ten lines, that it divides both the usual values and
+// the tail, and that each bucket has the right count.
+func TestBucketsShowBodyAndTail(t *testing.T) {
+	narrow := evenly(5000, 1_610_000, 2_380_000)
+	scattered := []int64{0, 900, 40_000}
 	for v := int64(3e6); v < 20e9; v += v / 4 {
-		outliers = append(outliers, v)
+		scattered = append(scattered, v)
 	}
-	for _, limit := range []int{briefBars, maxBars} {
-		rows, err := buckets(limit, []*result.Latency{new(drawn(t, usual)), new(drawn(t, outliers))})
+	for name, c := range map[string]struct {
+		usual, outliers []int64
+		tailBuckets     int
+	}{
+		"a steady run":       {narrow, nil, 0},
+		"a wide body":        {contenttest.Lognormal(5000, 1e6, 1, 0), nil, 0},
+		"an overload":        {evenly(5000, 2e6, 640e6), nil, 0},
+		"a failover":         {narrow, evenly(200, 3e6, 199e6), 4},
+		"a long outage":      {narrow, evenly(1000, 3e6, 1500e6), 4},
+		"scattered outliers": {narrow, scattered, 4},
+	} {
+		all := slices.Concat(c.usual, c.outliers)
+		rows, err := buckets([]*result.Latency{new(drawn(t, all))})
 		if err != nil {
 			t.Fatal(err)
 		}
-		var labels []string
-		for _, b := range rows {
-			labels = append(labels, b.label())
-			want := lists.Count(slices.Concat(usual, outliers), func(v int64) bool { return b.from <= float64(v) && float64(v) < b.to })
-			if off := int(b.counts[0]) - want; max(off, -off) > want/100 { // HDR bins straddle the edges
-				t.Errorf("%s has %d values, want %d", b.label(), b.counts[0], want)
-			}
+		labels := lists.Map(rows, func(b bucket) string { return b.label() })
+		end := float64(slices.Max(c.usual))
+		inTail := lists.Count(rows, func(b bucket) bool { return b.from > end })
+		fullest := lists.MaxOf(rows, func(b bucket) int64 { return b.counts[0] })
+		if height(rows) < 10 || height(rows) > maxLines || inTail < c.tailBuckets || 3*fullest > int64(len(all)) {
+			t.Errorf("%s: the fullest bucket has %d of %d values, and the buckets are %s", name, fullest, len(all), labels)
 		}
-		text := strings.Join(labels, " ")
-		if len(rows) > limit || !strings.Contains(text, "1.6-1.8ms 1.8-2ms 2-2.24ms") || strings.Contains(text, "e+") {
-			t.Errorf("with a limit of %d, the buckets are %s", limit, text)
+		for i, b := range rows {
+			want := lists.Count(all, func(v int64) bool { return b.from <= float64(v) && float64(v) < b.to })
+			straddling := lists.Count(all, func(v int64) bool { return isNear(v, b.from) || isNear(v, b.to) })
+			if off := int(b.counts[0]) - want; max(off, -off) > straddling || strings.Contains(labels[i], "e+") {
+				t.Errorf("%s: %s has %d values, want %d", name, labels[i], b.counts[0], want)
+			}
 		}
 	}
 }
+
+func TestHeavyTailDoesNotHideTheFastValues(t *testing.T) {
+	all := slices.Concat(evenly(3000, 1.1e6, 1.2e6), evenly(2000, 3e6, 2e9))
+	rows, err := buckets([]*result.Latency{new(drawn(t, all))})
+	if err != nil || rows[0].from < 1e6 || rows[0].to > 2e6 {
+		t.Errorf("the buckets are %v (error: %v)", rows, err)
+	}
+}
+
+// isNear reports whether a value may share a stored bin with the edge of a bucket.
+func isNear(value int64, edge float64) bool { return math.Abs(float64(value)-edge) <= edge/1000 }
 
 func FuzzHistogram(f *testing.F) {
 	f.Add("")
 	f.Add(drawn(f, contenttest.Lognormal(100, 1e6, 1, 3)).HDR)
 	f.Fuzz(func(t *testing.T, hdr string) {
-		bars, err := buckets(maxBars, []*result.Latency{{HDR: hdr}})
+		bars, err := buckets([]*result.Latency{{HDR: hdr}})
 		if err != nil {
 			return
 		}

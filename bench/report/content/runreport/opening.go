@@ -30,11 +30,20 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 	case len(runs) == 0:
 		figures = "Nothing was measured."
 	case len(runs) > 1:
-		figures = wording.Sentences(rangesOfRuns(runs), wording.Sentences(remarks...))
+		figures = rangesOfRuns(runs)
+		if figures != "" {
+			figures = wording.Sentences(figures, electionSentence(runs))
+		}
+		figures = wording.Sentences(figures, wording.Sentences(remarks...))
 	case runs[0].FailedPartway():
 		figures = "Its figures are partial, and were not checked. They " + coveredUntilFailure(runs[0]) + "."
 	case runs[0].valid():
 		r := runs[0]
+		afterOutage := 0
+		if r.hadOutage() && !outagesStated { // It is the first remark.
+			afterOutage = 1
+		}
+		remarks = slices.Insert(remarks, afterOutage, electionSentence(runs))
 		remarks = append(remarks, downtimeSentence(r))
 		if wait := longestWait(r.Run); wait != "" {
 			remarks = append(remarks, "The longest response time was "+wait+".")

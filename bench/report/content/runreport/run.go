@@ -27,7 +27,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 	if len(runs) > 1 {
 		s := overview(runs)
 		if repeated {
-			s.Add(histograms(maxBars, runs...)...)
+			s.Add(histograms(runs...)...)
 		}
 		s.Add(responseBySize(runs...)...)
 		s.Add(partsOfRuns(runs)...)
@@ -107,7 +107,7 @@ func run(named namedRun) doc.Section {
 	s.Add(responseBySize(named)...)
 	s.Add(wording.PartsTable([]wording.NamedParts{{Name: named.protocol(), Parts: r.Parts}})...)
 	if r.Latency.Response.Count > 0 {
-		s.Add(histograms(maxBars, namedRun{Run: r})...)
+		s.Add(histograms(namedRun{Run: r})...)
 	}
 	s.Add(regions(r), generators(r))
 	s.Add(groupTables(r)...)
@@ -144,9 +144,7 @@ func throughput(c *config.Config, r *result.Run) doc.Facts {
 		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration)) + ": ended early"
 	}
 	items := []string{got, over, "goodput " + rate(r, r.Goodput) + "/s (answered within " + doc.Short(int64(c.Timeout)) + ")"}
-	if share, known := values.OfRun(r, "throughput/floor"); known {
-		items = append(items, fmt.Sprintf("%s × the copy-only upper bound of %s/s (measured with this run)", wording.Ratio(share), rate(r, r.Copying)))
-	}
+	items = append(items, againstCopyBound(r)...)
 	return append(doc.Labeled("Throughput", items...), wording.Bottleneck(c, r.KnownLimit())...)
 }
 

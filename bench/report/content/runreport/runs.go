@@ -101,7 +101,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	add("Latency", append(latencyFigures(runs), warningsOfRuns(runs, lacksSamples))...)
 	add("Sizes", responseBySize(runs...)...)
 	add("Time spent", partsOfRuns(runs)...)
-	add("Buckets", histograms(maxBars, runs...)...)
+	add("Buckets", histograms(runs...)...)
 	if !eventful {
 		addEvents()
 	}

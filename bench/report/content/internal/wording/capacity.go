@@ -14,6 +14,9 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
+// WrongBound replaces the ratio of a figure to a bound that it has passed.
+const WrongBound = "that bound was mismeasured or does not apply"
+
 // Peak is a protocol, a side or a point whose clients --clients max chose.
 type Peak struct {
 	Limited
@@ -57,6 +60,19 @@ func WhyUncertain(need result.Need) string {
 // unsteadyShare is the share of its probe's throughput below which a peak is doubtful. The noise of a quiet machine
 // rarely explains such a difference.
 const unsteadyShare = 0.8
+
+// Range returns the lowest and the highest throughput of the runs after the search, the chosen probe and the best probe.
+func (p Peak) Range() (low, high float64) {
+	best := lists.MaxOf(p.Search.Probes, func(probe result.CapacityProbe) float64 { return probe.Throughput })
+	seen := append([]float64{p.Search.Chosen().Throughput, best}, p.Throughputs...)
+	return slices.Min(seen), slices.Max(seen)
+}
+
+// Varies reports whether [Peak.Range] is too wide for one figure. That is true of every unsteady peak.
+func (p Peak) Varies() bool {
+	low, high := p.Range()
+	return low < unsteadyShare*high
+}
 
 // Peaks holds the peaks of a report. Its methods return empty blocks if there are none.
 type Peaks []Peak
