@@ -24,6 +24,7 @@ var severities = map[WarningCode]Severity{
 	WarnUnanswered:      SeverityQualifies,
 	WarnUnsent:          SeverityQualifies,
 	WarnImprecise:       SeverityQualifies,
+	WarnFirstRound:      SeverityQualifies,
 	WarnLittlesLaw:      SeverityQualifies,
 	WarnNotDurable:      SeverityQualifies,
 	WarnNoConflicts:     SeverityQualifies,

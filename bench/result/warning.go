@@ -23,6 +23,7 @@ const (
 	WarnUnanswered      WarningCode = "unanswered"       // some commands were never acknowledged
 	WarnUnsent          WarningCode = "unsent"           // some commands were never sent to a replica
 	WarnImprecise       WarningCode = "imprecise"        // throughput or latency has a known error
+	WarnFirstRound      WarningCode = "first_round"      // the start of a closed loop lowered the mean response time
 	WarnLittlesLaw      WarningCode = "littles_law"      // the figures contradict Little's law
 	WarnNotDurable      WarningCode = "not_durable"      // commands were acknowledged without a sync
 	WarnNoConflicts     WarningCode = "no_conflicts"     // the protocol orders only conflicting commands, and had none

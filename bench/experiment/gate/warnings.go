@@ -14,11 +14,11 @@ import (
 // suiteWarnings follow from the design of the standard workloads, which users cannot change.
 var suiteWarnings = []result.WarningCode{
 	result.WarnNoConflicts, result.WarnLinkOrder, result.WarnImprecise, result.WarnTooShort, result.WarnSaturated,
-	result.WarnSocketBuffer, result.FindingOverloaded, result.FindingFellBehind, result.FindingDegraded,
+	result.WarnFirstRound, result.WarnSocketBuffer, result.FindingOverloaded, result.FindingFellBehind, result.FindingDegraded,
 }
 
 // liveSuiteWarnings follow from the default load and duration of live runs.
-var liveSuiteWarnings = []result.WarningCode{result.WarnNoConflicts, result.WarnImprecise}
+var liveSuiteWarnings = []result.WarningCode{result.WarnNoConflicts, result.WarnImprecise, result.WarnFirstRound}
 
 // failoverWarnings follow from the gate's own live faults, whose runs end soon after the outage. A check of its own
 // judges the commands that fail in them.

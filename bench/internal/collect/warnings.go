@@ -197,7 +197,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	// A command is in flight from when a client sends it, so Little's law applies to the service time.
 	mean := l.Service.Observed().Mean()
 	run.Warn(result.WarnLittlesLaw, measure.LittlesLaw(r.inFlight, run.Throughput, mean, run.Commands.Acknowledged))
-	run.Warn(result.WarnImprecise, r.coarseThroughput(run, l))
+	r.warnOfEdges(run, l)
 	run.Warn(result.WarnSuspended, r.suspensions(smr.Time(run.Unavailable))...)
 	run.Warn(result.WarnLateFault, r.lateFaults())
 	run.Warn(result.WarnSaturated, r.saturation(run))

@@ -125,6 +125,18 @@ func TestFewRoundsWarnOfTheErrorInThroughput(t *testing.T) {
 	}
 }
 
+func TestFewRoundsInAQueueWarnOfTheMeanInstead(t *testing.T) {
+	for duration, isCoarse := range map[time.Duration]bool{5 * time.Second: false, 400 * time.Millisecond: true} {
+		r := runDefaults(t, func(c *bench.Config) { c.Clients, c.ApplyLatency, c.Duration = 150, 10*time.Millisecond, duration })
+		if r.Throughput != 100 || r.Warned(result.WarnImprecise) != isCoarse || hasWarning(&r, "steady rate") {
+			t.Errorf("%v: %.1f commands/s with the warnings %q", duration, r.Throughput, r.Warnings)
+		}
+		if !r.Warned(result.WarnFirstRound) || !hasWarning(&r, "a steady mean of 1.5s") {
+			t.Errorf("%v: a mean of %.0f ns with the warnings %q", duration, *r.Latency.Response.Mean, r.Warnings)
+		}
+	}
+}
+
 func TestRegionsTakeConstantArrivalsInTurn(t *testing.T) {
 	r := runDefaults(t, func(c *bench.Config) {
 		c.Topology, c.Nodes, c.ElectionMin, c.ElectionMax = "wan5", 3, time.Second, 2*time.Second

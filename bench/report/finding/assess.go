@@ -125,6 +125,8 @@ func (f Finding) Doubts(m measure.Metric) string {
 		return "the lag grows with the length of the run"
 	case (f.Code == result.WarnImprecise || f.Code == result.WarnLittlesLaw) && isRate:
 		return "a warning applies to the throughput"
+	case f.Code == result.WarnFirstRound && m.Kind == measure.ClientLatency && m.Statistic == measure.Mean:
+		return "the mean response time is too low in so short a run"
 	}
 	return ""
 }
