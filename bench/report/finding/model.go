@@ -60,6 +60,12 @@ func HidLeadersDisk(c *config.Config, r *result.Run) bool {
 	})
 }
 
+// HadFreeSyncs reports whether a run synced its logs to a simulated disk, which took no time.
+func HadFreeSyncs(c *config.Config, r *result.Run) bool {
+	syncsToDisk := c.Storage == config.StorageDisk && c.Durable()
+	return c.Network == config.NetworkSim && syncsToDisk && !c.SyncsTakeTime() && r.Covers(result.AspectStorage)
+}
+
 // SharedSyncs reports whether the clients of a run sent together, and spent most of their time waiting for one sync.
 func SharedSyncs(c *config.Config, r *result.Run) bool {
 	sync := float64(c.SyncLatency)

@@ -16,6 +16,9 @@ import (
 // NotThrifty is the note of every report for which [finding.ThriftyMatters] holds.
 const NotThrifty = "With 3 replicas, a conflict can cost our EPaxos a second round trip. The paper's thrifty variant always commits in one."
 
+// FreeSyncs is the note of every report whose simulated disks take no time.
+const FreeSyncs = "Simulated disk writes and syncs take no time here, so their cost is missing. Set --sync-latency, or use --network tcp."
+
 // addCPUTime is the advice for a simulation that lacks CPU time.
 var (
 	waysToSpendCPUTime = doc.Keep("--network tcp") + " or " + doc.Keep("--cost epyc") + " (a simulated AMD EPYC CPU)"
@@ -33,7 +36,7 @@ func ClassicPaxos(protocols []string) string {
 // caveats has the text of each kind of caveat. [CaveatText] replaces the words in braces.
 var caveats = map[finding.CaveatKind]string{
 	finding.NoCommonSeed:         "No valid run of {sides} pairs with one of {base}. Simulated runs are paired by their seeds.",
-	finding.FreeSyncs:            "Simulated disk writes and syncs take no time here, so their cost is missing. Set --sync-latency, or use --network tcp.",
+	finding.FreeSyncs:            FreeSyncs,
 	finding.IndependentSyncs:     "Simulated logs do not compete for a disk, so separate logs can be far slower than shown. Use --network tcp --storage disk.",
 	finding.DrawnSyncs:           DrawnSyncs,
 	finding.HiddenDisk:           HiddenDisk,
