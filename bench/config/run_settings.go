@@ -531,7 +531,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	{
 		Name: "outage-limit", Group: "Workload", Key: "workload.outage-limit",
 		Help:    "longest time without an acknowledgement that does not count as downtime",
-		Example: "1s", Default: "0s", DefaultHelp: "3 times the typical response time, and at least 50ms",
+		Example: "1s", Default: "0s", DefaultHelp: "5 times the typical response time of the slowest clients, and at least 50ms",
 		Field:  func(c *Config) any { return &c.OutageLimit },
 		Needs:  needsNothing,
 		Except: except(idleTrials),

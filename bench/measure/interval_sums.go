@@ -5,14 +5,14 @@ import "github.com/consbench/consbench/bench/smr"
 // mostSums is about the highest number of sums of one worker.
 const mostSums = 1 << 19
 
-// IntervalSum adds up the response times of the reads or of the writes that one source acknowledged to one worker in an
-// interval of the measured period. A source is one of several groups, or else a replica.
+// IntervalSum adds up the response times of the reads or of the writes that one replica acknowledged to one worker in an
+// interval of the measured period.
 type IntervalSum struct {
-	From   smr.Time // the start of the interval
-	Total  smr.Time
-	Count  uint64
-	Source uint32
-	Reads  bool
+	From    smr.Time // the start of the interval
+	Total   smr.Time
+	Count   uint64
+	Replica uint32
+	Reads   bool
 }
 
 // IntervalSums records the response times from which the limit of an outage is derived. It has an element for each
@@ -20,30 +20,30 @@ type IntervalSum struct {
 type IntervalSums struct {
 	List   []IntervalSum
 	step   smr.Time
-	latest [][2]int // by source, for writes and for reads: one more than the index of the latest element
+	latest [][2]int // by replica, for writes and for reads: one more than the index of the latest element
 }
 
-// NewSums returns empty sums for a number of sources. perInterval is the number of sums that an interval usually has. The
+// NewSums returns empty sums for a number of replicas. perInterval is the number of sums that an interval usually has. The
 // intervals are those of the series, or a multiple of those if there would be too many sums.
-func (w *SeriesWorker) NewSums(sources, perInterval int) *IntervalSums {
+func (w *SeriesWorker) NewSums(replicas, perInterval int) *IntervalSums {
 	intervals := len(w.s.rows)
 	multiple := 1 + intervals*perInterval/mostSums
 	return &IntervalSums{
 		List:   make([]IntervalSum, 0, (intervals/multiple+1)*perInterval),
 		step:   w.s.step * smr.Time(multiple),
-		latest: make([][2]int, sources),
+		latest: make([][2]int, replicas),
 	}
 }
 
 // Add records n acknowledgements whose response times add up to total. at is their time since the start of the measured
 // period, and must not decrease.
-func (s *IntervalSums) Add(at smr.Time, source int, reads bool, total smr.Time, n uint64) {
-	latest := &s.latest[source][0]
+func (s *IntervalSums) Add(at smr.Time, replica int, reads bool, total smr.Time, n uint64) {
+	latest := &s.latest[replica][0]
 	if reads {
-		latest = &s.latest[source][1]
+		latest = &s.latest[replica][1]
 	}
 	if *latest == 0 || at >= s.List[*latest-1].From+s.step {
-		s.List = append(s.List, IntervalSum{From: at - at%s.step, Source: uint32(source), Reads: reads})
+		s.List = append(s.List, IntervalSum{From: at - at%s.step, Replica: uint32(replica), Reads: reads})
 		*latest = len(s.List)
 	}
 	sum := &s.List[*latest-1]

@@ -36,9 +36,9 @@ var registry = func() []Metric {
 	m = append(m, define("unavailable", Nanoseconds, Lower, true, LongestGap, Outage, "Longest interval in which clients were waiting but no command was acknowledged, in the measured period. A late response also ends the interval, because it counts towards throughput. An outage that had not ended makes it a lower bound. With several groups, it is the longest such interval of any one group."))
 	m = append(m,
 		define("downtime", Nanoseconds, Lower, true, Other, Detail, "Total length of the outages of the worst-served clients: "+
-			"all, the readers, the writers, or those of one region or one group. An outage is a gap between acknowledgements "+
-			"that is longer than --outage-limit, or else than 3 times the typical response time (at least 50ms, and at most "+
-			"--timeout), or one in which a fault had stopped the leader or removed the quorum."),
+			"all, the readers, the writers, or those of one region, group or replica. An outage is a gap between acknowledgements "+
+			"that is longer than --outage-limit, or else than 5 times the typical response time of the slowest clients (at least "+
+			"50ms, and at most --timeout), or one in which a fault had stopped the leader or removed the quorum."),
 		define("availability", Fraction, Higher, true, Other, Detail, "Share of the offered commands that were acknowledged "+
 			"within --timeout. Those that waited in an outage that had not ended count as unanswered, which makes it a lower "+
 			"bound. It is unknown in a closed loop, whose clients send nothing during an outage."),
@@ -82,7 +82,7 @@ var registry = func() []Metric {
 		define("operation.duration", Nanoseconds, Lower, true, Other, FailoverTime, "Time from the start of an operation until the leader saw it complete, until the last of several groups had moved, or until a restarted replica had caught up. An operation that is not done counts with the rest of the measured period."+worst),
 		define("operation.catch_up", Nanoseconds, Lower, true, Other, Detail, "Time from the start of an operation until its learner had caught up with the leader. For a restart, it begins when the replica is started again."+worst),
 		define("operation.catch_up_bytes", Bytes, Lower, true, Other, Detail, "Bytes that a learner received from other replicas until it had caught up."+worst),
-		define("operation.pause", Nanoseconds, Lower, true, Other, Outage, "Longest interval during an operation in which clients were waiting but no command was acknowledged. In a workload with reads, it is the longer of the intervals for reads and for writes. With several groups, it is the longest interval of any one group."+worst),
+		define("operation.pause", Nanoseconds, Lower, true, Other, Outage, "Longest interval during an operation in which clients were waiting but no command was acknowledged. It is that of the worst-served clients: all, the readers, the writers, or those of one region, group or replica."+worst),
 		define("operation.p99_before", Nanoseconds, Lower, true, ClientLatency, Detail, "99th percentile of the response time between the last fault, election or operation and the start of an operation. It needs 1,000 commands."+worst).of(Percentile, 0.99),
 		define("operation.p99_during", Nanoseconds, Lower, true, ClientLatency, ResponseTime, "99th percentile of the response time of the commands that were waiting at any time during an operation. It needs 1,000 commands."+worst).of(Percentile, 0.99),
 		define("operation.p99_ratio", Count, Lower, true, Other, Detail, "The p99 during an operation divided by the p99 before it."+worst),
@@ -102,7 +102,7 @@ var registry = func() []Metric {
 		define("recovery.bytes", Bytes, Lower, true, Other, Detail, "Mean number of log bytes, including framing, that a restarting replica read."),
 		define("restart.catch_up", Nanoseconds, Lower, true, Other, FailoverTime, "Longest time from a restart in the "+
 			"measured period until that replica had applied as many entries as any replica had at the restart, summed "+
-			"over its groups. It is a lower bound if another crash or the end of the period came first."),
+			"over its groups. It is a lower bound if another crash, its removal or the end of the period came first."),
 		define("quorum.recovery", Nanoseconds, Lower, true, Other, FailoverTime, "Longest time from the end of a fault that had "+
 			"left no quorum until the next acknowledgement, which must be that of a write if the load has reads. It is a lower "+
 			"bound if the outage had not ended, and unknown if no fault ended in that way while a client was waiting."),

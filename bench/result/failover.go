@@ -105,13 +105,26 @@ type Gap struct {
 	Until   int64  `json:"until_ns"`
 	Of      string `json:"of,omitempty"`       // "reads" or "writes" if it considers only those
 	Region  string `json:"region,omitempty"`   // set if it considers only the clients of one region
+	Replica uint32 `json:"replica,omitempty"`  // set if it considers only the clients of one replica
 	AtLeast bool   `json:"at_least,omitempty"` // it had not ended
 
 	Kind GapKind `json:"kind,omitempty"` // absent in older files
+
+	// LostQuorum is set if it is an outage in which too few voters could serve. Older files lack it.
+	LostQuorum Quorum `json:"lost_quorum,omitzero"`
+}
+
+// Quorum says how many of the voters a cluster needed.
+type Quorum struct {
+	Voters int `json:"voters"`
+	Size   int `json:"size"`
 }
 
 // Clients returns the clients that saw the gap.
-func (g Gap) Clients() Clients { return Clients{Of: g.Of, Region: g.Region} }
+func (g Gap) Clients() Clients { return Clients{Of: g.Of, Region: g.Region, Replica: g.Replica} }
+
+// IsLocal reports whether the gap considers only the clients of one region or of one replica.
+func (g Gap) IsLocal() bool { return g.Region != "" || g.Replica != 0 }
 
 // Length returns the length of the gap in nanoseconds.
 func (g Gap) Length() int64 { return g.Until - g.From }

@@ -47,8 +47,8 @@ type Downtime struct {
 
 	Clients *Clients `json:"clients,omitempty"` // nil if there was no outage, and in older files
 
-	// A gap counts if it is longer than the limit at its time. These are the lowest and the highest limit of Clients, or
-	// of any clients if there was no outage. Files with metric definitions before version 8 lack them.
+	// A gap counts if it is longer than the limit at its time. These are the lowest and the highest limit of the run. In
+	// version 9 of the metric definitions, they are those of Clients. Files before version 8 lack them.
 	Limit        int64 `json:"limit_ns,omitempty"`
 	HighestLimit int64 `json:"highest_limit_ns,omitempty"`
 
@@ -61,11 +61,14 @@ type Clients struct {
 	Of     string `json:"of,omitempty"` // "reads" or "writes"
 	Region string `json:"region,omitempty"`
 	Group  int    `json:"group,omitempty"` // counted from 1
+
+	Replica uint32 `json:"replica,omitempty"` // the one that they prefer in a protocol without a leader
 }
 
 // Includes reports whether all clients of other belong to c.
 func (c Clients) Includes(other Clients) bool {
-	return (c.Of == "" || c.Of == other.Of) && (c.Region == "" || c.Region == other.Region) && (c.Group == 0 || c.Group == other.Group)
+	includesPlace := (c.Region == "" || c.Region == other.Region) && (c.Replica == 0 || c.Replica == other.Replica)
+	return includesPlace && (c.Of == "" || c.Of == other.Of) && (c.Group == 0 || c.Group == other.Group)
 }
 
 // String names the clients, as in "the writers in eu-west-1".
@@ -76,6 +79,9 @@ func (c Clients) String() string {
 	name := "the " + cmp.Or(map[string]string{"reads": "readers", "writes": "writers"}[c.Of], "clients")
 	if c.Group > 0 {
 		name += " of group " + strconv.Itoa(c.Group)
+	}
+	if c.Replica > 0 {
+		name += " of n" + strconv.Itoa(int(c.Replica))
 	}
 	if c.Region != "" {
 		name += " in " + c.Region

@@ -24,7 +24,7 @@ func TestLongChartsShowOutages(t *testing.T) {
 		"repeated":     {"-d 9s --fault 'crash leader every 1s for 500ms'", "outage of ", "unavailable", true},
 		"unfinished":   {"-d 2s --fault 'crash majority at 1s'", "outage of >", "unavailable", false},
 		"one group":    {crash + "--groups 3", "outage of ", "unavailable", false},
-		"some clients": {crash + "-p epaxos", "some clients waited ", "response.max", false},
+		"some clients": {crash + "-p epaxos", ": outage of ", "downtime", false},
 		"only writes": {"-d 3s --read-ratio 90% --read-mode stale --sync-latency 1ms --fault 'disk stall all at 1s for 1s'",
 			"no writes for ", "write.unavailable", false},
 	} {

@@ -153,7 +153,7 @@ func TestMainChartOfSweep(t *testing.T) {
 	for flags, want := range map[string]string{
 		"election-timeout=300ms-600ms,150ms-300ms" + crash:           `(?s)150ms-300ms\n300ms-600ms\n.*Longest outage by election timeout`,
 		"pre-vote=true,false" + crash:                                "Longest outage by use of pre-vote",
-		"nodes=3,5 -p raft,epaxos" + crash:                           "Longest outage and longest response time by cluster size",
+		"nodes=3,5 -p raft,epaxos" + crash:                           "Longest outage and downtime by cluster size",
 		"nodes=3,5 -d 1s --clients 1 --fault 'crash all at 500ms'":   "An arrow marks a lower bound",
 		"nodes=3,5 -d 1s --rate 99/s --fault 'crash follower at 0s'": "Mean response time by cluster size",
 		"clients=1,2 -d 200ms --metrics p50":                         "Median response time against throughput",

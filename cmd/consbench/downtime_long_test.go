@@ -41,6 +41,7 @@ func TestLongDowntimeOfKnownCases(t *testing.T) {
 		{"groups with two commands", "--topology wan5 --groups 500 --rate 200/s", none},
 		{"groups with distant leaders", lopsided + " --client-regions a --groups 500 --rate 200/s", none},
 		{"overloaded groups", "--groups 24 --retain 1MiB --bandwidth 20Mbit/s --clients 256 --size 4KiB -d 2s --warmup 200ms", none},
+		{"the slow path across regions", "-p epaxos --topology wan5 --conflicts 10% --rate 100/s -d 60s", none},
 		{"a transfer", "--rate 1k/s --fault 'transfer to follower at 2s'", none},
 		{"stale reads without a quorum", "--read-ratio 100% --read-mode stale --client-delay 1ms --leader 1 --rate 1k/s " +
 			"--fault 'pause {2,3} at 2s for 100ms'", none},

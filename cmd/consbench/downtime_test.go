@@ -1,13 +1,18 @@
 package main
 
 import (
+	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
 )
 
@@ -96,6 +101,91 @@ func TestOutageLimitChangesNoWarning(t *testing.T) {
 	if !measured.Warned(result.WarnTimers) || !slices.Equal(measured.Warnings, fixed.Warnings) {
 		t.Errorf("the warnings are %q, but %q with a limit", measured.Warnings, fixed.Warnings)
 	}
+}
+
+// The longest gap begins just before the load ends, when only one retry is still waiting.
+func TestEndOfTheLoadCreatesNoOutage(t *testing.T) {
+	for _, limit := range []string{"", " --outage-limit 50ms"} {
+		run, _ := runWithReport(t, "--rate 1k/s --loss 10% --seed 66 --threshold 'downtime<=0'"+limit)
+		if run.Unavailable <= run.Downtime.Limit {
+			t.Errorf("the longest gap of %dns is within the limit, so the run needs another seed", run.Unavailable)
+		}
+	}
+}
+
+func TestOutageThatBeganUnderLoadCountsInFull(t *testing.T) {
+	run, _ := runWithReport(t, "--rate 1k/s -d 2s --fault 'crash leader at 1950ms for 20ms'")
+	if d := run.Downtime; d.Total != run.Unavailable || d.Total < 100e6 || d.AtLeast {
+		t.Errorf("the downtime is %+v, and the longest gap %dns", *d, run.Unavailable)
+	}
+}
+
+func TestRunShorterThanARoundTripHasNoOutage(t *testing.T) {
+	for _, flags := range []string{"-d 50ms", "-d 65ms --warmup 0s", "-d 100ms", "-d 50ms -p epaxos"} {
+		run, _ := runWithReport(t, "--rate 100/s --topology wan5 "+flags)
+		if run.Downtime.AtLeast || run.Downtime.Total > 0 || len(run.Findings) > 0 {
+			t.Errorf("with %s, the downtime is %+v, and the findings are %+v", flags, *run.Downtime, run.Findings)
+		}
+	}
+	// A first response that takes longer than the timeout still counts.
+	runLine(t, 99, "run --rate 10/s -d 1500ms --warmup 0s --client-delay 1s --threshold 'downtime<=1s'")
+}
+
+// The pause ends with the first response from another replica, shortly before the longest wait does.
+func TestClientsOfARestartedReplicaAreTheWorstServed(t *testing.T) {
+	run, _ := runWithReport(t, "-p epaxos -n 5 --rate 1k/s -d 15s --fault 'restart all in turn at 1s for 2s'")
+	longestWait := *run.Latency.Response.Max
+	if pause, _ := values.OfRun(run, "operation.pause"); pause < 0.75*float64(longestWait) || pause > float64(longestWait) {
+		t.Errorf("the longest pause is %.0fns, but clients waited for %dns", pause, longestWait)
+	}
+	if d := run.Downtime; d.Total < 150e6 || d.Clients.Replica == 0 {
+		t.Errorf("the downtime is %+v", *d)
+	}
+}
+
+func TestOutageNamesALostQuorum(t *testing.T) {
+	const removal = "--rate 200/s --fault 'crash node 2 at 500ms for 2s; remove node 2 at 1s"
+	for flags, want := range map[string]result.Quorum{
+		removal + "; crash node 1 at 2s'":                         {Voters: 2, Size: 2},
+		"--rate 200/s -n 5 --fault 'pause majority at 1s for 1s'": {Voters: 5, Size: 3},
+		"--rate 200/s -n 2 --fault 'restart node 1 at 1s for 1s'": {Voters: 2, Size: 2},
+		"--rate 200/s --fault 'crash leader at 1s'":               {},
+	} {
+		run, report := runWithReport(t, flags)
+		if got := outage.Longest(run.Gaps).LostQuorum; got != want || strings.Contains(report, "was lost") != (want.Size > 0) {
+			t.Errorf("%s lost the quorum %+v, want %+v: %s", flags, got, want, report)
+		}
+	}
+
+	run, _ := runWithReport(t, removal+"'", "fewer than three voters were left")
+	if f, known := values.Of(run, "restart.catch_up"); known {
+		t.Errorf("the removed replica has a catch-up of %+v", f)
+	}
+}
+
+// Version 9 of the metric definitions saw no downtime in this run, and a pause of a few milliseconds.
+func TestBaselineWithTheFormerOutageLimitStillPasses(t *testing.T) {
+	t.Chdir(t.TempDir())
+	runLine(t, 0, "run -p epaxos --rate 200/s -d 2s --fault 'restart node 1 at 500ms for 1s' -o saved.json")
+	file, err := result.Load("saved.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run := &file.Runs[0]
+	run.Downtime, run.Operations[0].Pause = &result.Downtime{Limit: 50e6, HighestLimit: 50e6}, new(int64(9e6))
+	run.Gaps, run.LongestOutage = nil, 0
+	saveWith := func(definitions int) {
+		file.Environment.Definitions = definitions
+		var data bytes.Buffer
+		if err := errors.Join(result.Write(&data, file), os.WriteFile("saved.json", data.Bytes(), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	saveWith(9)
+	runLine(t, 0, "gate --baseline saved.json")
+	lacks(t, runLine(t, 0, "report saved.json", "9.00ms"), "DOWNTIME")
+	saveWith(measure.Definitions)
+	runLine(t, 99, "gate --baseline saved.json")
 }
 
 // The first release stored neither gaps nor states.

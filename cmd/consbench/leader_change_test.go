@@ -18,8 +18,10 @@ func TestHandoverPausesClientsForTwoRoundTrips(t *testing.T) {
 			"--clients 1 --client-regions b --fault 'transfer to node 2 at 500ms; remove node 3 at 1500ms'": 180 * time.Millisecond,
 		} {
 			run, _ := runWithReport(t, "-p "+name+regions+flags)
-			if pause := time.Duration(*run.Operations[0].Pause); pause > limit {
-				t.Errorf("%s %s: the clients paused for %v", name, flags, pause)
+			const toOtherRegion = 60 * time.Millisecond // The worst-served clients need that round trip to the new leader.
+			ofAll, ofWorst := time.Duration(run.Unavailable), time.Duration(*run.Operations[0].Pause)
+			if ofAll > limit || ofWorst > ofAll+toOtherRegion+10*time.Millisecond {
+				t.Errorf("%s %s: all clients paused for %v, and the worst-served ones for %v", name, flags, ofAll, ofWorst)
 			}
 		}
 	}

@@ -36,8 +36,9 @@ func Redefined(s *result.Sample, definitions int, metric string) bool {
 	run.UnavailableAtLeast = slices.ContainsFunc(s.AtLeast, func(name string) bool { return strings.HasSuffix(name, "unavailable") })
 	if _, hasGroups := s.Values["groups.messages"]; hasGroups {
 		run.Groups = new(result.Groups) // A sample does not record the worker loops.
-		run.Regions = make([]result.Region, len(s.Regions))
 	}
+	run.Regions = make([]result.Region, len(s.Regions))
+	_, run.Nearest = s.Values["execution.mean"] // Only Mencius and EPaxos have an execution latency.
 	if _, scope := measure.SplitRegion(metric); scope == measure.After && s.Faults == 0 {
 		run.Operations = make([]result.Operation, 1) // A sample has this period only after a fault or an operation.
 	}

@@ -212,6 +212,8 @@ type Worker struct {
 
 	writeGaps  *measure.Availability // nil unless Parts.WatchWrites applies
 	openWrites int                   // counted only for writeGaps
+
+	replicaGaps []ReplicaGaps // by route; see [Worker.newReplicaGaps]
 }
 
 // NewWorker returns a worker that waits for Control.Start.
@@ -250,9 +252,6 @@ func NewWorker(o Options, p Parts) *Worker {
 	if o.Rate == 0 && o.ThinkMax > 0 {
 		w.thinker = w.newThinker()
 	}
-	if o.Divided > 0 {
-		w.keepDetails()
-	}
 	if o.Conflicts != nil {
 		w.conflicts = newConflicts(&o)
 	}
@@ -267,10 +266,14 @@ func NewWorker(o Options, p Parts) *Worker {
 		}
 	}
 	w.sums = w.newSums(nodes)
-	for _, gaps := range append(availabilities(w.Gaps, w.kinds), w.writeGaps) {
-		if gaps != nil && o.OutageLimit > 0 {
+	w.replicaGaps = w.newReplicaGaps()
+	if o.OutageLimit > 0 {
+		for _, gaps := range w.allGaps() {
 			gaps.KeepOutages(o.OutageLimit, o.Workers > 1)
 		}
+	}
+	if o.Divided > 0 {
+		w.keepDetails()
 	}
 	return w
 }
@@ -315,6 +318,9 @@ func (w *Worker) Turn(now smr.Time) (wake smr.Time) {
 			w.unwoken[i] = false
 			w.Replicas[i].Wake.Wake()
 		}
+	}
+	if w.replicaGaps != nil {
+		w.recordReplicaGaps(now)
 	}
 	if now >= from {
 		backlog := w.arrivalIsDue(now, until)

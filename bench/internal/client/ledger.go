@@ -111,21 +111,19 @@ func (w *Worker) newSums(nodes int) *measure.IntervalSums {
 	if w.kinds != nil || w.writeGaps != nil {
 		kinds = 2
 	}
-	switch {
-	case w.Groups.Many():
-		return w.Series.NewSums(len(w.groups), kinds*len(w.groups))
-	case kinds == 1 && !w.UsesAllReplicas():
+	if kinds == 1 && !w.UsesAllReplicas() && !w.Groups.Many() {
 		return w.Series.NewSums(nodes+1, 1)
 	}
 	return w.Series.NewSums(nodes+1, kinds*nodes)
 }
 
-// sourceOf returns the [measure.IntervalSum.Source] of the responses of a replica in g.
-func (w *Worker) sourceOf(g *group, replica uint16) int {
-	if w.agenda != nil {
-		return g.number
+// allGaps returns the records of the gaps of each set of clients.
+func (w *Worker) allGaps() []*measure.Availability {
+	all := append(availabilities(w.Gaps, w.kinds), w.writeGaps)
+	for _, r := range w.replicaGaps {
+		all = append(all, r.Gaps)
 	}
-	return min(int(replica), len(g.replicas))
+	return lists.Filter(all, func(a *measure.Availability) bool { return a != nil })
 }
 
 // countDrained counts drained commands, of which inTime met their deadline.
@@ -145,21 +143,20 @@ func (w *Worker) keepDetails() {
 		return
 	}
 	w.ledger.Log.KeepSamplingRate()
-	w.Gaps.KeepShortGaps(w.Divided)
-	if w.kinds != nil {
-		w.kinds.Read.Gaps.KeepShortGaps(w.Divided)
-		w.kinds.Write.Gaps.KeepShortGaps(w.Divided)
+	for _, gaps := range w.allGaps() {
+		gaps.KeepShortGaps(w.Divided)
 	}
 }
 
 // RecordedBytes returns the memory of the statistics that grow during a run.
 func (w *Worker) RecordedBytes() int64 {
 	l := &w.ledger
-	bytes := l.Log.Bytes() + w.Gaps.Bytes() + w.sums.Bytes() + l.Response.GrownBytes() + l.Service.GrownBytes()
+	bytes := l.Log.Bytes() + w.sums.Bytes() + l.Response.GrownBytes() + l.Service.GrownBytes()
+	bytes += lists.SumOf(w.allGaps(), (*measure.Availability).Bytes)
 	bytes += lists.SumOf(l.BySize, measure.CommandTimes.GrownBytes)
 	if w.kinds != nil {
 		for _, k := range []*Kind{&w.kinds.Read, &w.kinds.Write} {
-			bytes += k.Gaps.Bytes() + k.Response.GrownBytes() + k.Service.GrownBytes()
+			bytes += k.Response.GrownBytes() + k.Service.GrownBytes()
 		}
 	}
 	return bytes

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/packed"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Append appends r in its binary form: the fields in their order, histograms in their sparse
@@ -33,6 +34,10 @@ func (r *Record) Append(dst []byte) []byte {
 	dst = packed.Append(dst, r.Ended)
 	dst = r.Gaps.Append(dst)
 	dst = packed.AppendList(dst, r.Sums)
+	dst = packed.AppendList(dst, lists.Map(r.ReplicaGaps, func(g ReplicaGaps) uint32 { return uint32(g.Replica) }))
+	for _, g := range r.ReplicaGaps {
+		dst = g.Gaps.Append(dst)
+	}
 	if r.Kinds != nil {
 		dst = r.Kinds.Read.append(dst)
 		dst = r.Kinds.Write.append(dst)
@@ -149,6 +154,10 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 	r.Gaps = measure.ReadAvailability(in)
 	r.Sums = packed.List[measure.IntervalSum](in, nil)
 	in.Refuse(slices.ContainsFunc(r.Sums, func(s measure.IntervalSum) bool { return s.Count == 0 }))
+	for _, replica := range packed.List[uint32](in, nil) {
+		in.Refuse(replica == 0 || replica > smr.MaxNodes || !o.UsesAllReplicas())
+		r.ReplicaGaps = append(r.ReplicaGaps, ReplicaGaps{smr.NodeID(replica), measure.ReadAvailability(in)})
+	}
 	if o.Mix.HasReads() {
 		r.Kinds = new(Kinds)
 		r.Kinds.Read.read(in)

@@ -18,6 +18,7 @@ type route struct {
 	meanResponse smr.Time // the running mean of the time from the last attempt to the response
 	unsent       ring     // the slots to be sent, each at most once
 	tried        uint16   // the replica that got the last probe or sent the last refusal
+	answered     bool     // a command was acknowledged since the last call of [Worker.recordReplicaGaps]
 
 	silent  bool     // its replica has stopped responding, so the route sends probes
 	probeAt smr.Time // when the next probe is due

@@ -50,6 +50,7 @@ func (w *Worker) beginStreak(g *group, now smr.Time, from uint16, rt *route, o *
 	r.from = from
 	r.measured = o.measured
 	r.get = false
+	rt.answered = true
 	if o.repeated || o.first != o.last {
 		r.route = nil
 	}
@@ -146,7 +147,7 @@ func (w *Worker) count(g *group, now smr.Time) {
 	}
 	if measuring {
 		w.Series.Acknowledged(from, now, due)
-		w.sums.Add(now-from, w.sourceOf(g, r.from), r.get || r.reads, total, n)
+		w.sums.Add(now-from, min(int(r.from), len(g.replicas)), r.get || r.reads, total, n)
 	}
 	w.served = max(w.served, served)
 }

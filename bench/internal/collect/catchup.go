@@ -23,7 +23,7 @@ type catchUp struct {
 	node        smr.NodeID
 	target      uint64
 	from, until smr.Time // the first and the last observation
-	done, ended bool     // a further crash ends it before it is done
+	done, ended bool     // a further crash or its removal ends it before it is done
 }
 
 // Observe notes the replicas that have restarted, caught up or crashed since its last call.
@@ -32,9 +32,11 @@ func (c *CatchUps) Observe(now smr.Time, replicas []cluster.ReplicaStatus) {
 		c.highest = max(c.highest, replicas[i].View.Applied)
 	}
 	c.due = smr.Never
+	members := cluster.Membership(replicas)
 	for i := range replicas {
 		r := &replicas[i]
-		if r.Up && c.down[r.ID] && c.highest > 0 { // Some systems do not report what they have applied.
+		isMember := members.Contains(r.ID)                     // A removed replica gets no more entries.
+		if r.Up && c.down[r.ID] && isMember && c.highest > 0 { // Some systems do not report what they have applied.
 			c.all = append(c.all, catchUp{node: r.ID, target: c.highest, from: now})
 		}
 		c.down[r.ID] = !r.Up
@@ -45,7 +47,7 @@ func (c *CatchUps) Observe(now smr.Time, replicas []cluster.ReplicaStatus) {
 		u := &c.all[k]
 		u.until = now
 		u.done = r.Up && now > u.from && r.View.Applied >= u.target // At first, the view may precede the crash.
-		u.ended = u.done || !r.Up
+		u.ended = u.done || !r.Up || !isMember
 		if !u.ended { // Each observation allocates, so they become rarer.
 			c.due = min(c.due, now+max(smr.Time(time.Millisecond), (now-u.from)/50))
 		}

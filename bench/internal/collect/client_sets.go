@@ -5,30 +5,30 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // clientSet selects the clients whose gaps are measured together. An acknowledgement to one of them ends a gap.
 type clientSet struct {
-	region int // 1 plus the number of the region's worker, or anyRegion
-	kind   measure.Commands
+	region  int // 1 plus the number of the region's worker, or anyRegion
+	kind    measure.Commands
+	replica smr.NodeID // the one that they prefer in a protocol without a leader, or None for any
 }
 
 const anyRegion = 0
 
-// The sets that cover all regions.
+// The sets that cover all regions and replicas.
 var (
-	allClients = clientSet{anyRegion, measure.AllCommands}
-	allReaders = clientSet{anyRegion, measure.OnlyReads}
-	allWriters = clientSet{anyRegion, measure.OnlyWrites}
+	allClients = clientSet{kind: measure.AllCommands}
+	allReaders = clientSet{kind: measure.OnlyReads}
+	allWriters = clientSet{kind: measure.OnlyWrites}
 )
 
 // inRegionOf returns the part of s that belongs to a worker of a run with a topology.
-func (s clientSet) inRegionOf(worker int) clientSet { return clientSet{worker + 1, s.kind} }
+func (s clientSet) inRegionOf(worker int) clientSet { return clientSet{worker + 1, s.kind, s.replica} }
 
-// includes reports whether other is a part of s.
-func (s clientSet) includes(other clientSet) bool {
-	return (s.region == anyRegion || s.region == other.region) && (s.kind == measure.AllCommands || s.kind == other.kind)
-}
+// isLocal reports whether s has only the clients of one region or of one replica.
+func (s clientSet) isLocal() bool { return s.region != anyRegion || s.replica != smr.None }
 
 // workersOf returns the records of the workers that have clients in a set.
 func (r *Run) workersOf(s clientSet) []*client.Record {
@@ -61,30 +61,25 @@ func (r *Run) separatesWrites() bool {
 
 // observedSets returns the sets whose gaps were recorded, the largest first.
 func (r *Run) observedSets() []clientSet {
-	switch hasGets := hasKinds(r.Clients.Records()); {
-	case hasGets && r.Config.Operations().HasWrites():
-		return r.withRegions(allClients, allReaders, allWriters)
-	case hasGets:
-		return r.withRegions(allClients, allReaders)
-	case r.separatesWrites():
-		return r.withRegions(allClients, allWriters)
+	sets := []clientSet{allClients}
+	hasGets := hasKinds(r.Clients.Records())
+	if hasGets {
+		sets = append(sets, allReaders)
 	}
-	return r.withRegions(allClients)
-}
-
-// smallestSets returns the readers and the writers of each region, as far as the workload has them.
-func (r *Run) smallestSets() []clientSet {
-	kinds := []clientSet{allWriters}
-	switch hasGets := hasKinds(r.Clients.Records()); {
-	case hasGets && !r.Config.Operations().HasWrites():
-		kinds = []clientSet{allReaders}
-	case hasGets, r.separatesWrites():
-		kinds = []clientSet{allReaders, allWriters}
+	if hasGets && r.Config.Operations().HasWrites() || !hasGets && r.separatesWrites() {
+		sets = append(sets, allWriters)
 	}
-	if r.Config.Topology == "" {
-		return kinds
+	sets = r.withRegions(sets...)
+	for worker, w := range r.Clients.Records() {
+		for _, g := range w.ReplicaGaps {
+			clients := clientSet{kind: measure.AllCommands, replica: g.Replica}
+			if r.Config.Topology != "" {
+				clients = clients.inRegionOf(worker)
+			}
+			sets = append(sets, clients)
+		}
 	}
-	return r.withRegions(kinds...)[len(kinds):]
+	return lists.Unique(sets)
 }
 
 // observe returns the gaps of each observed set.
@@ -103,7 +98,7 @@ func (r *Run) observe() map[clientSet]*measure.Outages {
 // isProbed reports whether the acknowledgements of a probe end the gaps of s. A probe reads only if the workload has no writes.
 func (r *Run) isProbed(s clientSet) bool {
 	isOfItsKind := s.kind != measure.OnlyReads || !r.Config.Operations().HasWrites()
-	return r.Outcome.Probe != nil && s.region == anyRegion && isOfItsKind
+	return r.Outcome.Probe != nil && !s.isLocal() && isOfItsKind
 }
 
 // seenBy returns what a set of clients saw.
@@ -112,6 +107,12 @@ func (r *Run) seenBy(s clientSet) observation {
 	for _, w := range r.workersOf(s) {
 		gaps, shortest := w.Gaps, w.Shortest
 		switch {
+		case s.replica != smr.None:
+			own := lists.Find(w.ReplicaGaps, func(g client.ReplicaGaps) bool { return g.Replica == s.replica })
+			if own == nil {
+				continue
+			}
+			gaps = own.Gaps
 		case s.kind == measure.AllCommands:
 		case w.Kinds == nil:
 			gaps = w.WriteGaps
@@ -133,14 +134,12 @@ func kindOf(w *client.Record, s clientSet) *client.Kind {
 	return &w.Kinds.Write
 }
 
-// describe returns the stored form of the clients of a group in s.
-func (r *Run) describe(s clientSet, group int) (c result.Clients) {
+// describe returns the stored form of s.
+func (r *Run) describe(s clientSet) (c result.Clients) {
+	c.Replica = uint32(s.replica)
 	c.Of = [...]string{measure.OnlyReads: "reads", measure.OnlyWrites: "writes"}[s.kind]
 	if s.region != anyRegion {
 		c.Region = r.regions[s.region-1].Name
-	}
-	if r.Groups.Many() {
-		c.Group = group + 1
 	}
 	return c
 }

@@ -139,7 +139,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	r.addQuorumRecoveries(run.Faults, cmp.Or(r.gaps[allWriters], outages))
 	r.addElections(run)
 	responses := r.responses()
-	r.operations(run, responses, outages, r.gaps[allReaders], r.gaps[allWriters])
+	r.operations(run, responses)
 	periods := r.addPeriods(run, &ledger, responses, committing)
 	run.Distributions = r.distributions(r.elections, run)
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) && run.Covers(result.AspectInternals) {

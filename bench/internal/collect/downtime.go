@@ -28,7 +28,8 @@ func (s *service) downtime() smr.Time { return totalLength(s.outages) }
 func (r *Run) judgeGaps() (all []service) {
 	interrupted := r.findInterruptions()
 	for _, clients := range r.observedSets() {
-		if isOnlyRegion := clients.region != anyRegion && len(r.Clients.Records()) == 1; isOnlyRegion {
+		isOnlyRegion := clients == clientSet{region: 1, kind: clients.kind} && len(r.Clients.Records()) == 1
+		if isOnlyRegion {
 			continue
 		}
 		o := r.gaps[clients]
@@ -38,16 +39,18 @@ func (r *Run) judgeGaps() (all []service) {
 			certain := longestIn(interrupted.of(clients, group), gaps)
 			s := service{clients: clients, group: group}
 			for _, g := range gaps {
-				byMeasuredRule := certain[g] || g.Length() > r.gapLimits.of(clients, group, g)
-				isOutage := byMeasuredRule
-				if r.Config.OutageLimit > 0 {
-					isOutage = g.Length() > smr.Time(r.Config.OutageLimit)
+				// After the load has ended, no new command can show that the cluster still works.
+				underLoad := min(g.To, r.To-r.From) - g.From
+				hadStopped := certain[g] || underLoad > r.gapLimits.of(g)
+				isOutage := hadStopped
+				if fixed := smr.Time(r.Config.OutageLimit); fixed > 0 {
+					isOutage = underLoad > fixed || hadStopped && g.Length() > fixed
 				}
 				if isOutage {
 					s.outages = append(s.outages, g)
 				}
 				// A high --outage-limit must not hide that the end of the run has cut a gap short.
-				s.unfinished = s.unfinished || o.IsUnfinished(g) && (isOutage || byMeasuredRule)
+				s.unfinished = s.unfinished || o.IsUnfinished(g) && (isOutage || hadStopped)
 			}
 			all = append(all, s)
 		}
@@ -61,18 +64,10 @@ func (r *Run) outagesOf(clients clientSet) []measure.Gap {
 	return outage.Outermost(lists.FlatMap(own, func(s service) []measure.Gap { return s.outages }))
 }
 
-// downtime returns the downtime of the worst-served clients. Without any outage, it has the limits of all clients.
+// downtime returns the downtime of the worst-served clients.
 func (r *Run) downtime() *result.Downtime {
 	// A gap that only the healing of the faults has ended is unfinished even if it is still below its limit.
-	d := &result.Downtime{Limit: int64(smr.Never), AtLeast: r.unfinished.any()}
-	addLimits := func(clients clientSet, group int) {
-		lowest, highest := r.gapLimits.span(clients, group)
-		if fixed := smr.Time(r.Config.OutageLimit); fixed > 0 {
-			lowest, highest = fixed, fixed
-		}
-		d.Limit = min(d.Limit, int64(lowest))
-		d.HighestLimit = max(d.HighestLimit, int64(highest))
-	}
+	d := &result.Downtime{AtLeast: r.unfinished.any()}
 	var worst service
 	for _, s := range r.services {
 		d.AtLeast = d.AtLeast || s.unfinished // These clients may yet become the worst-served ones.
@@ -80,28 +75,26 @@ func (r *Run) downtime() *result.Downtime {
 			worst = s
 		}
 	}
-	if len(worst.outages) == 0 {
-		addLimits(allClients, anyGroup)
-		for _, s := range r.services {
-			addLimits(s.clients, s.group)
+	d.Total, d.Outages = int64(worst.downtime()), len(worst.outages)
+	if d.Outages > 0 {
+		d.Clients = new(r.describe(worst.clients))
+		if r.Groups.Many() {
+			d.Clients.Group = worst.group + 1
 		}
+	}
+	if fixed := int64(r.Config.OutageLimit); fixed > 0 {
+		d.Limit, d.HighestLimit = fixed, fixed
 		return d
 	}
-	addLimits(worst.clients, worst.group)
-	d.Total, d.Outages = int64(worst.downtime()), len(worst.outages)
-	d.Clients = new(r.describe(worst.clients, worst.group))
-	if r.Config.OutageLimit == 0 {
-		d.BelowLimit = lists.Count(worst.outages, func(g measure.Gap) bool {
-			return g.Length() <= r.gapLimits.of(worst.clients, worst.group, g)
-		})
-	}
+	d.Limit, d.HighestLimit = int64(slices.Min(r.gapLimits.limits)), int64(slices.Max(r.gapLimits.limits))
+	d.BelowLimit = lists.Count(worst.outages, func(g measure.Gap) bool { return g.Length() <= r.gapLimits.of(g) })
 	return d
 }
 
 // spareGaps is the number of gaps of each set of clients that a result can have besides one for each fault and operation.
 const spareGaps = 500
 
-// storedGaps returns the outages of each set of clients. The sets that cover all regions also have their other long gaps,
+// storedGaps returns the outages of each set of clients. The sets that are not local also have their other long gaps,
 // the longest gap of each fault and operation, and any gap that had not ended.
 func (r *Run) storedGaps(run *result.Run) (stored []result.Gap) {
 	reported := map[smr.Time]bool{}
@@ -115,14 +108,16 @@ func (r *Run) storedGaps(run *result.Run) (stored []result.Gap) {
 	}
 	long := max(outage.Shortest(r.Config), 2*r.shortestResponse())
 	for _, clients := range r.observedSets() {
-		o := r.gaps[clients]
+		o, c := r.gaps[clients], r.describe(clients)
 		gapOf := func(g measure.Gap, kind result.GapKind) result.Gap {
-			c := r.describe(clients, anyGroup)
-			return result.Gap{From: int64(g.From), Until: int64(g.To), Of: c.Of, Region: c.Region, AtLeast: o.IsUnfinished(g), Kind: kind}
+			return result.Gap{
+				From: int64(g.From), Until: int64(g.To), AtLeast: o.IsUnfinished(g), Kind: kind,
+				Of: c.Of, Region: c.Region, Replica: c.Replica,
+			}
 		}
 		outages := r.outagesOf(clients)
 		gaps := lists.Map(outages, func(g measure.Gap) result.Gap { return gapOf(g, result.GapOutage) })
-		if clients.region == anyRegion {
+		if !clients.isLocal() {
 			others := lists.Filter(o.Gaps(0), func(g measure.Gap) bool { return g.Length() >= long || reported[g.Length()] || o.IsUnfinished(g) })
 			for _, g := range outage.Outermost(others) {
 				if !liesWithin(outages, g) {
@@ -132,6 +127,7 @@ func (r *Run) storedGaps(run *result.Run) (stored []result.Gap) {
 		}
 		stored = append(stored, longestGaps(gaps, spareGaps+len(run.Faults)+len(run.Operations))...)
 	}
+	r.markLostQuorums(stored)
 	outage.MarkUnscheduled(r.Config, run, stored)
 	return stored
 }

@@ -21,7 +21,7 @@ type interruptions struct {
 	terms     [][]leadership // by group, in order of time
 }
 
-// stop is a fault that took replicas out of service.
+// stop is a fault or a restart that took replicas out of service.
 type stop struct {
 	measure.Gap
 	nodes     []smr.NodeID
@@ -58,6 +58,13 @@ func (r *Run) findInterruptions() *interruptions {
 			lost.To = *regained
 		}
 		in.noQuorum = append(in.noQuorum, lost)
+	}
+	for _, op := range r.Operations {
+		// A leader hands over before its restart. Without a leader, the clients of the replica must fail over.
+		if op.Restart != nil && op.Restart.Down > 0 && !r.Protocol.Routing().HasLeader() {
+			down := measure.Gap{From: smr.Time(op.Restart.Stopped()), To: smr.Time(op.Restart.Started)}
+			in.stops = append(in.stops, stop{Gap: down, nodes: []smr.NodeID{smr.NodeID(op.Node)}})
+		}
 	}
 	return in
 }
@@ -112,6 +119,8 @@ func (in *interruptions) of(clients clientSet, group int) []measure.Gap {
 // group until then.
 func (in *interruptions) stoppedServerOf(clients clientSet, s stop, earlier []leadership) bool {
 	switch routing := in.Protocol.Routing(); {
+	case clients.replica != smr.None:
+		return slices.Contains(s.nodes, clients.replica)
 	case routing == smr.ToNearest:
 		return clients.region != anyRegion && slices.Contains(s.nodes, in.nearestReplica(clients.region-1))
 	case routing == smr.ToAny && in.Config.Proposers == "all":

@@ -127,7 +127,7 @@ func (d *diagnosis) complete(b result.Bottleneck) *result.Bottleneck {
 
 // outageTime returns for how long faults and operations kept the whole cluster from responding.
 func (r *Run) outageTime(run *result.Run) smr.Time {
-	if len(r.injected())+len(r.Operations) == 0 && !r.Config.Cold {
+	if !r.isDisturbed() {
 		return 0
 	}
 	seen := r.seenBy(allClients)

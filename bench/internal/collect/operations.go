@@ -3,6 +3,7 @@ package collect
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/consbench/consbench/bench/fault"
@@ -17,6 +18,7 @@ import (
 type impact struct {
 	run       *result.Run
 	outages   []*measure.Outages // of all commands, and of each kind of command
+	bySet     []*measure.Outages // of every set of clients
 	handovers []*result.Election // the elections that operations caused
 	responses *measure.Responses // nil if the workers did not record them
 	ordinary  smr.Time           // a wait for a response of up to this length is no outage
@@ -25,15 +27,17 @@ type impact struct {
 }
 
 // operations adds the pauses and response times to the operations of run, which must already have its
-// faults and elections. responses and the outages of reads and of writes may be nil.
-func (r *Run) operations(run *result.Run, responses *measure.Responses, all, reads, writes *measure.Outages) {
+// faults and elections. responses may be nil.
+func (r *Run) operations(run *result.Run, responses *measure.Responses) {
 	if len(run.Operations) == 0 || run.Commands.Offered == 0 {
 		return
 	}
+	all, reads, writes := r.gaps[allClients], r.gaps[allReaders], r.gaps[allWriters]
 	m := impact{run: run, outages: []*measure.Outages{all}, responses: responses, manyGroups: r.Groups.Many()}
 	if reads != nil && writes != nil {
 		m.outages = []*measure.Outages{reads, writes, all}
 	}
+	m.bySet = slices.Collect(maps.Values(r.gaps))
 	m.handovers = lists.Filter(lists.Pointers(run.Elections), func(e *result.Election) bool { return e.Operation != nil })
 	m.ordinary = 2 * r.shortestResponse()
 	for i := range run.Operations {
@@ -86,7 +90,7 @@ func (m *impact) measure(i int) {
 		op.Before, op.During, felt = m.before(i), stored(from, end, during), max(end, during.End)
 	}
 	var pause smr.Time
-	for _, o := range m.outages {
+	for _, o := range m.bySet {
 		pause = max(pause, o.Resolution)
 		for _, g := range o.Overlapping(from, felt) {
 			if m.manyGroups && g.From >= end && g.To > felt {

@@ -96,6 +96,9 @@ func (r *Run) endedByHealing(o *measure.Outages, last measure.Gap, shortest smr.
 	return last.Length() > ordinary
 }
 
+// isDisturbed reports whether the run had a fault, an operation or a cold start.
+func (r *Run) isDisturbed() bool { return len(r.injected())+len(r.Operations) > 0 || r.Config.Cold }
+
 // endsWithFault reports whether a fault was in force at the end of the period.
 func (r *Run) endsWithFault() bool {
 	return slices.ContainsFunc(r.injected(), func(f *inject.Applied) bool { return f.Until >= r.To-r.From })
@@ -107,7 +110,7 @@ type unfinishedOutages struct{ reads, writes bool }
 
 func (u unfinishedOutages) any() bool { return u.reads || u.writes }
 
-// findUnfinished returns the unfinished outages of any clients. A region has few gaps, and by chance its last one may be
+// findUnfinished returns the unfinished outages of any clients. A local set has few gaps, and by chance its last one may be
 // the longest, so that one counts only if it is an outage.
 func (r *Run) findUnfinished() (u unfinishedOutages) {
 	if !r.endsWithFault() {
@@ -118,7 +121,7 @@ func (r *Run) findUnfinished() (u unfinishedOutages) {
 		u.writes = u.writes || isUnfinished && clients.kind != measure.OnlyReads
 	}
 	for clients, o := range r.gaps {
-		add(clients, clients.region == anyRegion && o.Unfinished(0, smr.Never))
+		add(clients, !clients.isLocal() && o.Unfinished(0, smr.Never))
 	}
 	for _, s := range r.services {
 		add(s.clients, s.unfinished)

@@ -1,9 +1,13 @@
 package collect
 
 import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // addQuorumRecoveries sets [result.Fault.QuorumRecovery] in the records of the faults. stalls has the gaps of the writes.
@@ -19,6 +23,23 @@ func (r *Run) addQuorumRecoveries(records []result.Fault, stalls *measure.Outage
 		end := r.keepsQuorum(f.Until, gap.To)
 		records[i].QuorumRecovery = new(int64(end - f.Until))
 		records[i].QuorumRecoveryAtLeast = end < gap.To || stalls.IsUnfinished(gap)
+	}
+}
+
+// markLostQuorums sets [result.Gap.LostQuorum] in the outages that had no quorum at their start, in their middle or when a
+// fault began in them.
+func (r *Run) markLostQuorums(gaps []result.Gap) {
+	faults := lists.Map(r.injected(), func(f *inject.Applied) smr.Time { return smr.Time(f.Record.At) })
+	for _, g := range lists.Pointers(gaps) {
+		from, until := smr.Time(g.From), min(smr.Time(g.Until), r.To-r.From)
+		if !g.Kind.Interrupts() || from >= until {
+			continue
+		}
+		times := append([]smr.Time{from, (from + until) / 2}, faults[passed(faults, from):passed(faults, until-1)]...)
+		if i := slices.IndexFunc(times, func(t smr.Time) bool { return !r.hasQuorum(t) }); i >= 0 {
+			lost := r.obstaclesAt(times[i])
+			g.LostQuorum = result.Quorum{Voters: len(lost.voters), Size: lost.quorum}
+		}
 	}
 }
 

@@ -70,7 +70,7 @@ func (r *Run) longestGapOfKind(clients clientSet) (longest int64, atLeast bool) 
 	o := r.gaps[clients]
 	atLeast = o.Unfinished(0, smr.Never)
 	if r.Config.Rate == 0 && !r.isProbed(clients) {
-		seen := r.seenBy(clientSet{clients.region, measure.AllCommands})
+		seen := r.seenBy(clientSet{region: clients.region, kind: measure.AllCommands})
 		seen.together = true
 		atLeast = atLeast || r.outagesIn(seen).Longest() > max(o.Longest(), smr.Time(r.Config.Heartbeat))
 	}

@@ -34,7 +34,7 @@ func (r *Run) backoffWarning(run *result.Run) string {
 		}
 		for _, gap := range run.Gaps {
 			from, until := max(smr.Time(gap.From), f.Until), smr.Time(gap.Until)
-			if gap.Region == "" && from < f.Until+backoff && until-from > election {
+			if !gap.IsLocal() && from < f.Until+backoff && until-from > election {
 				return fmt.Sprintf("clients were still waiting %v after the %s fault ended: TCP retries at doubling intervals, "+
 					"so its connections may have stayed silent after the links were restored",
 					rounded(until-f.Until), f.Record.Action)

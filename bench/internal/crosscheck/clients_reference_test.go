@@ -230,7 +230,11 @@ func (r *recording) outages() []span {
 	}
 	var changes []change
 	for _, c := range r.offered() {
-		changes = append(changes, change{c.due, +1, false}, change{r.stoppedWaiting(c), -1, c.answered != never})
+		since := c.due
+		if r.allReplicas != nil { // A command has no replica until a client takes it.
+			since = c.assigned
+		}
+		changes = append(changes, change{since, +1, false}, change{r.stoppedWaiting(c), -1, c.answered != never})
 	}
 	for _, s := range r.backlog {
 		changes = append(changes, change{s.from, +1, false}, change{s.to, -1, false})
@@ -301,7 +305,7 @@ type gap struct {
 // gaps returns the outages, with the rules for the two ends of the measured period applied.
 func (r *recording) gaps() (out []gap) {
 	shortest, firstAnswer := never, never
-	for _, s := range r.shifts() {
+	for _, s := range cmp.Or(r.allReplicas, r).shifts() {
 		shortest = min(shortest, s)
 	}
 	for _, c := range r.offered() {

@@ -97,6 +97,7 @@ const (
 	exactDowntime           = "a downtime that the reference knows exactly"
 	shortInterruption       = "an outage below its limit"
 	partialDowntime         = "a downtime of only some clients"
+	downtimeOfReplica       = "a downtime of the clients of one replica"
 	overloadWithoutDowntime = "an overload without downtime"
 	outagePeriod            = "a period that ends with an outage"
 	pooledPeriod            = "pooled periods"
@@ -107,7 +108,7 @@ var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
 	unansweredReads, readOnlyFailover, weightedRegions, weightedSizes,
 	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
-	exactDowntime, shortInterruption, partialDowntime, overloadWithoutDowntime,
+	exactDowntime, shortInterruption, partialDowntime, downtimeOfReplica, overloadWithoutDowntime,
 	outagePeriod, pooledPeriod, combinedPeriod,
 	string(newEntry), string(repeatedEntry), string(missedEntry),
 	readsIn(smr.ReadLog), readsIn(smr.ReadIndex), readsIn(smr.ReadLease), readsIn(smr.ReadFollower), readsIn(smr.ReadStale),
@@ -213,6 +214,7 @@ func (c *checker) checkDowntime() {
 		c.saw(exactDowntime, true)
 		c.saw(shortInterruption, got.BelowLimit > 0)
 		c.saw(partialDowntime, *got.Clients != result.Clients{})
+		c.saw(downtimeOfReplica, got.Clients.Replica != 0)
 	}
 	c.saw(overloadWithoutDowntime, c.run.State == result.StateOverloaded && most == 0)
 }
@@ -228,7 +230,7 @@ func (r *recording) isOutage(g gap) bool {
 		return stored.Clients() == result.Clients{Of: of} && stored.Kind.Interrupts() && stored.From == g.from && stored.Until == g.to
 	}
 	return slices.ContainsFunc(r.verdicts(), func(v verdict) bool {
-		isTheirs := v.audience == audience{everyWorker, of == "", true}
+		isTheirs := v.audience == audience{worker: everyWorker, reads: of == "", writes: true}
 		return isTheirs && (slices.Contains(v.outages, g) || slices.Contains(v.doubtful, g) && slices.ContainsFunc(r.run.Gaps, isStored))
 	})
 }

@@ -1,7 +1,7 @@
 package crosscheck
 
 import (
-	"maps"
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -13,6 +13,7 @@ import (
 const (
 	intervalLength = int64(100e6)
 	leastLimit     = int64(50e6)
+	limitFactor    = 5
 	everyWorker    = -1
 )
 
@@ -20,10 +21,7 @@ const (
 type audience struct {
 	worker        int // of their region, or everyWorker
 	reads, writes bool
-}
-
-func (a audience) has(c command) bool {
-	return (a.worker == everyWorker || a.worker == c.worker) && (c.get && a.reads || !c.get && a.writes)
+	replica       smr.NodeID // the one that they prefer, or None for any
 }
 
 // audiences returns the sets of clients whose downtime is measured, the largest first.
@@ -35,12 +33,25 @@ func (r *recording) audiences() (all []audience) {
 		}
 	}
 	for _, worker := range workers {
-		all = append(all, audience{worker, true, true})
+		all = append(all, audience{worker: worker, reads: true, writes: true})
 		if r.hasReads {
-			all = append(all, audience{worker, true, false})
+			all = append(all, audience{worker: worker, reads: true})
 		}
 		if r.hasReads && r.hasWrites {
-			all = append(all, audience{worker, false, true})
+			all = append(all, audience{worker: worker, writes: true})
+		}
+	}
+	// The drawn topologies have one replica in each region, which is the nearest one for all of its clients.
+	isSpread := r.cfg.Proposers == "all" || r.run.Nearest && r.cfg.Topology == ""
+	if !isSpread || r.cfg.Nodes == 1 {
+		return all
+	}
+	if len(workers) > 1 {
+		workers = workers[1:]
+	}
+	for _, worker := range workers {
+		for _, replica := range r.members() {
+			all = append(all, audience{worker, true, true, replica})
 		}
 	}
 	return all
@@ -48,47 +59,61 @@ func (r *recording) audiences() (all []audience) {
 
 // seenBy returns the recording of an audience.
 func (r *recording) seenBy(a audience) *recording {
+	workers := max(len(r.run.Regions), 1)
 	if a.worker != everyWorker {
 		r = r.ofWorker(a.worker)
 	}
 	if a.reads != a.writes {
 		r = r.only(a.reads)
 	}
-	return r
+	if a.replica == smr.None {
+		return r
+	}
+	part := *r
+	part.allReplicas = r
+	part.commands = slices.DeleteFunc(slices.Clone(r.commands), func(c command) bool {
+		preferred := smr.NodeID(c.session/workers%r.cfg.Nodes + 1) // The clients of a worker take the replicas in turn.
+		return c.assigned == never || preferred != a.replica
+	})
+	return &part
 }
 
-// intervalKey identifies the acknowledgements that have one mean response time.
-type intervalKey struct {
-	audience
-	source int // one of several groups, or else the replica
-	from   int64
+// kindOfWorker identifies the reads or the writes of one load generator.
+type kindOfWorker struct {
+	worker int
+	get    bool
 }
 
-// intervalMeans returns the mean response times of the smallest audiences.
-func (r *recording) intervalMeans() map[intervalKey]int64 {
-	sums, counts := map[intervalKey]int64{}, map[intervalKey]int64{}
-	for _, c := range r.commands {
-		if c.answered >= 0 && c.answered < r.period && !c.warmUp {
-			key := intervalKey{audience{c.worker, c.get, !c.get}, c.group, c.answered / intervalLength * intervalLength}
-			if r.cfg.Groups <= 1 {
-				key.source = int(c.by)
-			}
-			sums[key] += c.answered - c.due
-			counts[key]++
+// interval holds the acknowledgements of one replica that have one mean response time.
+type interval struct {
+	replica    smr.NodeID
+	from       int64
+	sum, count int64
+}
+
+// intervals returns the intervals in the order of their first acknowledgements.
+func (r *recording) intervals() map[kindOfWorker][]interval {
+	answered := slices.DeleteFunc(slices.Clone(r.commands), func(c command) bool { return c.warmUp || c.answered >= r.period })
+	slices.SortStableFunc(answered, func(a, b command) int { return cmp.Compare(a.answerNumber, b.answerNumber) })
+	all := map[kindOfWorker][]interval{}
+	for _, c := range answered {
+		kind, from := kindOfWorker{c.worker, c.get}, c.answered/intervalLength*intervalLength
+		i := slices.IndexFunc(all[kind], func(v interval) bool { return v.replica == c.by && v.from == from })
+		if i < 0 {
+			i = len(all[kind])
+			all[kind] = append(all[kind], interval{replica: c.by, from: from})
 		}
+		all[kind][i].sum += c.answered - c.due
+		all[kind][i].count++
 	}
-	for key := range sums {
-		sums[key] /= counts[key]
-	}
-	return sums
+	return all
 }
 
 // judge applies the manual's rule to the gaps of a recording.
 type judge struct {
 	*recording
-	means  map[intervalKey]int64
-	events []int64
-	limits map[intervalKey]int64 // by group and by the start of a stretch
+	stretches []span
+	limits    []int64 // by stretch
 }
 
 func (r *recording) newJudge() *judge {
@@ -103,108 +128,93 @@ func (r *recording) newJudge() *judge {
 	}
 	events = slices.DeleteFunc(events, func(t int64) bool { return t >= r.period })
 	slices.Sort(events)
-	return &judge{r, r.intervalMeans(), events, map[intervalKey]int64{}}
+	events = append(slices.Compact(events), never)
+	j := &judge{recording: r}
+	intervals := r.intervals()
+	for i := range len(events) - 1 {
+		stretch := span{events[i], events[i+1]}
+		j.stretches = append(j.stretches, stretch)
+		j.limits = append(j.limits, r.limitIn(stretch, intervals))
+	}
+	return j
 }
 
-// slowest returns the highest mean of each interval that starts within a time, among the selected clients.
-func (j *judge) slowest(within span, selected func(intervalKey) bool) (means []int64) {
-	highest := map[int64]int64{}
-	for key, mean := range j.means {
-		if within.has(key.from) && selected(key) {
-			highest[key.from] = max(highest[key.from], mean)
+// medianOfMeans returns the lower median, or 0 without any interval.
+func medianOfMeans(intervals []interval) int64 {
+	var means []int64
+	for _, v := range intervals {
+		means = append(means, v.sum/v.count)
+	}
+	if means == nil {
+		return 0
+	}
+	return slices.Sorted(slices.Values(means))[(len(means)-1)/2]
+}
+
+// typicalResponse returns the typical response time of one kind of command of one worker, at its slowest replica.
+func (r *recording) typicalResponse(intervals []interval, stretch span) int64 {
+	for _, choice := range []struct {
+		within span
+		least  int
+	}{{stretch, 3}, {span{0, never}, 3}, {span{0, never}, 1}} {
+		var medians []int64
+		for _, node := range r.members() {
+			own := slices.DeleteFunc(slices.Clone(intervals), func(v interval) bool { return v.replica != node || !choice.within.has(v.from) })
+			if len(own) >= choice.least {
+				medians = append(medians, medianOfMeans(own))
+			}
 		}
-	}
-	for _, from := range slices.Sorted(maps.Keys(highest)) {
-		means = append(means, highest[from])
-	}
-	return means
-}
-
-// firstMedian returns the median of the first list that is not empty, or 0.
-func firstMedian(candidates ...[]int64) int64 {
-	for _, means := range candidates {
-		if len(means) > 0 {
-			return slices.Sorted(slices.Values(means))[(len(means)-1)/2]
+		if medians != nil {
+			return slices.Max(medians)
 		}
 	}
 	return 0
 }
 
-// ownLimit returns the limit of the readers or the writers of one region and group, in the stretch around a time.
-func (j *judge) ownLimit(a audience, group int, t int64) int64 {
-	stretch := span{0, never}
-	for _, event := range j.events {
-		if event <= t {
-			stretch.from = event
-		} else {
-			stretch.to = min(stretch.to, event)
+// responseAfterShortRun returns the shortest response time of an undisturbed run whose commands were all answered only
+// in the cool-down, and otherwise 0.
+func (r *recording) responseAfterShortRun() int64 {
+	var times []int64
+	for _, c := range r.offered() {
+		if c.answered < r.period || c.answered == never {
+			return 0
 		}
+		times = append(times, c.answered-c.due)
 	}
-	if limit, known := j.limits[intervalKey{a, group, stretch.from}]; known {
-		return limit
+	if times == nil || len(r.faults) > 0 || r.cfg.Cold {
+		return 0
 	}
-	anyone := func(intervalKey) bool { return true }
-	own := func(key intervalKey) bool { return key.audience == a }
-	enough := func(means []int64) []int64 {
-		if len(means) < 3 {
-			return nil
-		}
-		return means
-	}
-	sources := []int{group}
-	if j.cfg.Groups <= 1 {
-		sources = nil
-		for _, node := range j.members() {
-			sources = append(sources, int(node))
-		}
-	}
-	var ofGroup []int64
-	for _, source := range sources {
-		means := enough(j.slowest(stretch, func(key intervalKey) bool { return own(key) && key.source == source }))
-		if means != nil && firstMedian(means) >= firstMedian(ofGroup) {
-			ofGroup = means
-		}
-	}
-	whole, early := span{0, never}, span{0, never}
-	limit := 3 * firstMedian(ofGroup, enough(j.slowest(stretch, own)), j.slowest(whole, own), j.slowest(whole, anyone))
-	if len(j.faults) > 0 {
-		early.to = j.faults[0].from
-	}
-	firstThree := func(means []int64) []int64 { return means[:min(len(means), 3)] }
-	atStart := firstMedian(firstThree(j.slowest(early, own)), firstThree(j.slowest(early, anyone)))
-	if timeout := int64(j.cfg.Timeout); atStart <= timeout {
-		limit = min(limit, timeout)
-	}
-	limit = max(limit, leastLimit)
-	j.limits[intervalKey{a, group, stretch.from}] = limit
-	return limit
+	return slices.Min(times)
 }
 
-// limitAt returns the limit of the slowest clients of an audience.
-func (j *judge) limitAt(a audience, group int, t int64) (limit int64) {
-	for worker := range max(len(j.run.Regions), 1) {
-		for _, get := range []bool{true, false} {
-			exists := get && j.hasReads || !get && (j.hasWrites || !j.hasReads)
-			if exists && a.has(command{worker: worker, get: get}) {
-				limit = max(limit, j.ownLimit(audience{worker, get, !get}, group, t))
-			}
+// limitIn returns the limit of all clients in a stretch.
+func (r *recording) limitIn(stretch span, all map[kindOfWorker][]interval) (limit int64) {
+	for worker := range max(len(r.run.Regions), 1) {
+		limit = max(limit, limitFactor*r.ofWorker(worker).responseAfterShortRun())
+	}
+	metTimeout := true
+	for _, intervals := range all {
+		limit = max(limit, limitFactor*r.typicalResponse(intervals, stretch))
+		first := slices.DeleteFunc(slices.Clone(intervals[:min(len(intervals), 3)]), func(v interval) bool {
+			return len(r.faults) > 0 && v.from >= r.faults[0].from
+		})
+		metTimeout = metTimeout && medianOfMeans(first) <= int64(r.cfg.Timeout)
+	}
+	if metTimeout {
+		limit = min(limit, int64(r.cfg.Timeout))
+	}
+	return max(limit, leastLimit)
+}
+
+// limitOf returns the measured limit of a gap.
+func (j *judge) limitOf(g gap) (limit int64) {
+	for i, stretch := range j.stretches {
+		beginsInNext := i+1 < len(j.stretches) && j.stretches[i+1].has(g.from)
+		if g.overlaps(stretch) || beginsInNext && g.from-stretch.to < j.limits[i]/limitFactor {
+			limit = max(limit, j.limits[i])
 		}
 	}
 	return limit
-}
-
-func (j *judge) exceedsMeasuredLimit(a audience, g gap) bool {
-	limit := max(j.limitAt(a, g.group, g.from), j.limitAt(a, g.group, g.to-1))
-	var stretchBegan int64
-	for _, event := range j.events {
-		if event <= g.from {
-			stretchBegan = event
-		}
-	}
-	if earlier := j.limitAt(a, g.group, max(stretchBegan-1, 0)); g.from-stretchBegan < earlier/3 {
-		limit = max(limit, earlier)
-	}
-	return g.length() > limit
 }
 
 // interruptions returns the times in which an audience had no leader or no quorum. The recording does not show the
@@ -245,7 +255,8 @@ func (j *judge) interruptions(a audience) (certain, possible []span) {
 		tookOut := func(n smr.NodeID) bool {
 			return !j.serves(n, []fault{f}) || j.inService(n, f.from-1) && !j.inService(n, f.from)
 		}
-		if !f.removes() || !slices.ContainsFunc(j.members(), tookOut) || j.run.Nearest && a.worker == everyWorker {
+		usesManyReplicas := j.run.Nearest && a.worker == everyWorker && a.replica == smr.None
+		if !f.removes() || !slices.ContainsFunc(j.members(), tookOut) || usesManyReplicas {
 			continue
 		}
 		stop, leader := untilEnd(f.span), smr.None
@@ -256,7 +267,9 @@ func (j *judge) interruptions(a audience) (certain, possible []span) {
 				stop.to = min(stop.to, s.at)
 			}
 		}
-		if j.run.Nearest { // The drawn topologies have a replica in each region.
+		if a.replica != smr.None {
+			leader = a.replica
+		} else if j.run.Nearest { // The drawn topologies have a replica in each region.
 			leader = smr.NodeID(slices.Index(j.cfg.NodeRegions(), j.run.Regions[a.worker].Name) + 1)
 		}
 		if leader == smr.None {
@@ -320,12 +333,13 @@ func (j *judge) verdictOn(a audience, gaps []gap, certain, possible []span) verd
 	}
 	fixed := int64(j.cfg.OutageLimit)
 	for _, g := range gaps {
-		byMeasuredRule := interrupted[g] || j.exceedsMeasuredLimit(a, g)
-		isOutage := fixed == 0 && byMeasuredRule || fixed > 0 && g.length() > fixed
+		underLoad := min(g.to, j.period) - g.from
+		byMeasuredRule := interrupted[g] || underLoad > j.limitOf(g)
+		isOutage := byMeasuredRule && g.length() > fixed || fixed > 0 && underLoad > fixed
 		mayBeInterrupted := slices.ContainsFunc(possible, g.overlaps)
 		if isOutage {
 			v.outages = append(v.outages, g)
-		} else if fixed == 0 && mayBeInterrupted {
+		} else if mayBeInterrupted && g.length() > fixed {
 			v.doubtful = append(v.doubtful, g)
 		}
 		v.unfinished = v.unfinished || g.unfinished && (isOutage || byMeasuredRule)

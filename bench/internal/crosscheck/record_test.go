@@ -48,6 +48,7 @@ const never = int64(1) << 62
 type command struct {
 	worker    int
 	group     int
+	session   int
 	id        uint64 // 0 until a client takes it
 	size      int    // of its payload, unless it is a Get
 	warmUp    bool
@@ -67,6 +68,7 @@ type command struct {
 	lost      bool       // the replica reported that it does not know the outcome of the last attempt
 	// After that report, the same replica rejected another command of the same worker.
 	lostThenRejection bool
+	answerNumber      int // orders the acknowledgements of the same instant
 }
 
 // step is a step of an election on one replica, or the crash of a replica.
@@ -102,6 +104,9 @@ type recording struct {
 	announcements map[uint64]int64 // by term: when a client first heard that its leader was serving
 	steps         []step           // in order of time
 	faults        []fault          // those that were injected, in order of their start
+
+	// allReplicas is set if this recording has only the clients of one replica, and is the one with the others too.
+	allReplicas *recording
 
 	judged []verdict // see [recording.verdicts]
 
@@ -204,7 +209,7 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 			open[key] = len(r.commands)
 			add(e.Worker, at, n < warmUp, e.Get)
 			c := &r.commands[len(r.commands)-1]
-			c.group = e.Group
+			c.group, c.session = e.Group, int(e.Session)
 			c.id = wire.ID(e.Session, e.Seq)
 			c.size = sizes.SizeOf(c.id)
 			c.assigned = int64(e.Assigned) - start
@@ -229,6 +234,7 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 			c.attempts++
 		case e.Kind == client.Answered && isOpen:
 			r.commands[i].answered, r.commands[i].by = at, e.Replica
+			r.commands[i].answerNumber = n
 			delete(open, key)
 		case e.Kind == client.Abandoned && isOpen:
 			r.commands[i].abandoned = at

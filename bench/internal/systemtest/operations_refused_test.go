@@ -83,7 +83,8 @@ func TestTransferToDistantDeadReplicaIsRefusedAtOnce(t *testing.T) {
 	for _, p := range withOperations {
 		cfg.Protocols = []string{p}
 		r := runReplayable(t.Context(), t, cfg)
-		if op := r.Operations[0]; op.Status != result.OperationRefused || *op.Until != *op.At || time.Duration(*op.Pause) > 100*time.Millisecond {
+		const ordinaryWait = 230 * time.Millisecond // the response time of the most distant region
+		if op := r.Operations[0]; op.Status != result.OperationRefused || *op.Until != *op.At || time.Duration(*op.Pause) > ordinaryWait {
 			t.Errorf("%s: the transfer is %s after %v with a pause of %v", p, op.Status, time.Duration(*op.Until-*op.At), time.Duration(*op.Pause))
 		}
 	}

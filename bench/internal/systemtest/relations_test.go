@@ -280,7 +280,7 @@ func TestRelationHandoverBeatsCrash(t *testing.T) {
 			c.set("groups", oneOf(c.flowCase, 2, 4))
 			c.set("sleep", c.IntN(2) == 0)
 		}
-		crash := time.Duration(c.run(nil, "fault", fmt.Sprintf("crash node 1 at %v", timeout)).Unavailable)
+		crash := time.Duration(c.run(nil, "fault", fmt.Sprintf("crash node 1 at %v", timeout)).LongestOutage)
 		if c.IntN(2) == 0 {
 			c.set("apply-latency", interval/2)
 			c.set("fault", fmt.Sprintf("pause node %d at %v for %v", 2+c.IntN(2), timeout, 4*timeout))

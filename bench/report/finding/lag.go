@@ -115,19 +115,3 @@ func LimitOfReplica(b *result.Bottleneck) string {
 	}
 	return fmt.Sprintf("%s (%.0f%% busy)", name, 100*b.Busy)
 }
-
-// WaitedForCatchUp returns a clause if the longest gap that overlaps a time lasted because the quorum needed a replica
-// that was behind. Otherwise it returns "".
-func WaitedForCatchUp(r *result.Run, from, until int64) string {
-	var longest result.Gap
-	for _, g := range r.Gaps {
-		if g.Region == "" && g.From < until && from < g.Until && g.Length() > longest.Length() {
-			longest = g
-		}
-	}
-	node := r.Lag.WaitedFor(longest.From, min(longest.Until, r.Measured))
-	if node == 0 {
-		return ""
-	}
-	return fmt.Sprintf(", because commits waited for %v to catch up", smr.NodeID(node))
-}

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -38,8 +40,7 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 		}
 		if slices.ContainsFunc(p.Samples, func(s result.SweepSample) bool { return s.RegionalOutage }) {
 			names = append(names, "downtime")
-		}
-		if p.Nearest && value("response.max") > harmless { // The clients of a failed replica wait while others do not.
+		} else if p.Nearest && value("response.max") > harmless { // An older file has no gaps of a replica's clients.
 			names = append(names, "response.max")
 		}
 	}
@@ -76,16 +77,39 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
 		f.Count, f.Together, f.Subject, f.Event = 1, 1, OperationAt(op), ""
 	}
+	searchUntil := r.Measured
 	if gap, cause := regionalOutage(r, faults); cause != nil && float64(gap.Length()) > f.Value.Value {
 		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
+		searchUntil = f.Until
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
 		f.Metrics, f.Subject, f.Event, f.Clients = []string{"downtime"}, FaultAt(cause), "", gap.Clients()
 	}
-	f.Detail += WaitedForCatchUp(r, f.From, r.Measured)
+	f.Detail += CauseOfOutage(r, f.From, searchUntil)
 	return []Finding{f}
 }
 
-// regionalOutage returns the longest outage of one region alone, and the last fault that began before its middle. That
+// CauseOfOutage returns a clause if the longest gap that overlaps a time lasted because the quorum was lost, or because it
+// needed a replica that was behind. Otherwise it returns "".
+func CauseOfOutage(r *result.Run, from, until int64) string {
+	gaps := lists.Filter(r.Gaps, func(g result.Gap) bool { return !g.IsLocal() && g.From < until && from < g.Until })
+	if len(gaps) == 0 {
+		return ""
+	}
+	longest := outage.Longest(gaps)
+	var causes []string
+	if q := longest.LostQuorum; q.Voters > 0 {
+		causes = append(causes, fmt.Sprintf("the quorum (%d of %s) was lost", q.Size, doc.Plural(q.Voters, "voter")))
+	}
+	if node := r.Lag.WaitedFor(longest.From, min(longest.Until, r.Measured)); node != 0 {
+		causes = append(causes, fmt.Sprintf("commits waited for %v to catch up", smr.NodeID(node)))
+	}
+	if causes == nil {
+		return ""
+	}
+	return ", because " + doc.And(causes)
+}
+
+// regionalOutage returns the longest outage of one region or replica alone, and the last fault that began before its middle. That
 // fault is nil if there is no such outage.
 func regionalOutage(r *result.Run, faults []result.Fault) (gap result.Gap, cause *result.Fault) {
 	gaps := outage.Regional(r)
@@ -129,6 +153,9 @@ func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
 	f.Count, f.Subject = len(gaps), cmp.Or(worst.Of, "commands")
 	if r.Groups != nil {
 		f.Subject += " of one group"
+	}
+	if worst.Replica != 0 {
+		f.Subject += " for " + smr.NodeID(worst.Replica).String()
 	}
 	if worst.Region != "" {
 		f.Subject += " from " + worst.Region

@@ -29,7 +29,7 @@ func unrecovered(_ *config.Config, r *result.Run) []Finding {
 	case r.Interrupted:
 		return nil
 	case endsInOutage(r):
-		f.Detail = "an outage had not ended" + WaitedForCatchUp(r, r.Measured-1, r.Measured)
+		f.Detail = "an outage had not ended" + CauseOfOutage(r, r.Measured-1, r.Measured)
 	case endsInPartialOutage(r):
 		f.Detail = "some clients were still not being served"
 	case endsInFailover(r):
@@ -136,7 +136,7 @@ func slowRecovery(c *config.Config, r *result.Run) []Finding {
 // because the end of the run can also cut off an ordinary gap.
 func endsInOutage(r *result.Run) bool {
 	isOpen := func(g result.Gap) bool { return g.AtLeast && g.Clients() == result.Clients{} }
-	clientsGaveUp := r.UnavailableAtLeast && len(r.Periods) == 0
+	clientsGaveUp := r.UnavailableAtLeast && len(r.Periods) == 0 && r.Commands.Acknowledged < r.Commands.Offered
 	return r.State == result.StateStalled || clientsGaveUp || slices.ContainsFunc(outage.Of(r), isOpen)
 }
 

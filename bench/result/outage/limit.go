@@ -9,8 +9,9 @@ import (
 
 const (
 	// Responses is the number of typical response times that an ordinary gap may last. A command can wait for the
-	// previous batch and then take its own time, and the third is a margin.
-	Responses = 3
+	// previous batch, or for conflicting commands in other regions. Healthy runs have gaps of almost four; see
+	// "The limit of an outage" in docs/contributing/validation.md.
+	Responses = 5
 
 	// LeastLimit is the lowest measured limit. A real machine can stop a run for that long without any fault, and a
 	// simulation has the same limit, so that their downtimes can be compared.

@@ -37,11 +37,12 @@ func Of(r *result.Run) []result.Gap {
 	})
 }
 
-// Regional returns the outages in which the clients of one region lost service while others did not. A failover can keep
-// a distant region waiting for longer than the others, so the others must have been served for most of the time.
+// Regional returns the outages in which the clients of one region or of one replica lost service while others did not. A
+// failover can keep a distant region waiting for longer than the others, so the others must have been served for most of
+// the time.
 func Regional(r *result.Run) []result.Gap {
 	return lists.Filter(r.Gaps, func(part result.Gap) bool {
-		return part.Region != "" && !slices.ContainsFunc(r.Gaps, func(whole result.Gap) bool {
+		return part.IsLocal() && !slices.ContainsFunc(r.Gaps, func(whole result.Gap) bool {
 			shared := min(whole.Until, part.Until) - max(whole.From, part.From)
 			return whole.Clients() == result.Clients{Of: part.Of} && 2*shared >= part.Length()
 		})

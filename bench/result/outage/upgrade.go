@@ -8,6 +8,9 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
+// formerResponses is the value of [Responses] with which older files are read, so that they keep their outages.
+const formerResponses = 3
+
 // Upgrade completes a run of c from an older file with the kinds of its gaps, and with the figures of [Summarize]. It
 // leaves a current run as it is, and changes no metric.
 func Upgrade(c *config.Config, r *result.Run) {
@@ -22,7 +25,7 @@ func Upgrade(c *config.Config, r *result.Run) {
 		}
 		for _, g := range lists.Pointers(r.Gaps) {
 			endsPeriod := lists.Find(r.Periods, func(p result.Period) bool { return p.Outage && p.Until == g.Until }) != nil
-			isInterruption := r.Network == config.NetworkSim && g.Length() > Responses*median && IsScheduled(c, r, *g)
+			isInterruption := r.Network == config.NetworkSim && g.Length() > formerResponses*median && IsScheduled(c, r, *g)
 			g.Kind = result.GapOrdinary
 			if endsPeriod || isInterruption || g.Length() > limit {
 				g.Kind = result.GapOutage
@@ -34,7 +37,7 @@ func Upgrade(c *config.Config, r *result.Run) {
 }
 
 // ordinaryAt estimates the limit of an outage in nanoseconds if only the median response time is known.
-func ordinaryAt(median int64) int64 { return max(Responses*median, int64(LeastLimit)) }
+func ordinaryAt(median int64) int64 { return max(formerResponses*median, int64(LeastLimit)) }
 
 // highestMedian returns the highest median response time of a period. It is at most a third of the election timeout,
 // because a longer gap has another cause than slow responses.
@@ -43,7 +46,7 @@ func highestMedian(c *config.Config, r *result.Run) int64 {
 	consider := func(length int64, latencies ...*result.Latency) {
 		for _, l := range latencies {
 			// In a shorter time, the median may itself be the wait for the end of an outage.
-			if l != nil && l.P50 != nil && Responses*(*l.P50) <= length {
+			if l != nil && l.P50 != nil && formerResponses*(*l.P50) <= length {
 				median = max(median, *l.P50)
 			}
 		}
@@ -56,7 +59,7 @@ func highestMedian(c *config.Config, r *result.Run) int64 {
 			consider(p.Length/int64(max(p.Occurrences, 1)), p.Response, p.Write)
 		}
 	}
-	return min(median, int64(c.ElectionMax)/Responses)
+	return min(median, int64(c.ElectionMax)/formerResponses)
 }
 
 // estimatedGaps returns the longest gap of each fault in an older file, which has only their lengths. A gap ends in

@@ -61,6 +61,15 @@ var redefinitions = []redefinition{
 	{version: 9, affects: isAvailability, only: endsInRegionalOutage},
 	{version: 9, affects: isTimeOfCommands, only: endsInRegionalOutage},
 	{version: 9, affects: isOfPeriod, only: periodsDependOnLimit},
+
+	// All clients have the same, higher limit of an outage, and the end of the load creates none. The clients of each
+	// replica have their own gaps, and the pause of an operation is that of the worst-served clients. A removed replica
+	// does not catch up.
+	{version: 10, affects: inFamily("downtime")},
+	{version: 10, affects: hasPrefix("operation.pause"), only: hasFurtherClientSets},
+	{version: 10, affects: isOfPeriod, only: periodsDependOnFactor},
+	{version: 10, affects: dependsOnFinalOutage, only: mayEndInLocalOutage},
+	{version: 10, affects: hasPrefix("restart.catch_up"), only: changesMembers},
 }
 
 // Redefined reports whether a metric of r, which was recorded with the given version of
@@ -153,6 +162,40 @@ func periodsDependOnLimit(r *result.Run) bool {
 	mayBeSlow := len(r.Regions) > 0 || r.State.Unsteady() || len(r.Overloads) > 0 || slices.ContainsFunc(r.Faults, slows)
 	hasOutagePeriod := slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
 	return mayBeSlow && hasOutagePeriod || slices.ContainsFunc(r.Gaps, wasDismissed)
+}
+
+// periodsDependOnFactor is like [periodsDependOnLimit] for a limit of five instead of three response times.
+func periodsDependOnFactor(r *result.Run) bool {
+	isUncertain := func(g result.Gap) bool {
+		mayBeBelowLimit := r.Downtime != nil && 3*g.Length() <= 5*r.Downtime.HighestLimit
+		return g.Kind.Interrupts() && (mayBeBelowLimit || g.Until > r.Measured && !g.AtLeast)
+	}
+	return periodsDependOnLimit(r) || slices.ContainsFunc(r.Gaps, isUncertain)
+}
+
+// hasFurtherClientSets reports whether r has sets of clients that the pause of an operation used to leave out.
+func hasFurtherClientSets(r *result.Run) bool {
+	return len(r.Regions) > 1 || !r.Routing().HasLeader() || hasDefaultLoad(r)
+}
+
+func dependsOnFinalOutage(metric string) bool {
+	return isAvailability(metric) || isTimeOfCommands(metric)
+}
+
+// mayEndInLocalOutage reports whether r may have ended in an outage of one region or of the clients of one replica. Older
+// files do not have the latter. It needs a lasting fault that slows replicas, or that is too recent for a failover.
+func mayEndInLocalOutage(r *result.Run) bool {
+	longest := r.Latency.Response.Max
+	mayKeepWaiting := func(f result.Fault) bool {
+		lasts := f.Skipped == "" && (f.Until == nil || *f.Until >= r.Measured)
+		return lasts && longest != nil && (f.Amount != "" || r.Measured-f.At <= *longest)
+	}
+	hasLocalSets := len(r.Regions) > 1 || !r.Routing().HasLeader()
+	return hasLocalSets && slices.ContainsFunc(r.Faults, mayKeepWaiting)
+}
+
+func changesMembers(r *result.Run) bool {
+	return slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return len(o.Changes) > 0 })
 }
 
 // endsInRegionalOutage reports whether a region, its reads or its writes had an unfinished gap.

@@ -30,7 +30,45 @@ func TestMeasuredOutageLimitRedefinesOnlyWhatItAffects(t *testing.T) {
 		if got := Redefined(c.run, 8, c.metric); got != c.want {
 			t.Errorf("%s of %+v is redefined: %v", c.metric, *c.run, got)
 		}
-		if Redefined(c.run, 9, c.metric) {
+	}
+}
+
+func TestOneOutageLimitRedefinesOnlyWhatItAffects(t *testing.T) {
+	failover := result.Run{
+		Measured: 5e9, Faults: []result.Fault{{At: 1e9}}, Downtime: &result.Downtime{HighestLimit: 50e6},
+		Gaps: []result.Gap{{From: 1e9, Until: 1.2e9, Kind: result.GapOutage}},
+	}
+	failover.Latency.Response.Max = new(int64(200e6))
+	slow, leaderless, regions, removal := failover, failover, failover, failover
+	slow.Downtime = &result.Downtime{HighestLimit: 150e6}
+	leaderless.Nearest = true
+	regions.Regions = make([]result.Region, 3)
+	removal.Operations = []result.Operation{{Changes: make([]result.MembershipChange, 1)}}
+	lateFault := leaderless
+	lateFault.Faults = []result.Fault{{At: 4.9e9}}
+	for _, c := range []struct {
+		run    *result.Run
+		metric string
+		want   bool
+	}{
+		{&failover, "downtime", true},
+		{&failover, "unavailable", false},
+		{&failover, "operation.pause", false},
+		{&failover, "response.p99@after", false},
+		{&failover, "restart.catch_up", false},
+		{&slow, "response.p99@after", true},
+		{&leaderless, "operation.pause", true},
+		{&leaderless, "response.p99", false},
+		{&regions, "operation.pause", true},
+		{&removal, "restart.catch_up", true},
+		{&lateFault, "response.p99", true},
+		{&lateFault, "availability", true},
+		{&lateFault, "throughput", false},
+	} {
+		if got := Redefined(c.run, 9, c.metric); got != c.want {
+			t.Errorf("%s of %+v is redefined: %v", c.metric, *c.run, got)
+		}
+		if Redefined(c.run, measure.Definitions, c.metric) {
 			t.Errorf("%s of a current run is redefined", c.metric)
 		}
 	}

@@ -46,6 +46,7 @@ func atRisk(r *result.Run) doc.Facts {
 	default:
 		text += "replicas"
 	}
+	text += withTooFewVoters(r)
 	if riskEndedWithoutState(r.Lag) {
 		text += "; it was shortened by " + withoutState
 	}
@@ -71,16 +72,35 @@ func butAtRisk(r *result.Run) string {
 	if r.Lag == nil || r.Lag.AtRisk == 0 {
 		return ""
 	}
-	return ", but " + hadNoneToSpare(r.Lag)
+	return ", but " + hadNoneToSpare(r)
 }
 
 // hadNoneToSpare is the predicate of a sentence about the time at risk, with the caveat that can decide that time.
-func hadNoneToSpare(l *result.Lag) string {
-	text := "could not have tolerated another failure for " + timeAtRisk(l)
-	if riskEndedWithoutState(l) {
+func hadNoneToSpare(r *result.Run) string {
+	text := "could not have tolerated another failure for " + timeAtRisk(r.Lag) + withTooFewVoters(r)
+	if riskEndedWithoutState(r.Lag) {
 		text += ". That time was shortened by " + withoutState
 	}
 	return text
+}
+
+// withTooFewVoters names the part of the time at risk in which a change of the members had left no voter to spare. No fault
+// is to blame for that part. It returns "" if there is none.
+func withTooFewVoters(r *result.Run) string {
+	const enough = 3
+	changes := lists.FlatMap(r.Operations, func(o result.Operation) []result.MembershipChange { return o.Changes })
+	var total int64
+	until := r.Measured
+	for _, change := range slices.Backward(changes) {
+		if len(change.Voters) < enough {
+			total += max(until-change.At, 0)
+		}
+		until = min(until, change.At)
+	}
+	if total == 0 || r.Nodes < enough {
+		return ""
+	}
+	return " (for " + doc.Duration(float64(min(total, r.Lag.AtRisk))) + " of that time, fewer than three voters were left)"
 }
 
 // recoveryEvents names the causes of recoveries.

@@ -205,6 +205,9 @@ func findingOfOperations(r *result.Run) string {
 	}
 	if pause, known := values.Of(r, "operation.pause"); known {
 		text += ", and the longest pause for clients was " + wording.Time(pause) + inOneGroup(r)
+		if applied(r) == 0 { // Otherwise a fault may have caused the longest outage.
+			text += finding.CauseOfOutage(r, 0, r.Measured)
+		}
 	}
 	return wording.Sentences(text+".", joinedWithoutState(r))
 }
@@ -215,5 +218,5 @@ func riskOfRestarts(r *result.Run) string {
 	if !restarted || applied(r) > 0 || r.Lag == nil || r.Lag.AtRisk == 0 {
 		return ""
 	}
-	return "The cluster " + hadNoneToSpare(r.Lag) + "."
+	return "The cluster " + hadNoneToSpare(r) + "."
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -21,6 +22,9 @@ func addOutages(f *doc.Figure, r namedRun) {
 		name := "outage of "
 		if g.Of != "" {
 			name = "no " + g.Of + " for "
+		}
+		if g.Replica != 0 {
+			name = "clients of " + smr.NodeID(g.Replica).String() + ": " + name
 		}
 		if g.Region != "" {
 			name = g.Region + ": " + name
@@ -42,8 +46,8 @@ func addOutages(f *doc.Figure, r namedRun) {
 
 func hadRegionalOutage(r namedRun) bool { return len(outage.Regional(r.Run)) > 0 }
 
-// longWaits returns the times after a fault in which the clients of one replica waited while others were served.
-// The time series gives their lengths exactly, and their positions to within one interval.
+// longWaits returns the times after a fault in which the clients of one replica waited while others were served, if
+// the run has no outage of such clients, as in an older file. The time series gives their lengths exactly, and their positions to within one interval.
 func longWaits(r namedRun) (spans []doc.Span) {
 	first := lists.Find(r.Faults, wasApplied)
 	if !partialOutages(r.Run) || hadRegionalOutage(r) {
