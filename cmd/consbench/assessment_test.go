@@ -67,7 +67,7 @@ func TestDowntimeFollowsTheDelaysInForce(t *testing.T) {
 	const run = "run --topology 'a b 2ms; a far 140ms; b far 140ms' --client-regions a --leader a --rate 20/s --arrival constant " +
 		"--election-timeout 2s-4s --fault 'pause all at 1s for 100ms' --threshold 'downtime>=100ms' --threshold 'downtime<=105ms'"
 	runLine(t, 0, run, "the downtime counts gaps above 50.0ms")
-	runLine(t, 0, run+" --fault 'crash node 2 at 2s'", "a limit of 50.0ms to 420ms")
+	runLine(t, 0, run+" --fault 'crash node 2 at 2s'", "a limit of 50.0ms to 700ms")
 	runLine(t, 0, run+" --fault 'delay 80ms all at 2s for 600ms; disk slow 90ms all at 3s for 1s'")
 }
 

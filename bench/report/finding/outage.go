@@ -61,7 +61,7 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 	}
 	worst := slices.MaxFunc(faults, func(a, b result.Fault) int { return cmp.Compare(a.Unavailable, b.Unavailable) })
 	f := Finding{Metrics: []string{"unavailable"}, From: worst.At, Until: min(worst.At+worst.Unavailable, r.Measured)}
-	together := lists.Filter(faults, func(f result.Fault) bool { return f.Intended == worst.Intended })
+	together := beganWith(&worst, faults)
 	f.Evidence = Evidence{Value: values.Outage(&worst), Count: len(faults), Together: len(together), Subject: faultsAt(together)}
 	hasLeader := r.Routing().HasLeader() && !r.PresumedLeader
 	hitOnlyLeader := worst.HitLeader != nil && *worst.HitLeader && len(worst.Nodes) == 1 && hasLeader
@@ -82,10 +82,17 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
 		searchUntil = f.Until
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
-		f.Metrics, f.Subject, f.Event, f.Clients = []string{"downtime"}, FaultAt(cause), "", gap.Clients()
+		causes := beganWith(cause, faults)
+		f.Metrics, f.Event, f.Clients = []string{"downtime"}, "", gap.Clients()
+		f.Subject, f.Together = faultsAt(causes), len(causes)
 	}
 	f.Detail += CauseOfOutage(r, f.From, searchUntil)
 	return []Finding{f}
+}
+
+// beganWith returns the faults that were scheduled for the same time as one of them, including that one.
+func beganWith(one *result.Fault, faults []result.Fault) []result.Fault {
+	return lists.Filter(faults, func(f result.Fault) bool { return f.Intended == one.Intended })
 }
 
 // CauseOfOutage returns a clause if the longest gap that overlaps a time lasted because the quorum was lost, or because it

@@ -132,7 +132,7 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 	case f.AtLeast:
 		text += "; a gap was still open at the end"
 	case hadNoOutage(r):
-		text = wording.Time(f) + inOneGroup(r) + " (no outage" + outageLimit(d) + ")"
+		text = wording.Time(f) + inOneGroup(r) + " (no outage" + outageLimit(r) + ")"
 	case d != nil && d.Outages == 0 && d.Limit > 0:
 		text += "; downtime counts " + gapsAbove(c, d)
 	}
@@ -152,12 +152,18 @@ func hadNoOutage(r *result.Run) bool {
 }
 
 // outageLimit returns a further clause with the length above which a gap is an outage, or "" if that is not known.
-func outageLimit(d *result.Downtime) string {
+func outageLimit(r *result.Run) string {
+	d := r.Downtime
 	if d.Limit == 0 {
 		return ""
 	}
 	limits := slices.Compact([]string{doc.Duration(float64(d.Limit)), doc.Duration(float64(max(d.Limit, d.HighestLimit)))})
-	return "; the limit is " + strings.Join(limits, " to ")
+	text := "; the limit is " + strings.Join(limits, " to ")
+	exceededInCoolDown := func(g result.Gap) bool { return g.Until > r.Measured && g.Length() > max(d.Limit, d.HighestLimit) }
+	if slices.ContainsFunc(r.Gaps, exceededInCoolDown) {
+		text += ", and was exceeded only after the load had ended"
+	}
+	return text
 }
 
 // downtime returns the sum of the outages with their limit, or nil if there was none.
@@ -211,7 +217,7 @@ func gapsAbove(c *config.Config, d *result.Downtime) string {
 	case c.OutageLimit > 0:
 		text += " (--outage-limit)"
 	case lowest != highest:
-		text = "gaps above a limit of " + lowest + " to " + highest + " that follows each client's typical response time"
+		text = "gaps above a limit of " + lowest + " to " + highest + " that follows the response time of the slowest clients"
 	}
 	if d.BelowLimit > 0 {
 		text += ", and shorter ones without a leader or a quorum"
