@@ -31,6 +31,7 @@ var evenWidths = []float64{1, 1.5, 2, 3, 4, 5, 6, 8}
 type bucket struct {
 	from, to float64
 	counts   []int64 // one for each distribution
+	widens   bool    // it is the first bucket of the tail that is wider than those of the body
 }
 
 // tally says how often each distribution has a value.
@@ -42,7 +43,7 @@ type tally struct {
 // A grid returns the edges of the bucket that has a value.
 type grid func(value float64) (from, to float64)
 
-// The largest number of lines of a histogram, and of those that its tail may take from its body.
+// The largest number of lines for the buckets and gaps of a histogram, and of those that its tail may take from its body.
 const (
 	maxLines  = 14
 	tailLines = 6
@@ -154,8 +155,14 @@ func bodyAndOutliers(all []tally, g grid, low, high float64) (rows []bucket) {
 			break
 		}
 	}
+	isWider := func(b bucket) bool { return b.width() > rows[len(rows)-1].width() }
+	if first := slices.IndexFunc(whole[len(rows):], isWider); first >= 0 {
+		whole[len(rows)+first].widens = true
+	}
 	return whole
 }
+
+func (b bucket) width() float64 { return b.to - b.from }
 
 // hidesFastValues reports whether many values share a bucket that begins at 0, which leaves even their order of magnitude
 // unknown.
@@ -215,7 +222,7 @@ func group(all []tally, g grid) (out []bucket) {
 	for _, t := range all {
 		if len(out) == 0 || t.value >= out[len(out)-1].to {
 			from, to := g(t.value)
-			out = append(out, bucket{from, to, make([]int64, len(t.counts))})
+			out = append(out, bucket{from: from, to: to, counts: make([]int64, len(t.counts))})
 		}
 		out[len(out)-1].add(t.counts)
 	}

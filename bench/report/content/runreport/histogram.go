@@ -139,6 +139,20 @@ func outline(rows []bucket, k int) doc.Curve {
 	return c
 }
 
+// dividerBefore returns the text of a line before rows[i], or "" if it needs none. The line marks omitted buckets, or the
+// start of wider ones, whose longer bars could otherwise look like a second peak.
+func dividerBefore(rows []bucket, i int) string {
+	switch {
+	case rows[i].widens && gapBefore(rows, i):
+		return "... wider:"
+	case rows[i].widens:
+		return "wider:"
+	case gapBefore(rows, i):
+		return "..."
+	}
+	return ""
+}
+
 // histogram returns a latency as a table, or nil if it has no samples. Runs that differ only
 // by seed share a column of bars.
 func histogram(kind histogramKind, runs []namedRun) doc.Block {
@@ -167,10 +181,10 @@ func histogram(kind histogramKind, runs []namedRun) doc.Block {
 	}
 	latencies := slices.Concat(distributions...)
 	for i, b := range rows {
-		if gapBefore(rows, i) {
-			gap := make([]doc.Cell, len(t.Columns))
-			gap[0].Text = "..."
-			t.Rows = append(t.Rows, gap)
+		if text := dividerBefore(rows, i); text != "" {
+			divider := make([]doc.Cell, len(t.Columns))
+			divider[0].Text = text
+			t.Rows = append(t.Rows, divider)
 		}
 		atLeast := slices.ContainsFunc(latencies, func(l *result.Latency) bool { return l.AtLeast(b.to) })
 		row := []doc.Cell{doc.Words(doc.Bound(b.label(), atLeast))}

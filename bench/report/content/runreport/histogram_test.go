@@ -98,6 +98,9 @@ func TestBucketsShowBodyAndTail(t *testing.T) {
 		labels := lists.Map(rows, func(b bucket) string { return b.label() })
 		end := float64(slices.Max(c.usual))
 		inTail := lists.Count(rows, func(b bucket) bool { return b.from > end })
+		if marks := lists.Count(rows, func(b bucket) bool { return b.widens }); c.outliers != nil && marks != 1 {
+			t.Errorf("%s: %d of the buckets %v are marked as the first wider one", name, marks, labels)
+		}
 		fullest := lists.MaxOf(rows, func(b bucket) int64 { return b.counts[0] })
 		if height(rows) < 10 || height(rows) > maxLines || inTail < c.tailBuckets || 3*fullest > int64(len(all)) {
 			t.Errorf("%s: the fullest bucket has %d of %d values, and the buckets are %s", name, fullest, len(all), labels)
