@@ -24,7 +24,9 @@ var guesses = []struct {
 	{[]string{"connections", "conns", "threads"}, []string{"clients"}},
 	{[]string{"runs", "seeds", "iterations", "trials", "pairs", "repeat"}, countFlags},
 	{[]string{"rtt"}, []string{"delay, which is half the round-trip time"}},
-	{[]string{"latency"}, []string{"delay"}},
+	{[]string{"latency"}, []string{"delay, which slows the network (reports always show the latency)"}},
+	{[]string{"stage", "stages"}, []string{"phase, as in --phase 'ramp 1k/s to 20k/s for 5s'"}},
+	{[]string{"consistency"}, []string{"read-mode, whose modes are linearizable except for stale"}},
 	{[]string{"servers"}, []string{"nodes"}},
 	{[]string{"expect", "slo"}, []string{"threshold", "find-max"}},
 	{[]string{"workload", "P"}, []string{"mix"}},
@@ -67,8 +69,11 @@ func guessHint(c *cobra.Command, name string) string {
 	if slices.Contains([]string{"scenario", "config", "file", "from", "f"}, name) && strings.Contains(c.Use, "[SCENARIO") {
 		return "; give the scenario or result as an argument, without a flag"
 	}
-	if name == "percentiles" || name == "percentile" {
+	if slices.Contains([]string{"percentiles", "percentile", "summary-trend-stats"}, name) {
 		return percentilesHint
+	}
+	if slices.Contains([]string{"L", "parameter-list", "parameter-scan"}, name) {
+		return "; to vary a setting, use consbench sweep, as in sweep --over nodes=3,5,7"
 	}
 	for _, g := range guesses {
 		if !slices.Contains(g.names, name) {
