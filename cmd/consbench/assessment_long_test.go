@@ -131,7 +131,8 @@ func checkDowntime(t *testing.T, a assessed) {
 		if counts && g.Length() <= a.Downtime.Limit {
 			short++
 		}
-		if short > a.Downtime.BelowLimit || !counts && g.Length() > a.Downtime.HighestLimit {
+		underLoad := min(g.Until, a.Measured) - g.From
+		if short > a.Downtime.BelowLimit || !counts && underLoad > a.Downtime.HighestLimit {
 			t.Errorf("the gap %+v has the wrong kind for the downtime %+v", g, *a.Downtime)
 		}
 	}
@@ -149,7 +150,7 @@ func checkLongerRun(t *testing.T, d drawnRun, limit time.Duration) {
 	}
 	for _, g := range finished {
 		isDismissed := func(other result.Gap) bool {
-			return other.Kind == result.GapOrdinary && other.Of == g.Of && other.From == g.From
+			return other.Kind == result.GapOrdinary && other.Clients() == g.Clients() && other.From == g.From
 		}
 		if slices.ContainsFunc(longer.Gaps, isDismissed) {
 			t.Errorf("the outage %+v is ordinary in the longer run", g)
