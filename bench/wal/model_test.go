@@ -2,14 +2,17 @@ package wal
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"go.uber.org/goleak"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/sample"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -125,6 +128,11 @@ var devices = []struct {
 	}},
 }
 
+var (
+	onlySeed     = flag.Int("model.seed", -1, "run only this seed of the tests against the model")
+	replayRecord = flag.String("model.record", "", "complete the operations of the disk as this record of a failure says")
+)
+
 // TestAgainstModel runs random operations, faults and crashes on every device and
 // compares what comes back with a model.
 func TestAgainstModel(t *testing.T) { devicesAgainstModel(t, 4, 1) }
@@ -138,21 +146,80 @@ func devicesAgainstModel(t *testing.T, simulatedSeeds, diskSeeds uint64) {
 			t.Run(d.name+"/"+policy.String(), func(t *testing.T) {
 				seeds, steps := simulatedSeeds, 600
 				if d.name == "disk" {
-					seeds, steps = diskSeeds, 250
+					seeds, steps = diskSeeds, diskSteps
 				}
-				for seed := range seeds {
+				for _, seed := range modelSeeds(seeds) {
 					log, _ := d.make(t, seed, policy)
-					againstModel(t, log, seed, steps, d.name != "memory")
-					if err := log.Close(); err != nil {
-						t.Fatalf("seed %d: %v", seed, err)
+					if d.name == "disk" {
+						makeRepeatable(t, log.(*Disk), seed)
 					}
+					againstModel(t, log, seed, steps, d.name != "memory")
 				}
 			})
 		}
 	}
 }
 
+// diskSteps is the number of steps of a test on real files.
+const diskSteps = 250
+
+// modelSeeds returns the first n seeds, or the one that -model.seed selects.
+func modelSeeds(n uint64) (seeds []uint64) {
+	if *onlySeed >= 0 {
+		return []uint64{uint64(*onlySeed)}
+	}
+	for seed := range n {
+		seeds = append(seeds, seed)
+	}
+	return seeds
+}
+
+// makeRepeatable makes a failure on a real device print the command that repeats it, or carries out that repetition.
+func makeRepeatable(t *testing.T, d *Disk, seed uint64) {
+	d.id, d.seed = uint32(seed), seed
+	if *replayRecord != "" {
+		pace, err := recordedPace(*replayRecord)
+		if err != nil {
+			t.Fatal("-model.record:", err)
+		}
+		usePace(d, pace)
+		return
+	}
+	device := &recordedDevice{liveDevice: d.dev.(*liveDevice)}
+	d.dev = device
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("replay seed %d with go test -tags long ./bench/wal -run '^%s$' -model.seed %d -model.record %s",
+				seed, t.Name(), seed, strings.Join(device.record, ","))
+		}
+	})
+}
+
+// TestPacedDiskAgainstModel draws the moments at which the operations on real files complete. A fast device rarely
+// reaches most of these orders.
+func TestPacedDiskAgainstModel(t *testing.T) {
+	for _, policy := range []Policy{Batch, Always} {
+		for _, seed := range sample.Seeds(sample.Size(2, 10)) {
+			t.Run(fmt.Sprint(policy, "/", seed), func(t *testing.T) {
+				t.Logf("replay with -sample.first %d -sample.seeds 1", seed)
+				d, err := Open(t.TempDir(), Options{Policy: policy, Segment: 16 << 10, Owner: "a test"})
+				if err != nil {
+					t.Fatal(err)
+				}
+				d.id, d.seed = uint32(seed), seed
+				usePace(d, drawnPace(seed))
+				againstModel(t, d, seed, diskSteps, true)
+			})
+		}
+	}
+}
+
 func againstModel(t *testing.T, log Log, seed uint64, steps int, tears bool) {
+	defer func() {
+		if err := log.Close(); err != nil {
+			t.Errorf("seed %d: %v", seed, err)
+		}
+	}()
 	rng := rand.New(rand.NewPCG(seed, 0))
 	var m model
 	now, number, snapshot := smr.Time(0), uint64(0), uint64(0)
@@ -193,6 +260,17 @@ func againstModel(t *testing.T, log Log, seed uint64, steps int, tears bool) {
 			t.Fatalf("seed %d: the device had failed with %v and works again", seed, failed)
 		}
 		failed = p.Err
+	}
+	// settleFully returns the durable bytes that correspond to the model. Each call of the log can observe a further
+	// sync of a real device, so the model is current only if the calls before and after its poll agree.
+	settleFully := func() uint64 {
+		for {
+			before := log.Durable(now)
+			settle()
+			if log.Durable(now) == before {
+				return before
+			}
+		}
 	}
 	start(-1, 0)
 	for step := range steps {
@@ -238,8 +316,7 @@ func againstModel(t *testing.T, log Log, seed uint64, steps int, tears bool) {
 			for _, k := range []FaultKind{Full, Fail} {
 				log.Repair(now, k)
 			}
-			settle()
-			durable := log.Durable(now)
+			durable := settleFully()
 			log.Crash(now)
 			start(step, durable)
 		}
