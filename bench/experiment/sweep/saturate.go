@@ -210,9 +210,15 @@ func (s *capacitySearch) evenlyDivided(clients int) int {
 func (s *capacitySearch) maySendInStep(p result.CapacityProbe) bool {
 	cfg := &s.config
 	perBatch := max(1, min(cfg.Batch, cfg.BatchBytes/max(int(cfg.MeanSize()), 1)))
-	hasIdleTime := p.Limit == result.ResourceClients || s.virtual && p.Busy < result.Saturation
 	isLate := time.Duration(p.Response) > cfg.Timeout // A gain that needs still longer queues is of no use.
-	return hasIdleTime && !isLate && p.Clients*cfg.Inflight < pipelineBatches*perBatch
+	return !s.exhaustsLimit(p) && !isLate && p.Clients*cfg.Inflight < pipelineBatches*perBatch
+}
+
+// exhaustsLimit reports whether a probe kept a resource of the cluster busy. A simulation measures the idle time exactly.
+// More clients could use that time, so it must be within the margin of the search.
+func (s *capacitySearch) exhaustsLimit(p result.CapacityProbe) bool {
+	hasIdleTime := s.virtual && p.Busy < 1-result.CapacityMargin(s.virtual)
+	return p.Limit != result.ResourceClients && !hasIdleTime
 }
 
 // refine halves the step below the chosen probe until it is small. If the throughput falls after the best probe, the
@@ -259,12 +265,13 @@ func (s *capacitySearch) isClose(p result.CapacityProbe) bool {
 	return p.Throughput >= (1-result.CapacityMargin(s.virtual))*s.best().Throughput
 }
 
-// chosen returns the probe with the fewest clients that came close to the best one. It prefers one that its clients
-// did not limit, so that the final run shows the limit of the cluster.
+// chosen returns the probe with the fewest clients that came close to the best one. It prefers one that exhausts
+// a resource, because the best probe can itself be below the peak. The next choice is one that its clients did not limit,
+// so that the final run shows the limit of the cluster.
 func (s *capacitySearch) chosen() result.CapacityProbe {
 	nearPeak := lists.Filter(s.probes, s.isClose)
 	showsLimit := func(p result.CapacityProbe) bool { return p.Limit != result.ResourceClients }
-	return *cmp.Or(lists.Find(nearPeak, showsLimit), &nearPeak[0])
+	return *cmp.Or(lists.Find(nearPeak, s.exhaustsLimit), lists.Find(nearPeak, showsLimit), &nearPeak[0])
 }
 
 // probe measures a number of clients, and adds the result to the probes.

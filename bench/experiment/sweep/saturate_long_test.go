@@ -24,6 +24,7 @@ func TestLongCapacityOfDrawnSimulations(t *testing.T) {
 		"epaxos": {
 			35123400004, // 64 clients saturate the links in their probe, but not in the final run.
 			38943100020, // 16 clients, which three replicas share unevenly, stay 6% below the peak.
+			85746600028, // 120 clients come within 3% of the best probe, but leave the links idle for 6% of the time.
 		},
 		"mencius": {
 			35123400025, // Two steps in a row add 9% each, and the next one adds 16%.
