@@ -13,7 +13,7 @@ TIME    ?= # a time limit for make soak, such as 10m
 SOAK    ?= # flags of tools/soak, such as -long or -only flow
 BASE    ?= # the revision from which make check counts changes, such as main (default: HEAD)
 RACE    ?= # the packages of make race, such as ./bench/wal (default: all with concurrency)
-ALL     ?= # 1 adds the tests in .ci/variants
+ALL     ?= # 1 adds the tests in .ci/variants, all releases to make api, and all descriptions to make help
 AGAINST ?= eefe8d52
 SPEED   ?= # flags of tools/speed, such as -budget 40m
 
@@ -25,13 +25,14 @@ export CGO_ENABLED ?= 0
 .PHONY: accuracy help run build install test long integration examples short race lint lint-python api vuln fuzz
 .PHONY: bench soak speed prerelease kill conformance overlay mutants gate-trial exec-trial library-trial live-trial table
 .PHONY: docs cluster browser pages peers failover etcd groups disk pictures everywhere dist clean
-.PHONY: check gofmt concurrent-packages program figures figures-unchanged
+.PHONY: check gofmt concurrent-packages program figures figures-unchanged drivers timed nightly release-files
 
-help: ## print this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+# The comment of a target starts with its group, as in "## slow: ...". Those without a group are the everyday ones.
+help:
+	@awk -v all=$(if $(strip $(ALL)),1,0) -f .ci/help.awk $(MAKEFILE_LIST)
 
 # A busy machine can keep a live run from finishing its checks in time. Any other failure fails the target.
-run: ## simulate a leader crash in Raft and Multi-Paxos, and measure their capacity
+run: ## simulate a leader crash in Raft and Multi-Paxos; find their peaks
 	$(GO) build -o bin/consbench ./cmd/consbench
 	bin/consbench run -p raft,multipaxos --fault 'crash leader at 2s for 1s'
 	bin/consbench run -p raft,multipaxos --network tcp --clients max -d 200ms 2>bin/run.log || .ci/busy $$? bin/run.log
@@ -49,32 +50,49 @@ install: ## install both programs and the manual in PREFIX (/usr/local)
 # Tests also wait for timers and files, so more packages run in parallel than there are CPUs.
 PARALLEL = $(shell echo $$((2 * $$(getconf _NPROCESSORS_ONLN))))
 
-check: ## run the checks before a commit (BASE=main includes the commits since main)
+check: ## run the checks before a commit (BASE=main: all since main)
 	@GO='$(GO)' MAKE='$(MAKE_COMMAND)' BASE='$(strip $(BASE))' .ci/check
 
 # make check and make lint run go vet, so the test targets skip it.
 # Each simulation frees its heap. If Go returned those pages at once, the next one would have to fault them in again.
 test: export GODEBUG := madvdontneed=0,$(GODEBUG)
-test: ## run the unit tests, scripts, golden files and a few random seeds
+test: ## run the unit tests, scripts, golden files and a few seeds
 	$(GO) test -vet=off -p $(PARALLEL) ./...
 
-# skip is the flag that leaves out the tests that .ci/variants lists for the target. Its argument is a further pattern.
-variants = $(shell awk '$$1 == "$@" { gsub("/", "$$/^", $$2); printf "|^%s$$", $$2 }' .ci/variants)
-skip = -skip '$(or $(1),^$$)$(if $(strip $(ALL)),,$(variants))'
+# $(call listed,FILE,WORD) has the tests in the rows of a file whose first word matches WORD.
+listed = $(shell awk '$$1 ~ "^($(2))$$" { print $$2 }' $(1))
+# $(call pattern,TESTS) is the value of -run or -skip that selects these tests and subtests.
+nothing :=
+pattern = '^$$$(subst $(nothing) ,,$(foreach test,$(1),|^$(subst /,$$/^,$(test))$$))'
+# $(call skip,TESTS) is the flag that leaves out TESTS, those of make timed, and those that .ci/variants lists for the target.
+skip = -skip $(call pattern,$(1) $(call listed,.ci/timed,[a-z].*) $(if $(strip $(ALL)),,$(call listed,.ci/variants,$@)))
 
-# $(call tagged,TestLong) runs the tests with that prefix, and builds only the packages that have one.
-tagged = $(GO) test -vet=off -tags long -timeout 1h -run '^$(1)' $(call skip) \
+# $(call tagged,TestLong) runs the tests with that prefix, except for those in a second argument. It builds only the packages that have one.
+tagged = $(GO) test -vet=off -tags long -timeout 1h -run '^$(1)' $(call skip,$(2)) \
   $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir=consbench-peers '^func $(1)' ./bench ./cmd ./netsim ./paxos ./raft)))
 
-long: ## run the long simulations
+long: ## ci: run the long simulations
 	$(call tagged,TestLong)
 	$(GO) test -vet=off -run TestMeasurements ./bench/internal/crosscheck -crosscheck.configs $(if $(strip $(ALL)),1000,300)
 
 # Go's cache does not know which files another process reads, so these tests always run.
-integration: ## run the tests that use real time, the compiler or other processes
-	$(call tagged,TestIntegration) -count=1
+integration: ## ci: run the tests that use real time, the compiler or other processes
+	$(call tagged,TestIntegration,$(if $(strip $(ALL)),,$(raced))) -count=1
 
-examples: ## test the example nodes (examples/README.md lists the packages)
+# ZooKeeper runs for only a minute, which does not repay the CPU time of the JVM's optimizing compiler.
+drivers timed: export JVMFLAGS := -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+
+drivers: ## ci: test the libraries and the drivers of etcd, NATS and ZooKeeper
+	$(GO) test -C cmd/consbench-peers -vet=off -short -parallel 3 -timeout 20m $(call skip) ./...
+
+# $(call timed-in,DIRECTORY) is the command for the tests that .ci/timed lists for one package.
+timed-in = $(GO) test -C $(1) -vet=off -tags long -count=1 -parallel 1 -timeout 20m -run $(call pattern,$(call listed,.ci/timed,$(1))) .
+timed-packages = $(sort $(shell awk '/^[a-z]/ { print $$1 }' .ci/timed))
+
+timed: ## ci: run the tests that compare real times, one at a time
+	status=0; $(foreach package,$(timed-packages),$(call timed-in,$(package)) || status=1;) exit $$status
+
+examples: ## ci: test the example nodes (examples/README.md lists the packages)
 	$(GO) test -vet=off -tags long -count=1 -parallel 3 -timeout 20m $(call skip) ./examples
 	$(GO) test -C examples/raftlab -vet=off ./node
 	$(GO) test -vet=off -tags long -count=1 -run '^TestDatabase' ./bench/internal/described
@@ -92,7 +110,7 @@ bin/libraft-node: $(wildcard examples/libraft/*.[ch])
 bin/hashicorp-node: $(wildcard examples/hashicorp/*.go examples/hashicorp/go.*)
 	$(GO) build -C examples/hashicorp -o ../../$@ .
 
-short: ## run only the quick tests
+short: ## other: run only the quick tests
 	$(GO) test -short -vet=off ./...
 
 # The packages whose code or tests start a goroutine or synchronize. The others cannot have a race of their own.
@@ -102,9 +120,14 @@ concurrent = $(sort $(dir $(shell grep -rlE --include='*.go' --exclude-dir=consb
 concurrent-packages:
 	@printf '%s\n' $(concurrent)
 
-race: ## run the tests that have concurrency with the race detector
-	CGO_ENABLED=1 $(GO) test -race -short -vet=off -tags long -timeout 1h $(call skip,^TestLong) \
-	  $(or $(strip $(RACE)),$(concurrent))
+# Each integration test runs once in CI: with the race detector if .ci/variants lists it as raced, and otherwise without.
+raced = $(call listed,.ci/variants,raced)
+unraced = $(filter-out $(raced),$(sort $(shell grep -rhoE --include='*_test.go' '^func TestIntegration[A-Za-z0-9_]+' \
+  ./bench ./cmd ./netsim | cut -c 6-)))
+
+race: ## ci: run the tests that have concurrency with the race detector
+	@CGO_ENABLED=1 $(GO) test -race -short -vet=off -tags long -timeout 1h \
+	  $(call skip,TestLong.* $(if $(strip $(ALL)$(RACE)),,$(unraced))) $(or $(strip $(RACE)),$(concurrent))
 
 # The deliberate bugs are inserted at build time by an overlay.
 MUTANTS := -tags mutants -overlay bin/overlay/overlay.json
@@ -112,24 +135,24 @@ MUTANTS := -tags mutants -overlay bin/overlay/overlay.json
 overlay:
 	@$(GO) run ./bench/support/mutant/overlay >/dev/null
 
-mutants: overlay ## check that the deliberate bugs are detected
+mutants: overlay ## ci: check that the deliberate bugs are detected
 	$(GO) test $(MUTANTS) -vet=off -run Mutants -count=1 -timeout 1h ./cmd/consbench ./bench/experiment/swarm ./bench/play
 # No bug is enabled here, but this build overwrites released memory, which exposes its reuse.
 	$(GO) run $(MUTANTS) ./cmd/consbench check --seeds 1000 --quiet --save /dev/null
 
-gate-trial: ## test the CI templates on harmful and harmless changes (slow)
+gate-trial: ## slow: test the CI templates on harmful and harmless changes (slow)
 	cd tools/gatetrial && $(GO) run . $(TRIAL)
 
-exec-trial: ## test the CI template for --exec on changes to the Python example
+exec-trial: ## slow: test the CI template for --exec on changes to the Python example
 	cd tools/gatetrial && $(GO) test -tags long -count=1 -timeout 1h -v -run TestLongExecTemplate $(call skip) . $(TRIAL)
 
-library-trial: ## test the default gate on changes to the hashicorp example (slow)
+library-trial: ## slow: test the default gate on changes to the hashicorp example (slow)
 	$(GO) test -vet=off -tags long -count=1 -timeout 1h -v -run TestIntegrationHashicorpGate ./examples -gate.trial
 
-live-trial: ## run check in real time on planted bugs in the examples (slow)
+live-trial: ## slow: run check in real time on planted bugs in the examples (slow)
 	$(GO) test -vet=off -tags long -count=1 -timeout 1h -v -run TestIntegrationLiveTrial ./examples -live.trial $(TRIAL)
 
-table: overlay ## count the seeds needed to detect each deliberate bug (slow)
+table: overlay ## slow: count the seeds needed to detect each deliberate bug (slow)
 	$(GO) run $(MUTANTS) ./cmd/consbench mutants --keys=false --kills 1 --seeds 5000
 
 # This command prints the Go files that Git does not ignore, without those that have been deleted.
@@ -138,44 +161,52 @@ sources = git ls-files --cached --others --exclude-standard '*.go' | while read 
 gofmt:
 	@out=$$($(sources) | xargs gofmt -l) || exit; test -z "$$out" || { echo "gofmt would change:"; echo "$$out"; exit 1; }
 
-lint: gofmt overlay ## run gofmt, vet and staticcheck
+lint: gofmt overlay ## ci: run gofmt, vet, staticcheck and actionlint
 	@GO='$(GO)' .ci/lint
 	$(GO) vet $(MUTANTS) ./...
+	$(TOOL) actionlint
 
-lint-python: ## run flake8 and mypy on the examples
+lint-python: ## ci: run flake8 and mypy on the examples
 	flake8 --max-line-length 120 examples
 	mypy --strict --cache-dir bin/mypy examples
 
-api: ## check Go API compatibility with the releases
-	@GO='$(GO)' .ci/api
+api: ## ci: compare the Go API with the last release (ALL=1: with every release)
+	@GO='$(GO)' .ci/api $(if $(strip $(ALL)),,--last)
 
-vuln: ## run govulncheck (needs network access)
+vuln: ## slow: run govulncheck (needs network access)
 	$(TOOL) govulncheck ./...
 
-fuzz: ## run every fuzz target for FUZZTIME (60s; ONLY=wal selects some)
+fuzz: ## slow: run every fuzz target for FUZZTIME (60s; ONLY=wal selects some)
 	@GO='$(GO)' .ci/fuzz '$(FUZZTIME)' '$(ONLY)'
 
-bench: ## run the Go benchmarks ten times each, for benchstat
+bench: ## results: run the Go benchmarks ten times each, for benchstat
 	$(GO) test -run '^$$' -bench . -benchmem -count 10 ./...
 
-soak: ## run the randomized tests on many seeds (30 minutes; 5 hours with SOAK=-long)
+soak: ## slow: run the randomized tests on many seeds (30 minutes; 5 hours with SOAK=-long)
 	$(GO) run -C tools ./soak $(if $(strip $(TIME)),-time $(TIME)) $(SOAK)
 
-speed: ## compare live throughput and CPU times with the revision AGAINST (30 minutes; SPEED='-only cpu' selects the latter)
+speed: ## compare the speed with the last release (on a quiet machine)
 	$(GO) run -C tools ./speed -against '$(AGAINST)' $(SPEED)
 
-prerelease: ## run the checks that are too slow for CI (several hours)
-	$(GO) test -C tools/dist -vet=off -count=1 -timeout 2h .
-	$(MAKE) -j1 --keep-going ALL=1 figures-unchanged long integration race examples exec-trial \
-	  fuzz browser gate-trial library-trial conformance everywhere speed
+NIGHTLY := soak api figures-unchanged long integration race examples exec-trial browser release-files fuzz conformance \
+  everywhere
 
-kill: ## kill and restart replica processes 1,000 times for each protocol (70 minutes)
+nightly: ## run the soak and the other slow checks (several hours)
+	$(MAKE) -j1 --keep-going ALL=1 $(NIGHTLY)
+
+prerelease: ## slow: run make nightly and the timings (on a quiet machine)
+	$(MAKE) -j1 --keep-going ALL=1 $(NIGHTLY) timed gate-trial library-trial speed
+
+release-files:
+	$(GO) test -C tools/dist -vet=off -count=1 -timeout 2h .
+
+kill: ## slow: kill and restart replica processes 1,000 times for each protocol (70 minutes)
 	$(GO) test -tags long -count=1 -timeout 3h -v -run 'TestIntegrationKill(Groups)?$$' ./bench/cluster/remote -kill.cycles 1000
 
 # TEST_SERVERS may name a directory that already has etcd and nats-server.
 SERVERS := $(abspath $(or $(TEST_SERVERS),bin/servers))
 
-conformance: ## test against real etcd, NATS, ZooKeeper, Patroni and Galera clusters (25 minutes)
+conformance: ## slow: test against real etcd, NATS, ZooKeeper, Patroni and Galera clusters (25 minutes)
 ifndef TEST_SERVERS
 	cd tools/servers && $(GO) build -o '$(SERVERS)/etcd' go.etcd.io/etcd/server/v3
 	cd tools/servers && $(GO) build -o '$(SERVERS)/nats-server' github.com/nats-io/nats-server/v2
@@ -184,29 +215,29 @@ endif
 	cd cmd/consbench-peers && TEST_SERVERS='$(SERVERS)' $(GO) test -count=1 -timeout 1h -parallel 3 -v -run 'TestConformance|TestStart' . -conformance.full
 	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run TestSQLClusters ./examples -sql.clusters
 
-accuracy: ## compare the cost model with live runs of all protocols (6 minutes)
+accuracy: ## slow: compare the cost model with live runs of all protocols (6 minutes)
 	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run TestAccuracy ./bench/experiment/calibrate -calibrate.accuracy
 
 docs: pictures ## regenerate the output and pictures shown in the docs
 	$(GO) test -vet=off -tags long -count=1 ./cmd/consbench -run 'TestLongDocs|TestIntegrationGuides' -update
 	$(GO) test -C cmd/consbench-peers -vet=off -count=1 -run TestManualTable . -update
 
-pages: ## build the lessons as a static site in pages/
+pages: ## other: build the lessons as a static site in pages/
 	$(GO) run ./cmd/consbench explain --pages pages
 
-peers: ## regenerate results/peers.md (100 minutes on a quiet machine)
+peers: ## results: regenerate results/peers.md (100 minutes on a quiet machine)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers . && \
 	$(GO) run ./cells -program ../../bin/consbench-peers -o ../../results/peers.md $(CELLS)
 
-cluster: ## test a three-container cluster (skipped without Docker)
+cluster: ## ci: test a three-container cluster (skipped without Docker)
 	@GO='$(GO)' LDFLAGS='$(LDFLAGS)' .ci/cluster
 
-failover: ## regenerate results/failover.md (7 minutes on a quiet machine)
+failover: ## results: regenerate results/failover.md (7 minutes on a quiet machine)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
 	-cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3 # or that on PATH
 	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./places -program ../../bin/consbench-peers -o ../../results/failover.md $(FAILOVER)
 
-etcd: ## regenerate the tables in results/etcd.md (21 minutes on a quiet Linux machine; ONLY=disks, quorums, regions or restarts)
+etcd: ## results: regenerate the tables in results/etcd.md (21 minutes on a quiet Linux machine; ONLY=disks, quorums, regions or restarts)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
 	cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3
 	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./predictions -program ../../bin/consbench-peers -o ../../results/etcd.md -only '$(ONLY)'
@@ -218,7 +249,7 @@ FIGURES := excerpts figure16 protocols packets disk groups libraft
 generate = cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../..
 update-excerpts = $(GO) test -vet=off -tags long -count=1 ./cmd/consbench -update
 
-figures: $(addprefix figures-,$(or $(strip $(ONLY)),$(FIGURES))) ## regenerate the simulated figures in results/ (11 CPU minutes; ONLY='packets disk' selects some)
+figures: $(addprefix figures-,$(or $(strip $(ONLY)),$(FIGURES))) ## results: regenerate the simulated figures in results/ (11 CPU minutes; ONLY='packets disk' selects some)
 
 figures-excerpts:
 	$(update-excerpts) -run TestLongDocs/results
@@ -237,23 +268,23 @@ figures-unchanged:
 	@changed=$$(git status --porcelain results) || exit; \
 	  test -z "$$changed" || { echo "these figures differ from the committed ones:"; echo "$$changed"; exit 1; }
 
-groups: program ## measure the live figures of results/groups.md (10 minutes on a quiet machine; ONLY='cpu|idle' selects some)
+groups: program ## results: measure the live figures of results/groups.md (10 minutes on a quiet machine; ONLY='cpu|idle' selects some)
 	$(generate) -target groups -commit '$(VERSION)' -only '$(ONLY)'
 
-disk: program ## measure the live figures of results/disk.md (a minute on a quiet machine; needs fio)
+disk: program ## results: measure the live figures of results/disk.md (a minute on a quiet machine; needs fio)
 	$(generate) -target disk -commit '$(VERSION)'
 
-browser: ## test the HTML pages (skipped without a browser)
+browser: ## ci: test the HTML pages (skipped without a browser)
 	cd tools/browser && $(GO) test -count=1 -timeout 1h .
 
-pictures: ## retake outdated screenshots (skipped without a browser)
+pictures: ## results: retake outdated screenshots (skipped without a browser)
 	cd tools/browser && $(GO) test -count=1 -run Pictures -pictures ../../results/pictures .
 
-everywhere: ## check Windows, arm64, macOS and WebAssembly (needs Wine, qemu)
+everywhere: ## slow: check Windows, arm64, macOS and WebAssembly (needs Wine, qemu)
 	@GO='$(GO)' .ci/everywhere
 
-dist: ## build release archives, packages and images in dist/
+dist: ## other: build release archives, packages and images in dist/
 	cd tools/dist && $(GO) run . -version '$(VERSION)' -o ../../dist $(DIST)
 
-clean: ## remove build output
+clean: ## other: remove build output
 	rm -rf bin dist pages

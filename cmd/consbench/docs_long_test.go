@@ -23,7 +23,7 @@ import (
 //	```
 var shown = regexp.MustCompile("(?m)^<!-- consbench (.*?): from (.*?)(?: until (.*?))? -->\n```\n(?s:.*?)^```$")
 
-// slowPage has output that takes too long for CI. make figures regenerates it, and make prerelease checks it.
+// slowPage has output that takes too long for CI. make figures regenerates it, and make nightly checks it.
 const slowPage = "results/elections/figure16.md"
 
 var slowDocs = flag.Bool("docs.slow", false, "include "+slowPage+" in TestLongDocs")

@@ -155,7 +155,7 @@ func (bin installation) checkExamples(t *testing.T) {
 				case leavesMachine(example):
 					t.Logf("only parsed, by TestHelpExamplesParse: %s", example)
 				case testing.Short() && expensive.MatchString(example):
-					t.Logf("left to make prerelease: %s", example)
+					t.Logf("left to make nightly: %s", example)
 				default:
 					bin.runExample(t, dir, example)
 				}

@@ -96,6 +96,7 @@ func allRows() []row {
 		{"groups/power-loss", swarmTests, "TestLongGroupsLosePower", sampleFlags, 30, 250, 25},
 
 		{"storage/power-loss", "bench/cluster/local", "TestLongPowerLoss", sampleFlags, 40, 100, 50},
+		{"storage/model", "bench/wal", "TestPacedDiskAgainstModel", sampleFlags, 30, 2000, 400},
 		{"storage/values", systemTests, "TestValuesSurviveFaults", sampleFlags, 400, 1000, 1000},
 		// These two tests share a shard, because each needs up to 6 GiB of memory.
 		{"storage/gibibyte", systemTests, "TestGibibyte(Snapshot|CatchUp)", "-values.large -catchup.large", 1, 1, 1},
@@ -110,6 +111,7 @@ func allRows() []row {
 		{"searches", "cmd/consbench", "TestLongSearchesHold", sampleFlags, 9, 100, 8},
 		{"assessment", "cmd/consbench", "TestLongAssessmentsAreConsistent", sampleFlags, 200, 2000, 300},
 		{"assessment/downtime", "cmd/consbench", "TestLongSlowClustersHaveNoDowntime", sampleFlags, 100, 2000, 600},
-		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 30, 250, 10},
+		{"assessment/limit", "cmd/consbench", "TestLongOutageLimitSeparatesStallsFromHealthyRuns", sampleFlags, 90, 2000, 240},
+		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 26, 250, 10},
 	}...)
 }

@@ -55,8 +55,8 @@ func fakeCheckout(t *testing.T) (checkout, programs string) {
 func TestIntegrationResume(t *testing.T) {
 	const (
 		commit    = "git add . && git -c user.name=a -c user.email=a@example.com commit -qm message && "
-		allPassed = "20 passed, 0 failed"
-		oneFailed = "19 passed, 1 failed"
+		allPassed = "21 passed, 0 failed"
+		oneFailed = "20 passed, 1 failed"
 		skipped   = "has already passed"
 	)
 	checkout, programs := fakeCheckout(t)
@@ -69,9 +69,9 @@ func TestIntegrationResume(t *testing.T) {
 	}{
 		{
 			"git init -q && " + commit + "FAILING='make race' .ci/run",
-			[]string{"go clean -testcache", "make lint", "make test", "race failed", "== leftovers", oneFailed}, skipped,
+			[]string{"go clean -testcache", "make lint", "make test", "race failed", "== timed", "== leftovers", oneFailed}, skipped,
 		},
-		{".ci/run --resume", []string{"long " + skipped, "make race with the cache", allPassed}, "make long"},
+		{".ci/run --resume", []string{"long " + skipped, "make race without the cache", allPassed}, "make long"},
 		{"CI=true .ci/run --resume", []string{"go clean -testcache", "make long", allPassed}, skipped},
 		{"FAILING='make api' .ci/run api test", []string{"make test without the cache", "1 passed, 1 failed"}, "make long"},
 		{
