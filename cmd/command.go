@@ -123,6 +123,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 	}
 	settings := withDefaultProtocol(k.settings, p.protocols)
 	settings = withExportFormats(settings, k.name())
+	settings = slices.Concat(settings, k.exportFileSettings())
 	settings = settings.With(func(s *config.Setting) { s.Hidden = s.Hidden || s.ExcludedFrom(k.settingsUse) != nil })
 	if !slices.ContainsFunc(p.protocols, func(p smr.Protocol) bool { return p.Service != nil }) {
 		settings = settings.With(func(s *config.Setting) { s.Hidden = s.Hidden || s.Group == config.GroupService })

@@ -90,7 +90,8 @@ func (p program) execute(parent context.Context, do action, out *output) error {
 		return err
 	}
 	unsaved := o.save(ex.target, func(w io.Writer) error { return result.Write(w, o.file) })
-	unwritten := errors.Join(unsaved, ex.keep(o.file), p.show(o, out), ex.savePage(o, out), ex.saveCharts(o, out))
+	unwritten := errors.Join(unsaved, ex.keep(o.file), p.show(o, out), ex.savePage(o, out), ex.saveCharts(o, out),
+		p.saveExports(o, out))
 	if hint := formatHint(out.path, o.file); hint != "" && unsaved == nil {
 		say(p.stderr, hint)
 	}

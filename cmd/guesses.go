@@ -24,7 +24,6 @@ var guesses = []struct {
 	{[]string{"connections", "conns", "threads"}, []string{"clients"}},
 	{[]string{"runs", "seeds", "iterations", "trials", "pairs", "repeat"}, countFlags},
 	{[]string{"rtt"}, []string{"delay, which is half the round-trip time"}},
-	{[]string{"latency"}, []string{"delay, which slows the network (reports always show the latency)"}},
 	{[]string{"stage", "stages"}, []string{"phase, as in --phase 'ramp 1k/s to 20k/s for 5s'"}},
 	{[]string{"consistency"}, []string{"read-mode, whose modes are linearizable except for stale"}},
 	{[]string{"servers"}, []string{"nodes"}},
@@ -44,6 +43,7 @@ var guesses = []struct {
 
 // percentilesHint is the end of the error about --percentiles, which has no counterpart.
 const percentilesHint = "; remove it, because reports show p50, p90, p99 and higher percentiles if they have enough samples; " +
+	"run --format csv has p50, p90, p95, p99, p99.9 and p99.99; " +
 	"for any other, save the result with -o and use consbench export --to csv --histograms"
 
 // offValues holds the values that turn off the settings that are not switches.
@@ -71,6 +71,9 @@ func guessHint(c *cobra.Command, name string) string {
 	}
 	if slices.Contains([]string{"percentiles", "percentile", "summary-trend-stats"}, name) {
 		return percentilesHint
+	}
+	if name == "latency" && slices.Contains(flagNames(c), "delay") { // Without a value, it is a switch of wrk2.
+		return "; remove it, because every report has the latency distribution; to slow the network, use --delay"
 	}
 	if slices.Contains([]string{"L", "parameter-list", "parameter-scan"}, name) {
 		return "; to vary a setting, use consbench sweep, as in sweep --over nodes=3,5,7"

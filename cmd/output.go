@@ -33,6 +33,8 @@ type output struct {
 
 	detailed bool // --verbose or --all adds the folded details to Markdown
 
+	exportFiles []*exportFile
+
 	cpuProfile, memProfile string
 
 	// Properties of the command.
@@ -169,6 +171,9 @@ func (o *output) check(in *config.Input) error {
 		return wrong("output", "the JSON result and --format "+o.format+" cannot both go to standard output; name a file, such as result.json")
 	case o.path == "-":
 		o.format = "json"
+	}
+	if err := o.checkExportFiles(in); err != nil {
+		return err
 	}
 	return o.checkSVG(in)
 }

@@ -23,6 +23,7 @@ var synonyms = map[string][]string{
 	"off":          {"none", "never", "no", "false"},
 	"index":        {"readindex"},
 	"lease":        {"leaseread", "leasebased"},
+	"stale":        {"serializable"},
 	"zipfian":      {"zipf"},
 	"poisson":      {"exponential"},
 	"constant":     {"fixed"},

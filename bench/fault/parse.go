@@ -69,7 +69,7 @@ func (p *parser) between() int {
 	for p.i+n < len(p.tokens)-1 && (p.tokens[p.i+n].text == "," || strings.EqualFold(p.tokens[p.i+n].text, "and")) {
 		n++
 	}
-	if !slices.Contains(firstWords, strings.ToLower(p.tokens[p.i+n].text)) {
+	if !slices.Contains(firstWords, firstWord(p.tokens[p.i+n])) {
 		return 0
 	}
 	return n
@@ -143,9 +143,19 @@ func wordsAfter(prefix string) (words []string) {
 	return words
 }
 
+// firstWord returns the standard spelling of the word with which a fault begins. Of the [synonyms], only kill is
+// accepted, because the others have several meanings.
+func firstWord(t token) string {
+	word := strings.ToLower(t.text)
+	if word == "kill" {
+		return Crash.String()
+	}
+	return word
+}
+
 func (p *parser) verb() (Verb, error) {
 	t := p.next()
-	name := strings.ToLower(t.text)
+	name := firstWord(t)
 	switch example := devices[name]; {
 	case name == "" || name == ";":
 		return 0, p.errorAt(t, "expected a fault, such as crash leader at 2s")

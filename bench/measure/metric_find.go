@@ -77,11 +77,15 @@ func respelled(name string) (m Metric, known bool) {
 	return named(cmp.Or(aliases[name], name))
 }
 
+// errorRateEquivalent is the advice for a limit on the share of failed requests. A closed loop has no availability.
+const errorRateEquivalent = "availability in a run with --rate, as in 'availability>=99%' for at most 1% of errors"
+
 // equivalents names the metrics for words that have no exact counterpart.
 var equivalents = map[string]string{
 	"latency":           "a statistic of the response time, such as p50 or p99",
 	"http_req_duration": "a statistic of the response time, such as p50 or p99",
-	"errors":            "late, refused, timed_out or unknown",
+	"errors":            errorRateEquivalent + "; late, refused, timed_out and unknown count the commands",
+	"http_req_failed":   errorRateEquivalent,
 	"uptime":            "availability or downtime",
 	"lag":               "lag.max or lag.end",
 	"outage":            "unavailable or downtime",

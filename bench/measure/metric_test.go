@@ -58,6 +58,8 @@ func TestFind(t *testing.T) {
 		"election.elected.p95": "consbench metrics lists them",
 		"q999":                 "did you mean p99.9?",
 		"latency":              "such as p50 or p99",
+		"errors":               "with --rate, as in 'availability>=99%'",
+		"http_req_failed":      "with --rate, as in 'availability>=99%'",
 		"responce.p99":         "did you mean response.p99?",
 		"mesages/commit":       "did you mean messages/commit?",
 		"first_commit":         "did you mean election.first_commit?",

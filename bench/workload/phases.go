@@ -48,7 +48,7 @@ const (
 
 // ParsePhase parses a phase in one of these forms:
 //
-//	steady 10k/s for 5s
+//	steady 10k/s for 5s              hold and constant also mean steady
 //	ramp 1k/s to 50k/s for 20s       either rate may be 0/s
 //	burst 500 for 1s                 one burst at the start of the phase
 //	burst 500 every 100ms for 2s     a burst at the start and then every 100ms
@@ -68,6 +68,9 @@ func ParsePhase(s string) (Phase, error) {
 		return w
 	}
 	kind := strings.ToLower(next())
+	if kind == "hold" || kind == "constant" {
+		kind = Steady.String()
+	}
 	known := false
 	for i, name := range phaseNames {
 		if name == kind {

@@ -47,8 +47,8 @@ func TestLongPresumedLeaderIsNotCalledTheLeader(t *testing.T) {
 func TestLongAnErrorInAFaultShowsOneThatWorks(t *testing.T) {
 	suggestion := regexp.MustCompile(`try '(.*)', or see consbench help faults`)
 	for typed, want := range map[string]string{
-		"kill leader":                 "crash leader at 2s",
-		"kill leader every 2s for 1s": "crash leader every 2s for 1s",
+		"stop leader":                 "crash leader at 2s",
+		"stop leader every 2s for 1s": "crash leader every 2s for 1s",
 		"crash leader after 3s":       "crash leader at 3s",
 		"crsh node 2@1s":              "crash node 2 at 1s",
 		"drop 5% at 1s":               "loss 5% all at 1s",

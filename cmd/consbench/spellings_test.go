@@ -20,6 +20,10 @@ func TestOtherSpellingsRunLikeTheStandardOnes(t *testing.T) {
 		{run, "-c 8 --replicas 5 -q", "--clients 8 --nodes 5 --quiet"},
 		{run, "--concurrency 8 --runs 2 --sim", "--clients 8 --repeat 2 --network sim"},
 		{run, "--qps 500 --val-size 8", "--rate 500/s --size 8B"},
+		{run, "--fault 'kill follower at 20ms'", "--fault 'crash follower at 20ms'"},
+		{run, "--fault 'pause node 1 at 10ms and Kill node 2 at 20ms'", "--fault 'pause node 1 at 10ms; crash node 2 at 20ms'"},
+		{"run --warmup 0s", "--phase 'hold 2k/s for 20ms; constant 1k/s for 20ms'", "--phase 'steady 2k/s for 20ms; steady 1k/s for 20ms'"},
+		{run + " --rate 1k/s", "--read-mode serializable", "--read-mode stale"},
 		{run, "Multi-Paxos raft", "-p multipaxos,raft"},
 		{run, "-p raft -p multi_paxos", "-p raft,multipaxos"},
 		{run, "paxos steady", "steady -p paxos"},
@@ -97,6 +101,27 @@ func TestFormatPrintsTheExportOfTheSavedResult(t *testing.T) {
 	runLine(t, 2, "run --format csv --transcript -", "cannot both go to standard output")
 }
 
+func TestExportFlagsWriteFilesBesideTheReport(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for command, row := range map[string]string{
+		"run -d 50ms --clients 2":                          ",throughput,",
+		"compare raft paxos -d 50ms --clients 2 --pairs 2": "throughput",
+		"elections --trials 5":                             "raft",
+		"sweep --over clients=1,2 -d 50ms --repeat 1":      "throughput",
+	} {
+		report := runLine(t, 0, command+" -o r.json --export-csv r.csv --export-markdown r.md", "RERUN")
+		lacks(t, report, "--export-")
+		fileSays(t, "r.csv", row)
+		fileSays(t, "r.md", "|")
+		saved, err := os.ReadFile("r.csv")
+		if want := outputOf(t, "export", "r.json", "--to", "csv"); err != nil || string(saved) != want {
+			t.Errorf("%s wrote\n%s\nbut export prints\n%s\nerror: %v", command, saved, want, err)
+		}
+	}
+	runLine(t, 2, "run --export-csv -", "use --format csv")
+	runLine(t, 2, "run -o same --export-csv same", "is the same file as --output")
+}
+
 func TestLowerCaseBandwidthIsBytesWithAWarning(t *testing.T) {
 	const warning = "8mb/s is read as bytes per second, which is 64Mbit/s; for bits, write 8Mbit/s"
 	runLine(t, 0, "run -d 50ms --bandwidth 8mb/s", "warning: --bandwidth: "+warning, "64Mbit/s links")
@@ -109,4 +134,9 @@ func TestLowerCaseBandwidthIsBytesWithAWarning(t *testing.T) {
 			t.Errorf("%s has one meaning, but:\n%s", flag, report)
 		}
 	}
+}
+
+func TestTheHintForAnErrorRateGivesAThresholdThatWorks(t *testing.T) {
+	runLine(t, 2, "run --threshold 'errors<1%'", "with --rate, as in 'availability>=99%'")
+	runLine(t, 0, "run --rate 100/s -d 1s --threshold 'availability>=99%'", "met availability>=99%")
 }
