@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -46,6 +47,11 @@ const (
 	maxBurst  = 1 << 20
 )
 
+// meansClients reports whether a word is a name for the clients of a closed loop, such as k6's VUs.
+func meansClients(word string) bool {
+	return slices.Contains([]string{"clients", "users", "vus"}, strings.ToLower(word))
+}
+
 // ParsePhase parses a phase in one of these forms:
 //
 //	steady 10k/s for 5s              hold and constant also mean steady
@@ -79,6 +85,9 @@ func ParsePhase(s string) (Phase, error) {
 	}
 	if !known {
 		return bad("must begin with steady, ramp, burst or pause%s", suggest.Hint(kind, phaseNames[:]))
+	}
+	if slices.ContainsFunc(words, meansClients) {
+		return bad("phases change a rate, not a number of clients; use consbench sweep --over clients=1,10,50")
 	}
 	var err error
 	switch p.Kind {
