@@ -60,7 +60,7 @@ func (r *Run) droppedEvents() []string {
 func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 	log := &measure.ElectionLog{
 		Start: r.From, End: r.To, Members: cluster.Members(len(r.Replicas)), Timeout: smr.Time(r.Config.ElectionMax),
-		Logs: r.Outcome.Elections, FirstAcks: make(map[uint64]smr.Time), Voters: r.memberships(), Handovers: r.handovers(),
+		Logs: r.Outcome.Elections, FirstAcks: make(map[uint64]smr.Time), Voters: r.neededVoters(), Handovers: r.handovers(),
 	}
 	for _, t := range terms { // each worker has its own
 		if at, ok := log.FirstAcks[t.Term]; !ok || t.At < at {

@@ -3,7 +3,6 @@ package collect
 import (
 	"fmt"
 	"maps"
-	"slices"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -127,12 +126,19 @@ func (r *Run) hub(gap measure.Gap, writing bool) smr.NodeID {
 
 // hubAt is like [Run.hub] for a time since the start of the measured period.
 func (r *Run) hubAt(at smr.Time, writing bool) smr.NodeID {
+	hub, _ := r.quorumAt(at, writing)
+	return hub
+}
+
+// quorumAt returns the result of [Run.hubAt], and the quorum that decided it. A forced membership change needs a quorum of
+// the new voters as well as one of the old.
+func (r *Run) quorumAt(at smr.Time, writing bool) (smr.NodeID, result.Quorum) {
 	inForce := r.obstaclesAt(at)
 	if writing {
 		maps.Copy(inForce.down, inForce.stalled)
 	}
-	if i := slices.IndexFunc(inForce.voters, inForce.reachesQuorum); i >= 0 {
-		return inForce.voters[i]
+	if next, isPending := r.forcedVotersAt(at); isPending && inForce.hub() != smr.None {
+		inForce.voters, inForce.quorum = next.Set.IDs(), max(next.Q1, next.Q2)
 	}
-	return smr.None
+	return inForce.hub(), result.Quorum{Voters: len(inForce.voters), Size: inForce.quorum}
 }

@@ -1,29 +1,99 @@
 package collect
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // memberships returns the voters over time, in the time of the cluster.
 func (r *Run) memberships() []measure.Voters {
-	core := smr.Config{Peers: make([]smr.NodeID, r.Config.Nodes), Q1: r.Config.Q1, Q2: r.Config.Q2}
-	var all []measure.Voters
-	add := func(from smr.Time, set smr.Set) {
-		q1, q2 := core.QuorumSizes(set.Len())
-		all = append(all, measure.Voters{From: from, Set: set, Q1: q1, Q2: q2})
-	}
-	add(-smr.Never, core.InitialMembership().Voters)
+	core := r.quorumConfig()
+	all := []measure.Voters{r.votersFrom(-smr.Never, core.InitialMembership().Voters)}
 	for _, op := range r.Operations {
 		for _, c := range op.Changes {
-			add(r.From+smr.Time(c.At), setOf(c.Voters))
+			all = append(all, r.votersFrom(r.From+smr.Time(c.At), setOf(c.Voters)))
 		}
 	}
 	return all
+}
+
+// quorumConfig returns the settings that determine the voters and the sizes of their quorums.
+func (r *Run) quorumConfig() smr.Config {
+	return smr.Config{Peers: make([]smr.NodeID, r.Config.Nodes), Q1: r.Config.Q1, Q2: r.Config.Q2}
+}
+
+func (r *Run) votersFrom(from smr.Time, set smr.Set) measure.Voters {
+	core := r.quorumConfig()
+	q1, q2 := core.QuorumSizes(set.Len())
+	return measure.Voters{From: from, Set: set, Q1: q1, Q2: q2}
+}
+
+// forcedVotersAt returns the voters that a forced operation was putting in force at a time since the start of the measured
+// period. Such a change is recorded only once it is complete, although the cluster can depend on the new voters earlier.
+func (r *Run) forcedVotersAt(at smr.Time) (next measure.Voters, isPending bool) {
+	for _, op := range r.Operations {
+		if !op.Forced || op.At == nil {
+			continue
+		}
+		requested := changeRequested(&op)
+		completesLater := op.Status == result.OperationDone && int64(at) < *op.Until
+		inProgress := completesLater || op.Status == result.OperationUnfinished
+		if int64(at) <= requested || !inProgress {
+			continue
+		}
+		voters := numbersOf(measure.VotersAt(r.memberships(), r.From+at).Set)
+		others := lists.Filter(voters, func(id uint32) bool { return id != op.Node })
+		switch op.Action {
+		case fault.Remove.String():
+			voters = others
+		case fault.Replace.String():
+			voters = append(others, op.With)
+		case fault.Add.String(), fault.Promote.String():
+			voters = append(others, op.Node)
+		default:
+			continue
+		}
+		if len(voters) > 0 && !slices.Contains(voters, 0) { // A target that was never resolved is 0.
+			return r.votersFrom(r.From+smr.Time(requested), setOf(voters)), true
+		}
+	}
+	return next, false
+}
+
+// changeRequested returns when an operation that has started asked for its new voters, which is after any catch-up.
+func changeRequested(op *result.Operation) int64 {
+	if op.CatchUp == nil {
+		return *op.At
+	}
+	return *op.At + op.CatchUp.Time
+}
+
+// neededVoters is like [Run.memberships], but a forced change that took the quorum away counts from its request. That
+// explains why the leader stepped down.
+func (r *Run) neededVoters() []measure.Voters {
+	all := r.memberships()
+	for _, op := range r.Operations {
+		if !op.Forced || op.At == nil {
+			continue
+		}
+		at := smr.Time(changeRequested(&op)) + 1
+		old := r.obstaclesAt(at)
+		if next, isPending := r.forcedVotersAt(at); isPending && old.hub() != smr.None && r.hubAt(at, false) == smr.None {
+			all = append(all, next)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b measure.Voters) int { return cmp.Compare(a.From, b.From) })
+	return all
+}
+
+func numbersOf(set smr.Set) []uint32 {
+	return lists.Map(set.IDs(), func(id smr.NodeID) uint32 { return uint32(id) })
 }
 
 func setOf(ids []uint32) (set smr.Set) {

@@ -79,6 +79,14 @@ func (o *obstacles) reachesQuorum(id smr.NodeID) bool {
 	return !o.down[id] && lists.Count(o.voters, reaches) >= o.quorum
 }
 
+// hub returns the first voter that could exchange messages with a quorum, or None.
+func (o *obstacles) hub() smr.NodeID {
+	if i := slices.IndexFunc(o.voters, o.reachesQuorum); i >= 0 {
+		return o.voters[i]
+	}
+	return smr.None
+}
+
 func slowsDisks(f *inject.Applied) bool {
 	verb := f.Action.Fault.Verb
 	return verb.Subject() == fault.OnStorage && verb.AddsLatency()

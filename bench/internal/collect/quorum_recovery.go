@@ -37,8 +37,7 @@ func (r *Run) markLostQuorums(gaps []result.Gap) {
 		}
 		times := append([]smr.Time{from, (from + until) / 2}, faults[passed(faults, from):passed(faults, until-1)]...)
 		if i := slices.IndexFunc(times, func(t smr.Time) bool { return !r.hasQuorum(t) }); i >= 0 {
-			lost := r.obstaclesAt(times[i])
-			g.LostQuorum = result.Quorum{Voters: len(lost.voters), Size: lost.quorum}
+			_, g.LostQuorum = r.quorumAt(times[i], true)
 		}
 	}
 }
