@@ -75,7 +75,7 @@ FAULTS       The time from each fault until the followers detected it, elected a
 CORRECT      No command was lost or applied twice, and the replicas agree.
 EXPECTED     Whether each --threshold was met.
 GAIN, LOSS   The largest changes for the better and for the worse in a comparison.
-LEADER HIT   In how many runs of a comparison a fault hit the leader.
+LEADER HIT   In how many runs of a comparison a fault hit or deposed the leader.
 MODEL        What the simulation leaves out, if that could change the answer.
 PLACES       How many of the code paths that are marked as rare check reached.
 PAIRS        How many pairs of settings and faults check combined in one run.

@@ -24,7 +24,7 @@ func TestLongHeadlines(t *testing.T) {
 	}{
 		"a fault hits the leader in some seeds": {
 			"raft epaxos --rate 500/s --fault crash_node_1_at_2s_for_1s",
-			[]string{`LOSS the worst change is downtime \S+x higher \(8\S+ms to 1\d\dms\)`, `LEADER HIT raft: a fault hit the leader in 3\d of 8\d runs \(mean outage 2\d\dms, otherwise 2\.`},
+			[]string{`LOSS the worst change is downtime \S+x higher \(8\S+ms to 1\d\dms\)`, `LEADER HIT raft: a fault hit or deposed the leader in 3\d of 8\d runs \(mean outage 2\d\dms, otherwise 2\.`},
 		},
 		"the log is not durable": {
 			"raft raft:fsync=off --storage disk --sync-latency 2ms --rate 1k/s --pairs 6",

@@ -143,6 +143,37 @@ func TestClientsOfARestartedReplicaAreTheWorstServed(t *testing.T) {
 	}
 }
 
+func TestForcedChangeThatLosesTheQuorumIsNoLivelock(t *testing.T) {
+	for _, flags := range []string{
+		"--fault 'crash node 1 at 100ms for 4s; remove node 2 at 500ms force'",
+		"--fault 'crash node 1 at 100ms; remove node 2 at 500ms force'",
+		"--fault 'crash node 1 at 100ms for 4s; remove node 3 at 500ms force' -p multipaxos",
+	} {
+		run, report := runWithReport(t, "--rate 100/s -d 5s --leader 3 "+flags)
+		lost := outage.Longest(run.Gaps).LostQuorum
+		if lost != (result.Quorum{Voters: 2, Size: 2}) || len(run.Livelocks) > 0 || !strings.Contains(report, "was lost") {
+			t.Errorf("%s lost the quorum %+v and has the livelocks %+v: %s", flags, lost, run.Livelocks, report)
+		}
+		if n, _ := values.NeedlessElections(run); n > 0 {
+			t.Errorf("%s has %d needless elections: %s", flags, n, report)
+		}
+	}
+}
+
+func TestComparisonOpensWithASideThatDidNotRecover(t *testing.T) {
+	const flags = " --leader 3 --rate 100/s -d 2s --fault 'crash {1,2} at 500ms' --pairs 6"
+	for _, sides := range []string{"raft:nodes=3 raft:nodes=5", "raft:nodes=5 raft:nodes=3"} {
+		report := runLine(t, 0, "compare "+sides+flags,
+			"raft:nodes=3 stopped answering and did not recover in 6 of 6 runs", "hit or deposed the leader in 6 of 6 runs")
+		lacks(t, report, "better in throughput", "worse in throughput")
+	}
+}
+
+func TestRepeatedRunsOpenWithTheDowntimeOfEachProtocol(t *testing.T) {
+	report := runLine(t, 0, "run -p raft,epaxos --repeat 2 --rate 100/s -d 1s --fault 'crash leader at 300ms'")
+	mustMatch(t, report, `worst-served clients was [^,]* with raft and [^,]* with epaxos\.`)
+}
+
 func TestOutageNamesALostQuorum(t *testing.T) {
 	const removal = "--rate 200/s --fault 'crash node 2 at 500ms for 2s; remove node 2 at 1s"
 	for flags, want := range map[string]result.Quorum{

@@ -42,7 +42,7 @@ func TestLongReportedFacts(t *testing.T) {
 		{
 			command: "compare raft multipaxos --pairs 2 --rate 50/s --check-quorum=false --leader 1 " +
 				"--fault 'cut {2,3} -> node 1 at 1s for 1s'",
-			want: `LEADER HIT a fault hit the leader in 2 of 2 runs`,
+			want: `LEADER HIT a fault hit or deposed the leader in 2 of 2 runs`,
 		},
 	} {
 		report := succeeds(t, words(test.command+" --quiet")...)

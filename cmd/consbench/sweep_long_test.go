@@ -48,7 +48,7 @@ func TestLongSweepHeadline(t *testing.T) {
 		"--over read-mode=index,stale --mix ycsb-b --keys 10":                                 {"reads: linearizable for read-mode=index; possibly stale for read-mode=stale"},
 		"--over fsync=always,off --over nodes=3,5 --storage disk":                             {"not durable for fsync=off", "2 for nodes=5", "syncs take no time"},
 		"--over bandwidth=500Kbit/s,1Gbit/s":                                                  {"OVERLOAD raft at 500Kbit/s"},
-		"--over size=64B,128B --repeat 2 --leader 1 --fault 'crash node 1 at 100ms for 50ms'": {"LEADER HIT a fault hit the leader in 2 of 2 runs"},
+		"--over size=64B,128B --repeat 2 --leader 1 --fault 'crash node 1 at 100ms for 50ms'": {"LEADER HIT a fault hit or deposed the leader in 2 of 2 runs"},
 	} {
 		if !strings.Contains(args, "--repeat") {
 			args += " --repeat 1"

@@ -39,13 +39,13 @@ func rangesOfRuns(runs []namedRun) string {
 		return text
 	}
 	reads, writes := rangeOf(runs, "read.unavailable", wording.Time), rangeOf(runs, "write.unavailable", wording.Time)
-	gap := rangeOf(runs, "unavailable", wording.Time)
+	gap := rangeByProtocol(runs, "unavailable")
 	if reads != "" && writes != "" { // Either kind can stop while the other is served.
 		gap = reads + " for reads and " + writes + " for writes"
 	}
 	exceedsLongestGap := func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 1 || hadRegionalOutage(r) }
 	if slices.ContainsFunc(runs, exceedsLongestGap) {
-		return text + " With injected faults, the downtime of the worst-served clients was " + rangeOf(runs, "downtime", wording.Time) + "."
+		return text + " With injected faults, the downtime of the worst-served clients was " + rangeByProtocol(runs, "downtime") + "."
 	}
 	if gap != "" {
 		text += " With injected faults, the longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
@@ -79,6 +79,22 @@ func outageLength(r *result.Run) (sum int64) {
 		}
 	}
 	return sum
+}
+
+// rangeByProtocol is like [rangeOf] for a time. If a few protocols ran repeatedly, it gives one range for each, because a
+// common range would not show whether the protocol or the seed made the difference.
+func rangeByProtocol(runs []namedRun, metric string) string {
+	common := rangeOf(runs, metric, wording.Time)
+	protocols := lists.GroupBy(runs, func(r namedRun) string { return r.Protocol })
+	isRepeated := len(runs) > len(protocols)
+	if common == "" || !isRepeated || len(protocols) == 1 || len(protocols) > wording.MaxNamed {
+		return common
+	}
+	var ranges []string
+	for _, p := range protocols {
+		ranges = append(ranges, rangeOf(p.Values, metric, wording.Time)+" with "+p.Key)
+	}
+	return doc.And(ranges)
 }
 
 // rangeOf returns the lowest and the highest figure for a metric, or "" if a run has none.

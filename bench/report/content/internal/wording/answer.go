@@ -19,17 +19,49 @@ import (
 // mostInSentence is the number of sides above which the first sentence names only the extremes.
 const mostInSentence = 2
 
+// answerWithStalls is like [answer], but says so if only some sides ended in an outage. The size of a difference from such
+// a side depends on the length of the runs, so it is left out if that outage is the whole result.
+func answerWithStalls(f *finding.Comparison) string {
+	stalled := lists.Filter(f.Sides, func(s finding.Side) bool { return len(s.Stalls) > 0 })
+	serving := lists.Filter(f.Sides, func(s finding.Side) bool { return len(s.Stalls) == 0 && s.Runs > 0 })
+	if len(stalled) == 0 || len(serving) == 0 {
+		return answer(f)
+	}
+	stalls, runs := 0, 0
+	for _, s := range stalled {
+		stalls += len(s.Stalls)
+		runs += s.Runs
+	}
+	names := doc.And(FewOrCount(sideNames(stalled), MaxNamed, "side"))
+	stopped := fmt.Sprintf("%s stopped answering and did not recover in %d of %s", names, stalls, doc.Plural(runs, "run"))
+	if other := f.Sides[1]; len(f.Sides) == 2 && 2*stalls > runs {
+		otherStalled := len(other.Stalls) > 0
+		switch {
+		case otherStalled && other.Loss != nil && other.Gain == nil:
+			return comparedWith(f) + other.Name + " did worse in availability, because " + stopped + "."
+		case !otherStalled && other.Gain != nil && other.Loss == nil:
+			return comparedWith(f) + other.Name + " did better in availability, because " + stopped + "."
+		}
+	}
+	return answer(f) + " Differences can depend on the length of the runs, because " + stopped + "."
+}
+
+// comparedWith returns the words that open the answer.
+func comparedWith(f *finding.Comparison) string {
+	if f.Simulated {
+		return "Compared with " + f.Sides[0].Name + " in simulation, "
+	}
+	return "Compared with " + f.Sides[0].Name + ", "
+}
+
 // answer returns the sentence that says which sides are better or worse than the base, in what, and by how much.
 func answer(f *finding.Comparison) string {
-	base, others := f.Sides[0], f.Sides[1:]
+	others := f.Sides[1:]
 	scope := "for clients"
 	if f.MissesCapacity {
 		scope = "in response time"
 	}
-	opening := "Compared with " + base.Name + ", "
-	if f.Simulated {
-		opening = "Compared with " + base.Name + " in simulation, "
-	}
+	opening := comparedWith(f)
 	differing := lists.Filter(others, differs)
 	if len(differing) == 0 {
 		var clauses []string

@@ -51,7 +51,7 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 		scope = OnlyOtherRuns
 	}
 	changes := append(largestChanges(f), notTried(f)...)
-	return headline(Sentences(scope, workloads, answer(f), guarantees, capacity), changes)
+	return headline(Sentences(scope, workloads, answerWithStalls(f), guarantees, capacity), changes)
 }
 
 func sideNames(sides []finding.Side) []string {
@@ -232,7 +232,7 @@ func LeaderHits(sides []finding.Side) doc.Facts {
 		if h.Runs == 0 {
 			return ""
 		}
-		text := fmt.Sprintf("a fault hit the leader in %d of %s", h.Hits, doc.Plural(h.Runs, "run"))
+		text := fmt.Sprintf("a fault hit or deposed the leader in %d of %s", h.Hits, doc.Plural(h.Runs, "run"))
 		if h.Mixed() {
 			text += fmt.Sprintf(" (mean outage %s, otherwise %s)", outage(h.HitOutage), outage(h.OtherOutage))
 		}
