@@ -238,3 +238,31 @@ func TestOlderRunsGetTheirOutagesWhenTheyAreLoaded(t *testing.T) {
 		}
 	}
 }
+
+func TestSweepOpensWithAPointThatDidNotRecover(t *testing.T) {
+	report := runLine(t, 0, "sweep --over nodes=3,5 --leader 3 --rate 100/s -d 2s --fault 'crash {1,2} at 500ms' --repeat 6",
+		"nodes=3 stopped answering and did not recover in 6 of 6 runs")
+	lacks(t, report, "better in throughput")
+}
+
+func TestSeveralRunsOpenWithTheDowntimeOfOperations(t *testing.T) {
+	const flags = " --rate 200/s -d 5s --fault 'restart all in turn at 1s for 1s' --repeat 2"
+	runLine(t, 0, "run -p raft,mencius"+flags, "the downtime of the worst-served clients was 0 with raft and")
+	lacks(t, runLine(t, 0, "run -p raft"+flags), "With the scheduled operations")
+}
+
+func TestDowntimesWithDifferentLimitsHaveACaveat(t *testing.T) {
+	const flags, caveat = " --rate 200/s -d 5s --metrics downtime", "set one limit with --outage-limit"
+	const sweep = "sweep --over loss=30%,50% --repeat 6" + flags
+	runLine(t, 0, sweep, caveat)
+	runLine(t, 0, "compare raft:loss=30% raft:loss=50% --pairs 6"+flags, caveat)
+	lacks(t, runLine(t, 0, sweep+" --outage-limit 50ms"), caveat)
+	lacks(t, runLine(t, 0, "sweep --over delay=1ms,100ms --repeat 2"+flags), caveat)
+}
+
+func TestOpeningSaysThatALightLoadUnderstatesAnOutage(t *testing.T) {
+	const run, caveat = "run -d 10s --fault 'crash majority at 5s for 2s' ", "this light load understates the outage"
+	runLine(t, 0, run+"--clients 3 --think-time 1s-3s", caveat)
+	runLine(t, 0, run+"--clients 3 --think-time 1s-3s --repeat 6", caveat)
+	lacks(t, runLine(t, 0, run+"--rate 100/s"), caveat)
+}

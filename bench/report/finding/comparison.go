@@ -58,10 +58,13 @@ type Side struct {
 	Guarantees         Guarantees
 	Overloads          []string // the evidence of each run that was overloaded
 	Stalls             []string // the evidence of each run that ended in a long outage
+	StalledRuns        int      // the number of such runs; a sweep can have it without the evidence
 	Runs               int      // the number of its valid runs
 	LeaderHits         LeaderHits
 	Skipped, Scheduled int     // the faults of those runs that were not injected, and all of them
 	Winners            Winners // zero unless its first leader is in the same region as that of the base
+
+	gaps []gapsOfRun
 
 	Standing Standing // in everything that clients notice
 	Costs    Standing // in messages, bytes, allocations and CPU time
@@ -196,12 +199,14 @@ func SideOf(c *result.Comparison, i int) Side {
 		Guarantees: GuaranteesOf(&cfg),
 		Runs:       s.Good,
 		LeaderHits: leaderHitsOf(s),
+		gaps:       gapsOfRuns(s),
 	}
 	side.Skipped, side.Scheduled = s.SkippedFaults()
 	for _, sample := range s.Samples {
 		switch sample.State {
 		case result.StateStalled:
 			side.Stalls = append(side.Stalls, sample.Overload)
+			side.StalledRuns++
 		case result.StateOverloaded:
 			side.Overloads = append(side.Overloads, sample.Overload)
 		}

@@ -116,6 +116,27 @@ func CauseOfOutage(r *result.Run, from, until int64) string {
 	return ", because " + doc.And(causes)
 }
 
+// LoadHidOutage reports whether a fault removed the quorum well before any client was waiting, because the load was light.
+func LoadHidOutage(r *result.Run) bool {
+	const (
+		fewCommands = 10  // If more are usual in the time before the gap, the load does not explain that time.
+		leastShare  = 0.1 // of the length of the gap
+	)
+	return slices.ContainsFunc(r.Gaps, func(g result.Gap) bool {
+		earlier := lists.Filter(r.Faults, func(f result.Fault) bool { return wasInjected(f) && f.At <= g.From })
+		isOfAllClients := g.Clients() == (result.Clients{})
+		if g.LostQuorum.Voters == 0 || !isOfAllClients || len(earlier) == 0 {
+			return false
+		}
+		cause := lists.MaxOf(earlier, func(f result.Fault) int64 { return f.At })
+		followsOtherGap := slices.ContainsFunc(r.Gaps, func(h result.Gap) bool { return cause < h.Until && h.Until <= g.From })
+		unseen := float64(g.From - cause)
+		isLarge := unseen > float64(outage.LeastLimit) && unseen > leastShare*float64(g.Length())
+		usualCommands := float64(r.Commands.Offered) * unseen / float64(r.Measured)
+		return isLarge && usualCommands < fewCommands && !followsOtherGap
+	})
+}
+
 // regionalOutage returns the longest outage of one region or replica alone, and the last fault that began before its middle. That
 // fault is nil if there is no such outage.
 func regionalOutage(r *result.Run, faults []result.Fault) (gap result.Gap, cause *result.Fault) {

@@ -59,6 +59,9 @@ func pooledSide(name string, points []*result.SweepPoint) Side {
 	side.Guarantees = Guarantees{Failures: Unknown, Regions: Unknown}
 	if slices.ContainsFunc(points, func(p *result.SweepPoint) bool { return p.State.Unsteady() }) {
 		side.Overloads, side.Stalls = nil, nil // the report names the points instead
+		if len(points) > 1 {
+			side.StalledRuns = 0 // A count over several points would not say which of them stopped.
+		}
 	}
 	return side
 }

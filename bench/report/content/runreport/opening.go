@@ -32,7 +32,7 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 	case len(runs) > 1:
 		figures = rangesOfRuns(runs)
 		if figures != "" {
-			figures = wording.Sentences(figures, electionSentence(runs))
+			figures = wording.Sentences(figures, electionSentence(runs), lightLoadSentence(runs))
 		}
 		figures = wording.Sentences(figures, wording.Sentences(remarks...))
 	case runs[0].FailedPartway():
@@ -44,7 +44,7 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 			afterOutage = 1
 		}
 		remarks = slices.Insert(remarks, afterOutage, electionSentence(runs))
-		remarks = append(remarks, downtimeSentence(r))
+		remarks = append(remarks, downtimeSentence(r), lightLoadSentence(runs))
 		if wait := longestWait(r.Run); wait != "" {
 			remarks = append(remarks, "The longest response time was "+wait+".")
 		}
@@ -71,6 +71,15 @@ func downtimeSentence(r namedRun) string {
 		whose = " of " + c.String()
 	}
 	return "The downtime" + whose + " was " + wording.Time(total) + " in " + doc.Plural(r.Downtime.Outages, "outage") + "."
+}
+
+// lightLoadSentence says so if the load hid a part of an outage in some run. Otherwise it returns "".
+func lightLoadSentence(runs []namedRun) string {
+	if !slices.ContainsFunc(runs, func(r namedRun) bool { return finding.LoadHidOutage(r.Run) }) {
+		return ""
+	}
+	return "The quorum was lost before any client was waiting, so this light load understates the outage. " +
+		"Use a higher load, such as " + doc.Keep("--rate 100/s") + "."
 }
 
 // isProblem selects the findings that come first. The warnings of a run have their own lines.

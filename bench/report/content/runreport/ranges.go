@@ -36,7 +36,7 @@ func rangesOfRuns(runs []namedRun) string {
 	allHadFaults := !slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run) == 0 })
 	someHadOutage := slices.ContainsFunc(runs, namedRun.hadOutage)
 	if !allHadFaults || !someHadOutage {
-		return text
+		return wording.Sentences(text, downtimeWithOperations(runs))
 	}
 	reads, writes := rangeOf(runs, "read.unavailable", wording.Time), rangeOf(runs, "write.unavailable", wording.Time)
 	gap := rangeByProtocol(runs, "unavailable")
@@ -51,6 +51,17 @@ func rangesOfRuns(runs []namedRun) string {
 		text += " With injected faults, the longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
 	}
 	return text
+}
+
+// downtimeWithOperations gives the downtime of runs that all had operations. It returns "" if none had an outage.
+func downtimeWithOperations(runs []namedRun) string {
+	allHadOperations := !slices.ContainsFunc(runs, func(r namedRun) bool { return len(r.Operations) == 0 })
+	someHadDowntime := slices.ContainsFunc(runs, func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 0 })
+	downtime := rangeByProtocol(runs, "downtime")
+	if !allHadOperations || !someHadDowntime || downtime == "" {
+		return ""
+	}
+	return "With the scheduled operations, the downtime of the worst-served clients was " + downtime + "."
 }
 
 // limitedByLoad keeps a reader from taking a throughput for capacity. It returns "" if the load limited no run.

@@ -22,20 +22,20 @@ const mostInSentence = 2
 // answerWithStalls is like [answer], but says so if only some sides ended in an outage. The size of a difference from such
 // a side depends on the length of the runs, so it is left out if that outage is the whole result.
 func answerWithStalls(f *finding.Comparison) string {
-	stalled := lists.Filter(f.Sides, func(s finding.Side) bool { return len(s.Stalls) > 0 })
-	serving := lists.Filter(f.Sides, func(s finding.Side) bool { return len(s.Stalls) == 0 && s.Runs > 0 })
+	stalled := lists.Filter(f.Sides, func(s finding.Side) bool { return s.StalledRuns > 0 })
+	serving := lists.Filter(f.Sides, func(s finding.Side) bool { return s.StalledRuns == 0 && s.Runs > 0 })
 	if len(stalled) == 0 || len(serving) == 0 {
 		return answer(f)
 	}
 	stalls, runs := 0, 0
 	for _, s := range stalled {
-		stalls += len(s.Stalls)
+		stalls += s.StalledRuns
 		runs += s.Runs
 	}
 	names := doc.And(FewOrCount(sideNames(stalled), MaxNamed, "side"))
 	stopped := fmt.Sprintf("%s stopped answering and did not recover in %d of %s", names, stalls, doc.Plural(runs, "run"))
 	if other := f.Sides[1]; len(f.Sides) == 2 && 2*stalls > runs {
-		otherStalled := len(other.Stalls) > 0
+		otherStalled := other.StalledRuns > 0
 		switch {
 		case otherStalled && other.Loss != nil && other.Gain == nil:
 			return comparedWith(f) + other.Name + " did worse in availability, because " + stopped + "."
