@@ -245,6 +245,12 @@ func TestSweepOpensWithAPointThatDidNotRecover(t *testing.T) {
 	lacks(t, report, "better in throughput")
 }
 
+func TestALowerBoundIsNotCalledChance(t *testing.T) {
+	const line = "compare raft raft:nodes=5 --rate 200/s -d 3s --leader 1 --fault 'crash {1,2} at 1s' --pairs 6"
+	report := runLine(t, 0, line+" --metrics availability", "to 100%, because a figure with > is only a lower bound")
+	lacks(t, report, "may be chance")
+}
+
 func TestSeveralRunsOpenWithTheDowntimeOfOperations(t *testing.T) {
 	const flags = " --rate 200/s -d 5s --fault 'restart all in turn at 1s for 1s' --repeat 2"
 	runLine(t, 0, "run -p raft,mencius"+flags, "the downtime of the worst-served clients was 0 with raft and")

@@ -96,6 +96,9 @@ func undecided(s finding.Side) string {
 	if s.Doubt == nil {
 		return Briefly(s.Open)
 	}
+	if s.Doubt.Base.AtLeast || s.Doubt.Side.AtLeast { // More runs would not decide it.
+		return ChangeText(s.Doubt) + ", because a figure with > is only a lower bound"
+	}
 	return ChangeText(s.Doubt) + ", which may be chance"
 }
 
