@@ -36,7 +36,7 @@ var (
 	//go:embed style.css
 	rules string
 	//go:embed script.js
-	script string
+	scriptSource string
 	//go:embed links.js
 	links string // added only if a figure has a link
 	//go:embed page.html
@@ -44,6 +44,11 @@ var (
 )
 
 var style = Colors + rules
+
+// sourceLayout matches what only a reader of the script needs: its indentation, and the lines with only a comment.
+var sourceLayout = regexp.MustCompile(`(?m)^ *(//.*\n)?`)
+
+var script = sourceLayout.ReplaceAllString(scriptSource, "")
 
 var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{"prose": prose}).Parse(Head + source))
 

@@ -166,7 +166,7 @@ func TestCells(t *testing.T) {
 		Columns: make([]doc.Column, 3), Notes: []string{"slow disk"},
 		Rows: [][]doc.Cell{{doc.Words("a"), {Value: .25, Unit: doc.Bar}, {Series: []float64{1, 3, 2}, Unit: doc.Sparkline}}, {doc.Words("b"), {}, {}}},
 	}}}}})
-	inOrder(t, page, ">a</th>", `<rect class="bar s0" width="25"`, `<path class="curve s0" d="M1 7l49-6l49 3"/>`, `<th scope="row" colspan="3"> <small>slow disk</small></th>`, ">b</th>")
+	inOrder(t, page, ">a</th>", `<rect class="bar s0" width="25%"`, `<path class="curve s0" d="M1 7l49-6l49 3"/>`, `<th scope="row" colspan="3"> <small>slow disk</small></th>`, ">b</th>")
 }
 
 func TestFlagsStayWhole(t *testing.T) {

@@ -67,7 +67,8 @@ func Marker(s doc.Style) template.HTML {
 
 // Bar draws a bar for a fraction from 0 to 1, for a table cell.
 func Bar(share float64) template.HTML {
-	return inline(`<rect class="bar s0" width="` + u(max(100*share, .5)) + `" height="8"/>`)
+	bar := `<rect class="bar s0" width="` + u(max(100*share, .5)) + `%" height="100%"/>`
+	return template.HTML(`<svg class="inline" aria-hidden="true">` + bar + `</svg>`)
 }
 
 // Sparkline draws values as a small curve, for the cell of a table.
@@ -86,11 +87,8 @@ func Sparkline(values []float64) template.HTML {
 			points = append(points, [2]float64{1 + 98*float64(i)/float64(max(len(values)-1, 1)), 7 - 6*height})
 		}
 	}
-	return inline(`<path class="curve s0" d="` + trace(points, false) + `"/>`)
-}
-
-func inline(drawing string) template.HTML {
-	return template.HTML(`<svg class="inline" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true">` + drawing + `</svg>`)
+	curve := `<path class="curve s0" d="` + trace(points, false) + `"/>`
+	return template.HTML(`<svg class="inline" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true">` + curve + `</svg>`)
 }
 
 // plot is a figure that is being drawn.
