@@ -39,7 +39,12 @@ func TestLongGroupsMove(t *testing.T) {
 			reads, _ := values.Of(r, "read.unavailable")
 			writes, _ := values.Of(r, "write.unavailable")
 			gap := max(r.Unavailable, int64(reads.Value), int64(writes.Value))
-			if took := *op.Until - *op.At; took < 4e6 || took > 15e6 || *op.Pause != gap || *op.Pause > 12e6 {
+			mostPause := gap
+			if slices.Contains(c.flags, "topology") {
+				mostPause += 2e6 // The pause is that of the worst-served region, which is up to a round trip further away.
+			}
+			isRightPause := gap <= *op.Pause && *op.Pause <= min(mostPause, 12e6)
+			if took := *op.Until - *op.At; took < 4e6 || took > 15e6 || !isRightPause {
 				t.Errorf("%s: it took %d ns with a pause of %d ns, and the longest gap is %d ns", name, took, *op.Pause, gap)
 			}
 			if r.Groups.NeedlessElections != 0 || slices.Max(leaderless(r)) != 0 || r.Warned(result.WarnLeadersMoved) {
