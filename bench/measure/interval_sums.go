@@ -8,11 +8,11 @@ const mostSums = 1 << 19
 // IntervalSum adds up the response times of the reads or of the writes that one replica acknowledged to one worker in an
 // interval of the measured period.
 type IntervalSum struct {
-	From    smr.Time // the start of the interval
-	Total   smr.Time
-	Count   uint64
-	Replica uint32
-	Reads   bool
+	From   smr.Time // the start of the interval
+	Total  smr.Time
+	Count  uint64
+	Source uint32 // the replica
+	Reads  bool
 }
 
 // IntervalSums records the response times from which the limit of an outage is derived. It has an element for each
@@ -43,7 +43,7 @@ func (s *IntervalSums) Add(at smr.Time, replica int, reads bool, total smr.Time,
 		latest = &s.latest[replica][1]
 	}
 	if *latest == 0 || at >= s.List[*latest-1].From+s.step {
-		s.List = append(s.List, IntervalSum{From: at - at%s.step, Replica: uint32(replica), Reads: reads})
+		s.List = append(s.List, IntervalSum{From: at - at%s.step, Source: uint32(replica), Reads: reads})
 		*latest = len(s.List)
 	}
 	sum := &s.List[*latest-1]

@@ -39,7 +39,7 @@ func (h responseHistory) median() smr.Time {
 
 // slowest returns the highest median of any replica that answered in at least the given number of intervals, or 0.
 func (h responseHistory) slowest(intervals int) (typical smr.Time) {
-	for _, replica := range lists.GroupBy(h, func(s measure.IntervalSum) uint32 { return s.Replica }) {
+	for _, replica := range lists.GroupBy(h, func(s measure.IntervalSum) uint32 { return s.Source }) {
 		if len(replica.Values) >= intervals {
 			typical = max(typical, responseHistory(replica.Values).median())
 		}
