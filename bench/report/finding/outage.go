@@ -123,9 +123,12 @@ func LoadHidOutage(r *result.Run) bool {
 		leastShare  = 0.1 // of the length of the gap
 	)
 	return slices.ContainsFunc(r.Gaps, func(g result.Gap) bool {
-		earlier := lists.Filter(r.Faults, func(f result.Fault) bool { return wasInjected(f) && f.At <= g.From })
 		isOfAllClients := g.Clients() == (result.Clients{})
-		if g.LostQuorum.Voters == 0 || !isOfAllClients || len(earlier) == 0 {
+		if g.LostQuorum.Voters == 0 || !isOfAllClients {
+			return false
+		}
+		earlier := lists.Filter(r.Faults, func(f result.Fault) bool { return wasInjected(f) && f.At <= g.From })
+		if len(earlier) == 0 {
 			return false
 		}
 		cause := lists.MaxOf(earlier, func(f result.Fault) int64 { return f.At })
