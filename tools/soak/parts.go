@@ -85,11 +85,11 @@ func allRows() []row {
 		{"slowness/clients", systemTests, "TestLongSlownessClients", sampleFlags, 200, 2000, 200},
 		{"slowness/groups", systemTests, "TestLongSlownessWithGroups", sampleFlags, 200, 2000, 500},
 
-		{"cores/raft", "raft", "TestConformance", smrtestFlags, 1500, 5000, 1000},
-		{"cores/multipaxos", "paxos/internal/multi", "TestMultiConformance", smrtestFlags, 1500, 5000, 1000},
-		{"cores/paxos", "paxos/internal/basic", "TestBasicConformance", smrtestFlags, 1500, 5000, 1000},
-		{"cores/mencius", "paxos/mencius", "TestConformance", smrtestFlags, 1500, 5000, 1000},
-		{"cores/epaxos", "paxos/epaxos", "TestConformance", smrtestFlags, 1500, 5000, 1000},
+		{"cores/raft", "raft", "TestConformance", smrtestFlags, 1400, 5000, 1000},
+		{"cores/multipaxos", "paxos/internal/multi", "TestMultiConformance", smrtestFlags, 1400, 5000, 1000},
+		{"cores/paxos", "paxos/internal/basic", "TestBasicConformance", smrtestFlags, 1400, 5000, 1000},
+		{"cores/mencius", "paxos/mencius", "TestConformance", smrtestFlags, 1400, 5000, 1000},
+		{"cores/epaxos", "paxos/epaxos", "TestConformance", smrtestFlags, 1400, 5000, 1000},
 
 		{"operations", systemTests, "TestOperationsNeedEvidence", sampleFlags, 500, 2000, 1000},
 		{"groups/faults", systemTests, "TestGroupsSurviveFaults", sampleFlags, 300, 1000, 250},
@@ -112,6 +112,6 @@ func allRows() []row {
 		{"assessment", "cmd/consbench", "TestLongAssessmentsAreConsistent", sampleFlags, 200, 2000, 300},
 		{"assessment/downtime", "cmd/consbench", "TestLongSlowClustersHaveNoDowntime", sampleFlags, 100, 2000, 600},
 		{"assessment/limit", "cmd/consbench", "TestLongOutageLimitSeparatesStallsFromHealthyRuns", sampleFlags, 90, 2000, 240},
-		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 26, 250, 10},
+		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 30, 250, 10},
 	}...)
 }
