@@ -74,7 +74,7 @@ func TestLongCompareChangedResult(t *testing.T) {
 
 	answers(t, 0, "compare theirs.json theirs.json:nodes=5 --pairs 6", again, "30 seeds", "election.unavailable")
 	answers(t, 0, "compare theirs.json theirs.json:protocol=multipaxos --fault none --pairs 1", again, "--fault none")
-	answers(t, 0, "compare raft epaxos --scenarios theirs.json --pairs 1", "theirs.json unavailable")
+	answers(t, 0, "compare raft epaxos --scenarios theirs.json --pairs 1", "theirs.json downtime")
 	if text := answers(t, 0, "compare theirs.json theirs.json:raft"); strings.Contains(text, again) {
 		t.Errorf("plain files must be compared as saved:\n%s", text)
 	}
