@@ -195,8 +195,18 @@ func (c sqlConnection) exchange(ctx context.Context, r *request, o Operands) (*r
 	if err != nil {
 		return nil, false, err
 	}
+	return r.replyOf(result), true, nil
+}
+
+// replyOf returns the reply of a statement that has succeeded.
+func (r *request) replyOf(result sqlclient.Result) *reply {
+	hasRow := result.Matched
+	if r.section == "read" {
+		result.DecodeBytes()          // Other requests keep the text, because they may pass it on as a parameter.
+		hasRow = len(result.Rows) > 0 // A procedure may match rows that it does not return.
+	}
 	isNull := len(result.Rows) == 1 && len(result.Rows[0]) == 1 && result.Rows[0][0] == nil
-	return &reply{empty: result.Matched == 0 || isNull, body: rowsAsText(result.Rows)}, true, nil
+	return &reply{empty: !hasRow || isNull, body: rowsAsText(result.Rows)}
 }
 
 // rowsAsText returns one line for each row, with a vertical bar between its columns.

@@ -97,6 +97,23 @@ func writeInBackground(t *testing.T, s *Server, operands string, outcome Outcome
 	return func() { <-done }
 }
 
+func mustPassTrial(t *testing.T, s *Server) {
+	t.Helper()
+	_, err := s.Description.Try(t.Context(), []*Server{s}, Patience{Attempt: time.Minute, Request: time.Minute})
+	must(t, err)
+	s.Disconnect()
+}
+
+// patroniClient returns a server with the requests of the example patroni.yaml.
+func patroniClient(db *database) *Server {
+	d, err := Load(filepath.Join(examplesDir, "patroni.yaml"))
+	must(db.t, err)
+	s, err := d.Server(at(db.address), 1)
+	must(db.t, err)
+	db.t.Cleanup(s.Disconnect)
+	return s
+}
+
 func TestDatabasePostgres(t *testing.T) {
 	t.Parallel()
 	bin := child.Quote(filepath.Dir(findProgram(t, "postgres", "/usr/lib/postgresql/*/bin/postgres")))
@@ -108,6 +125,14 @@ func TestDatabasePostgres(t *testing.T) {
 		"GRANT ALL ON kv TO bench")
 	const requests = `write: {SQL: "INSERT INTO kv VALUES ({key}, {value}) ON CONFLICT (k) DO UPDATE SET v = {value}"}` + readAndSwap
 	testCommonOutcomes(t, db, requests+"sql: {user: bench, password: secret, database: postgres}\n")
+
+	db.run(admin, "CREATE TABLE blobs (k bigint PRIMARY KEY, v bytea)")
+	mustPassTrial(t, db.client(strings.ReplaceAll(requests, " kv ", " blobs ")))
+	example := patroniClient(db)
+	expectAnswer(t, example, command.Write, "3 a", Done, "")
+	expectAnswer(t, example, command.CompareAndSwap, "3 b a", Done, "")
+	expectAnswer(t, example, command.CompareAndSwap, "3 c a", Mismatch, "")
+	expectAnswer(t, example, command.CompareAndSwap, "4 c a", Mismatch, "")
 
 	with := func(setting string) *Server { return db.client(requests + "sql: {settings: {" + setting + "}}") }
 	expectAnswer(t, with("default_transaction_read_only: on"), command.Write, "1 a", Refused, "ERROR 25006: ")
@@ -130,6 +155,17 @@ func TestDatabasePostgres(t *testing.T) {
 		db.run(admin, "SELECT pg_"+action+"_backend(pid)"+waiting)
 		wait()
 		db.await("SELECT v FROM kv WHERE k = 1", action)
+	}
+
+	// A deposed primary has no standby either, and must not answer from its old data.
+	for _, op := range []command.Op{command.CompareAndSwap, command.Read} {
+		outcome := make(chan Outcome)
+		go func() { outcome <- example.Do(t.Context(), op, Operands{Key: "4", Value: "b", Expected: "a"}).Outcome }()
+		db.await("SELECT count(*)"+waiting, "1")
+		db.run(admin, "SELECT pg_cancel_backend(pid)"+waiting)
+		if got := <-outcome; got != Unknown {
+			t.Errorf("without a standby, the example's %v has the outcome %d", op, got)
+		}
 	}
 
 	text, err := os.ReadFile(filepath.Join(db.dir, "data", "postmaster.pid"))
@@ -163,6 +199,18 @@ func TestDatabaseMariaDB(t *testing.T) {
 	const login = "user: bench, password: secret, database: test"
 	db.database = "test"
 	testCommonOutcomes(t, db, requests+"sql: {"+login+"}\n")
+
+	const update = "UPDATE kv SET v = {value} WHERE k = {key} AND v = {expected}"
+	const parameters, body = "(a bigint, b blob, c blob)", "UPDATE kv SET v = b WHERE k = a AND v = c"
+	db.run(admin, "CREATE PROCEDURE test.counts"+parameters+" "+body,
+		"CREATE PROCEDURE test.selects"+parameters+" BEGIN "+body+"; SELECT NULLIF(ROW_COUNT(), 0); END")
+	for _, cas := range []string{
+		`-- a comment\n` + update, `# not returning\n` + update, "SET STATEMENT max_statement_time = 60 FOR " + update,
+		"CALL counts({key}, {value}, {expected})", "CALL selects({key}, {value}, {expected})",
+	} {
+		s := db.client(strings.Replace(requests, update, cas, 1) + "sql: {" + login + ", connections: 1}")
+		mustPassTrial(t, s)
+	}
 
 	s := db.client(strings.Replace(requests, "k = {key}", "k = {key} FOR UPDATE", 1) +
 		"sql: {" + login + ", settings: {innodb_lock_wait_timeout: 0, time_zone: '+00:00'}}")

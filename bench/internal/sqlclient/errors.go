@@ -33,6 +33,7 @@ var statesWithoutEffect = []string{
 }
 
 // numbersWithoutEffect is the same for MySQL's protocol, in which most errors share the SQLSTATE HY000.
+// It lacks 3101, which Group Replication can also return for a transaction that the other members commit.
 var numbersWithoutEffect = []uint16{
 	1020, // ER_CHECKREAD: the row has changed since the snapshot
 	1047, // ER_UNKNOWN_COM_ERROR, with which a Galera node says that it is not ready
@@ -41,7 +42,6 @@ var numbersWithoutEffect = []uint16{
 	1290, // ER_OPTION_PREVENTS_STATEMENT, as with read_only
 	1792, // ER_CANT_EXECUTE_IN_READ_ONLY_TRANSACTION
 	1836, // ER_READ_ONLY_MODE
-	3101, // ER_TRANSACTION_ROLLBACK_DURING_COMMIT: a failed certification in Group Replication
 	8002, // TiDB: a conflict of SELECT FOR UPDATE
 	8005, // TiDB: a write conflict
 	9007, // TiDB: a write conflict in TiKV

@@ -15,39 +15,51 @@ import (
 	"github.com/go-sql-driver/mysql"
 )
 
-// The parts of the driver that are used.
-type (
-	mysqlSession interface {
-		driver.Conn
-		driver.ConnPrepareContext
-		driver.QueryerContext
-		driver.Validator
-	}
-	mysqlPrepared interface {
-		driver.StmtExecContext
-		driver.StmtQueryContext
-	}
-)
+// mysqlSession has the parts of the driver that are used.
+type mysqlSession interface {
+	driver.Conn
+	driver.ConnPrepareContext
+	driver.QueryerContext
+	driver.Validator
+}
 
 type mysqlConn struct {
 	mysqlSession
-	socket   net.Conn
-	prepared map[string]mysqlStatement
+	socket   *mysqlSocket
+	prepared map[string]driver.StmtQueryContext
 }
 
-// mysqlStatement is a prepared statement. The driver returns either its rows or the number of rows that it has matched.
-type mysqlStatement struct {
-	mysqlPrepared
-	returnsRows bool
+// mysqlSocket keeps the first bytes of the latest reply. The driver returns either the rows of a statement or the
+// number of rows that it has matched, and the caller must choose in advance. The text of a statement such as CALL does
+// not show which of the two it has, so the rows come from the driver, and the number from these bytes.
+type mysqlSocket struct {
+	net.Conn
+	start  [6]byte // the packet's header of four bytes, its type, and the first byte of the number in an OK packet
+	filled int
 }
 
-var (
-	changesRows = regexp.MustCompile(`(?is)^(\s|/\*.*?\*/)*(insert|update|replace|delete)\b`)
-	returning   = regexp.MustCompile(`(?i)\breturning\b`)
-	number      = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
-)
+func (s *mysqlSocket) Write(data []byte) (int, error) {
+	s.filled = 0
+	return s.Conn.Write(data)
+}
 
-func openMySQL(ctx context.Context, socket net.Conn, login *Login) (Conn, error) {
+func (s *mysqlSocket) Read(data []byte) (int, error) {
+	n, err := s.Conn.Read(data)
+	s.filled += copy(s.start[s.filled:], data[:n])
+	return n, err
+}
+
+// hasMatched reports whether the latest reply is an OK packet that counts at least one row.
+func (s *mysqlSocket) hasMatched() bool {
+	const okPacket = 0
+	packetType, count := s.start[4], s.start[5] // Only the encoding of the number 0 begins with the byte 0.
+	return packetType == okPacket && count != 0
+}
+
+var number = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
+
+func openMySQL(ctx context.Context, tcp net.Conn, login *Login) (Conn, error) {
+	socket := &mysqlSocket{Conn: tcp}
 	config := mysql.NewConfig()
 	config.User, config.Passwd, config.DBName = cmp.Or(login.User, "root"), login.Password, login.Database
 	config.Net, config.Addr, config.DialFunc = "tcp", socket.RemoteAddr().String(), dialOnce(socket)
@@ -66,7 +78,7 @@ func openMySQL(ctx context.Context, socket net.Conn, login *Login) (Conn, error)
 	if err != nil {
 		return nil, mysqlError(err)
 	}
-	return &mysqlConn{mysqlSession: conn.(mysqlSession), socket: socket, prepared: map[string]mysqlStatement{}}, nil
+	return &mysqlConn{mysqlSession: conn.(mysqlSession), socket: socket, prepared: map[string]driver.StmtQueryContext{}}, nil
 }
 
 // mysqlLiteral returns the value of a variable for SET, which accepts no string for a number.
@@ -85,8 +97,7 @@ func (c *mysqlConn) Prepare(ctx context.Context, statement string) error {
 	if err != nil {
 		return mysqlError(err)
 	}
-	returnsRows := !changesRows.MatchString(statement) || returning.MatchString(statement)
-	c.prepared[statement] = mysqlStatement{prepared.(mysqlPrepared), returnsRows}
+	c.prepared[statement] = prepared.(driver.StmtQueryContext)
 	return nil
 }
 
@@ -103,27 +114,18 @@ func (c *mysqlConn) Execute(ctx context.Context, statement string, parameters []
 
 func (c *mysqlConn) execute(ctx context.Context, statement string, parameters []string) (Result, error) {
 	if len(parameters) == 0 { // Many administrative statements cannot be prepared.
-		return readRows(c.QueryContext(ctx, statement, nil))
+		return c.readRows(c.QueryContext(ctx, statement, nil))
 	}
 	// Even a key is bound as a string. Unlike a number, that can use the index of a column of either type.
 	arguments := make([]driver.NamedValue, len(parameters))
 	for i, p := range parameters {
 		arguments[i] = driver.NamedValue{Ordinal: i + 1, Value: p}
 	}
-	prepared := c.prepared[statement]
-	if prepared.returnsRows {
-		return readRows(prepared.QueryContext(ctx, arguments))
-	}
-	result, err := prepared.ExecContext(ctx, arguments)
-	if err != nil {
-		return Result{}, mysqlError(err)
-	}
-	matched, err := result.RowsAffected()
-	return Result{Matched: matched}, err
+	return c.readRows(c.prepared[statement].QueryContext(ctx, arguments))
 }
 
 // readRows reads the result of a query to its end, where the server may still report an error.
-func readRows(rows driver.Rows, err error) (Result, error) {
+func (c *mysqlConn) readRows(rows driver.Rows, err error) (Result, error) {
 	if err != nil {
 		return Result{}, mysqlError(err)
 	}
@@ -142,7 +144,7 @@ func readRows(rows driver.Rows, err error) (Result, error) {
 	if err == io.EOF {
 		err = nil
 	}
-	result.Matched = int64(len(result.Rows))
+	result.Matched = len(result.Rows) > 0 || c.socket.hasMatched()
 	return result, mysqlError(cmp.Or(err, rows.Close()))
 }
 

@@ -91,7 +91,13 @@ func (c *postgresConn) Execute(ctx context.Context, statement string, parameters
 	if result.Err != nil {
 		return Result{}, postgresError(result.Err)
 	}
-	return Result{Rows: result.Rows, Matched: max(int64(len(result.Rows)), result.CommandTag.RowsAffected())}, nil
+	const byteaOID = 17
+	columns := result.FieldDescriptions
+	return Result{
+		Rows:    result.Rows,
+		Matched: len(result.Rows) > 0 || result.CommandTag.RowsAffected() > 0,
+		isBytea: len(columns) > 0 && columns[0].DataTypeOID == byteaOID,
+	}, nil
 }
 
 func (c *postgresConn) IsClosed() bool { return c.conn.IsClosed() }

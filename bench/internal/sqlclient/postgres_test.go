@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"reflect"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -86,9 +87,29 @@ func TestAmbiguousErrorsMayHaveHadAnEffect(t *testing.T) {
 	for _, e := range []Error{
 		{SQLState: "40003"}, {SQLState: "08007"}, {SQLState: "57P01"}, {SQLState: "57014"},
 		{SQLState: "HY000", Number: 1180}, {SQLState: "HY000", Number: 3100}, {SQLState: "08S01", Number: 1053},
+		{SQLState: "40000", Number: 3101},
 	} {
 		if e.HadNoEffect() {
 			t.Errorf("%v counts as having had no effect", &e)
+		}
+	}
+}
+
+func TestOnlyByteaIsDecoded(t *testing.T) {
+	for _, c := range []struct {
+		isBytea    bool
+		text, want []byte
+	}{
+		{true, []byte(`\x3161`), []byte("1a")},
+		{true, []byte(`\x`), []byte{}},
+		{true, []byte("3161"), []byte("3161")},
+		{true, nil, nil},
+		{false, []byte(`\x3161`), []byte(`\x3161`)},
+	} {
+		r := Result{Rows: [][][]byte{{c.text}}, isBytea: c.isBytea}
+		r.DecodeBytes()
+		if got := r.Rows[0][0]; !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%#v became %#v, want %#v", c.text, got, c.want)
 		}
 	}
 }

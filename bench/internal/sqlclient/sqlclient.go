@@ -6,7 +6,9 @@
 package sqlclient
 
 import (
+	"bytes"
 	"context"
+	"encoding/hex"
 	"errors"
 	"net"
 	"sync/atomic"
@@ -35,7 +37,22 @@ type Setting struct{ Name, Value string }
 // Result is the result of a statement that has succeeded.
 type Result struct {
 	Rows    [][][]byte // the values as text; nil stands for NULL
-	Matched int64      // the rows that it has returned, or else those that it has matched, even if it left them unchanged
+	Matched bool       // it has returned a row or matched one, even if it left that row unchanged
+
+	isBytea bool // the first column has that type of PostgreSQL
+}
+
+// DecodeBytes replaces the hexadecimal text in which PostgreSQL returns a first column of the type bytea by its bytes.
+func (r *Result) DecodeBytes() {
+	if !r.isBytea {
+		return
+	}
+	for _, row := range r.Rows {
+		digits, isHex := bytes.CutPrefix(row[0], []byte(`\x`)) // With bytea_output=escape, letters stand for themselves.
+		if decoded, err := hex.AppendDecode([]byte{}, digits); isHex && err == nil {
+			row[0] = decoded
+		}
+	}
 }
 
 // Conn is a session in which each statement commits by itself. It runs one statement at a time.

@@ -1,0 +1,65 @@
+package sqlclient
+
+import (
+	"io"
+	"net"
+	"testing"
+)
+
+// packet returns a packet of MySQL's protocol.
+func packet(sequence byte, payload string) string {
+	return string([]byte{byte(len(payload)), 0, 0, sequence}) + payload
+}
+
+// okPacket returns the payload of an OK packet with an encoded number of rows.
+func okPacket(rows string) string { return "\x00" + rows + "\x00\x02\x00\x00\x00" }
+
+// playMySQL greets a client, and answers each of its packets with the next reply. It sends one byte at a time.
+func playMySQL(conn net.Conn, replies ...string) {
+	defer conn.Close()
+	const greeting = "\x0a8.0\x00" + "\x01\x00\x00\x00" + "12345678\x00" + "\x00\x82" + "\x21\x02\x00\x08\x00\x15" +
+		"\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00" + "123456789012\x00" + "mysql_native_password\x00"
+	login := []string{packet(0, greeting), packet(2, okPacket("\x00")), packet(1, okPacket("\x00"))}
+	for _, reply := range append(login, replies...) {
+		for i := range len(reply) {
+			io.WriteString(conn, reply[i:i+1])
+		}
+		conn.Read(make([]byte, 1<<12))
+	}
+}
+
+func TestMySQLMatchesDoNotDependOnTheText(t *testing.T) {
+	const endOfRows = "\xfe\x00\x00\x02\x00"
+	const column = "\x03def\x00\x00\x00\x01v\x00\x0c\x21\x00\x01\x00\x00\x00\xfd\x00\x00\x00\x00\x00"
+	const preparedWithOneParameter = "\x00\x01\x00\x00\x00\x00\x00\x01\x00\x00\x00\x00"
+	prepared := packet(1, preparedWithOneParameter) + packet(2, column) + packet(3, endOfRows)
+	columns := packet(1, "\x01") + packet(2, column) + packet(3, endOfRows)
+	for _, c := range []struct {
+		name, reply string
+		matched     bool
+		rows        int
+	}{
+		{"no match", packet(1, okPacket("\x00")), false, 0},
+		{"one match", packet(1, okPacket("\x01")), true, 0},
+		{"256 matches", packet(1, okPacket("\xfc\x00\x01")), true, 0},
+		{"no row", columns + packet(4, endOfRows), false, 0},
+		{"one row", columns + packet(4, "\x00\x00\x01a") + packet(5, endOfRows), true, 1},
+	} {
+		for _, statement := range []string{"CALL swap(?)", "-- a comment\nUPDATE kv SET v = ?", "UPDATE /* returning */ kv SET v = ?"} {
+			client, server := net.Pipe()
+			go playMySQL(server, prepared, c.reply)
+			conn, err := Open(t.Context(), MySQL, client, &Login{})
+			if err == nil {
+				err = conn.Prepare(t.Context(), statement)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			got, err := conn.Execute(t.Context(), statement, []string{"a"})
+			if err != nil || got.Matched != c.matched || len(got.Rows) != c.rows {
+				t.Errorf("%q with %s: got %+v and the error %v", statement, c.name, got, err)
+			}
+			conn.Close()
+		}
+	}
+}
