@@ -14,12 +14,15 @@ files:
       listen: {api}
       connect_address: {api.advertised}
     # With etcd3 instead, a paused primary of Patroni 3.0.2 can take the lease back from its successor, which loses writes.
+    # Patroni 3.0.3 has fixed that.
     etcd:
       hosts: {client}
       use_proxies: true # Talk only to the member on this node.
     bootstrap:
       dcs:
-        ttl: 5 # This decides how long a failover takes. The defaults of these three are 30, 10 and 10.
+        # The defaults of these three are 30, 10 and 10, and ttl decides how long a failover takes. Patroni 3.2 and later
+        # raise ttl to at least 20 and retry_timeout to at least 3, so their failover takes over 20 s.
+        ttl: 5
         loop_wait: 1
         retry_timeout: 2
         synchronous_mode: true
@@ -66,7 +69,10 @@ read:
   # the synchronous standby even if there is no row to lock, so that a deposed primary cannot answer.
   postgres: SELECT (SELECT v FROM kv WHERE k = {key} FOR SHARE) FROM pg_logical_emit_message(true, '', '')
 cas:
-  postgres: UPDATE kv SET v = {value} WHERE k = {key} AND v = {expected}
+  # An UPDATE that matches no row writes nothing, so it needs the log message too. A mismatch returns NULL.
+  postgres: >
+    WITH u AS (UPDATE kv SET v = {value} WHERE k = {key} AND v = {expected} RETURNING 1)
+    SELECT (SELECT 1 FROM u) FROM pg_logical_emit_message(true, '', '')
 status:
   # The timeline of a primary, which rises with each promotion, or 0 at a standby.
   postgres: >
