@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/columns"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -179,8 +180,11 @@ const periodLabelWidth = 19
 func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note string) {
 	names := lists.Filter(p.Names, func(name string) bool { return !slices.Contains(measure.VersionPeriods, name) })
 	mostlyServed := p.Throughput != nil && *p.Throughput > r.Throughput/2
+	down := timeInOutages(r, p)
+	hasBriefOutages := p.InOutage() && 0 < down && 2*down <= p.Length
 	switch {
-	case p.InOutage() && mostlyServed: // The outage began late in the period, or affected only some groups.
+	case hasBriefOutages: // A period is named for most of its time.
+	case p.InOutage() && mostlyServed: // The outage affected only some groups or clients.
 		names = append(names, "partial outage")
 	case p.InOutage():
 		names = append(names, "outage")
@@ -207,6 +211,9 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 	if p.Occurrences > 1 { // Outages can divide one fault, so this is not the number of its repetitions.
 		conditions = append(conditions, "the total of "+doc.Plural(p.Occurrences, "span")+", the first from "+doc.Seconds(p.From))
 	}
+	if hasBriefOutages {
+		conditions = append(conditions, "including "+doc.Duration(float64(down))+" of outages")
+	}
 	details := strings.Join(conditions, ", ")
 	label = details
 	if len(names) > 0 {
@@ -216,6 +223,17 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 		return label, ""
 	}
 	return title, details
+}
+
+// timeInOutages returns the nanoseconds of p in which any clients had an outage. It is 0 if an older file does not say.
+func timeInOutages(r *result.Run, p *result.Period) (down int64) {
+	if p.Limit.Is(result.ResourceOutage) { // Unlike the sum below, it leaves out the time between the occurrences of p.
+		return p.Limit.Length
+	}
+	for _, g := range outage.Joined(lists.Map(outage.Of(r), outage.TimeOf)) {
+		down += max(min(int64(g.To), p.Until)-max(int64(g.From), p.From), 0)
+	}
+	return down
 }
 
 // periodsOfRuns returns the periods and operations of each run.
