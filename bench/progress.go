@@ -3,6 +3,7 @@ package bench
 import (
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -40,6 +41,9 @@ type Update struct {
 
 	// Answered is the number of requests of the phase Proving that have succeeded. Elapsed restarts with each of them.
 	Answered int
+
+	// Start has a few lines of text about how far the nodes have come in the phase Electing. Only described servers have it.
+	Start string
 }
 
 // updateEvery is the minimum time between two updates within a phase.
@@ -51,6 +55,8 @@ type reporter struct {
 	last     Update
 	sent     time.Time // time of the last update
 	answered int       // see [Update.Answered]
+
+	starter cluster.Starter // nil unless the system can describe its start
 }
 
 // due reports whether it is time for an update.
@@ -86,6 +92,9 @@ func (r *reporter) measuring(elapsed, of smr.Time, acknowledged uint64, leader s
 func (r *reporter) send(u Update) {
 	u.Protocol, u.Name = r.last.Protocol, r.last.Name
 	u.Answered = r.answered
+	if u.Phase == Electing && r.starter != nil {
+		u.Start = r.starter.StartProgress()
+	}
 	r.last, r.sent = u, time.Now()
 	r.progress(u)
 }

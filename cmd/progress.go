@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -35,6 +36,7 @@ type progress struct {
 	now      func() time.Time
 	last     time.Time
 	shown    bool
+	hasRows  bool        // further rows are shown below the status line
 	detailed bool        // an update has had a leader or a response time
 	ending   func() bool // a signal has asked the run to end
 	prefix   string      // precedes each update, to say which part of a longer experiment is running
@@ -63,8 +65,12 @@ func newProgress(w io.Writer, quiet bool, ending func() bool) *progress {
 // update reports the state of a run.
 func (p *progress) update(u bench.Update) {
 	p.printEvents()
+	var rows []string
+	if u.Start != "" {
+		rows = strings.Split(u.Start, "\n")
+	}
 	if p.columns == 0 {
-		p.tell(p.prefix + describe(u, false))
+		p.tell(p.prefix + strings.Join(slices.Insert(rows, 0, describe(u, false)), "  "))
 		return
 	}
 	p.detailed = p.detailed || u.Leader != smr.None || u.Longest > 0
@@ -72,7 +78,7 @@ func (p *progress) update(u bench.Update) {
 	if p.detailed && len(line) >= p.columns { // The total matters least.
 		line = strings.Replace(line, workload.Count(u.Acknowledged)+" commands, ", "", 1)
 	}
-	p.note(line)
+	p.note(line, rows...)
 }
 
 // events returns the function that receives the events of a run, or nil with --quiet.
@@ -138,19 +144,34 @@ func (p *progress) printLine(w io.Writer, lines ...string) {
 	}
 }
 
-// note shows a status line on a terminal, and does nothing elsewhere.
-func (p *progress) note(text string) {
+// note shows a status line and any rows below it on a terminal, and does nothing elsewhere.
+func (p *progress) note(text string, rows ...string) {
 	if p.w == nil || p.columns == 0 {
 		return
 	}
 	if p.ending() {
 		text = "interrupted, finishing (Ctrl-C again to kill)  " + text
 	}
-	line := []rune(doc.Clean(text))
+	screen := p.row(text)
+	for _, row := range rows {
+		screen += "\n" + p.row(row)
+	}
 	p.writing.Lock()
 	defer p.writing.Unlock()
-	fmt.Fprint(p.w, "\r"+string(line[:min(len(line), p.columns-1)])+"\x1b[K") // the last column would wrap
-	p.shown = true
+	if p.hasRows {
+		screen += eraseBelow
+	}
+	fmt.Fprint(p.w, screen+strings.Repeat(cursorUp, len(rows)))
+	p.shown, p.hasRows = true, len(rows) > 0
+}
+
+// Escape sequences of terminals.
+const eraseRight, eraseBelow, cursorUp = "\x1b[K", "\x1b[J", "\x1b[A"
+
+// row returns what replaces the cursor's row by text.
+func (p *progress) row(text string) string {
+	line := []rune(doc.Clean(text))
+	return "\r" + string(line[:min(len(line), p.columns-1)]) + eraseRight // the last column would wrap
 }
 
 // done clears the line.
@@ -162,10 +183,12 @@ func (p *progress) done() {
 
 // clear removes the status line. The caller holds p.writing.
 func (p *progress) clear() {
-	if p.shown {
-		fmt.Fprint(p.w, "\r\x1b[K")
-		p.shown = false
+	if p.hasRows {
+		fmt.Fprint(p.w, "\r"+eraseBelow)
+	} else if p.shown {
+		fmt.Fprint(p.w, "\r"+eraseRight)
 	}
+	p.shown, p.hasRows = false, false
 }
 
 // describe formats an update, with a progress bar if bar is set and the length of the phase is
@@ -175,6 +198,9 @@ func describe(u bench.Update, bar bool) string {
 	phase := string(u.Phase)
 	if u.Phase == bench.Draining { // For users, only the operation is called a drain.
 		phase = "cooling down"
+	}
+	if u.Start != "" { // The election is only a small part of a server's start.
+		phase = "starting"
 	}
 	parts := []string{cmp.Or(u.Name, u.Protocol), phase}
 	if u.Phase == bench.Proving { // It lasts as long as answers arrive, so a time limit would mislead.

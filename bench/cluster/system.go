@@ -99,6 +99,12 @@ type Preparing interface {
 	Ready() bool
 }
 
+// Starter is implemented by a system whose start can take long.
+type Starter interface {
+	// StartProgress returns a few lines about how far the start has come, or "".
+	StartProgress() string
+}
+
 // Limiter is implemented by a system that may have time limits of its own.
 type Limiter interface {
 	// Limits returns those limits.
