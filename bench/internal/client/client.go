@@ -214,6 +214,7 @@ type Worker struct {
 	openWrites int                   // counted only for writeGaps
 
 	replicaGaps []ReplicaGaps // by route; see [Worker.newReplicaGaps]
+	moves       []Move
 }
 
 // NewWorker returns a worker that waits for Control.Start.
@@ -267,6 +268,7 @@ func NewWorker(o Options, p Parts) *Worker {
 	}
 	w.sums = w.newSums(nodes)
 	w.replicaGaps = w.newReplicaGaps()
+	w.watchMoves()
 	if o.OutageLimit > 0 {
 		for _, gaps := range w.allGaps() {
 			gaps.KeepOutages(o.OutageLimit, o.Workers > 1)

@@ -19,6 +19,7 @@ type Record struct {
 	Gaps            *measure.Availability
 	Sums            []measure.IntervalSum
 	ReplicaGaps     []ReplicaGaps         // nil if all of its clients use the same replica
+	Moves           []Move                // in the order of time; nil if the protocol has a leader
 	WriteGaps       *measure.Availability // see [Parts.WatchWrites]; remote workers have none
 	Kinds           *Kinds                // nil unless the workload has Gets
 	Values          uint64                // the number of values that Gets returned in the whole run, all of which were verified
@@ -70,7 +71,7 @@ func (w *Worker) Record() *Record {
 		Worker: w.Worker, Workers: w.Workers, Clients: w.clients(), ByHand: w.foreign,
 		Ledger: w.Ledger(w.Measured.To()), Shortest: w.shortest, Ended: w.ended(), Gaps: w.Gaps, History: w.History,
 		Kinds: w.kinds, Values: w.verified, Wrong: w.wrong, WriteGaps: w.writeGaps, Sums: w.sums.List,
-		ReplicaGaps: w.replicaGaps,
+		ReplicaGaps: w.replicaGaps, Moves: w.moves,
 	}
 	for _, shortest := range w.shifts {
 		shortest[allRequests] = min(shortest[readRequests], shortest[writeRequests])

@@ -34,6 +34,7 @@ func (r *Record) Append(dst []byte) []byte {
 	dst = packed.Append(dst, r.Ended)
 	dst = r.Gaps.Append(dst)
 	dst = packed.AppendList(dst, r.Sums)
+	dst = packed.AppendList(dst, r.Moves)
 	dst = packed.AppendList(dst, lists.Map(r.ReplicaGaps, func(g ReplicaGaps) uint32 { return uint32(g.Replica) }))
 	for _, g := range r.ReplicaGaps {
 		dst = g.Gaps.Append(dst)
@@ -154,6 +155,7 @@ func ReadRecord(data []byte, o *Options) (*Record, error) {
 	r.Gaps = measure.ReadAvailability(in)
 	r.Sums = packed.List[measure.IntervalSum](in, nil)
 	in.Refuse(slices.ContainsFunc(r.Sums, func(s measure.IntervalSum) bool { return s.Count == 0 }))
+	r.Moves = packed.List[Move](in, nil)
 	for _, replica := range packed.List[uint32](in, nil) {
 		in.Refuse(replica == 0 || replica > smr.MaxNodes || !o.UsesAllReplicas())
 		r.ReplicaGaps = append(r.ReplicaGaps, ReplicaGaps{smr.NodeID(replica), measure.ReadAvailability(in)})

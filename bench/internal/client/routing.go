@@ -20,6 +20,9 @@ type route struct {
 	tried        uint16   // the replica that got the last probe or sent the last refusal
 	answered     bool     // a command was acknowledged since the last call of [Worker.recordReplicaGaps]
 
+	preferred  uint16 // its first replica, or 0 if it does not record a [Move]
+	answeredBy uint16 // the replica that sent its latest response
+
 	silent  bool     // its replica has stopped responding, so the route sends probes
 	probeAt smr.Time // when the next probe is due
 	found   uint16   // valid while silent: the first other replica that has answered, or 0

@@ -56,6 +56,7 @@ func (w *Worker) beginStreak(g *group, now smr.Time, from uint16, rt *route, o *
 	}
 	if by := cmp.Or(from, o.to); int(by) < len(g.unserved) {
 		w.acknowledged(g, now, rt, by, o)
+		w.recordMove(now, rt, by)
 		if g.unserved[by] != 0 && !rt.gets {
 			g.terms = append(g.terms, FirstCommit{Term: g.unserved[by], Leader: smr.NodeID(by), At: now})
 			g.unserved[by] = 0

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/client"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -120,15 +121,23 @@ func (in *interruptions) of(clients clientSet, group int) []measure.Gap {
 func (in *interruptions) stoppedServerOf(clients clientSet, s stop, earlier []leadership) bool {
 	switch routing := in.Protocol.Routing(); {
 	case clients.replica != smr.None:
-		return slices.Contains(s.nodes, clients.replica)
+		return in.stoppedReplicaInUse(clients, clients.replica, s)
 	case routing == smr.ToNearest:
-		return clients.region != anyRegion && slices.Contains(s.nodes, in.nearestReplica(clients.region-1))
+		return clients.region != anyRegion && in.stoppedReplicaInUse(clients, in.nearestReplica(clients.region-1), s)
 	case routing == smr.ToAny && in.Config.Proposers == "all":
 		return false
 	case len(earlier) > 0:
 		return slices.Contains(s.nodes, earlier[len(earlier)-1].leader)
 	}
 	return s.hadLeader && !in.Groups.Many()
+}
+
+// stoppedReplicaInUse reports whether s stopped the replica that the clients prefer, or the one that they had failed over to.
+func (in *interruptions) stoppedReplicaInUse(clients clientSet, preferred smr.NodeID, s stop) bool {
+	usedStopped := func(w *client.Record) bool {
+		return slices.Contains(s.nodes, w.ReplicaBefore(in.From+s.From, preferred))
+	}
+	return slices.Contains(s.nodes, preferred) || slices.ContainsFunc(in.workersOf(clients), usedStopped)
 }
 
 // longestIn returns the longest of the gaps that overlap each of the times. The gaps must be sorted and disjoint.

@@ -272,13 +272,25 @@ func (j *judge) interruptions(a audience) (certain, possible []span) {
 		} else if j.run.Nearest { // The drawn topologies have a replica in each region.
 			leader = smr.NodeID(slices.Index(j.cfg.NodeRegions(), j.run.Regions[a.worker].Name) + 1)
 		}
+		hasOwnReplica := a.replica != smr.None || j.run.Nearest
 		if leader == smr.None {
 			possible = append(possible, stop)
-		} else if tookOut(leader) {
+		} else if tookOut(leader) || hasOwnReplica && tookOut(cmp.Or(j.lastToAnswer(a, f.from), leader)) {
 			certain = append(certain, stop)
 		}
 	}
 	return certain, possible
+}
+
+// lastToAnswer returns the replica that sent the last response to an audience before time t, or None.
+func (j *judge) lastToAnswer(a audience, t int64) smr.NodeID {
+	var last command
+	for _, c := range j.seenBy(audience{a.worker, true, true, a.replica}).commands {
+		if c.answered < t && j.logged(c) && (last.by == smr.None || c.answerNumber > last.answerNumber) {
+			last = c
+		}
+	}
+	return last.by
 }
 
 // verdict is what the reference knows of the gaps that an audience saw in one group.

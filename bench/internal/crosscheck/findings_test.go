@@ -29,6 +29,12 @@ func TestFindings(t *testing.T) {
 		holds   func(*recording) bool // what must then hold besides the reference, if anything
 	}{
 		{
+			name: "the crash of the replica that clients have failed over to is an outage",
+			flags: "protocol|epaxos|topology|fra dub 24ms; fra iad 88ms; dub iad 68ms|rate|100/s|duration|4s|" +
+				"fault|crash node 1 at 500ms for 1s|fault|crash node 2 at 1550ms for 1500ms",
+			reached: func(r *recording) bool { return r.run.Downtime.Outages == 2 && r.run.Downtime.BelowLimit > 0 },
+		},
+		{
 			name:  "the first election of a cold start is not needless",
 			flags: "cold-start|true|duration|1s|clients|1",
 			holds: func(r *recording) bool {
