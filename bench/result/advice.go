@@ -222,6 +222,6 @@ const (
 	LongerOutage     AdvisedVerdict = "longer-outage"      // a crash stops it for longer
 	SlowerAfterCrash AdvisedVerdict = "slower-after-crash" // its median response time is higher after a crash
 	BetterIfAssumed  AdvisedVerdict = "better-if-assumed"  // it is better, but with an assumed conflict rate
-	Recommended      AdvisedVerdict = "recommended"        // it is better, and has the lowest median of those that are
+	Recommended      AdvisedVerdict = "recommended"        // it is better, and the fastest of those that are
 	Better           AdvisedVerdict = "better"             // it is better, but another one is recommended
 )

@@ -155,14 +155,16 @@ func TestLongAdvice(t *testing.T) {
 }
 
 // TestLongAdviceSharesRegions checks that five replicas can use the regions of three, and that the report says what
-// each layout survives. Evenly spaced arrivals keep the median of two equal regions from changing with the seed.
+// each layout survives. The median of two equal regions falls on either by chance, which must not change the advice.
 func TestLongAdviceSharesRegions(t *testing.T) {
-	const command = "advise --topology wan9 --client-regions eu-west-1,eu-central-1 --like etcd --arrival constant"
-	checkOutput(t, words(command),
-		`^Run raft on 5 replicas in 3 regions \(2\+2\+1\) with the leader in eu-west-1\. GUARANTEES survives the loss of 2 nodes or 1 region`,
-		`raft .3 \(survives the loss of 1 node or 1 region\) has fewer replicas: p50 23\.\dms vs 23\.\dms`,
-		`raft .5 \(survives the loss of 2 nodes or 2 regions\) is slower: p50 70\.\dms`,
-		`--start etcd:5 .* --replica-regions eu-west-1,eu-central-1,us-east-1 `)
+	const command = "advise --topology wan9 --client-regions eu-west-1,eu-central-1 --like etcd --seed "
+	for _, seed := range []string{"1", "100"} {
+		checkOutput(t, words(command+seed),
+			`^Run raft on 5 replicas in 3 regions \(2\+2\+1\) with the leader in eu-west-1\. GUARANTEES survives the loss of 2 nodes or 1 region`,
+			`raft .3 \(survives the loss of 1 node or 1 region\) (is tied, but )?has fewer replicas: p50 `,
+			`raft .5 \(survives the loss of 2 nodes or 2 regions\) is slower`,
+			`--start etcd:5 .* --replica-regions eu-west-1,eu-central-1,us-east-1 `)
+	}
 }
 
 // TestLongAdviceForOneProtocol checks that --protocol excludes all others, and that a uniform network leaves

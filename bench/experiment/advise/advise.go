@@ -105,11 +105,12 @@ type advisor struct {
 	world   *placement.World // nil without a topology
 	skipped []string         // why alternatives were not compared
 
-	assumed []string   // settings that complete the workload of all candidates
-	layouts [][]string // settings of each place, without timers
-	place   []string   // settings of the place that was chosen
-	chosen  []string   // likewise, with the timers
-	factor  int        // index in factors of the election timeout that was chosen
+	assumed   []string        // settings that complete the workload of all candidates
+	layouts   [][]string      // settings of each place, without timers
+	place     []string        // settings of the place that was chosen
+	chosen    []string        // likewise, with the timers
+	predicted []time.Duration // the response time of each place, by its round trips; nil without a topology
+	factor    int             // index in factors of the election timeout that was chosen
 
 	alternativeLayouts [][]string // settings of each alternative, without timers
 

@@ -128,13 +128,14 @@ func (a *advisor) placeWithoutLeader(p *smr.Protocol, nodes int) (homes []int, m
 }
 
 // chooseProtocol compares each alternative with the protocol that has a leader, and recommends the
-// one with the lowest median among those that are better.
-func chooseProtocol(advice *result.Advice) {
+// fastest of those that are better. In a tie, that is the first.
+func (a *advisor) chooseProtocol() {
+	advice := a.advice
 	var best *result.AdvisedAlternative
 	for i := range advice.Alternatives {
 		alt := &advice.Alternatives[i]
 		alt.Verdict = verdict(alt, &advice.Places[advice.Place].AdvisedRun, &advice.LeaderCrash().AdvisedRun)
-		if alt.Verdict == result.Better && (best == nil || alt.Values["response.p50"].Average().Value < best.Values["response.p50"].Average().Value) {
+		if alt.Verdict == result.Better && (best == nil || a.isFaster(&alt.AdvisedRun, &best.AdvisedRun)) {
 			best = alt
 		}
 	}
@@ -146,7 +147,7 @@ func chooseProtocol(advice *result.Advice) {
 // verdict compares alt with the runs of a protocol that has a leader, without faults and with a crash
 // of that leader. A gain counts only if alt.Versus, its comparison with faultFree, finds it significant.
 func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun) result.AdvisedVerdict {
-	const median, tail, outage = "response.p50", "response.p99", outageMetric
+	const outage = outageMetric
 	// Outages vary widely, so a longer one counts only if it is significant or beyond the leader's whole range.
 	longest := crash.Values[outage]
 	longest.Mean = &longest.High
@@ -158,7 +159,7 @@ func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun
 	case alt.Overloaded:
 		return result.FallsBehind
 	case faultFree.Overloaded: // its times grow without limit, so any steady ones are better
-	case worse(alt.Values[median], faultFree.Values[median]):
+	case hasHigherMedian(&alt.AdvisedRun, faultFree):
 		return result.HigherMedian
 	case worse(alt.Values[tail], faultFree.Values[tail]):
 		return result.HigherTail
@@ -166,13 +167,19 @@ func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun
 		return result.Similar
 	case longerOnAverage, worse(alt.Crash.Values[outage], longest):
 		return result.LongerOutage
-	case alt.Crash.Overloaded && !crash.Overloaded, worse(alt.Crash.Values[median], crash.Values[median]):
+	case alt.Crash.Overloaded && !crash.Overloaded, hasHigherMedian(&alt.Crash, crash):
 		return result.SlowerAfterCrash
 	}
 	if alt.AssumedConflicts > 0 {
 		return result.BetterIfAssumed
 	}
 	return result.Better
+}
+
+// hasHigherMedian is like [worse] for the medians of r and of the base of r.Versus, but is false in a tie.
+func hasHigherMedian(r, base *result.AdvisedRun) bool {
+	isTie := judged(r.Versus, median, stat.CannotTell) && !r.Values[median].Average().AtLeast
+	return !isTie && worse(r.Values[median], base.Values[median])
 }
 
 // judged reports whether lines give a metric of the whole cluster the verdict v.

@@ -42,7 +42,8 @@ func TestChooseProtocol(t *testing.T) {
 		c.usual.Versus = []result.Line{{Metric: "response.p50", Verdict: "better"}, {Metric: "response.p99", Verdict: "better"}}
 		a.Alternatives = append(a.Alternatives, result.AdvisedAlternative{AdvisedRun: c.usual, Crash: c.crash, AssumedConflicts: c.assumed})
 	}
-	chooseProtocol(a)
+	chooser := advisor{advice: a}
+	chooser.chooseProtocol()
 	for i, c := range cases {
 		if got := a.Alternatives[i].Verdict; got != c.want {
 			t.Errorf("case %d: the verdict is %s, want %s", i, got, c.want)
@@ -50,7 +51,7 @@ func TestChooseProtocol(t *testing.T) {
 	}
 	best := a.Recommended()
 	best.Versus[0].Verdict = "cannot tell"
-	if chooseProtocol(a); best.Verdict != result.Similar {
+	if chooser.chooseProtocol(); best.Verdict != result.Similar {
 		t.Errorf("with a gain that is not significant, the verdict is %s, want %s", best.Verdict, result.Similar)
 	}
 }
@@ -81,6 +82,16 @@ func TestFiveReplicasMayShareRegions(t *testing.T) {
 		a.choosePlace()
 		if got := places[a.advice.Place].Nodes; got != want {
 			t.Errorf("with a median of %g ms for five replicas, chose %d, want %d", median, got, want)
+		}
+	}
+}
+
+func TestMedianThatIsHigherByChanceExcludesNothing(t *testing.T) {
+	for judgement, want := range map[string]result.AdvisedVerdict{"worse": result.HigherMedian, "cannot tell": result.Better} {
+		alt := result.AdvisedAlternative{AdvisedRun: measuredAs(120, 130, 0), Crash: measuredAs(150, 1000, 100)}
+		alt.Versus = []result.Line{{Metric: median, Verdict: judgement}, {Metric: tail, Verdict: "better"}}
+		if got := verdict(&alt, new(measuredAs(100, 200, 0)), new(measuredAs(150, 1500, 1500))); got != want {
+			t.Errorf("with a median that is judged %q, the verdict is %s, want %s", judgement, got, want)
 		}
 	}
 }

@@ -23,6 +23,9 @@ const (
 	samples, mostSamples, tailSamples = 2000, 4000, 1150
 )
 
+// The response times that decide between candidates.
+const median, tail = "response.p50", "response.p99"
+
 var latencies = []string{"response.p50", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99", "stale_reads", "fast_path"}
 
 // places ranks the places for each number of nodes and runs the best few.
@@ -56,6 +59,7 @@ func (a *advisor) places() error {
 				if p.Lost != placement.Never {
 					one.Lost = new(int64(p.Lost + 2*a.base.SyncLatency + a.base.ExtraWait())) // a write may have to wait for the one before it
 				}
+				a.predicted = append(a.predicted, p.Median)
 				add(one, []string{"replica-regions", regionList(regions), "nodes", strconv.Itoa(n)})
 			}
 		}
@@ -85,8 +89,8 @@ func bestPlaces(w *placement.World, p *smr.Protocol, nodes int) []placement.Plac
 	if p.Routing().HasLeader() {
 		return w.Best(nodes)
 	}
-	homes, _ := w.BestWithoutLeader(nodes, p.Responders(nodes))
-	return []placement.Place{{Homes: homes, Lost: placement.Never}}
+	homes, mean := w.BestWithoutLeader(nodes, p.Responders(nodes)) // It predicts no median.
+	return []placement.Place{{Homes: homes, Median: mean, Lost: placement.Never}}
 }
 
 // compactRegions is the fewest regions in which a cluster can survive the loss of one.
@@ -123,20 +127,22 @@ func (a *advisor) regions(homes []int) (names []string) {
 // An overloaded place is chosen only if all are overloaded.
 func (a *advisor) choosePlace() {
 	places := a.advice.Places
-	median := func(i int) result.Average { return places[i].Values["response.p50"].Average() }
-	a.advice.Place = max(0, slices.IndexFunc(places, func(p result.AdvisedPlace) bool { return !p.Overloaded }))
-	limit := placement.Nearly(time.Duration(median(a.advice.Place).Value))
+	fastest := max(0, slices.IndexFunc(places, func(p result.AdvisedPlace) bool { return !p.Overloaded }))
+	chosen := fastest
 	for i, p := range places {
-		if p.Overloaded || median(i).AtLeast {
+		if p.Overloaded || p.Values[median].Average().AtLeast {
 			continue
 		}
-		chosen, own := &places[a.advice.Place], time.Duration(median(i).Value)
-		isCompact := p.Nodes == chosen.Nodes && len(distinct(p.Regions)) < len(distinct(chosen.Regions))
+		isCompact := p.Nodes == places[chosen].Nodes && len(distinct(p.Regions)) < len(distinct(places[chosen].Regions))
 		switch {
-		case p.Nodes > chosen.Nodes && own <= limit:
-			a.advice.Place = i
-		case isCompact && placement.Nearly(own) < time.Duration(median(a.advice.Place).Value):
-			a.advice.Place, limit = i, min(limit, placement.Nearly(own))
+		case p.Nodes > places[chosen].Nodes && !a.isSlowerPlace(i, fastest):
+			chosen = i
+		case isCompact && a.isSlowerPlace(chosen, i):
+			chosen = i
+			if a.isSlowerPlace(fastest, i) {
+				fastest = i
+			}
 		}
 	}
+	a.advice.Place = chosen
 }

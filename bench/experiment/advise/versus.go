@@ -107,7 +107,7 @@ func (a *advisor) judge() error {
 	if err := compareWith(&place.AdvisedRun, place.Crash); err != nil {
 		return err
 	}
-	chooseProtocol(a.advice)
+	a.chooseProtocol()
 	if alt := a.advice.Recommended(); alt != nil {
 		return compareWith(&alt.AdvisedRun, &alt.Crash)
 	}

@@ -73,6 +73,9 @@ func (f *Advice) reason(i int) Reason {
 		return because(Slower, overallMedian, 0) // than the alternative that is recommended
 	}
 	slower := because(Slower, f.weakerLatency(i, 0), 0)
+	if inTail := because(Slower, overallTail, 0); slower.IsUndecided() && inTail.Objection == Slower {
+		slower = inTail
+	}
 	switch {
 	case o.Nodes < f.Options[f.Main].Nodes:
 		gains := lists.Filter(f.Losses, func(l AdviceLoss) bool { return l.Option == i && !l.Crash })
@@ -98,9 +101,14 @@ func (r *Reason) isTie() bool {
 	if r.Own.AtLeast || r.Own.Overloaded {
 		return false
 	}
-	// The line of a cell compares it with the recommended option.
-	undecided := r.Against == 0 && r.Own.Line != nil && r.Own.Line.Verdict == stat.CannotTell.String()
-	return undecided || r.Own.Value <= (1+stat.DefaultTolerance)*r.Other.Value
+	return r.IsUndecided() || r.Own.Value <= (1+stat.DefaultTolerance)*r.Other.Value
+}
+
+// IsUndecided reports whether the seeds cannot tell the two figures of r apart.
+func (r *Reason) IsUndecided() bool {
+	l := r.Own.Line // It compares the option with the recommended one.
+	isExact := !r.Own.AtLeast && !r.Other.AtLeast
+	return r.Against == 0 && isExact && l != nil && l.Verdict == stat.CannotTell.String()
 }
 
 // weakerLatency returns the median or the p99, whichever is higher for option i relative to the other option.
