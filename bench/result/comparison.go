@@ -16,7 +16,8 @@ const ComparisonSchema = "consbench.comparison/v1"
 // seed or on unequal workloads, and regions have verdicts. Since version 2, all outcomes share one
 // significance level. Since version 3, equal figures need as many seeds as different ones. Since version 4,
 // availabilities are compared by the shares of failed commands. Since version 5, a throughput that the clients limit is
-// not ranked even if the disks never rest. A report judges the samples of an older file again.
+// not ranked even if the disks never rest, and the availability of a side that stalled can be worse. A report judges the
+// samples of an older file again.
 const ComparisonRules = 5
 
 // Comparison is the result of consbench compare: the runs of each side and the statistical
@@ -280,6 +281,10 @@ type Sample struct {
 	LongestOutage int64 `json:"longest_outage_ns,omitempty"`
 
 	RegionalOutage bool `json:"regional_outage,omitempty"` // one region lost service while others did not
+
+	// These say why the downtime understates the effect of the faults.
+	LongestUncounted int64 `json:"longest_uncounted_ns,omitempty"` // as in [Downtime]
+	LoadHidOutage    bool  `json:"load_hid_outage,omitempty"`      // the quorum was lost well before any client was waiting
 
 	UntilHealed bool `json:"until_healed,omitempty"` // an outage ended only when its fault did
 

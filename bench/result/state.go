@@ -54,6 +54,10 @@ type Downtime struct {
 
 	// BelowLimit is the part of Outages that counts only because a fault had stopped the leader or removed the quorum.
 	BelowLimit int `json:"below_limit,omitempty"`
+
+	// LongestUncounted is the longest gap below a measured limit, if faults or operations caused gaps that are far above
+	// the healthy ones and that outweigh Total. Otherwise it is 0.
+	LongestUncounted int64 `json:"longest_uncounted_ns,omitempty"`
 }
 
 // Clients selects some clients of a run. The zero value selects all.

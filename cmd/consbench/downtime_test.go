@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // The commands after the crash get a response in time, but only because the faults are healed after the run.
@@ -165,7 +166,8 @@ func TestComparisonOpensWithASideThatDidNotRecover(t *testing.T) {
 	for _, sides := range []string{"raft:nodes=3 raft:nodes=5", "raft:nodes=5 raft:nodes=3"} {
 		report := runLine(t, 0, "compare "+sides+flags,
 			"raft:nodes=3 stopped answering and did not recover in 6 of 6 runs", "hit or deposed the leader in 6 of 6 runs")
-		lacks(t, report, "better in throughput", "worse in throughput")
+		lacks(t, report, "better in throughput", "worse in throughput", "change is throughput")
+		mustMatch(t, report, `change is \S*unavailable from `)
 	}
 }
 
@@ -245,10 +247,84 @@ func TestSweepOpensWithAPointThatDidNotRecover(t *testing.T) {
 	lacks(t, report, "better in throughput")
 }
 
+// The waiting commands of so short an outage might all have been answered in time.
 func TestALowerBoundIsNotCalledChance(t *testing.T) {
-	const line = "compare raft raft:nodes=5 --rate 200/s -d 3s --leader 1 --fault 'crash {1,2} at 1s' --pairs 6"
+	const line = "compare raft raft:nodes=5 --rate 200/s -d 3s --leader 3 --fault 'crash {1,2} at 2700ms' --pairs 6"
 	report := runLine(t, 0, line+" --metrics availability", "to 100%, because a figure with > is only a lower bound")
 	lacks(t, report, "may be chance")
+}
+
+func TestBoundOfASideThatDidNotRecoverDecides(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const flags = " --rate 100/s -d 3s --leader 1 --fault 'crash {1,2} at 1s' --pairs 6 --metrics downtime,availability -o c.json"
+	for sides, want := range map[string]string{"raft raft:nodes=5": "better", "raft:nodes=5 raft": "worse"} {
+		runLine(t, 0, "compare "+sides+flags)
+		var c result.Comparison
+		data, err := os.ReadFile("c.json")
+		if err := errors.Join(err, result.Unmarshal(data, &c)); err != nil {
+			t.Fatal(err)
+		}
+		for _, metric := range c.Metrics {
+			l := lists.Find(c.Against[0].Lines, func(l result.Line) bool { return l.Metric == metric })
+			if l.Verdict != want || l.A.AtLeast == l.B.AtLeast {
+				t.Errorf("%s: %+v, want the verdict %s on one bound", sides, l, want)
+			}
+		}
+	}
+}
+
+// The clients of a restarted replica are still at the next one when that is restarted too.
+func TestRestartOfTheReplicaThatClientsFailedOverToIsAnOutage(t *testing.T) {
+	const flags = "-p epaxos " + threeRegions + "--rate 200/s -d 10s --fault 'restart all in turn at 1s for 1s'"
+	measured, _ := runWithReport(t, flags)
+	fixed, _ := runWithReport(t, flags+" --outage-limit 400ms")
+	if measured.Downtime.Total != fixed.Downtime.Total || measured.Downtime.Outages != 2 {
+		t.Errorf("the downtime is %+v, but %+v with a lower limit", *measured.Downtime, *fixed.Downtime)
+	}
+}
+
+const threeRegions = "--topology 'fra dub 24ms; fra iad 88ms; dub iad 68ms' "
+
+func TestLongGapsBelowTheLimitAreStated(t *testing.T) {
+	const load, hint = threeRegions + "--rate 100/s -d 4s ", "set a lower --outage-limit"
+	const stalls = load + "--fault 'disk slow 400ms {1,2} at 1s for 2s' "
+	run, _ := runWithReport(t, stalls, hint)
+	if d := run.Downtime; d.Total != 0 || d.LongestUncounted < 390e6 {
+		t.Errorf("the downtime is %+v", *d)
+	}
+	runLine(t, 0, "compare raft multipaxos --pairs 1 "+stalls, hint)
+	runLine(t, 0, "sweep --over batch=8,16,32,64 --repeat 1 "+stalls, hint)
+	for _, flags := range []string{
+		load, load + "--fault 'crash follower at 1s'", load + "--fault 'crash leader at 1s'", stalls + "--outage-limit 1s",
+	} {
+		if run, _ := runWithReport(t, flags); run.Downtime.LongestUncounted > 0 {
+			t.Errorf("with %s, the downtime is %+v", flags, *run.Downtime)
+		}
+	}
+}
+
+func TestSweepRanksTheDowntimeOfARegion(t *testing.T) {
+	report := runLine(t, 0, "sweep -p epaxos --over election-timeout=500ms-1s,1s-2s --repeat 6 --rate 100/s -d 4s "+
+		threeRegions+"--fault 'crash node 1 at 500ms'", "did worse in downtime")
+	mustMatch(t, report, `downtime 500ms-1s \S+ 1s-2s \S+ worse`)
+}
+
+func TestDowntimesWithDifferentFixedLimitsAreNotRanked(t *testing.T) {
+	runLine(t, 0, "compare raft raft:outage-limit=1s --rate 100/s -d 1s --fault 'crash leader at 300ms' --pairs 6 --metrics downtime",
+		"0 for raft:outage-limit=1s (not comparable)")
+}
+
+func TestDiffOfResultsWithFaultsHasTheDowntime(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, command := range []string{"run", "sweep --over nodes=3,5 --repeat 1"} {
+		for faults, want := range map[string]bool{"--fault 'crash leader at 300ms'": true, "": false} {
+			runLine(t, 0, command+" --rate 100/s -d 1s -o a.json "+faults)
+			runLine(t, 0, command+" --rate 100/s -d 1s -o b.json --heartbeat 20ms "+faults)
+			if report := runLine(t, 0, "history diff a.json b.json"); strings.Contains(report, " downtime ") != want {
+				t.Errorf("%s %s:\n%s", command, faults, report)
+			}
+		}
+	}
 }
 
 func TestSeveralRunsOpenWithTheDowntimeOfOperations(t *testing.T) {
@@ -270,5 +346,6 @@ func TestOpeningSaysThatALightLoadUnderstatesAnOutage(t *testing.T) {
 	const run, caveat = "run -d 10s --fault 'crash majority at 5s for 2s' ", "this light load understates the outage"
 	runLine(t, 0, run+"--clients 3 --think-time 1s-3s", caveat)
 	runLine(t, 0, run+"--clients 3 --think-time 1s-3s --repeat 6", caveat)
+	runLine(t, 0, strings.Replace(run, "run", "compare raft multipaxos --pairs 6", 1)+"--clients 3 --think-time 1s-3s", caveat)
 	lacks(t, runLine(t, 0, run+"--rate 100/s"), caveat)
 }

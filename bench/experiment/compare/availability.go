@@ -1,12 +1,36 @@
 package compare
 
-import "github.com/consbench/consbench/bench/result"
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/result"
+)
 
 // availability is compared by the shares of commands that failed. The availabilities themselves are nearly equal even if
 // one side fails many times as often.
 const availability = "availability"
 
 func complement(share float64) float64 { return 1 - share }
+
+// stallsExplain reports whether each side whose availability is a bound has a run that did not recover. After a shorter
+// outage at the end of a run, all waiting commands might still have been answered in time.
+func (b *both) stallsExplain(bounded [2]bool) bool {
+	for side, isBound := range bounded {
+		hasStalled := func(p [2]*result.Sample) bool { return p[side].HasStalled() }
+		if isBound && !slices.ContainsFunc(b.pairs, hasStalled) {
+			return false
+		}
+	}
+	return true
+}
+
+// allowForOutageLimits withdraws the verdict on the downtime if --outage-limit makes the sides count different gaps.
+func (b *both) allowForOutageLimits(d *draft) {
+	if d.Metric == "downtime" && b.configs[0].OutageLimit != b.configs[1].OutageLimit && d.Verdict != result.OneSided {
+		dropRatio(&d.Line)
+		d.Verdict = result.NotComparable
+	}
+}
 
 // showAvailabilities converts the figures of a line that has compared the shares of failed commands. It removes their
 // ratio, which a reader would take for that of the availabilities.

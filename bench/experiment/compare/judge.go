@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
@@ -76,8 +77,8 @@ func against(c *result.Comparison, base, side int) result.Against {
 	reads := b.offers(0, "read") && b.offers(1, "read")
 	isKey := func(d *draft) bool {
 		isAsked := slices.Contains(c.Metrics, d.Metric)
-		showsRegionalOutage := d.Metric == "downtime" && c.HasRegionalOutage()
-		return isAsked || showsRegionalOutage || d.Region != "" || measure.IsKeyFor(d.Metric, reads) || slices.Contains(result.OutageTails, d.Metric)
+		showsDowntime := d.Metric == "downtime" && finding.ShowsDowntime(c)
+		return isAsked || showsDowntime || d.Region != "" || measure.IsKeyFor(d.Metric, reads) || slices.Contains(result.OutageTails, d.Metric)
 	}
 	var drafts []*draft
 	for _, m := range measure.Metrics() {
@@ -134,7 +135,9 @@ func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	better := d.metric.Better
 	if l.Metric == availability {
 		showAvailabilities(l)
-		better = measure.Higher
+		if !b.stallsExplain(d.bounded) { // Otherwise a longer run would only raise the share of failed commands.
+			better = measure.Higher
+		}
 	}
 	allowForBounds(l, better, d.bounded)
 	dependsOnShares := d.metric.Statistic == measure.Percentile || d.metric.Statistic == measure.Mean
@@ -160,6 +163,7 @@ func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	b.allowForSearches(d)
 	b.allowForRouting(d)
 	b.allowForPipes(d)
+	b.allowForOutageLimits(d)
 	b.allowForOverload(d)
 	b.allowForInvalidRuns(d)
 	l.Within = within(d)

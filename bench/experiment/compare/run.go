@@ -211,6 +211,10 @@ func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 	s.SetState(run.State, run.StateEvidence)
 	s.OrdinaryGap, s.LongestOutage = run.OrdinaryGap, run.LongestOutage
 	s.RegionalOutage = len(outage.Regional(run)) > 0
+	s.LoadHidOutage = finding.LoadHidOutage(run)
+	if run.Downtime != nil {
+		s.LongestUncounted = run.Downtime.LongestUncounted
+	}
 	s.Findings = slices.DeleteFunc(finding.Serious(cfg, run), func(f result.Finding) bool {
 		// Verdicts depend on the state, so reports state these findings from there.
 		return f.Code == result.FindingOverloaded || f.Code == result.FindingUnrecovered && s.State == result.StateStalled

@@ -46,8 +46,9 @@ func verdicts(c *result.Comparison, a *result.Against, base, p *result.SweepPoin
 		a.Lines, a.Regions = []result.Line{}, nil
 		return a
 	}
+	showsDowntime := c.HasRegionalOutage()
 	a.Lines = slices.DeleteFunc(a.Lines, func(l result.Line) bool {
-		if l.Ranked() && measure.Lookup(l.Metric).IsOutcome() {
+		if l.Ranked() && measure.Lookup(l.Metric).IsOutcome() || l.Metric == "downtime" && showsDowntime {
 			return false
 		}
 		return !measure.IsKeyFor(l.Metric, true) && !measure.IsKeyFor(l.Metric, false) && !strings.HasPrefix(l.Metric, "election.unavailable") &&

@@ -88,6 +88,7 @@ func (r *Run) downtime() *result.Downtime {
 	}
 	d.Limit, d.HighestLimit = int64(slices.Min(r.gapLimits.limits)), int64(slices.Max(r.gapLimits.limits))
 	d.BelowLimit = lists.Count(worst.outages, func(g measure.Gap) bool { return g.Length() <= r.gapLimits.of(g) })
+	d.LongestUncounted = int64(r.longestUncounted(worst.downtime()))
 	return d
 }
 

@@ -64,6 +64,10 @@ type Side struct {
 	Skipped, Scheduled int     // the faults of those runs that were not injected, and all of them
 	Winners            Winners // zero unless its first leader is in the same region as that of the base
 
+	// These are the highest values of the same fields of its samples; see [result.Sample].
+	LongestUncounted int64
+	LoadHidOutage    bool
+
 	gaps []gapsOfRun
 
 	Standing Standing // in everything that clients notice
@@ -203,6 +207,8 @@ func SideOf(c *result.Comparison, i int) Side {
 	}
 	side.Skipped, side.Scheduled = s.SkippedFaults()
 	for _, sample := range s.Samples {
+		side.LongestUncounted = max(side.LongestUncounted, sample.LongestUncounted)
+		side.LoadHidOutage = side.LoadHidOutage || sample.LoadHidOutage
 		switch sample.State {
 		case result.StateStalled:
 			side.Stalls = append(side.Stalls, sample.Overload)
@@ -548,7 +554,7 @@ func usualLines(c *result.Comparison, a *result.Against) (key []*result.Line) {
 		case a.Setting != "":
 			isKey = slices.Contains(keyTrialMetrics, l.Metric)
 		case l.Metric == "downtime":
-			isKey = regional
+			isKey = ShowsDowntime(c)
 		case regional && hidesRegions(l):
 			isKey = false
 		case l.Metric == "response.max": // the clients of one replica can wait although the cluster is available
@@ -587,6 +593,15 @@ func changesAllMessages(c *result.Comparison, metric string) bool {
 func hasOutages(a result.Against) bool {
 	return slices.ContainsFunc(a.Lines, func(l result.Line) bool { return l.Metric == "election.unavailable" && l.Verdict != result.OneSided })
 }
+
+// ShowsDowntime reports whether the downtime is a key metric of c. It is if some clients lost service alone, and for saved
+// results with faults or operations, whose own reports state it.
+func ShowsDowntime(c *result.Comparison) bool {
+	isSavedWithFaults := func(s result.Side) bool { return s.File != "" && wasDisturbed(s) }
+	return c.HasRegionalOutage() || slices.ContainsFunc(c.Sides, isSavedWithFaults)
+}
+
+func wasDisturbed(s result.Side) bool { return hadFaults(s) || has(&s, "operation.not_done") }
 
 func hadFaults(s result.Side) bool {
 	return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return s.Faults > 0 })

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -25,6 +26,9 @@ type Change struct {
 	// Wait is the change in response.max that goes with a change in an outage. If clients use several replicas,
 	// some of them can wait much longer than the outage of the cluster.
 	Wait *Change
+
+	// OfStall says that a side ended in an outage, so that the size of the change depends on the length of the runs.
+	OfStall bool
 }
 
 // Factor returns the larger figure divided by the smaller one. Heartbeats and catch-up messages count with their
@@ -39,7 +43,15 @@ func (c *Change) Factor() float64 {
 
 // isPartial reports whether the change concerns only one region, or only a part of what clients wait for.
 func (c *Change) isPartial() bool {
-	return c.Line.Region != "" || c.Line.Metric == "commit.p50" || slices.Contains(secondary, c.Line.Metric)
+	return c.Line.Region != "" || c.Line.Metric == "commit.p50" || slices.Contains(secondary, c.Line.Metric) || c.IsMinor()
+}
+
+// IsMinor reports whether the factor of the change overstates its importance. The last period of a run may be only the
+// time in which a replica catches up, and a recovery may differ by less than the shortest outage.
+func (c *Change) IsMinor() bool {
+	_, period := measure.SplitRegion(c.Line.Metric)
+	isSlight := math.Abs(c.Side.Value-c.Base.Value) < float64(outage.LeastLimit)
+	return period == measure.After || c.Line.Metric == "quorum.recovery" && isSlight
 }
 
 // ChangeOf returns the change of a line. If a row shows the line, the change has the figures of that row.
@@ -57,9 +69,10 @@ func (f *Comparison) ChangeOf(l *result.Line) *Change {
 }
 
 // largest returns the largest change among the lines with a verdict, or nil if there is none. A noticeable change
-// in a key metric of all clients takes precedence over partial ones. In overload or at the peak, throughput comes
-// first. Otherwise a large change in outages that ended does, because its effect on a percentile depends on the
-// length of the runs. The order of [harm.Harm] would prefer a small change in a p90 to a large one in the longest wait.
+// in a key metric of all clients takes precedence over partial ones. If a side stalled, its outage comes first, and in
+// overload or at the peak, throughput does. Otherwise a large change in outages that ended does, because its effect on a
+// percentile depends on the length of the runs. The order of [harm.Harm] would prefer a small change in a p90 to a large
+// one in the longest wait.
 func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change {
 	overloaded := slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == result.Overloaded })
 	selected := lists.Filter(lines, func(l *result.Line) bool { return l.Verdict == verdict.String() })
@@ -67,17 +80,27 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 	if len(changes) == 0 {
 		return nil
 	}
+	for _, c := range changes {
+		c.OfStall = slices.ContainsFunc(lines, func(l *result.Line) bool {
+			return (l.A.Stalled || l.B.Stalled) && f.GroupOf[l] == f.GroupOf[c.Line]
+		})
+	}
 	overall := lists.Filter(changes, func(c *Change) bool { return !c.isPartial() && c.Factor() >= harm.NoticeableFactor })
 	isMain := func(c *Change) bool { return measure.IsKey(c.Line.Metric) && c.Metric.Kind != measure.LongestGap }
 	if slices.ContainsFunc(overall, isMain) {
 		changes = overall
+	} else if len(overall) > 0 {
+		changes = slices.DeleteFunc(changes, (*Change).IsMinor)
 	}
 	rates := lists.Filter(overall, func(c *Change) bool { return c.Metric.Kind == measure.CommandRate })
+	stalls := lists.Filter(overall, func(c *Change) bool { return c.OfStall && isOutage(c.Line) })
 	outages := lists.Filter(overall, func(c *Change) bool {
 		ended := !c.Base.AtLeast && !c.Side.AtLeast
 		return ended && c.Factor() >= largeChange && isOutage(c.Line)
 	})
 	switch {
+	case len(stalls) > 0:
+		changes = stalls
 	case (overloaded || f.atPeak) && len(rates) > 0:
 		changes = rates
 	case len(outages) > 0:

@@ -106,6 +106,9 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		metrics = f.usualMetrics(s, limited || configs == nil)
 		if slices.ContainsFunc(configs, func(c config.Config) bool { return len(c.Faults) > 0 }) && len(s.Objective) == 0 {
 			metrics = append(metrics, MetricsNamed("response.max", "unavailable")...) // an outage may affect too few commands for the p99
+			if (&result.Comparison{Sides: sides}).HasRegionalOutage() {
+				metrics = append(metrics, measuredIn(s, "downtime")...)
+			}
 			if slices.ContainsFunc(configs, func(c config.Config) bool { return c.Groups > 1 }) {
 				metrics = append(metrics, measuredIn(s, "groups.recovery.last", "operation.duration")...)
 			}
@@ -147,6 +150,7 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 		names = [2]string{result.Letter(0), result.Letter(1)}
 	}
 	var named []namedPoint
+	metrics := []string{"throughput", "response.p99"}
 	for _, c := range d.Curves {
 		for _, p := range c.Points {
 			points := []*result.SweepPoint{{}, {Against: p.Against}}
@@ -154,6 +158,10 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 				point.Good, point.Values = p.Runs[k], map[string]result.Middle{}
 				if source := p.Sources[k]; source != nil {
 					point.Config, point.Samples, point.Nearest = source.Config, source.Samples, source.Nearest
+					if downtime, known := source.Average("downtime"); known && wasDisturbed(source.Side()) {
+						point.Values["downtime"] = result.Middle{Count: 1, Median: downtime.Value, AtLeast: downtime.AtLeast}
+						metrics = append(metrics, "downtime")
+					}
 				}
 				named = append(named, namedPoint{point, []string{names[k], c.Curve, d.Setting + "=" + p.Value}})
 				if v := p.Throughput[k]; v != nil {
@@ -175,7 +183,7 @@ func OfSweepDiff(d *result.SweepDiff) *Sweep {
 	}
 	f.Warnings = d.RunWarnings
 	f.FailedRuns = d.FailedRuns
-	f.fill(d.Exact, MetricsNamed("throughput", "response.p99"))
+	f.fill(d.Exact, MetricsNamed(metrics...))
 	return f
 }
 

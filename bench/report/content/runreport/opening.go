@@ -32,7 +32,7 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 	case len(runs) > 1:
 		figures = rangesOfRuns(runs)
 		if figures != "" {
-			figures = wording.Sentences(figures, electionSentence(runs), lightLoadSentence(runs))
+			figures = wording.Sentences(figures, electionSentence(runs), understatedDowntime(runs))
 		}
 		figures = wording.Sentences(figures, wording.Sentences(remarks...))
 	case runs[0].FailedPartway():
@@ -44,7 +44,7 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 			afterOutage = 1
 		}
 		remarks = slices.Insert(remarks, afterOutage, electionSentence(runs))
-		remarks = append(remarks, downtimeSentence(r), lightLoadSentence(runs))
+		remarks = append(remarks, downtimeSentence(r), understatedDowntime(runs))
 		if wait := longestWait(r.Run); wait != "" {
 			remarks = append(remarks, "The longest response time was "+wait+".")
 		}
@@ -73,13 +73,16 @@ func downtimeSentence(r namedRun) string {
 	return "The downtime" + whose + " was " + wording.Time(total) + " in " + doc.Plural(r.Downtime.Outages, "outage") + "."
 }
 
-// lightLoadSentence says so if the load hid a part of an outage in some run. Otherwise it returns "".
-func lightLoadSentence(runs []namedRun) string {
-	if !slices.ContainsFunc(runs, func(r namedRun) bool { return finding.LoadHidOutage(r.Run) }) {
-		return ""
+// understatedDowntime says so if the outage limit or the load hid a part of an outage in some run. Otherwise it returns "".
+func understatedDowntime(runs []namedRun) string {
+	var longest int64
+	for _, r := range runs {
+		if r.Downtime != nil {
+			longest = max(longest, r.Downtime.LongestUncounted)
+		}
 	}
-	return "The quorum was lost before any client was waiting, so this light load understates the outage. " +
-		"Use a higher load, such as " + doc.Keep("--rate 100/s") + "."
+	loadHidOutage := slices.ContainsFunc(runs, func(r namedRun) bool { return finding.LoadHidOutage(r.Run) })
+	return wording.Understated("The downtime", longest, loadHidOutage)
 }
 
 // isProblem selects the findings that come first. The warnings of a run have their own lines.

@@ -81,17 +81,29 @@ func answer(f *finding.Comparison) string {
 // differs reports whether clients would notice a significant difference between s and the base.
 func differs(s finding.Side) bool { return s.Gain != nil || s.Loss != nil }
 
-// standing returns the predicate of a sentence about one side, such as "did worse in throughput (-20%)".
+// standing returns the predicate of a sentence about one side, such as "did worse in throughput (-20%)". A minor change
+// comes last.
 func standing(s finding.Side, scope string) string {
-	switch {
-	case s.Gain != nil && s.Loss != nil:
-		return "did better in " + changeInWords(s.Gain) + " but worse in " + changeInWords(s.Loss)
-	case s.Gain != nil:
-		return "did better in " + changeInWords(s.Gain)
-	case s.Loss != nil:
-		return "did worse in " + changeInWords(s.Loss)
+	var major, minor []string
+	add := func(direction string, c *finding.Change) {
+		switch {
+		case c == nil:
+		case c.IsMinor():
+			minor = append(minor, direction+" in "+changeInWords(c))
+		default:
+			major = append(major, direction+" in "+changeInWords(c))
+		}
 	}
-	return withoutDifference([]finding.Side{s}, scope)
+	add("better", s.Gain)
+	add("worse", s.Loss)
+	if major == nil && minor == nil {
+		return withoutDifference([]finding.Side{s}, scope)
+	}
+	text := "did " + strings.Join(slices.Concat(major, minor), " but ")
+	if major == nil && s.Doubt != nil && !s.Doubt.IsMinor() {
+		return "may differ in " + changeInWords(s.Doubt) + ", which these runs cannot confirm, and " + text
+	}
+	return text
 }
 
 // withoutDifference returns the predicate for sides that have neither a gain nor a loss. scope says in what.
@@ -179,6 +191,9 @@ func extremes(sides []finding.Side) string {
 		if len(changed) == 0 {
 			return
 		}
+		if major := lists.Filter(changed, func(s finding.Side) bool { return !change(s).IsMinor() }); len(major) > 0 {
+			changed = major
+		}
 		most := slices.MaxFunc(changed, func(a, b finding.Side) int { return cmp.Compare(change(a).Factor(), change(b).Factor()) })
 		clauses = append(clauses, most.Name+" "+verb+" most, in "+changeInWords(change(most)))
 	}
@@ -197,7 +212,7 @@ func changeInWords(c *finding.Change) string {
 		text += " at " + c.Setting
 	}
 	size := PercentChange(c.Line)
-	if c.Line.Ratio == nil || *c.Line.Ratio == 0 {
+	if !hasFactor(c) || c.IsMinor() {
 		size = changedFigures(c)
 	}
 	return text + " (" + doc.Keep(size) + ")"
@@ -210,6 +225,7 @@ var plainNames = map[string]string{
 	"write.unavailable":     "longest outage of writes",
 	"election.unavailable":  "outage time per failover",
 	"election.first_commit": "failover time",
+	"quorum.recovery":       "time to resume after a lost quorum",
 	"needless_elections":    "needless elections",
 	"late":                  "commands answered after the timeout",
 	"refused":               "refused commands",

@@ -49,7 +49,14 @@ func TestFirstSentence(t *testing.T) {
 			{open("response.p50", 0.3)}, {open("response.p50", 1.52)},
 		},
 		"b and c may differ, but these runs cannot tell.": {{open("response.p50", 0.3)}, {line("response.p50", 2, 3, "cannot tell")}},
-		"b did worse in median response time (+25%).":     {{slower}},
+		"b did worse in median response time (+25%) but better in time to resume after a lost quorum (4.00ms to 2.00ms).": {
+			{slower, line("quorum.recovery", 4, 2, "better")},
+		},
+		"b did better in time to resume after a lost quorum (2.0× lower).": {{line("quorum.recovery", 400, 200, "better")}},
+		"b did worse in longest outage (+7%).":                             {{line("response.p50@after", 2, 6, "worse"), line("unavailable", 300, 321, "worse")}},
+		"b may differ in p99 response time (+20%), which these runs cannot confirm, and did worse in median response time " +
+			"after the faults (2.00ms to 6.00ms).": {{line("response.p50@after", 2, 6, "worse"), open("response.p99", 0.5)}},
+		"b did worse in median response time (+25%).": {{slower}},
 		"b did better in longest outage (-33%) but worse in median response time (+25%).": {
 			{slower, line("unavailable", 300, 200, "better")},
 		},

@@ -142,10 +142,15 @@ func ChangeText(c *finding.Change) string {
 	switch {
 	case c.Line.TotalMessages != nil:
 		return text + " from " + doc.Keep(figures) + " (all messages " + RatioInWords(*c.Line.TotalMessages) + ")"
-	case c.Line.AllMessages != nil || c.Line.Ratio == nil || *c.Line.Ratio == 0:
+	case c.Line.AllMessages != nil || !hasFactor(c):
 		return text + " from " + figures
 	}
 	return text + " " + doc.Keep(PercentChange(c.Line)) + " (" + doc.Keep(figures) + ")"
+}
+
+// hasFactor reports whether a change has a ratio that means something.
+func hasFactor(c *finding.Change) bool {
+	return c.Line.Ratio != nil && *c.Line.Ratio != 0 && !c.OfStall
 }
 
 // changedFigures returns a text such as "132ms to 143ms".
@@ -192,7 +197,7 @@ func Limits(f *finding.Comparison) doc.Facts {
 		out = append(out, Warning("Overloaded", doc.And(overloaded)+". Such a run falls behind the load, so its latency grows with its length."))
 	}
 	if stalled != nil {
-		out = append(out, Warning("Stalled", doc.And(stalled)+". Such a run ends in an outage, so its latency depends on its length."))
+		out = append(out, Warning("Stalled", doc.And(stalled)+". Such a run ends in an outage, so its figures depend on its length."))
 	}
 	return slices.Concat(out, LabeledLines("Routing", doc.Doubt, routes), LabeledLines("Model", doc.Doubt, models))
 }

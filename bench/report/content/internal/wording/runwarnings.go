@@ -76,15 +76,5 @@ func Qualifications(f *finding.Comparison) doc.Facts {
 		stated := invalidates(w) || noConflicts && w.Code == result.WarnNoConflicts
 		return !stated
 	}))
-	return slices.Concat(differentOutageLimits(f), warnings)
-}
-
-// differentOutageLimits warns if the downtimes cannot be compared, because some runs had a much higher limit.
-func differentOutageLimits(f *finding.Comparison) doc.Facts {
-	gap := f.GapHiddenByLimit()
-	if gap == 0 {
-		return nil
-	}
-	return doc.Facts{Warning("Downtime", "The outage limit rises with the response time, so some runs leave out gaps of up to "+
-		doc.Duration(gap)+" that others would count. To compare downtimes, set one limit with --outage-limit.")}
+	return slices.Concat(understatedDowntimes(f), warnings)
 }
