@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -21,6 +22,20 @@ var incidentalFlags = []string{
 	"protocol", "exec", "maelstrom", "network", "seed", "repeat", "duration", "warmup", "arrival", "jitter", "keys", "retain",
 }
 
+// aTransfer describes a workload in which a leader hands over to another replica.
+const aTransfer = "a leadership transfer"
+
+// subjectNames describes what different verbs with one subject have in common.
+var subjectNames = map[fault.Subject]string{
+	fault.OnLeadership: aTransfer,
+	fault.OnMembership: "a membership change",
+	fault.OnProcess:    "a crash or a power loss",
+	fault.OnLinks:      "a network fault",
+	fault.OnStorage:    "a disk fault",
+	fault.OnClockRate:  "a clock fault",
+	fault.OnClockTime:  "a clock fault",
+}
+
 // settingsOf returns the settings of a workload. The fewer it has, the simpler it is.
 func settingsOf(c bench.Config) (all []setting) {
 	for _, f := range config.RerunFlags(c) {
@@ -31,6 +46,9 @@ func settingsOf(c bench.Config) (all []setting) {
 	faults, _ := c.Schedule() // The workload has run, so its schedule is valid.
 	for _, f := range faults {
 		s := setting{"the fault '" + f.Verb.String() + "'", "a fault or operation"}
+		if kind := subjectNames[f.Verb.Subject()]; kind != "" {
+			s = slices.Insert(s, 1, kind)
+		}
 		if f.Groups == nil {
 			s = slices.Insert(s, 0, "the fault '"+f.Verb.String()+" "+f.Target.String()+"'")
 		}
@@ -41,9 +59,13 @@ func settingsOf(c bench.Config) (all []setting) {
 
 // conditions returns the settings of r, and what happened in it whichever setting caused that.
 func (r *comparedRun) conditions() []setting {
-	isChange := func(e result.Election) bool { return !e.Initial }
-	if slices.ContainsFunc(cmp.Or(r.old, r.fresh).Elections, isChange) {
-		return append(slices.Clone(r.settings()), setting{"a change of the leader"})
+	const aChange = "a change of the leader"
+	elections := cmp.Or(r.old, r.fresh).Elections
+	switch {
+	case slices.ContainsFunc(elections, func(e result.Election) bool { return e.Operation != nil }):
+		return append(slices.Clone(r.settings()), setting{aTransfer, aChange})
+	case slices.ContainsFunc(elections, func(e result.Election) bool { return !e.Initial }):
+		return append(slices.Clone(r.settings()), setting{aChange})
 	}
 	return r.settings()
 }

@@ -82,6 +82,34 @@ func TestChangeOfTheLeaderIsALeadWhateverCausesIt(t *testing.T) {
 	}
 }
 
+func TestDifferentVerbsShareTheirKind(t *testing.T) {
+	others := []string{"--nodes 5", "--loss 1%", "--batch 1", "--fault crash follower at 1s", "--fault pause leader at 1s"}
+	for want, faults := range map[string][]string{
+		"a leadership transfer": {"transfer to follower at 1s", "drain leader at 1s", "remove leader at 1s"},
+		"a network fault":       {"isolate follower at 1s", "delay 5ms all at 1s"},
+	} {
+		build := func(factor int64) *fakeBuild {
+			return &fakeBuild{alter: func(c *bench.Config, r *result.Run) {
+				if len(c.Faults) > 0 && strings.HasPrefix(c.Faults[0], "remove") {
+					r.Elections = []result.Election{{Leader: 2, Term: 2, Operation: new(0)}}
+					r.Operations = []result.Operation{{Status: "done", At: new(int64(0)), Until: new(int64(1e6))}}
+				}
+				if len(c.Faults) > 0 && slices.Contains(faults, c.Faults[0]) {
+					r.Unavailable *= factor
+				}
+			}}
+		}
+		workloads := slices.Clone(others)
+		for _, fault := range faults {
+			workloads = append(workloads, "--fault "+fault)
+		}
+		c := checkFile(t, build(30).options(), saveWorkloads(t, build(1), workloads...)).Conditions
+		if c == nil || !slices.Equal(c.Shared, []string{want}) || c.Matching != len(faults) {
+			t.Errorf("the conditions are %+v, want %s", c, want)
+		}
+	}
+}
+
 // The simplest workload fails too, but a user would not recognize the harm of the first sentence in it.
 func TestReproductionShowsTheHarmOfTheHeadline(t *testing.T) {
 	build := func(median, throughput func(*bench.Config) float64) *fakeBuild {
