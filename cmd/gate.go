@@ -32,6 +32,7 @@ type gating struct {
 	options      gate.Options
 	baselines    pathsValue
 	accept       pathsValue
+	cases        int
 	changes      string
 	save         string
 	verbose      bool
@@ -171,6 +172,12 @@ func (k *gating) settings() config.Settings {
 			Example: "100", DefaultHelp: "32 to 128, or all that a baseline has; 4 for an unchanged workload with faults or loss",
 			Var: &k.options.Seeds,
 		},
+		{
+			Name:    "cases",
+			Help:    "number of cases of consbench check to run for each protocol in Go, or 0 for none. --save and --update store it in the baselines",
+			Example: "10000", DefaultHelp: "as many as the baselines have; with --against or a new suite, 1500, or 750 without a leader",
+			Var: &k.cases,
+		},
 		switchSetting(&k.options.SelfTest, "self-test",
 			"inject regressions and check that the gate detects them on this machine"),
 		{
@@ -234,6 +241,7 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	o.Accepted = accepted
 	release := k.setRunners(ctx, ex)
 	defer release()
+	k.setCases(ex)
 	o.WarnOfChanges = k.changes == "warn"
 	o.Tree = workingTree
 	o.Open = openBaseline

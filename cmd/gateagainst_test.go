@@ -140,7 +140,7 @@ func TestIntegrationAgainst(t *testing.T) {
 		{"--output=x", 2, "", "", `is not a revision of this repository`},
 	} {
 		against, flags, _ := strings.Cut(c.args, " ")
-		args := append([]string{"--against=" + against, "--pairs=6", "--protocol=raft"}, strings.Fields(flags)...)
+		args := append([]string{"--against=" + against, "--pairs=6", "--protocol=raft", "--cases=0"}, strings.Fields(flags)...)
 		suite := strings.Contains(flags, "--storage") // It takes longer, so the other cases have their own workload.
 		if !suite {
 			args = append(args, "--clients=64")
@@ -204,7 +204,7 @@ func TestIntegrationSameProgram(t *testing.T) {
 		{"broken", nil, false}, // the sources differ
 		{"good", []string{"--threshold=response.p99<=1s"}, false}, // both may exceed an absolute limit
 	} {
-		args := append([]string{"--against=" + c.against, "--pairs=6", "--network=sim"}, c.flags...)
+		args := append([]string{"--against=" + c.against, "--pairs=6", "--network=sim", "--cases=0"}, c.flags...)
 		ran := false
 		status, g, errs := gateJSON(t, func(ctx context.Context, cfg bench.Config, known []smr.Protocol, p bench.Progress) (*result.File, error) {
 			ran = true

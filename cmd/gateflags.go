@@ -117,6 +117,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	errs := append(flagErrors{err, cfg.RefuseSearch(), k.checkRestoredFiles()}, k.checkProgram(&cfg)...)
 	errs = append(errs, k.checkSave()...)
 	errs = append(errs, k.checkAllow(&cfg)...)
+	errs = append(errs, k.checkCases(&cfg)...)
 	if err == nil && k.options.Against != "" {
 		errs = append(errs, k.checkRegions("threshold", &cfg, k.options.Thresholds), k.checkExpectedRegions())
 	}
@@ -247,6 +248,11 @@ A workload that differs is compared on further seeds, and is then worse, better,
 equal within a margin, or inconclusive. With --changes warn, it passes if it is
 better or equal.
 
+For a protocol in Go, --against and a saved suite also run the first cases of
+consbench check. A violation is INCORRECT, and the gate saves the shrunk case.
+If the revision violates the same invariant, that is only a warning. --cases
+sets the number of cases, and adds them to baselines that have none.
+
 --against builds a git revision and compares it with the working tree, for every
 protocol unless you name some. It leaves out a protocol that the revision lacks,
 that cannot be simulated or that does not accept your other flags, and the
@@ -299,6 +305,6 @@ metrics that a threshold can use. With a topology, a threshold can name a
 region, as in 'p99@eu-west-1<=+5%'. With faults or phases, it can name a period,
 as in 'p50@after<=+5%'.
 
-Exit status: 0 passed, 99 failed, 4 inconclusive, 3 a run was INCORRECT,
+Exit status: 0 passed, 99 failed, 4 inconclusive, 3 a run or case was INCORRECT,
 2 usage error or unusable baseline, 1 a build or run failed, 130 interrupted.
 `

@@ -30,7 +30,7 @@ func (m *userModule) followSteps() {
 		if file := regexp.MustCompile("^Write `(.+?)`").FindStringSubmatch(step); file != nil {
 			m.write(file[1], code)
 		} else {
-			m.must("sh", "-exc", strings.ReplaceAll(code, "gate --save", "gate --seeds 1 --save")) // This saves minutes.
+			m.must("sh", "-exc", strings.ReplaceAll(code, "gate --save", "gate --seeds 1 --cases 10 --save")) // This saves minutes.
 		}
 	}
 }
@@ -102,7 +102,7 @@ func TestIntegrationProtocolSteps(t *testing.T) {
 
 	// The leader now sends entries only with its heartbeats.
 	ci.write("mine.go", strings.Replace(source, "!due && (f.waiting || f.next > c.last())", "!due", 1))
-	g, report, _ := ci.gate(ci.dir, exitGate, "--against HEAD -p mine --network sim --rate 1k/s --duration 1s")
+	g, report, _ := ci.gate(ci.dir, exitGate, "--against HEAD -p mine --network sim --rate 1k/s --duration 1s --cases 0")
 	if failedProtocols(g, "response.p50") != "mine" {
 		t.Errorf("a slower protocol:\n%s", report)
 	}

@@ -35,6 +35,8 @@ type Gate struct {
 	Reproduction *GateReproduction `json:"reproduction,omitempty"`
 	Conditions   *GateConditions   `json:"shared_conditions,omitempty"`
 
+	Violation *GateViolation `json:"violation,omitempty"` // the case of consbench check that made the verdict incorrect
+
 	// Unmeasured lists the protocols whose live runs were not compared, because the budget was too
 	// short. Such a gate does not exit with status 0, even with --inconclusive warn.
 	Unmeasured []string `json:"unmeasured_protocols,omitempty"`
@@ -77,6 +79,8 @@ type GateCoverage struct {
 	// FewestSeeds and MostSeeds say on how many seeds the unchanged simulated runs have their old figures.
 	FewestSeeds int `json:"fewest_seeds,omitempty"`
 	MostSeeds   int `json:"most_seeds,omitempty"`
+	// Cases is the number of cases of consbench check that ran for each protocol.
+	Cases map[string]int `json:"cases,omitempty"`
 	// OmittedDefaults lists the baselines that cannot show a changed default, because they do not
 	// record which of their settings were defaults.
 	OmittedDefaults []string `json:"omitted_defaults,omitempty"`
@@ -131,6 +135,18 @@ type GateReproduction struct {
 	Command []string `json:"command"` // split like [Gate.Rerun]
 	Seed    uint64   `json:"seed"`
 	Row     GateRow  `json:"row"` // has the figures of that seed
+}
+
+// GateViolation is a case of consbench check in which a protocol violates an invariant.
+type GateViolation struct {
+	Protocol  string   `json:"protocol"`
+	Seed      uint64   `json:"seed"`
+	Invariant string   `json:"invariant"`
+	Class     string   `json:"class"`          // safety, liveness, contract or built-in
+	Detail    string   `json:"detail"`         // what happens in the case that Replay repeats
+	Case      string   `json:"case,omitempty"` // the file of the shrunk case, if it was saved
+	Page      string   `json:"page,omitempty"` // the file of the page that steps through the case
+	Replay    []string `json:"replay"`         // split like [Gate.Rerun]
 }
 
 // GateConditions says what the workloads with a confirmed regression of one protocol have in common.
@@ -192,6 +208,7 @@ type GateRow struct {
 	// Judgement says what the change of a simulated run means for this metric. It is one of the constants below.
 	Judgement string `json:"judgement,omitempty"`
 	// Seeds is the number of seeds of which Old and New are the means. It is 0 if they are from the first seed.
+	// For elections, it is the number of trials on which the change was judged.
 	Seeds int `json:"seeds,omitempty"`
 	// Margin is a change in the unit of the metric: the tolerance that a worse or better row exceeds, or else the
 	// harm that the seeds had to rule out.

@@ -47,6 +47,8 @@ type File struct {
 	// Only the baselines that consbench gate writes have these fields.
 	Seeds   []SeedFigures `json:"seeds,omitempty"`
 	Unsaved []GateFeature `json:"unsaved,omitempty"` // the workloads of the suite that did not complete
+	// Cases is the number of cases of consbench check that the gate runs for each protocol.
+	Cases map[string]int `json:"cases,omitempty"`
 	// Follows holds the parts of a scenario that the gate reads again each time. A file is relative to the directory
 	// of the baseline, and has forward slashes.
 	Follows []string `json:"follows_scenario,omitempty"`

@@ -10,6 +10,10 @@
 # better or equal. To accept one that is worse, run consbench gate --baseline PATH --update and
 # commit the files. Give the same PATH to --accept in the "live" job, which then accepts it too.
 #
+# Both jobs also run the first cases of consbench check, and fail with status 3 if the protocol is incorrect.
+# The shrunk case is then among the uploaded files. If the "exact" job lists the cases as not covered, add
+# them to the baselines with consbench gate --baseline PATH --update --cases 1500.
+#
 # The "live" job is optional. It builds the target branch without the pull request, simulates the standard
 # suite in both builds and names the changed code that did not run. Then it runs both builds in
 # interleaved pairs: first over TCP, and then with the log on disk. The live
@@ -82,9 +86,9 @@ jobs:
       - name: Gate
         run: |
           "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 20m -o gate.json
-      - name: Gate on disk
+      - name: Gate on disk # The step before has run the cases.
         run: |
-          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 20m -o gate.disk.json
+          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --storage disk --cases 0 --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 20m -o gate.disk.json
       - name: Export
         if: always()
         run: |

@@ -23,7 +23,7 @@
     - test ! -s gate.json || bin/consbench export --to junit gate.json -o gate.xml
   artifacts:
     when: always
-    paths: [gate.*] # the result, and the evidence of an incorrect run
+    paths: [gate.*] # the result, and the evidence of an incorrect run or case
     reports:
       junit: gate.xml
 
@@ -67,5 +67,5 @@ consbench-disk:
   script:
     - *valgrind
     - *base
-    - bin/consbench gate --against "$base" --protocol "$GATE_PROTOCOLS" --storage disk --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 45m -o gate.json
+    - bin/consbench gate --against "$base" --protocol "$GATE_PROTOCOLS" --storage disk --cases 0 --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 45m -o gate.json
     - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi

@@ -213,13 +213,15 @@ func gitCommand(ctx context.Context, dir string, args ...string) *exec.Cmd {
 }
 
 // command prepares a process in dir. It does not inherit variables that would change the gate's settings
-// or direct git to another repository, as those of a git hook do.
+// or direct git to another repository, as those of a git hook do. A gate runs no cases of check, because the
+// trials are about performance.
 func command(ctx context.Context, dir, name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Dir = dir
 	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool {
 		return strings.HasPrefix(v, "CONSBENCH_") || strings.HasPrefix(v, "GIT_")
 	})
+	cmd.Env = append(cmd.Env, "CONSBENCH_CASES=0")
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // lets the gate remove its files
 	cmd.WaitDelay = 10 * time.Second
 	return cmd

@@ -63,6 +63,8 @@ func timerOf(b *revision.Binary) timer {
 		c := exec.CommandContext(ctx, b.Path, args...)
 		c.Dir = filepath.Dir(b.Path) // In a source tree, the gate would compile that tree.
 		c.Env = slices.DeleteFunc(os.Environ(), config.IsVariable)
+		// The cases of check are no simulated runs. A release that lacks --cases would refuse the flag, but ignores this.
+		c.Env = append(c.Env, "CONSBENCH_CASES=0")
 		start := time.Now()
 		out, err := child.Output(c)
 		if err != nil {

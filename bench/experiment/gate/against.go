@@ -88,6 +88,11 @@ func (r *revisionGate) against(ctx context.Context, g *ledger) []error {
 	if !slices.Contains(r.Named, "protocol") {
 		r.narrow(g, shared)
 	}
+	stage = "running the cases of check"
+	cases := caseRunner{Options: r.Options, old: old.FirstViolation}
+	if err := cases.run(ctx, g, r.caseCounts(r.Config.Protocols, r.defaultCaseCounts())); err != nil {
+		return fail(err)
+	}
 	named := append([]string{"protocol", "network", "duration", "warmup", "retain"}, r.Named...) // the gate sets these itself
 	simulations := suite{r.Options}.simulations(r.Simulated, named)
 	if len(changed) > 0 && !r.Suite { // the suite has failovers of its own

@@ -26,6 +26,7 @@ type Baseline struct {
 	recordedIn  *result.Environment
 	inDirectory bool              // the user named its directory
 	simulated   int               // number of simulated runs or settings; only these can be repeated
+	protocols   []string          // of each of those
 	skipped     []result.GateSkip // the live runs or settings
 
 	// compare adds the comparisons of the baseline to the gate. With --update, it returns the renewal of the file.
@@ -43,17 +44,26 @@ func (b *Baseline) simulate(ctx context.Context, o *Options) (*result.File, erro
 }
 
 func runsBaseline(s *Source) Baseline {
-	return Baseline{name: s.Name, source: s, recordedIn: &s.File.Environment, simulated: s.Virtual(), skipped: s.Skipped(), compare: func(ctx context.Context, x *exactLayer, g *ledger, fresh *result.File) (*renewal, error) {
+	b := Baseline{name: s.Name, source: s, recordedIn: &s.File.Environment, simulated: s.Virtual(), skipped: s.Skipped()}
+	b.protocols = lists.Map(s.simulated(), func(r *result.Run) string { return r.Protocol })
+	b.compare = func(ctx context.Context, x *exactLayer, g *ledger, fresh *result.File) (*renewal, error) {
 		g.unrun = append(g.unrun, s.File.Unsaved...)
-		if x.Update {
-			return recorder{x.Options}.plan(ctx, s, s.Replacement(fresh)), nil
+		if !x.Update {
+			return nil, x.compareRuns(ctx, g, s, fresh, x.Thresholds)
 		}
-		return nil, x.compareRuns(ctx, g, s, fresh, x.Thresholds)
-	}}
+		next := s.Replacement(fresh)
+		if s.storesCases {
+			next.Cases = x.caseCounts(s.Config.Protocols, s.File.Cases)
+		}
+		return recorder{x.Options}.plan(ctx, s, next), nil
+	}
+	return b
 }
 
 func electionsBaseline(t *Trials) Baseline {
-	return Baseline{name: t.Name, recordedIn: &t.File.Environment, simulated: t.Virtual(), skipped: t.Skipped(), compare: func(ctx context.Context, x *exactLayer, g *ledger, _ *result.File) (*renewal, error) {
+	b := Baseline{name: t.Name, recordedIn: &t.File.Environment, simulated: t.Virtual(), skipped: t.Skipped()}
+	b.protocols = lists.Map(t.simulated(), func(s *result.ElectionSetting) string { return s.Config.Protocol })
+	b.compare = func(ctx context.Context, x *exactLayer, g *ledger, _ *result.File) (*renewal, error) {
 		fresh, err := t.Repeat(ctx, x.Protocols, x.Progress.Trials)
 		switch {
 		case err != nil:
@@ -66,12 +76,15 @@ func electionsBaseline(t *Trials) Baseline {
 			changed := slices.ContainsFunc(checks, func(c *check) bool { return c.outcome == outcomeChanged })
 			return &renewal{path: t.Name, content: t.Replacement(fresh), outdated: changed || !current}, nil
 		}
-		checks, skipped := t.compare(fresh, x.Thresholds)
-		x.markRest(checks, result.JudgedInconclusive) // The trials have only one seed.
-		g.add(checks...)
-		g.Skipped = append(g.Skipped, skipped...)
+		for i, old := range t.simulated() {
+			checks, skipped := t.compare(old, &fresh.Settings[i], x.Thresholds)
+			x.judgeTrials(checks, old, &fresh.Settings[i])
+			g.add(checks...)
+			g.Skipped = append(g.Skipped, skipped...)
+		}
 		return nil, nil
-	}}
+	}
+	return b
 }
 
 // ReadBaselines reads and validates the named files and directories. The error lists the problems
@@ -221,9 +234,30 @@ func resultFiles(path string) ([]string, error) {
 	return files, err
 }
 
+// checkBaselines runs the cases of the baselines. Unless those fail, it then repeats the baselines themselves.
+func (x *exactLayer) checkBaselines(ctx context.Context, g *ledger, baselines []Baseline) []error {
+	err := caseRunner{Options: x.Options}.run(ctx, g, x.casesOfBaselines(baselines))
+	if err == nil {
+		return x.repeat(ctx, g, baselines)
+	}
+	Blame(g.Gate, err)
+	g.Baselines = lists.Map(baselines, func(b Baseline) string { return b.name })
+	g.Unjudged = []string{"the figures of the baselines"}
+	if x.Update {
+		return []error{err, fmt.Errorf("--update: %w", errNotReplaced)}
+	}
+	return []error{err}
+}
+
 // repeat runs the baselines again and adds the comparisons to g. With --update it renews the
 // files, but only if all of them were repeated successfully.
 func (x *exactLayer) repeat(ctx context.Context, g *ledger, baselines []Baseline) []error {
+	chooseCaseFiles(sourcesOf(baselines))
+	for _, b := range baselines {
+		if b.source == nil {
+			x.trialSettings += b.simulated
+		}
+	}
 	var errs []error
 	var renewals []*renewal
 	await, stop := ahead(ctx, x.jobs(), len(baselines), func(ctx context.Context, i int) (*result.File, error) {

@@ -61,7 +61,8 @@ func (g *ledger) cover(o *Options) {
 	}
 	if !same {
 		c.OmittedFeatures = slices.Concat(
-			suite{o}.omittedFeatures(c.Protocols, g.used), suite{o}.omittedFiles(c.Protocols, decided), g.unrun)
+			suite{o}.omittedFeatures(c.Protocols, g.used), suite{o}.omittedFiles(c.Protocols, decided), g.unrun,
+			g.withoutCases(o))
 	}
 	c.CPUTimeProtocols, _ = split(known, timed)
 	c.CPUTime = len(c.Protocols) > 0 && len(c.CPUTimeProtocols) == len(c.Protocols)

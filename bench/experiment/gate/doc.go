@@ -14,7 +14,7 @@
 // A run whose outcome depends on chance is unchanged only if a few further seeds are too.
 // A changed run is compared on further seeds, which a baseline stores and a revision runs. Each of its main
 // metrics is then worse, better, equal within a margin, or inconclusive. By default, any change fails the gate. With
-// [Options.WarnOfChanges], only a worse one does.
+// [Options.WarnOfChanges], only a worse one does. In a result of consbench elections, the trials take the place of seeds.
 //
 // Allocations are counted for the whole process, but after the warm-up almost all of them come
 // from the replicas' event loops. They may grow by 0.01 per command. A run of fewer than 100,000
@@ -27,6 +27,12 @@
 // build simulates each workload and protocol in a process of its own. A third build with coverage counters
 // then shows which runs execute the changed functions. Their instructions are counted, and the changed
 // functions that no run executes are listed in the result. A confirmed regression skips the stages that remain.
+//
+// # Cases
+//
+// Before it compares anything, the gate runs the first cases of consbench check for each protocol in Go. A violation
+// makes the verdict INCORRECT and ends the gate, unless the revision violates the same invariant. Baselines store only
+// the number of cases.
 //
 // # Measured layer
 //

@@ -74,24 +74,22 @@ func (t *Trials) Usable() error {
 	return nil
 }
 
-// Repeat runs the simulated trials again. The error is [bench.ErrInterrupted], or wraps
+// Repeat runs the simulated trials again, and keeps their samples. The error is [bench.ErrInterrupted], or wraps
 // [ErrBroken].
 func (t *Trials) Repeat(ctx context.Context, known []smr.Protocol, progress func(c *result.ElectionConfig, done int)) (*result.Elections, error) {
 	var settings []elections.Config
 	var published []result.Published
-	raw := false
 	for _, s := range t.simulated() {
 		settings = append(settings, s.Config)
 		if s.Published != nil {
 			published = append(published, *s.Published)
 		}
-		raw = raw || s.Samples != nil
 	}
 	if len(published) != len(settings) { // a published figure has a reference for every setting
 		published = nil
 	}
 	fresh, err := elections.All(ctx, settings, elections.Options{
-		Protocols: known, Published: published, Raw: raw, Progress: func(setting, done int) { progress(&settings[setting], done) },
+		Protocols: known, Published: published, Raw: true, Progress: func(setting, done int) { progress(&settings[setting], done) },
 	})
 	switch {
 	case errors.Is(err, bench.ErrInterrupted):
@@ -107,34 +105,39 @@ func (t *Trials) Repeat(ctx context.Context, known []smr.Protocol, progress func
 	return fresh, nil
 }
 
-// compare checks fresh trials against those of the file, as [Source.compare] does with runs.
-func (t *Trials) compare(fresh *result.Elections, thresholds []stat.Threshold) ([]*check, []result.GateSkip) {
-	return setAside(t.checks(fresh, thresholds), renew(t.Name))
+// compare checks the fresh trials of one setting against those of the file, as [Source.compare] does with runs.
+func (t *Trials) compare(old, fresh *result.ElectionSetting, thresholds []stat.Threshold) ([]*check, []result.GateSkip) {
+	return setAside(t.checks(old, fresh, thresholds), renew(t.Name))
 }
 
-func (t *Trials) checks(fresh *result.Elections, thresholds []stat.Threshold) (checks []*check) {
-	for i, old := range t.simulated() {
-		run := runID{
-			layer: result.LayerExact, source: t.Name, protocol: old.Config.Protocol, elections: true,
-			title: old.Config.Name(), name: old.Config.ConfigName(),
+// checks is like compare, but skips nothing.
+func (t *Trials) checks(old, fresh *result.ElectionSetting, thresholds []stat.Threshold) (checks []*check) {
+	run := runID{
+		layer: result.LayerExact, source: t.Name, protocol: old.Config.Protocol, elections: true,
+		title: old.Config.Name(), name: old.Config.ConfigName(),
+	}
+	for _, m := range measure.Metrics() {
+		if m.Kind != measure.PerFailover {
+			continue
 		}
-		for _, m := range measure.Metrics() {
-			if m.Kind != measure.PerFailover {
-				continue
-			}
-			f := figures{
-				old: ifKnown(values.OfSetting(old, m.Name)), new: ifKnown(values.OfSetting(&fresh.Settings[i], m.Name)),
-				redefined: values.RedefinedInGeneral(t.File.Environment.Definitions, m.Name),
-			}
-			f.allowForAge(&t.File.Environment, m.Name)
-			checks = append(checks, judgeExact(check{run: run, metric: m}, f, 0, thresholds)...)
+		f := figures{
+			old: ifKnown(values.OfSetting(old, m.Name)), new: ifKnown(values.OfSetting(fresh, m.Name)),
+			redefined: values.RedefinedInGeneral(t.File.Environment.Definitions, m.Name),
 		}
+		f.allowForAge(&t.File.Environment, m.Name)
+		checks = append(checks, judgeExact(check{run: run, metric: m}, f, 0, thresholds)...)
 	}
 	return checks
 }
 
 // changes returns the checks for --update.
-func (t *Trials) changes(fresh *result.Elections) []*check { return markChanges(t.checks(fresh, nil)) }
+func (t *Trials) changes(fresh *result.Elections) []*check {
+	var checks []*check
+	for i, old := range t.simulated() {
+		checks = append(checks, t.checks(old, &fresh.Settings[i], nil)...)
+	}
+	return markChanges(checks)
+}
 
 // has reports whether any simulated setting has a value for metric.
 func (t *Trials) has(metric string) bool {
@@ -145,15 +148,19 @@ func (t *Trials) has(metric string) bool {
 }
 
 // Replacement returns the new content of the baseline: the fresh trials, plus the unchanged live
-// ones.
+// ones. A setting keeps its samples only if the file had them.
 func (t *Trials) Replacement(fresh *result.Elections) *result.Elections {
 	out := *fresh
 	out.Settings = slices.Clone(t.File.Settings)
 	next := 0
-	for i := range out.Settings {
-		if !out.Settings[i].Config.Live() {
-			out.Settings[i] = fresh.Settings[next]
-			next++
+	for i, old := range t.File.Settings {
+		if old.Config.Live() {
+			continue
+		}
+		out.Settings[i] = fresh.Settings[next]
+		next++
+		if old.Samples == nil {
+			out.Settings[i].Samples = nil
 		}
 	}
 	return &out

@@ -50,6 +50,7 @@ type Source struct {
 	workload       string  // the name of the revision's workload in the standard suite
 	runOld, runNew Program // run further seeds, if revision is set
 	changed        bool    // exact figures of this build differ
+	storesCases    bool    // --update writes the number of --cases to this file
 
 	followsDefaults bool                // Config has this build's defaults for the settings that File did not set
 	changedDefaults []config.Difference // from the stored configuration to Config
@@ -193,6 +194,7 @@ type exactLayer struct {
 
 	compared       []*comparedRun
 	pickedForCause int // see [judgedForCause]
+	trialSettings  int // the simulated settings of elections in all baselines, which share the significance level
 }
 
 // compareRuns adds the comparisons of the runs of s with those of fresh to g.
@@ -313,7 +315,7 @@ func markChanges(checks []*check) []*check {
 // Replacement returns the new content of the baseline: fresh, plus the live runs of s.
 func (s *Source) Replacement(fresh *result.File) *result.File {
 	out := *fresh
-	out.Unsaved, out.Follows = s.File.Unsaved, s.File.Follows
+	out.Unsaved, out.Follows, out.Cases = s.File.Unsaved, s.File.Follows, s.File.Cases
 	out.Scenario, out.Expectations = s.File.Scenario, s.evaluate(fresh)
 	out.Runs, out.Rerun = append(slices.Clone(fresh.Runs), s.live()...), s.rerun()
 	return &out

@@ -15,7 +15,7 @@ func Exact(s *Source, fresh *result.File, thresholds []stat.Threshold) ([]result
 func Changes(s *Source, fresh *result.File) []result.GateRow { return rowsOf(s.changes(fresh)) }
 
 func (t *Trials) Exact(fresh *result.Elections, thresholds []stat.Threshold) ([]result.GateRow, []result.GateSkip) {
-	checks, skipped := t.compare(fresh, thresholds)
+	checks, skipped := t.compare(t.simulated()[0], &fresh.Settings[0], thresholds)
 	return rowsOf(checks), skipped
 }
 

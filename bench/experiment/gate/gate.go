@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/experiment/gate/workers"
+	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -52,6 +53,12 @@ type Options struct {
 
 	Seeds         int  // 0 means [DefaultSeeds], or all that a baseline has
 	WarnOfChanges bool // --changes warn
+
+	// Cases is the number of cases of consbench check for each protocol in Go. If it is nil, a baseline has the number
+	// that it has saved, and a revision or a new suite has the default.
+	Cases *int
+	// SaveCase shrinks a case that fails the gate, saves it, and enters its files and its replay command in v.
+	SaveCase func(_ context.Context, _ smr.Protocol, _ *swarm.Case, v *result.GateViolation) error
 
 	Update bool
 	// Open checks that a baseline file is writable and returns a function that replaces it.
@@ -114,7 +121,7 @@ func Check(parent context.Context, o *Options, baselines []Baseline) (_ *result.
 	warnIfStale(ctx, o, g)
 	exact := &exactLayer{Options: o}
 	if !o.SelfTest {
-		errs = exact.repeat(ctx, g, baselines)
+		errs = exact.checkBaselines(ctx, g, baselines)
 		if o.Workers != nil {
 			o.Workers.Release() // The builds and the live runs need their memory.
 		}
@@ -124,7 +131,7 @@ func Check(parent context.Context, o *Options, baselines []Baseline) (_ *result.
 		Blame(g.Gate, err)
 		errs = append(errs, err)
 	}
-	if o.Against != "" && g.Verdict != result.GateInterrupted {
+	if o.Against != "" && g.Verdict != result.GateInterrupted && g.Violation == nil {
 		saved := sourcesOf(slices.Concat(baselines, o.Accepted))
 		errs = append(errs, (&revisionGate{Options: o, exact: exact, saved: saved}).against(ctx, g)...)
 		g.explainIgnored(o.Accepted)
@@ -132,6 +139,9 @@ func Check(parent context.Context, o *Options, baselines []Baseline) (_ *result.
 		if len(o.Replacing) > 0 && !keepsFaults {
 			g.Warnings = append(g.Warnings, "Because of "+doc.And(o.Replacing)+", one workload replaces the standard suite and its faults.")
 		}
+	}
+	if o.Against != "" && g.Violation != nil {
+		g.Unjudged = append(g.Unjudged, "the comparison with "+o.Against)
 	}
 	if g.Interrupted && parent.Err() == nil && errors.Is(context.Cause(ctx), errDeadline) {
 		errs = exact.expire(parent, g, errs)

@@ -45,6 +45,10 @@ const (
 	// deviation between the old side's seeds.
 	marginTolerances = 3
 	marginDeviations = 1.5
+
+	// sufficientErrors is the margin, in standard errors of the change, within which a sample shows that a build with
+	// other random numbers is equal. Two are for the confidence interval, and three for the chance difference itself.
+	sufficientErrors = 5
 )
 
 // disturbed reports whether the runs of c have faults or lose messages.
@@ -187,10 +191,8 @@ func (r *reference) enough() bool {
 	if (losesMessages(r.config) || hasFailover) && len(r.samples) < DefaultSeeds {
 		return false
 	}
-	// Two standard errors are for the confidence interval, and three for the chance difference itself.
-	const standardErrors = 5
 	return !slices.ContainsFunc(judgedMetrics, func(m measure.Metric) bool {
 		standardError := stat.Deviation(known(r.samples, m.Name)) * math.Sqrt(2/float64(len(r.samples)))
-		return r.judges(m) && standardErrors*standardError > r.leastMargin(m)
+		return r.judges(m) && sufficientErrors*standardError > r.leastMargin(m)
 	})
 }

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,8 +16,8 @@ import (
 )
 
 // Save runs o.Scenarios, or else the standard suite, and writes a baseline for each to dir, which it creates. It returns
-// their paths in its Baselines. It writes nothing if a run was incorrect. It replaces existing files only if o.Update is
-// set and they have changed, and its rows then show how. [Blame] classifies its errors.
+// their paths in its Baselines. It writes nothing if a run or a case was incorrect. It replaces existing files only if
+// o.Update is set and they have changed, and its rows then show how. [Blame] classifies its errors.
 func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
 	runs := lists.Map(o.Scenarios, func(s Scenario) suiteRun { return suiteRun{workload: s.Workload, config: s.Config} })
 	if len(runs) == 0 {
@@ -36,6 +37,12 @@ func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
 		return nil, err
 	}
 	g := newLedger()
+	cases := o.casesToSave(runs, pathOf(suiteRun{workload: steady}))
+	if err := (caseRunner{Options: o}).run(ctx, g, cases); errors.Is(err, ErrIncorrect) {
+		return nil, errors.Join(err, errors.New("--save: no baseline was saved; fix the protocol, or add --cases 0"))
+	} else if err != nil {
+		return nil, err
+	}
 	w, exact := recorder{o}, &exactLayer{Options: o}
 	files := make([]*result.File, len(runs))
 	await, stop := ahead(ctx, o.jobs(), len(runs), func(ctx context.Context, i int) (*result.File, error) {
@@ -68,6 +75,9 @@ func Save(ctx context.Context, o *Options, dir string) (*result.Gate, error) {
 		}
 		if run.workload == steady { // Every suite has this file.
 			files[i].Unsaved = g.unrun
+		}
+		if run.workload == steady || len(o.Scenarios) > 0 {
+			files[i].Cases = o.caseCounts(run.config.Protocols, cases)
 		}
 		old, err := result.LoadLeniently(pathOf(run))
 		if err != nil {

@@ -76,7 +76,7 @@ func TestIntegrationSuiteCoverage(t *testing.T) {
 	binary := filepath.Join(scratch, "consbench")
 	packages := module + strings.Join(coveredPackages, ","+module)
 	run("", "go", "build", "-o", binary, "-cover", "-coverpkg="+packages+","+module+"cmd/consbench", module+"cmd/consbench")
-	run(scratch, binary, "gate", "--save", "baselines", "--seeds", "1", "--quiet")
+	run(scratch, binary, "gate", "--save", "baselines", "--seeds", "1", "--cases", "0", "--quiet")
 	t.Log("\n" + run("", "go", "tool", "covdata", "percent", "-i="+counters))
 
 	exemptions := readExemptions(t)

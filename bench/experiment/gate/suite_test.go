@@ -19,7 +19,7 @@ import (
 const savedSuite = "../../../results/baseline"
 
 func suiteOptions(protocols ...smr.Protocol) *Options {
-	o := &Options{Protocols: protocols, Config: bench.Defaults(), Suite: true}
+	o := &Options{Protocols: protocols, Config: bench.Defaults(), Suite: true, Cases: new(0)}
 	o.Config.Protocols = config.ProtocolNames(protocols)
 	return o
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"time"
@@ -131,12 +132,12 @@ func (w recorder) hasSettings(s *Source) bool {
 	return err == nil && config.Differences(stored, s.Config) == nil && sameInputs(&stored, &s.Config)
 }
 
-// sameOrigin reports whether two baselines have the same flags, scenario, expectations and omitted workloads.
+// sameOrigin reports whether two baselines have the same flags, scenario, expectations, cases and omitted workloads.
 func sameOrigin(a, b *result.File) bool {
 	sameFlags := len(a.Rerun) > 0 == (len(b.Rerun) > 0) && slices.Equal(config.NamedIn(a.Rerun), config.NamedIn(b.Rerun))
 	sameScenario := a.Scenario == b.Scenario && slices.Equal(a.Follows, b.Follows) &&
 		slices.EqualFunc(a.Expectations, b.Expectations, sameLimit)
-	return sameFlags && sameScenario && reflect.DeepEqual(a.Unsaved, b.Unsaved)
+	return sameFlags && sameScenario && maps.Equal(a.Cases, b.Cases) && reflect.DeepEqual(a.Unsaved, b.Unsaved)
 }
 
 // longRenewal is the estimated time from which the user is told what a renewal is about to do.

@@ -189,7 +189,7 @@ func gateSentence(r *result.GateRow) string {
 		}
 	}
 	if r.Margin != nil && r.Old != nil {
-		s += ", limit " + gatereport.Margin(r) + "; " + r.Judgement + " over " + doc.Plural(r.Seeds, "seed")
+		s += ", limit " + gatereport.Margin(r) + "; " + r.Judgement + " over " + gatereport.Sample(r)
 	} else if r.Limit != "" {
 		s += ", limit " + r.Limit
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/content/gatereport"
 	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
 )
 
 // gateSuites returns a suite for each layer, source and workload, with a case for each metric of a run. An
@@ -81,6 +82,9 @@ func gateSuites(d *Document) (suites []junitSuite) {
 	addError := func(name, kind, message string) {
 		failed = true
 		one("verdict", "gate", name).Error = problem(kind, message)
+	}
+	if v := g.Violation; v != nil {
+		addError("cases of "+v.Protocol, result.Incorrect, gatereport.Harm(g)+" Replay: "+strings.Join(v.Replay, " "))
 	}
 	for _, f := range g.FailedRuns {
 		addError("run of "+f.Name, f.Status, "the run has no valid figures, because its status is "+f.Status)

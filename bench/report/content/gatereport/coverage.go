@@ -137,7 +137,8 @@ func coverage(c *result.GateCoverage) doc.Facts {
 		doc.Doubt.Labeled("Not covered", strings.Join(omitted(c), "; ")))
 }
 
-// covered lists the protocols and networks that a gate checked, and says whether it checked CPU time.
+// covered lists the protocols and networks that a gate checked. It says whether it checked CPU time, and how many seeds
+// and cases it ran.
 func covered(c *result.GateCoverage) string {
 	parts := slices.Concat(c.Protocols, c.Networks)
 	if len(c.Protocols) > 0 && len(c.Networks) > 0 {
@@ -149,14 +150,24 @@ func covered(c *result.GateCoverage) string {
 	case len(c.CPUTimeProtocols) > 0:
 		parts = append(parts, doc.Keep("CPU time")+" of "+doc.And(c.CPUTimeProtocols))
 	}
-	text := strings.Join(parts, ", and ")
-	switch {
-	case c.MostSeeds == 0:
-		return text
-	case c.FewestSeeds < c.MostSeeds:
-		return fmt.Sprintf("%s; %d to %d seeds of each unchanged run", text, c.FewestSeeds, c.MostSeeds)
+	var clauses []string
+	if len(parts) > 0 {
+		clauses = append(clauses, strings.Join(parts, ", and "))
 	}
-	return text + "; " + doc.Plural(c.MostSeeds, "seed") + " of each unchanged run"
+	switch {
+	case c.FewestSeeds < c.MostSeeds:
+		clauses = append(clauses, fmt.Sprintf("%d to %d seeds of each unchanged run", c.FewestSeeds, c.MostSeeds))
+	case c.MostSeeds > 0:
+		clauses = append(clauses, doc.Plural(c.MostSeeds, "seed")+" of each unchanged run")
+	}
+	cases := 0
+	for _, count := range c.Cases {
+		cases += count
+	}
+	if cases > 0 {
+		clauses = append(clauses, doc.Plural(cases, "case")+" of check")
+	}
+	return strings.Join(clauses, "; ")
 }
 
 // unjudged names what a gate that ended early left out. Unless all is set, it counts the end of a long list.

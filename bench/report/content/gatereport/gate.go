@@ -178,7 +178,7 @@ func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 		conclusion = strings.Replace(conclusion, ": exit ", ": "+doc.Keep("exit "), 1)
 	}
 	end.Add(doc.Finding(conclusion))
-	d.Sections = slices.Concat([]doc.Section{top}, body, g.reproduction(), []doc.Section{end})
+	d.Sections = slices.Concat([]doc.Section{top}, g.violation(), body, g.reproduction(), []doc.Section{end})
 	return d
 }
 
@@ -310,6 +310,9 @@ var gateTitles = map[string]struct {
 func gateTitle(g *result.Gate) (string, doc.Tone) {
 	if g.Verdict == result.GateUpdated && len(g.Unchanged) > 0 && len(g.Unchanged) == len(g.Baselines) {
 		return "Nothing changed, so no baseline was written", doc.Good
+	}
+	if g.Violation != nil {
+		return "A protocol is INCORRECT", doc.Bad
 	}
 	if g.Verdict == result.GateBroken && len(g.Rows) > 0 {
 		return "The gate could not finish its comparisons", doc.Bad

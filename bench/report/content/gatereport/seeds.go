@@ -37,11 +37,22 @@ func Margin(r *result.GateRow) string {
 	return doc.Change.Format(direction * *r.Margin / math.Abs(*r.Old))
 }
 
-// seedNotes defines the figures of the rows that were judged on several seeds.
-func seedNotes(rows []*result.GateRow) []string {
-	judged := lists.Filter(rows, func(r *result.GateRow) bool { return r.Seeds > 0 })
+// Sample says on how many seeds or election trials a row was judged, such as "32 seeds".
+func Sample(r *result.GateRow) string {
+	if r.Elections {
+		return doc.Plural(r.Seeds, "trial")
+	}
+	return doc.Plural(r.Seeds, "seed")
+}
+
+// seedNotes defines the figures of the rows that were judged on several seeds or on election trials.
+func seedNotes(rows []*result.GateRow) (notes []string) {
+	if trials := lists.Filter(rows, func(r *result.GateRow) bool { return r.Seeds > 0 && r.Elections }); trials != nil {
+		notes = append(notes, "elections were judged on "+doc.And(lists.Distinct(trials, Sample)))
+	}
+	judged := lists.Filter(rows, func(r *result.GateRow) bool { return r.Seeds > 0 && !r.Elections })
 	if judged == nil {
-		return nil
+		return notes
 	}
 	counts := lists.Map(judged, func(r *result.GateRow) int { return r.Seeds })
 	seeds := doc.Plural(slices.Max(counts), "seed")
@@ -54,7 +65,7 @@ func seedNotes(rows []*result.GateRow) []string {
 		metrics := lists.Distinct(rare, func(r *result.GateRow) string { return r.Metric })
 		note += "; for " + doc.And(metrics) + ", a percentage is the share of the seeds with at least one"
 	}
-	return []string{note}
+	return append(notes, note)
 }
 
 // skippedChecks lists the checks that were skipped after a regression. It returns "" if there are none.

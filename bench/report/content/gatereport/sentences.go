@@ -103,6 +103,8 @@ func Harm(g *result.Gate) string { return newReport(g).harm() }
 
 func (g *report) harm() string {
 	switch c := g.found.Harm; {
+	case g.Violation != nil:
+		return violationSentence(g.Violation)
 	case g.Verdict == result.GateIncorrect:
 		return "A run was INCORRECT: it failed a correctness check."
 	case g.Verdict == result.GateInconclusive:

@@ -47,11 +47,16 @@ func (g *report) doubt(r *result.GateRow) string {
 		subject = "the " + wait
 	}
 	question := " cannot show whether " + subject + " of " + r.Protocol + g.place(r) + " is worse."
+	if r.Seeds == 0 && r.Elections {
+		return "too few trials have a value, so the gate" + question
+	}
 	if r.Seeds == 0 {
 		return "too few seeds have a value, so the gate" + question
 	}
-	text := doc.Plural(r.Seeds, "seed") + question
+	text := Sample(r) + question
 	switch {
+	case (r.OldAtLeast || r.NewAtLeast) && r.Elections:
+		return text + " Some trials did not finish, so the size of the change is unknown."
 	case r.OldAtLeast || r.NewAtLeast:
 		return text + " Some seeds have only a lower bound, so the size of the change is unknown."
 	case r.Low == nil || r.High == nil:
@@ -73,7 +78,7 @@ func (g *report) moreSeeds(r *result.GateRow) string {
 	seeds := doc.Keep("--seeds " + strconv.Itoa(min(most, max(least, 4*r.Seeds))))
 	switch {
 	case r.Elections:
-		return "Election trials have only one seed, so only a --threshold would decide it."
+		return "More trials may decide it: save the elections again with a larger --trials, on the unchanged code."
 	case r.Seeds >= most:
 		return "A --threshold on that metric would decide it."
 	case !slices.Contains(g.Baselines, r.Source):
