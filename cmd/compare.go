@@ -401,8 +401,9 @@ func (k *comparing) rerun(c *invocation, sides []compare.Side) []string {
 // report shows anyway, and settings that other differences imply.
 func differences(sides []compare.Side) []result.Difference {
 	out := []result.Difference{}
-	selections := lists.Distinct(sides, func(side compare.Side) [4]string {
-		return [4]string{side.Config.RateColumn, side.Config.RateTime, side.Config.RateFrom, side.Config.RateScale}
+	selections := lists.Distinct(sides, func(side compare.Side) [5]string {
+		c := &side.Config
+		return [5]string{c.RateColumn, c.RateTime, c.RateMatch, c.RateFrom, c.RateScale}
 	})
 	for i := range config.RunSettings {
 		s := &config.RunSettings[i]

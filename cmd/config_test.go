@@ -170,8 +170,9 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 		"key-distribution": {"uniform", "latest"}, "conflicts": {"0%", "2%", "1"}, "max-clock-drift": {"0", "0", "1%"}, "apply-latency": {"0", "10us"},
 		"rate-file":   {"every 1s: 100 2500 300", "every 2s: 0 0.5; every 3s: 1e6"},
 		"rate-column": {"sum"}, "rate-time": {"started"}, "rate-from": {"1s", "peak"}, "rate-scale": {"1", "2.5", "1/60"},
-		"phase": {"steady 10k/s for 5s", "ramp 1k/s to 2k/s for 1s; pause for 1s; burst 5 for 1s"},
-		"exec":  {""}, "upgrade-to": {""}, "maelstrom": {"false"}, "system": {""}, "storage-limit": {"0B"}, "start": {""}, "read": {""}, "kill": {""}, "restart": {""}, "pause": {""}, "resume": {""}, "disconnect": {""}, "reconnect": {""},
+		"rate-match": {"^REQUEST", `\bGET /a\b`},
+		"phase":      {"steady 10k/s for 5s", "ramp 1k/s to 2k/s for 1s; pause for 1s; burst 5 for 1s"},
+		"exec":       {""}, "upgrade-to": {""}, "maelstrom": {"false"}, "system": {""}, "storage-limit": {"0B"}, "start": {""}, "read": {""}, "kill": {""}, "restart": {""}, "pause": {""}, "resume": {""}, "disconnect": {""}, "reconnect": {""},
 		"cacert": {""}, "cert": {""}, "key": {""}, "insecure-skip-tls-verify": {"false"}, "user": {""}, "credentials": {""}, "key-prefix": {""}, "probe-interval": {"0s"}, // of systems that this program has not
 		"fault": {"crash leader at 0s for 1s", "partition {1,2} | {3} at 0s", "crash leader at 0s; pause follower at 0s for 1ms", "replace leader at 0s"}, "seed": {"0", "42", "18446744073709551615"},
 	}

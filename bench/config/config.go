@@ -89,6 +89,7 @@ type Config struct {
 	RateFile    string             `json:"rate_file,omitempty"` // a file, or a typed trace from which RateTrace differs
 	RateColumn  string             `json:"rate_column,omitempty"`
 	RateTime    string             `json:"rate_time,omitempty"`
+	RateMatch   string             `json:"rate_match,omitempty"`
 	RateFrom    string             `json:"rate_from,omitempty"`
 	RateScale   string             `json:"rate_scale,omitempty"` // a factor or a fraction; empty means 1
 	RateReading *loadtrace.Reading `json:"rate_reading,omitempty"`

@@ -78,7 +78,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "rate-file", Group: "Workload", Key: "workload.rate-file",
-		Help: "open loop: replay a recorded load. The value is a CSV file of rates or of requests, an access log, a reply of Prometheus or " +
+		Help: "open loop: replay a recorded load. The value is a CSV file of rates or of requests, a log, a reply of Prometheus or " +
 			"CloudWatch, or commands per second such as 'every 10s: 100 2500 300'. -d replays only a part",
 		Kind: "file", Example: "every 1s: 100 2500 300", DefaultHelp: "-",
 		Replaces: []string{"clients", "rate", "phase", "duration"},
@@ -102,6 +102,14 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Field:  func(c *Config) any { return &c.RateTime },
 		Needs:  needsNothing,
 		Except: except(idleTrials, constantLoad, unswept("use --rate-time to replay the same times at every point")),
+	},
+	{
+		Name: "rate-match", Group: "Workload", Key: "workload.rate-match",
+		Help: "a regular expression that a line of --rate-file must match to be read, such as '^REQUEST'",
+		Kind: "regexp", Example: "^REQUEST", DefaultHelp: "-",
+		Field:  func(c *Config) any { return &c.RateMatch },
+		Needs:  needsNothing,
+		Except: except(idleTrials, constantLoad, unswept("use --rate-match to replay the same lines at every point")),
 	},
 	{
 		Name: "rate-from", Group: "Workload", Key: "workload.rate-from",

@@ -22,14 +22,14 @@ func (c *Config) SetRateTrace(t *loadtrace.Trace, file string) {
 }
 
 // traceSelectors are the settings that choose a part of --rate-file and scale it.
-var traceSelectors = []string{"rate-column", "rate-time", "rate-from", "rate-scale"}
+var traceSelectors = []string{"rate-column", "rate-time", "rate-match", "rate-from", "rate-scale"}
 
 // SelectsTrace reports whether a setting only says what to take from --rate-file.
 func SelectsTrace(name string) bool { return slices.Contains(traceSelectors, name) }
 
 // HasTraceSelection reports whether a setting other than the duration has chosen or scaled the trace.
 func (c *Config) HasTraceSelection() bool {
-	return c.RateColumn+c.RateTime+c.RateFrom+c.RateScale != ""
+	return c.RateColumn+c.RateTime+c.RateMatch+c.RateFrom+c.RateScale != ""
 }
 
 // forgetTraceSource keeps only the content of the trace, as if that had been typed.
@@ -37,7 +37,7 @@ func (c *Config) forgetTraceSource() { c.copyTraceSource(new(Config)) }
 
 func (c *Config) copyTraceSource(from *Config) {
 	c.RateFile, c.RateReading = from.RateFile, from.RateReading
-	c.RateColumn, c.RateTime = from.RateColumn, from.RateTime
+	c.RateColumn, c.RateTime, c.RateMatch = from.RateColumn, from.RateTime, from.RateMatch
 	c.RateFrom, c.RateScale = from.RateFrom, from.RateScale
 }
 
@@ -87,7 +87,9 @@ func (in *Input) selectTrace(c *Config) (err error) {
 	if source == "" || (isTyped && !c.HasTraceSelection()) {
 		return nil
 	}
-	s := loadtrace.Selection{Column: c.RateColumn, Times: c.RateTime, From: c.RateFrom, Scale: c.traceScale()}
+	s := loadtrace.Selection{
+		Column: c.RateColumn, Times: c.RateTime, Match: c.RateMatch, From: c.RateFrom, Scale: c.traceScale(),
+	}
 	if in.IsSet("duration") {
 		s.Length = max(c.Duration, 0)
 	}
@@ -108,7 +110,8 @@ func (c *Config) selectSavedTrace(saved *Config, s loadtrace.Selection) (err err
 	length := saved.RateTrace.Length()
 	otherLength := s.Length != 0 && s.Length != saved.Duration
 	otherStart := s.From != saved.RateFrom || (s.From == loadtrace.Peak && otherLength)
-	if s.Column != saved.RateColumn || s.Times != saved.RateTime || otherStart || s.Length > length {
+	otherReading := s.Column != saved.RateColumn || s.Times != saved.RateTime || s.Match != saved.RateMatch
+	if otherReading || otherStart || s.Length > length {
 		return fmt.Errorf("the result holds only the %s that it replayed; to replay another part, add --rate-file %s",
 			workload.FormatDuration(length), Quote(saved.RateFile))
 	}

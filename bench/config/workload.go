@@ -13,7 +13,7 @@ import (
 var workloadSettings = []string{
 	"mix", "read-ratio", "conflicts", "key-distribution", "phase", "client-regions", "propose", "rate", "clients", "arrival",
 	"inflight", "payload", "size", "check", "keys", "duration", "cold-start", "rate-file", "think-time",
-	"rate-column", "rate-time", "rate-from", "rate-scale",
+	"rate-column", "rate-time", "rate-match", "rate-from", "rate-scale",
 }
 
 // RegionalRate is the load that [OpenLoopAcrossRegions] chooses, in commands per second. It is close
@@ -147,7 +147,7 @@ func WorkloadDifferences(a, b *Config) (names []string) {
 			differs = differs && a.Operations() != b.Operations()
 		case "rate-file":
 			differs = otherTrace
-		case "rate-column", "rate-time", "rate-from", "rate-scale":
+		case "rate-column", "rate-time", "rate-match", "rate-from", "rate-scale":
 			differs = differs && otherTrace
 		case "duration":
 			differs = differs && len(a.Faults)+len(b.Faults) > 0

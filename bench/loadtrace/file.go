@@ -5,15 +5,22 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"runtime"
+	"strings"
 	"sync"
 
+	"github.com/consbench/consbench/bench/loadtrace/internal/logtext"
 	"github.com/consbench/consbench/bench/support/fserr"
 	"github.com/consbench/consbench/bench/support/sheet"
 	"github.com/consbench/consbench/bench/support/textfile"
+	"github.com/consbench/consbench/bench/workload"
 )
 
-const maxFile = 32 << 20 // bytes
+const (
+	maxFile  = 32 << 20  // bytes
+	maxLines = 1_000_000 // leaves room for a week with one row per second
+)
 
 // loaded is the outcome of reading a file, and of each selection from it.
 type loaded struct {
@@ -54,7 +61,7 @@ func Select(value string, s Selection) (*Trace, *Reading, error) {
 	}
 	info, err := os.Stat(value)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%q: %w; expected a CSV file of rates or requests, an access log, "+
+		return nil, nil, fmt.Errorf("%q: %w; expected a CSV file of rates or requests, a log, "+
 			"or a reply of Prometheus or CloudWatch",
 			value, fserr.Cause(err))
 	}
@@ -79,7 +86,7 @@ func (f *loaded) part(s Selection) selected {
 	if f.err != nil {
 		return selected{err: f.err}
 	}
-	chosen := choice{column: s.Column, times: s.Times}
+	chosen := choice{column: s.Column, times: s.Times, match: s.Match}
 	if f.columns[chosen] == nil {
 		f.columns[chosen] = sync.OnceValues(func() (*recording, error) { return parseFile(f.data, chosen) })
 	}
@@ -106,7 +113,11 @@ func (t *Trace) IsIn(path string) bool {
 
 // parseFile returns the reading of a file that fits a choice. If several fit, the error lists them.
 func parseFile(data []byte, chosen choice) (*recording, error) {
-	read, err := readerOf(textfile.Decode(data))
+	match, err := regexp.Compile(chosen.match)
+	if err != nil {
+		return nil, fmt.Errorf("--rate-match: %w; put a backslash before a character that stands for itself", err)
+	}
+	read, err := readerOf(textfile.Decode(data), match)
 	if err != nil {
 		return nil, err
 	}
@@ -117,32 +128,31 @@ func parseFile(data []byte, chosen choice) (*recording, error) {
 	return r, err
 }
 
-// readerOf parses a file, whose format it recognizes by the content.
-func readerOf(data []byte) (reader, error) {
-	content := string(bytes.TrimSpace(data))
-	if content == "" {
+// readerOf parses a file, whose format it recognizes by the content. Of a log or a table, it takes the lines that match.
+func readerOf(data []byte, match *regexp.Regexp) (reader, error) {
+	text := string(data)
+	content := strings.TrimSpace(text)
+	switch {
+	case content == "":
 		return nil, fileStart.Errorf("the file is empty; %s", tableAdvice)
+	case isJSON(data):
+		return readerOfReply(data)
+	case Typed(content):
+		t, err := Parse(content)
+		return func(choice) (*recording, error) { return recordingOf(t), nil }, err
+	case strings.Count(text, "\n") > maxLines:
+		return nil, fileStart.Errorf("the file has more than %s lines, which is the limit; "+
+			"export a shorter time or a longer step", workload.Count(maxLines))
 	}
-	parse := parseAccessLog
-	if !isAccessLog(data) {
-		if err := refuseJSONLines(content); err != nil {
-			return nil, err
-		}
-		switch {
-		case content[0] == '{', replyKey.MatchString(content):
-			parse = parseReply
-		case Typed(content):
-			t, err := Parse(content)
-			return func(choice) (*recording, error) { return recordingOf(t), nil }, err
-		default:
-			return parseTable(data)
-		}
+	file := logtext.Split(text, match)
+	if !file.SelectsAny() {
+		return nil, fmt.Errorf("no line matches --rate-match %s", quoteArgument(match.String()))
 	}
-	c, err := parse(data)
-	return func(chosen choice) (*recording, error) {
-		if chosen.times != "" {
-			return nil, fileStart.Errorf("--rate-time chooses a column of a table, but this file is not one; remove the flag")
-		}
-		return c.read(chosen.column)
-	}, err
+	if log := file.Log(); log != nil {
+		return (&textLog{log, data}).read, nil
+	}
+	if content[0] == '{' && match.String() == "" { // The error says where the JSON is damaged.
+		return readerOfReply(data)
+	}
+	return parseTable(data, file)
 }

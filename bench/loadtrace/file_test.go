@@ -17,7 +17,7 @@ import (
 )
 
 func readPart(text string, s Selection) (*Trace, *Reading, error) {
-	r, err := parseFile([]byte(text), choice{column: s.Column, times: s.Times})
+	r, err := parseFile([]byte(text), choice{column: s.Column, times: s.Times, match: s.Match})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -18,6 +18,7 @@ import (
 type choice struct {
 	column string // --rate-column
 	times  string // --rate-time
+	match  string // --rate-match
 }
 
 // reader returns one reading of a file. Its error is an [*ambiguity] if several fit the choice.
@@ -44,7 +45,7 @@ const mostListed = 5
 // explain returns an error that shows the flag for each option that works, and the load that it gives together with
 // made. If none works, it returns the error of the first.
 func (a *ambiguity) explain(read reader, made choice) error {
-	var text string
+	var text, kinds string
 	var failure error
 	for _, option := range a.options {
 		flag := "--rate-column " + quoteArgument(option.column)
@@ -59,6 +60,7 @@ func (a *ambiguity) explain(read reader, made choice) error {
 			continue
 		} else {
 			text += "\n  " + flag + " gives " + r.summary()
+			kinds = cmp.Or(kinds, r.kinds)
 		}
 		if option.first != "" {
 			text += fmt.Sprintf("; first value %.40q", option.first)
@@ -69,6 +71,9 @@ func (a *ambiguity) explain(read reader, made choice) error {
 	}
 	if a.omitted > 0 {
 		text += fmt.Sprintf("\n  or the name of one of the %d other series", a.omitted)
+	}
+	if kinds != "" {
+		text += "\n  " + kinds
 	}
 	return fileStart.Errorf("%s; choose a reading:%s", a.question, text)
 }

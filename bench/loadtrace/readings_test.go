@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -170,10 +171,6 @@ func TestReadings(t *testing.T) {
 			lines("", `api.log @ 4100 INFO server "GET /items" status: 200 len: $ time: 0.473`, withMillis, 0.183, 2.402, 4.217, 6.21),
 			Selection{}, "", "--rate-column count-rows gives 4 requests in 7s",
 		},
-		"JSON Lines": {
-			lines("", `{"ts":"@","elapsed":$}`, time.RFC3339, 0, 3, 6), Selection{}, "",
-			`JSON Lines, which consbench cannot read; extract the time of each request, as with jq -r '."ts"' FILE`,
-		},
 	} {
 		trace, reading, err := readPart(c.file, c.s)
 		message := fmt.Sprint(err)
@@ -192,7 +189,7 @@ func TestFieldsOfRequestsAreNotOfferedAsSeries(t *testing.T) {
 		for client := range clients {
 			file += lines("", fmt.Sprintf("@,host%d,GET,$", client), withMillis, irregular...)
 		}
-		read, err := readerOf([]byte(file))
+		read, err := readerOf([]byte(file), regexp.MustCompile(""))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -29,6 +29,7 @@ const (
 type Selection struct {
 	Column string        // the name of a series, a part of that name, "sum" or "count-rows"
 	Times  string        // the heading or the number of the column of times, or two of them as in "date+time"
+	Match  string        // a regular expression that selects the lines of a log or a table
 	From   string        // an offset, a time as the file writes it, or [Peak]
 	Length time.Duration // 0 means to the end
 	Scale  float64       // multiplies the rates; 0 means 1
@@ -81,7 +82,8 @@ type recording struct {
 	counts    bool      // see [Trace.CountsRequests]
 	requests  *arrivals // of a log, whose rows then only serve to select a part
 
-	canBeCounted bool // it is a table whose headings leave open whether its rows are requests
+	kinds        string // describes the kinds of its lines, if they are counted and have several
+	canBeCounted bool   // it is a table whose headings leave open whether its rows are requests
 
 	early      int           // see [requestLog.earlyRequests]
 	usualStart time.Duration // follows those requests
@@ -157,27 +159,29 @@ func (r *recording) setRows(samples []sample) error {
 			add(sample{missing: true, cell: samples[i+1].cell}, length-step)
 		}
 	}
+	for i, w := range r.rows {
+		if w.missing && !r.isLongGap(w) {
+			r.rows[i].rate = r.rows[i-1].rate
+		}
+	}
 	if r.gaps != gapsAreUnknown { // The format leaves no doubt about the meaning of the values and the intervals.
 		return nil
 	}
 	var whole Trace
-	for i, w := range r.rows {
+	for _, w := range r.rows {
 		if !w.missing {
 			whole.rows = append(whole.rows, workload.Phase{From: workload.Rate(w.rate), For: w.to - w.from})
-		} else if !r.isLongGap(w) {
-			r.rows[i].rate = r.rows[i-1].rate
 		}
 	}
 	const risesByChance = 10 // The counts of single steps rarely keep rising for more rows than this.
 	if _, mayBeCounter := whole.asCounter(); mayBeCounter && len(whole.rows) > risesByChance {
 		r.mayCount = false // The advice for the counts of single steps would give a wrong load.
 	}
-	for _, warning := range whole.Warnings() {
-		if r.canBeCounted && !r.mayBeLog && strings.HasPrefix(warning, unevenRows) {
-			warning += "; " + countAdvice
-		}
-		r.Warnings = append(r.Warnings, warning)
+	adviceForUnevenRows := ""
+	if r.canBeCounted && !r.mayBeLog {
+		adviceForUnevenRows = "; " + countAdvice
 	}
+	r.Warnings = append(r.Warnings, whole.warnings(adviceForUnevenRows)...)
 	return nil
 }
 
@@ -277,7 +281,7 @@ func (r *recording) warningsOf(rows []row, s Selection) (warnings []string) {
 			workload.FormatDuration(total), some[0].cell.Line, r.timeAt(some[0].from))
 	}
 	if gaps := lists.Filter(rows, func(w row) bool { return w.missing }); gaps != nil {
-		warn("samples are missing %s; the previous rate holds there", describe(gaps))
+		warn("samples are missing %s; the previous rate holds there, so add rows with 0 if there was no load", describe(gaps))
 	}
 	if partial := lists.Filter(rows, func(w row) bool { return w.partial }); partial != nil {
 		warn("some series have no value %s; they count as 0 in the sum", describe(partial))

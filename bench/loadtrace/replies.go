@@ -48,44 +48,24 @@ type metricData struct {
 	Timestamps, Values    []json.RawMessage
 }
 
-// isK6JSON reports whether a line is one of those that k6 writes with --out json.
-func isK6JSON(line string) bool {
-	var entry struct{ Type, Metric string }
-	err := json.Unmarshal([]byte(line), &entry)
-	return err == nil && entry.Metric != "" && (entry.Type == "Metric" || entry.Type == "Point")
+// isJSON reports whether data is one JSON document, or begins like a reply. A reply that was cut must not pass for a log.
+func isJSON(data []byte) bool {
+	const bytesToTry = 4 << 10
+	start := data[:min(len(data), bytesToTry)]
+	return replyKey.Match(start) || (bytes.ContainsAny(start, "{[") && json.Valid(data))
 }
 
-// refuseJSONLines returns an error with advice if most of the first lines of content are JSON objects of their own.
-func refuseJSONLines(content string) error {
-	const linesToTry = 10
-	lines := strings.SplitN(content, "\n", linesToTry+1)
-	lines = lines[:min(len(lines), linesToTry)]
-	objects, timeKey := 0, "time"
-	for _, line := range lines {
-		if isK6JSON(line) {
-			return fileStart.Errorf("this is the JSON output of k6, which consbench cannot read; " +
-				"run k6 with --out csv=results.csv instead")
+// readerOfReply returns the [reader] of a reply.
+func readerOfReply(data []byte) (reader, error) {
+	c, err := parseReply(data)
+	return func(chosen choice) (*recording, error) {
+		if chosen.times != "" || chosen.match != "" {
+			return nil, fileStart.Errorf("--rate-time and --rate-match apply to tables and logs, but this file is JSON; " +
+				"remove the flag")
 		}
-		var fields map[string]json.RawMessage
-		if json.Unmarshal([]byte(line), &fields) != nil || fields == nil {
-			continue
-		}
-		objects++
-		if key := lists.Find(slices.Sorted(maps.Keys(fields)), isTimeKey); key != nil {
-			timeKey = *key
-		}
-	}
-	if objects < 2 || 2*objects <= len(lines) {
-		return nil
-	}
-	return fileStart.Errorf("this is a log in JSON Lines, which consbench cannot read; "+
-		"extract the time of each request, as with jq -r %s FILE > times.csv", quoteArgument(fmt.Sprintf(".%q", timeKey)))
+		return c.read(chosen.column)
+	}, err
 }
-
-// isTimeKey reports whether a key of JSON names a point in time, and not a duration.
-func isTimeKey(key string) bool { return namingOf(key) == namesStart && !durationKey.MatchString(key) }
-
-var durationKey = regexp.MustCompile(`(?i)elapsed|offset|taken|seconds|_ms$`)
 
 // parseReply reads a reply of Prometheus or CloudWatch.
 func parseReply(data []byte) (*contents, error) {
@@ -101,7 +81,8 @@ func parseReply(data []byte) (*contents, error) {
 		return nil, fileStart.Errorf("the query failed: %.200q", r.Error)
 	case err != nil || (r.Data.ResultType != "matrix" && r.Datapoints == nil && r.MetricDataResults == nil):
 		return nil, fileStart.Errorf("this JSON is not the reply of Prometheus's /api/v1/query_range " +
-			"or of aws cloudwatch get-metric-statistics or get-metric-data; use one of them, or export CSV")
+			"or of aws cloudwatch get-metric-statistics or get-metric-data; use one of them, or export CSV, " +
+			"or write one request on each line, as jq -c '.[]' does for an array")
 	}
 	c := &contents{separator: ',', unordered: r.Data.ResultType != "matrix"}
 	for _, warning := range r.Warnings {
@@ -109,6 +90,7 @@ func parseReply(data []byte) (*contents, error) {
 	}
 	for _, result := range r.Data.Result {
 		s := series{metric: result.Metric["__name__"]}
+		s.names = []string{s.metric}
 		for _, name := range slices.Sorted(maps.Keys(result.Metric)) {
 			s.label += " " + name + "=" + result.Metric[name]
 		}

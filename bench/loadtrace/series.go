@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/loadtrace/internal/logtext"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sheet"
 	"github.com/consbench/consbench/bench/workload"
@@ -36,9 +37,10 @@ const locustTotal = "Aggregated"
 // contents holds the series of a file of any format. Their cells have not been interpreted yet.
 type contents struct {
 	series    []series
-	times     *timeSource // of all rows of a table; nil in other formats
-	timesName string      // the column of a table that has the times
-	log       *requestLog // not nil if the format always has one row for each request
+	file      *logtext.File // nil for a reply
+	times     *timeSource   // of all rows of a table; nil in other formats
+	timesName string        // the column of a table that has the times
+	log       *requestLog   // not nil if the format always has one row for each request
 	isLocust  bool
 	title     string // the text above the header
 	separator rune
@@ -51,8 +53,9 @@ type contents struct {
 
 // series is a column of values with their times.
 type series struct {
-	label         string // tells it from other series with the same heading
-	metric        string // the name of what was measured, if the format has it apart from the heading
+	label         string   // tells it from other series with the same heading
+	metric        string   // the name of what was measured, if the format has it apart from the heading
+	names         []string // may state its unit; unlike label, they include those that all series share
 	times, values column
 	amount        quantity // of a column of a table
 	counts        bool     // the format says that each value counts the commands of one step, and omits idle steps
@@ -119,7 +122,7 @@ func (c *contents) choose(name string) ([]series, error) {
 		chosen = totals
 	}
 	if len(chosen) > 1 {
-		hasHeadings := c.times == nil || c.times.heading.Text != ""
+		hasHeadings := c.times == nil || c.times.heading.Text != "" || slices.ContainsFunc(chosen, series.isCertainRate)
 		mayBeLog := name == "" && !hasHeadings && !c.times.byPosition
 		return nil, c.askForSeries(chosen, mayBeLog)
 	}
@@ -160,6 +163,11 @@ func (c *contents) read(name string) (*recording, error) {
 	}
 	r.Times, r.Requests = c.timesName, rounded(r.total())
 	r.Warnings = slices.Concat(c.warnings, r.Warnings)
+	if log != nil && c.log == nil && !c.file.IsFiltered() {
+		if r.kinds = describeKinds(c.file.Kinds(log.times.cells)); r.kinds != "" {
+			r.Warnings = append(r.Warnings, "each line was read as one request, but "+r.kinds)
+		}
+	}
 	return r, nil
 }
 
@@ -215,6 +223,17 @@ func (s series) bucket() time.Duration {
 	return u.period
 }
 
+// assumeEmptyBuckets notes that the buckets which samples omit had no commands, if there are any.
+func (r *recording) assumeEmptyBuckets(samples []sample, bucket time.Duration) {
+	gap := slices.IndexFunc(intervals(samples), func(d time.Duration) bool { return d > bucket })
+	if gap < 0 || commonStep(samples) != bucket {
+		return
+	}
+	r.Step, r.gaps = bucket, gapsAreIdle
+	r.Warnings = lists.Unique(append(r.Warnings, fmt.Sprintf("buckets without a row were read as 0, first after line %d; "+
+		"if their samples were lost, add rows with empty values, which keep the previous rate", samples[gap].cell.Line)))
+}
+
 // readSeries returns the samples of s in order of time, and notes in r how it has read them.
 func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample, error) {
 	times, parseTime, err := readTimes(s.times, decimal)
@@ -245,6 +264,11 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 
 	heading := s.values.heading
 	plain, isClear := unitOfHeading(heading.Text) // the unit of plain numbers
+	for _, name := range s.names {
+		if ofName, ok := unitOfHeading(name); ok && ofName.period > 0 && plain.period == 0 {
+			plain = plain.or(ofName)
+		}
+	}
 	if isClear && plain.period == 0 {
 		if ofTitle, ok := unitOfHeading(c.title); ok {
 			plain = plain.or(ofTitle)
@@ -255,6 +279,7 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 	}
 	if bucket := s.bucket(); bucket > 0 && plain.period == 0 {
 		plain.period, r.AppliedScale = bucket, 1/bucket.Seconds()
+		r.assumeEmptyBuckets(samples, bucket)
 	}
 	if s.counts && len(samples) > 1 {
 		plain.period = commonStep(samples)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/consbench/consbench/bench/loadtrace/internal/logtext"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sheet"
 	"github.com/consbench/consbench/bench/workload"
@@ -16,11 +17,9 @@ import (
 
 const tableAdvice = "write the header time,rate and then one line for each time, such as 0,1500"
 
-// maxLines refuses a huge table before it is interpreted. It leaves room for a week with one row per second.
-const maxLines = 1_000_000
-
 var (
-	errNoColumns = fileStart.Errorf("found no columns of times and rates; %s, or name the times with --rate-time", tableAdvice)
+	errNoColumns = fileStart.Errorf("found no columns of times and rates, and no log with a time in its lines; %s, "+
+		"or name the times with --rate-time", tableAdvice)
 	summaryLabel = regexp.MustCompile(`(?i)^(average|avg|mean|median|sum|(grand )?total|min|max):?$`)
 )
 
@@ -29,24 +28,29 @@ type table struct {
 	columns   []column
 	title     string // the text above the header
 	separator rune
+	file      *logtext.File
 }
 
 // parseTable reads a table with a column of times. Its rows hold rates, or are requests.
-func parseTable(data []byte) (reader, error) {
-	if bytes.Count(data, []byte("\n")) > maxLines {
-		return nil, fileStart.Errorf("the file has more than %s lines, which is the limit; "+
-			"export a shorter time or a longer step", workload.Count(maxLines))
-	}
+func parseTable(data []byte, file *logtext.File) (reader, error) {
 	limit := workload.Count(sheet.MaxCells) + " cells, so export fewer series or a shorter time"
-	cells, err := sheet.Split(withPlainTimes(data), sheet.MaxCells, limit)
+	data = logtext.WithPlainTimes(data, func(cell string) bool {
+		_, suffix, isNumber := readNumber(cell, ".")
+		_, isUnit := unitOfCell(suffix)
+		return isNumber && isUnit
+	})
+	if bytes.HasPrefix(data, []byte("[")) { // It is not an array, because it does not parse as JSON.
+		return nil, errNoColumns
+	}
+	cells, err := sheet.Split(data, sheet.MaxCells, limit)
 	if err != nil {
 		return nil, err
 	}
-	columns, title := dataColumns(cells)
+	columns, title := dataColumns(cells, file)
 	if slices.ContainsFunc(columns, func(c column) bool { return c.form == formClock }) {
 		columns = lists.Map(columns, column.withDatesSpelledOut)
 	}
-	t := &table{columns: withoutIndex(columns), title: strings.TrimSpace(title), separator: cells.Separator}
+	t := &table{columns: withoutIndex(columns), title: strings.TrimSpace(title), separator: cells.Separator, file: file}
 	return t.read, nil
 }
 
@@ -67,7 +71,7 @@ func withoutIndex(columns []column) []column {
 
 // read is the [reader] of t.
 func (t *table) read(chosen choice) (*recording, error) {
-	c := &contents{title: t.title, separator: t.separator, log: logOfTool(t.columns)}
+	c := &contents{title: t.title, separator: t.separator, file: t.file, log: logOfTool(t.columns)}
 	if c.log != nil && chosen.times == "" {
 		c.timesName = c.log.times.heading.Text
 		return c.read(chosen.column)
@@ -118,9 +122,8 @@ func isValue(c sheet.Cell) bool {
 	return text != "" && '0' <= text[0] && text[0] <= '9' || namedMonth.MatchString(text)
 }
 
-// dataColumns returns the columns of a table, without the rows above and below the data. title is the text
-// above the header.
-func dataColumns(table *sheet.Table) (columns []column, title string) {
+// dataColumns returns the columns of a table, with the rows of data that file selects. title is the text above the header.
+func dataColumns(table *sheet.Table, file *logtext.File) (columns []column, title string) {
 	rows := table.Rows
 	first := slices.IndexFunc(rows, func(row []sheet.Cell) bool { return lists.Count(row, isValue) >= 2 })
 	if first < 0 { // A log of requests may have nothing but times.
@@ -149,13 +152,17 @@ func dataColumns(table *sheet.Table) (columns []column, title string) {
 	for len(rows) > first+1 && isFooter(rows[len(rows)-1], rows[first]) {
 		rows = rows[:len(rows)-1]
 	}
-	for i, top := range rows[first] {
+	data := slices.DeleteFunc(rows[first:], func(row []sheet.Cell) bool { return !file.Selects(row[0].Line) })
+	if len(data) == 0 {
+		return nil, ""
+	}
+	for i, top := range data[0] {
 		c := column{heading: sheet.Cell{Line: top.Line, Column: top.Column}, number: i + 1}
-		c.cells = lists.Map(rows[first:], func(row []sheet.Cell) sheet.Cell { return row[i] })
+		c.cells = lists.Map(data, func(row []sheet.Cell) sheet.Cell { return row[i] })
 		c.form = c.classify()
 		if header >= 0 {
 			c.heading = rows[header][i]
-		} else if len(table.Comment) == len(rows[first]) {
+		} else if len(table.Comment) == len(data[0]) {
 			c.heading.Text = strings.TrimSpace(table.Comment[i])
 		}
 		if hasUnitsRow {
@@ -222,14 +229,27 @@ func (t *table) findSeries(times *timeSource) (found []series) {
 	amounts := lists.Map(numbers, func(c column) quantity { return series{values: c}.quantity() })
 	for _, group := range groupRows(times.column, labels) {
 		ownTimes := times.only(group.Values)
+		names := sharedTexts(labels, group.Values)
 		for i, c := range numbers {
 			if c.heading.Text == "" && len(numbers) > 1 {
 				c.heading.Text = "series " + strconv.Itoa(i+1)
 			}
-			found = append(found, series{label: group.Key, times: ownTimes, values: c.only(group.Values), amount: amounts[i]})
+			values := c.only(group.Values)
+			found = append(found, series{label: group.Key, names: names, times: ownTimes, values: values, amount: amounts[i]})
 		}
 	}
 	return found
+}
+
+// sharedTexts returns the text of each column in which some rows all have the same.
+func sharedTexts(columns []column, rows []int) (texts []string) {
+	for _, c := range columns {
+		text := func(row int) string { return strings.ReplaceAll(c.cells[row].Text, "\u00a0", " ") }
+		if !slices.ContainsFunc(rows, func(row int) bool { return text(row) != text(rows[0]) }) {
+			texts = append(texts, text(rows[0]))
+		}
+	}
+	return texts
 }
 
 // groupRows returns the rows of each series by its label. A table holds several series in one column only if its times

@@ -37,7 +37,7 @@ var (
 	dateLayouts = []string{
 		"", "2006-1-2 ", "2006-1-2T", "2006/1/2 ", "2006.1.2 ", "2.1.2006 ", "2.1.06 ", "1/2/2006 ", "2/1/2006 ",
 		"1/2/06 ", "2/1/06 ", "1-2-2006 ", "2-1-2006 ", "2-Jan-2006 ", "2-Jan-06 ", "2 Jan 2006 ", "Jan 2 2006 ",
-		"2 January 2006 ", "January 2 2006 ", "2/Jan/2006:",
+		"2 January 2006 ", "January 2 2006 ", "2/Jan/2006:", "2/Jan/2006 ", "2006-Jan-2 ", "Jan 2 ",
 	}
 	clockLayouts = []string{"15:04:05", "15:04", "3:04:05 PM", "3:04 PM"}
 	zoneLayouts  = []string{"", "Z07:00", "Z0700", "Z07", " Z07:00", " Z0700", " MST", " Z0700 MST"}
@@ -68,7 +68,7 @@ func timeUnit(name string) time.Duration {
 
 func notTime(c sheet.Cell) error {
 	return c.Errorf("%.40q is not a time; write all times alike, as offsets such as 90 or 1m30s, as Unix times, "+
-		"or as dates such as 2026-03-14 09:30:00", c.Text)
+		"or as dates such as 2026-03-14 09:30:00, or leave lines out with --rate-match", c.Text)
 }
 
 // readTimes returns the times of a column, and a function that reads a further time in the same manner.

@@ -222,7 +222,9 @@ func (t *Trace) ratesOfRows(from, to time.Duration) (mean, peak float64) {
 }
 
 // Warnings returns the reasons why t may not be the load that its author meant.
-func (t *Trace) Warnings() (warnings []string) {
+func (t *Trace) Warnings() []string { return t.warnings("") }
+
+func (t *Trace) warnings(adviceForUnevenRows string) (warnings []string) {
 	if t.counts {
 		return nil
 	}
@@ -235,11 +237,8 @@ func (t *Trace) Warnings() (warnings []string) {
 		shortest, longest = min(shortest, row.For), max(longest, row.For)
 	}
 	if longest >= 2*shortest {
-		warnings = append(warnings, fmt.Sprintf(unevenRows+" %s and %s apart, and each rate holds until the next row",
-			workload.FormatDuration(shortest), workload.FormatDuration(longest)))
+		warnings = append(warnings, fmt.Sprintf("the rows are between %s and %s apart, and each rate holds until the next row%s",
+			workload.FormatDuration(shortest), workload.FormatDuration(longest), adviceForUnevenRows))
 	}
 	return warnings
 }
-
-// unevenRows begins the warning about rows of different lengths.
-const unevenRows = "the rows are between"

@@ -68,6 +68,7 @@ var (
 		from *regexp.Regexp
 		to   string
 	}{
+		{regexp.MustCompile(`\x{a0}`), " "},
 		{regexp.MustCompile(`(?i:(?:^|[ _-]|\b)per[ _-]|[ _-]?per(sec|minute|min\b|hour|day))|Per([A-Z\d])`), spelledPer + "$1$2"},
 		{regexp.MustCompile(` ?/ `), "/"},
 		{regexp.MustCompile(`([/÷]\d+)[ _-]`), "$1"},

@@ -27,7 +27,7 @@ func TestUnitsOfHeadings(t *testing.T) {
 		},
 		"60": {
 			"requests per minute", "requestsPerMinute", "requests_per_minute_avg", "req / min", "Throughput (ops/m)", "rpm",
-			"api_rpm", "orders/min", "per minute", "requests per node per minute", "requests per 60 s", "requests (per min.)",
+			"api_rpm", "requests\u00a0per\u00a0minute", "orders/min", "per minute", "requests per node per minute", "requests per 60 s", "requests (per min.)",
 		},
 		"12":      {"requests per 5 minutes", "req/5m", "requests_per_5min", "hits per 5-minute interval", "sum(increase(a[5m]))"},
 		"1":       {"ops/h", "orders per hour"},

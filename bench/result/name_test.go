@@ -66,7 +66,7 @@ func TestConfigNamesAreFixed(t *testing.T) {
 func TestEverySettingChangesTheName(t *testing.T) {
 	run := config.Defaults()
 	run.Network = config.NetworkTCP
-	eachFieldChanges(t, run, "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs SyncFile RateFile RateColumn RateTime RateFrom RateScale RateReading", func(c config.Config) ConfigName {
+	eachFieldChanges(t, run, "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs SyncFile RateFile RateColumn RateTime RateMatch RateFrom RateScale RateReading", func(c config.Config) ConfigName {
 		return NameOfRun("raft", c.Network, c.Nodes, c.JSON())
 	})
 	eachFieldChanges(t, ElectionConfig{}, "Trials Seed SyncFile", func(c ElectionConfig) ConfigName { return c.ConfigName() })

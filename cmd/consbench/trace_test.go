@@ -72,6 +72,19 @@ func TestReportSaysWhatItRead(t *testing.T) {
 	}
 }
 
+func TestRateMatchSelectsLines(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const log = "09:30:00.1 the request began\n09:30:00.2 the request ended\n09:30:01.4 the request began\n" +
+		"09:30:01.7 the request ended\n"
+	if err := os.WriteFile("app.log", []byte(log), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	runLine(t, 0, "run --rate-file app.log", "several kinds")
+	runLine(t, 0, "run --rate-file app.log --rate-match began -o saved.json --threshold offered<=2", "lines that match")
+	runLine(t, 0, "run saved.json --threshold offered<=2")
+	runLine(t, 2, "run saved.json --rate-match ended", "add --rate-file")
+}
+
 func TestAPathOfStandardOutputGetsOnlyTheResult(t *testing.T) {
 	if text := succeeds(t, "run", "--rate", "100/s", "-d", "1s", "-o", "/dev/stdout"); !json.Valid([]byte(text)) {
 		t.Errorf("the output is not JSON:\n%.300s", text)

@@ -53,6 +53,11 @@ func DecimalMark(all []Cell, separator rune, noun string, plausible func(digits,
 	var open *Cell
 	decimal := ""
 	for i, c := range all {
+		marks := strings.Count(c.Text, ".") + strings.Count(c.Text, ",")
+		agrees := decimal != "" && marks == 1 && strings.Contains(c.Text, decimal)
+		if marks == 0 || agrees || strings.Contains(c.Text, ":") { // Such a cell decides nothing, and splitting it is slow.
+			continue
+		}
 		n, _ := SplitNumber(c.Text)
 		at := strings.LastIndexAny(n.digits, ".,")
 		if at < 0 {

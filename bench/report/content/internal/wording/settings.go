@@ -17,7 +17,7 @@ var wordedSettings = []string{
 	"network", "processes", "topology", "delay", "jitter", "loss", "bandwidth", "packets", "cost", "cores",
 	"storage", "fsync", "sync-latency", "phase", "rate", "rate-file", "arrival", "propose", "cold-start", "size",
 	"keys", "conflicts", "key-distribution", "mix", "read-ratio", "read-mode", "max-clock-drift", "apply-latency", "read",
-	"seed", "repeat", "duration", "fault", "rate-column", "rate-time", "rate-from", "rate-scale",
+	"seed", "repeat", "duration", "fault", "rate-column", "rate-time", "rate-match", "rate-from", "rate-scale",
 }
 
 // accessSettings say where a system and its files are, and how to reach them. They do not describe the benchmark,
@@ -30,6 +30,9 @@ var accessSettings = []string{
 // traceSource says how a recorded load was read, and which part of it was replayed.
 func traceSource(c *config.Config) (texts []string) {
 	r := cmp.Or(c.RateReading, new(loadtrace.Reading))
+	if c.RateMatch != "" {
+		texts = append(texts, fmt.Sprintf("lines that match %#.60q", c.RateMatch))
+	}
 	if r.Times != "" {
 		texts = append(texts, fmt.Sprintf("times in %.60q", r.Times))
 	}

@@ -1,4 +1,4 @@
-package loadtrace
+package logtext
 
 import (
 	"bytes"
@@ -7,15 +7,15 @@ import (
 
 var (
 	// bracketedTime matches a date with a time of day in square brackets.
-	bracketedTime = regexp.MustCompile(`\[(\d[\w/.-]+[ T:]\d\d:\d\d:\d\d(?:[.,]\d+)?Z?)\]`)
+	bracketedTime = regexp.MustCompile(`\[(\d[\w/.-]+[ T:]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d)?)\]`)
 	// commaAfterClock matches the digits that follow a time of day and a comma, and the text up to the next comma.
 	commaAfterClock = regexp.MustCompile(`(\d\d:\d\d:\d\d),(\d+)([^,\n]*)`)
 )
 
-// withPlainTimes removes the punctuation that would keep the exact times of a log from being cells of a table. All other
-// text keeps its position.
-func withPlainTimes(data []byte) []byte {
-	if hasCommasBeforeMilliseconds(data) {
+// WithPlainTimes removes the punctuation that would keep the exact times of a log from being cells of a table. All other
+// text keeps its position. isRate reports whether a text is a valid cell of a rate.
+func WithPlainTimes(data []byte, isRate func(string) bool) []byte {
+	if hasCommasBeforeMilliseconds(data, isRate) {
 		data = commaAfterClock.ReplaceAll(data, []byte("$1.$2$3"))
 	}
 	if bracketedTime.Match(data) { // Replacing copies the file even if nothing matches.
@@ -26,7 +26,7 @@ func withPlainTimes(data []byte) []byte {
 
 // hasCommasBeforeMilliseconds reports whether a log writes its times as Python and Log4j do, as in 09:30:00,408. In a
 // table, that comma would begin the next column.
-func hasCommasBeforeMilliseconds(data []byte) bool {
+func hasCommasBeforeMilliseconds(data []byte, isRate func(string) bool) bool {
 	const bytesToTry = 64 << 10
 	start := bytes.TrimSpace(data)
 	if len(start) > bytesToTry {
@@ -44,10 +44,9 @@ func hasCommasBeforeMilliseconds(data []byte) bool {
 		if len(number) != digits {
 			return false
 		}
-		_, suffix, isNumber := readNumber(string(number)+string(bytes.TrimRight(match[3], " \r")), ".")
-		_, isUnit := unitOfCell(suffix)
+		cell := string(number) + string(bytes.TrimRight(match[3], " \r"))
 		hasLeadingZero = hasLeadingZero || number[0] == '0'
-		allPrecedeMessages = allPrecedeMessages && !(isNumber && isUnit)
+		allPrecedeMessages = allPrecedeMessages && !isRate(cell)
 	}
 	return hasLeadingZero || allPrecedeMessages
 }

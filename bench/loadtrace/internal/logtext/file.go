@@ -1,0 +1,149 @@
+// Package logtext finds the times, the named numbers and the kinds of the lines of a log, without knowing its format.
+// Like package sheet for tables, it returns cells of text, and leaves their meaning to its caller.
+package logtext
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/sheet"
+)
+
+// File holds the lines of a text.
+type File struct {
+	lines []string
+	match *regexp.Regexp
+}
+
+// colourCode matches the escape sequences with which programs colour their logs.
+var colourCode = regexp.MustCompile(`\x1b\[[\d;]*m`)
+
+// Split splits text into plain lines, of which match selects some. The empty pattern selects all of them.
+func Split(text string, match *regexp.Regexp) *File {
+	text = strings.ReplaceAll(text, "\u00a0", " ")
+	if strings.Contains(text, "\x1b") {
+		text = colourCode.ReplaceAllString(text, "")
+	}
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		lines[i] = strings.TrimSuffix(line, "\r")
+	}
+	return &File{lines, match}
+}
+
+// IsFiltered reports whether a pattern selects the lines of f.
+func (f *File) IsFiltered() bool { return f.match.String() != "" }
+
+// Selects reports whether the line with a number, from 1, is selected.
+func (f *File) Selects(line int) bool { return !f.IsFiltered() || f.match.MatchString(f.lines[line-1]) }
+
+// SelectsAny reports whether f has a selected line.
+func (f *File) SelectsAny() bool { return slices.ContainsFunc(f.lines, f.match.MatchString) }
+
+// entries returns the selected lines that are not blank. A comment counts only if a pattern has selected it.
+func (f *File) entries() []sheet.Cell {
+	entries := make([]sheet.Cell, 0, len(f.lines))
+	for i, line := range f.lines {
+		text := strings.TrimSpace(line)
+		if text != "" && f.Selects(i+1) && (text[0] != '#' || f.IsFiltered()) {
+			entries = append(entries, sheet.Cell{Text: line, Line: i + 1, Column: 1})
+		}
+	}
+	return entries
+}
+
+// Log is a file whose lines have a time at the same place.
+type Log struct {
+	*File
+	Entries []sheet.Cell // the selected lines, of which some may have no time
+	Sample  []sheet.Cell // consecutive entries that have a time at all places
+	Places  []Place      // in the order in which the lines have them
+	Elapsed bool         // the times are seconds since a start, and could also be latencies
+
+	IsAccessLog bool // the only place has the times of the common log format, which are those of requests
+}
+
+// Log returns f as a log, or nil if its lines have no times or are the rows of a table.
+func (f *File) Log() *Log {
+	const (
+		sampledLines = 200
+		sampledBytes = 2000 // of each line
+		enoughLines  = 5    // The title of a table may have a few times.
+	)
+	entries := f.entries()
+	start := max(0, len(entries)-sampledLines) / 2 // The middle is far from banners and summaries.
+	sample := slices.Clone(entries[start:min(len(entries), start+sampledLines)])
+	for _, line := range lists.Pointers(sample) {
+		line.Text = line.Text[:min(len(line.Text), sampledBytes)]
+	}
+	for _, form := range []*regexp.Regexp{pointInTime, uptime, elapsedTime} {
+		l := &Log{File: f, Entries: entries, Sample: sample, Elapsed: form == elapsedTime}
+		for _, p := range placesOf(form, sample) {
+			timed := lists.Filter(l.Sample, func(line sheet.Cell) bool { return p.find(line.Text) != nil })
+			if l.Places == nil || nearlyAll(len(timed), len(l.Sample)) { // Otherwise it belongs to other lines.
+				l.Places, l.Sample = append(l.Places, p), timed
+			}
+		}
+		if l.Places == nil || (len(l.Sample) < enoughLines && 2*len(l.Sample) <= len(sample)) {
+			continue
+		}
+		isOfRequests := func(p Place) bool {
+			times, _ := p.Times(l.Sample[:1])
+			return accessTime.MatchString(times[0].Text)
+		}
+		if access := lists.Find(l.Places, isOfRequests); access != nil {
+			l.Places, l.IsAccessLog = []Place{*access}, true
+		}
+		hasHeader := !l.Elapsed && l.hasHeader() // Such lines are a log only if they name a rate, whatever precedes them.
+		if hasHeader || (!l.IsAccessLog && l.mostly(isRowOfTable)) {
+			return nil
+		}
+		return l
+	}
+	return nil
+}
+
+// mostly reports whether at least half of the lines in the sample match.
+func (l *Log) mostly(match func(line string) bool) bool {
+	return 2*lists.Count(l.Sample, func(line sheet.Cell) bool { return match(line.Text) }) >= len(l.Sample)
+}
+
+// withinCell matches text in which a comma is no separator: a quotation, or the milliseconds of Python and Log4j.
+var withinCell = regexp.MustCompile(`"[^"]*"|:\d\d,\d{3}[ \]]`)
+
+// hasHeader reports whether a line above the first time has as many separators as most lines with a time.
+func (l *Log) hasHeader() bool {
+	const linesToTry = 50
+	for _, line := range l.lines[:min(len(l.lines), linesToTry)] {
+		if l.Places[0].find(line) != nil {
+			break
+		}
+		if strings.HasPrefix(line, "#") || strings.HasPrefix(line, "{") {
+			continue
+		}
+		for _, separator := range []string{",", ";", "\t", "|"} {
+			count := func(text string) int { return strings.Count(withinCell.ReplaceAllString(text, ""), separator) }
+			if n := count(line); n > 0 && l.mostly(func(row string) bool { return count(row) == n }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isRowOfTable reports whether a line has nothing but times, or has numbers and a few labels. Brackets and colons
+// are the punctuation of a message.
+func isRowOfTable(line string) bool {
+	const mostLabels = 3
+	rest := pointInTime.ReplaceAllString(strings.ReplaceAll(line, ",", ";"), ";")
+	fields := strings.FieldsFunc(rest, func(r rune) bool { return strings.ContainsRune(" \t;|\"", r) })
+	words := lists.Filter(fields, func(field string) bool {
+		_, isNumber := sheet.SplitNumber(field)
+		return !isNumber
+	})
+	text := strings.Join(words, " ")
+	isMessage := len(words) > mostLabels || (text != "[ ]" && strings.Contains(text, "]")) || strings.Contains(text+" ", ": ")
+	return len(fields) == 0 || (len(words) < len(fields) && !isMessage)
+}

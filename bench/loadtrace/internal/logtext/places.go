@@ -1,0 +1,111 @@
+package logtext
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/sheet"
+)
+
+const (
+	month = `[A-Z][a-z]{2}`
+	date  = `\d{1,4}[-/](?:\d\d?|[A-Za-z]{3})[-/]\d{1,4}|\d{2,4}\.\d\d\.\d{2,4}|` +
+		`\d\d? ` + month + ` \d{4}|` + month + ` +\d\d?(?:,? \d{4})?`
+	clock    = `\d\d?:\d\d:\d\d(?:[.,]\d+)?(?: [AP]M)?(?:Z| ?[+-]\d\d:?\d\d)?`
+	unixTime = `[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?\b`
+)
+
+var (
+	// The groups of these three forms are the time, and the text between its date and its time of day.
+	pointInTime = regexp.MustCompile(`\b((?:(?:` + date + `)([T:_,;@\s-]{1,3}))?` + clock + `|` + unixTime + `)`)
+	uptime      = regexp.MustCompile(`\[ *(\d+\.\d{6})()\]`) // as Linux and systemd write it
+	elapsedTime = regexp.MustCompile(`\b(\d+(?:\.\d+)?() ?(?:s|secs?))\b`)
+
+	accessTime = regexp.MustCompile(`^\d\d/\pL{3}/\d{4}:`)
+
+	// lead matches the end of the text before a time: a key of JSON or logfmt, or else one character.
+	lead = regexp.MustCompile(`("[\w$@.-]+": ?"?|\w+="?|[[:ascii:]])$`)
+)
+
+// A Place is where lines have a time, such as after the second tab that precedes one.
+type Place struct {
+	pattern *regexp.Regexp // matches a time with its lead
+	index   int            // among the matches in a line
+}
+
+// placesOf returns the place at which most lines have a time of some form, and those that are nearly as common.
+func placesOf(form *regexp.Regexp, lines []sheet.Cell) (places []Place) {
+	const (
+		timesToTry  = 8 // in each line
+		longestLead = 40
+	)
+	type occurrence struct {
+		lead  string
+		index int
+	}
+	var all []occurrence
+	for _, line := range lines {
+		earlier := map[string]int{}
+		for _, match := range form.FindAllStringSubmatchIndex(line.Text, timesToTry) {
+			pattern := "^"
+			if start := match[0]; start > 0 {
+				pattern = regexp.QuoteMeta(lead.FindString(line.Text[max(0, start-longestLead):start]))
+			}
+			all = append(all, occurrence{pattern, earlier[pattern]})
+			earlier[pattern]++
+			if dateEnd, clockStart := match[4], match[5]; dateEnd < clockStart {
+				// A pattern with this lead also finds the time of day that follows the date.
+				if inner := line.Text[clockStart-1 : clockStart]; inner != pattern {
+					earlier[inner]++
+				}
+			}
+		}
+	}
+	groups := lists.GroupBy(all, func(o occurrence) occurrence { return o })
+	most := lists.MaxOf(groups, func(g lists.Group[occurrence, occurrence]) int { return len(g.Values) })
+	for _, g := range groups {
+		if nearlyAll(len(g.Values), most) {
+			places = append(places, Place{regexp.MustCompile(g.Key.lead + form.String()), g.Key.index})
+		}
+	}
+	return places
+}
+
+func nearlyAll(some, all int) bool { return 10*some >= 9*all }
+
+// find returns the indexes of the match and its groups in a line, or nil.
+func (p Place) find(line string) []int {
+	if p.index == 0 {
+		return p.pattern.FindStringSubmatchIndex(line)
+	}
+	if matches := p.pattern.FindAllStringSubmatchIndex(line, p.index+1); len(matches) > p.index {
+		return matches[p.index]
+	}
+	return nil
+}
+
+// Times returns the times that some lines have at p, and the lines that have none.
+func (p Place) Times(lines []sheet.Cell) (times, without []sheet.Cell) {
+	times = make([]sheet.Cell, 0, len(lines))
+	for _, line := range lines {
+		match := p.find(line.Text)
+		if match == nil {
+			without = append(without, line)
+			continue
+		}
+		start, end, dateEnd, clockStart := match[2], match[3], match[4], match[5]
+		text := line.Text[start:end]
+		if dateEnd < clockStart && !slices.Contains([]string{" ", "T", ":"}, line.Text[dateEnd:clockStart]) {
+			text = line.Text[start:dateEnd] + " " + line.Text[clockStart:end]
+		}
+		if comma := strings.LastIndexByte(text, ','); comma > strings.LastIndexByte(text, ':') {
+			if strings.HasPrefix(line.Text[end:], ",") { // The digits are the next field, and not a fraction.
+				text = text[:comma]
+			}
+		}
+		times = append(times, sheet.Cell{Text: text, Line: line.Line, Column: start + 1})
+	}
+	return times, without
+}

@@ -1,0 +1,165 @@
+package loadtrace
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+// uneven has the times of the requests in each log of [TestLogs].
+var uneven = []float64{0.125, 0.25, 0.625, 1.5, 3.375, 3.875}
+
+// requestsBySecond returns the number of commands in each second of a trace.
+func requestsBySecond(t *Trace) (counts []float64) {
+	for at := time.Duration(0); at < t.Length(); at += time.Second {
+		counts = append(counts, t.rateOfSecond(at))
+	}
+	return counts
+}
+
+// logOf returns the text that line gives for each of the uneven times.
+func logOf(line func(at time.Time) string) (text string) {
+	for _, second := range uneven {
+		text += line(morning.Add(time.Duration(second*float64(time.Second)))) + "\n"
+	}
+	return text
+}
+
+func TestLogs(t *testing.T) {
+	const (
+		agent = "Mozilla/5.0 (X11; Linux) Kit/5 (KHTML, like Gecko)"
+		iso   = "2006-01-02T15:04:05.000Z"
+		milli = time.Millisecond
+	)
+	dated := func(format, layout string) string {
+		return logOf(func(at time.Time) string { return fmt.Sprintf(format, at.Format(layout)) })
+	}
+	unix := func(format string) string {
+		return logOf(func(at time.Time) string { return fmt.Sprintf(format, float64(at.UnixMilli())/1000) })
+	}
+	gatling := logOf(func(at time.Time) string {
+		start := at.UnixMilli()
+		return fmt.Sprintf("REQUEST\t\tpay\t%d\t%d\tOK\t \nUSER\tShop\tEND\t%[2]d", start, start+start%997)
+	})
+	for name, c := range map[string]struct {
+		file    string
+		s       Selection
+		step    time.Duration
+		warning string // a part of the warnings; empty if there are none
+	}{
+		"IIS": {
+			file: "#Date: 2026-03-14 08:00:00\n#Fields: date time s-ip cs-method cs-uri-stem cs-uri-query agent sc-status\n" +
+				dated("%s 192.0.2.1 GET /a ids=3,8 Kit/5+(X11;+Linux) 200", time.DateTime) + "#Date: 2026-03-14 10:00:00\n",
+			step: time.Second,
+		},
+		"CloudFront": {file: dated("%s\tLAX1\t392\t192.0.2.1\tGET\t/a\t200\tHit", "2006-01-02\t15:04:05"), step: time.Second},
+		"HAProxy": {
+			file: dated("Mar 14 09:31:00 lb haproxy[8]: 192.0.2.1:80 [%s] web a/b 0/1 200 {x|"+agent+"}", "02/Jan/2006:15:04:05.000"),
+			step: milli,
+		},
+		"Zeek":                {file: "#separator \\x09\n#fields\tts\n" + unix("%.6f\tCo1\t192.0.2.1\t80\tGET\t/a\t"+agent), step: milli},
+		"Python":              {file: dated("%s - api - INFO - GET /a, status 200, items [3, 8]", "2006-01-02 15:04:05,000"), step: milli},
+		"uWSGI":               {file: dated("[pid: 3|req: 1/1] 192.0.2.1 {34 vars} [%s] GET /a => 29 bytes", time.ANSIC), step: time.Second},
+		"zone":                {file: dated("[%s] [41] [DEBUG] POST /a", "2006-01-02 15:04:05 -0700"), step: time.Second},
+		"syslog":              {file: dated("<14>%s web api[7]: served a, b and c", time.Stamp), step: time.Second},
+		"klog":                {file: dated(`I%s 1 log.go:13] "HTTP" verb="GET" resp=200`, "0102 15:04:05.000000"), step: milli},
+		"logfmt":              {file: dated(`level=info ts=%s msg="served" rows=5`, iso), step: milli},
+		"JSON":                {file: unix(`{"level":"info","ts":%.3f,"status":200}`), step: milli},
+		"Redis":               {file: "OK\n" + unix(`%.6f [0 192.0.2.1:6379] "INCRBY" "k" "5"`), step: milli, warning: "(1, first at line 1)"},
+		"field after a comma": {file: dated("%s,200,a,b,c,d", time.DateTime), step: time.Second},
+		"time in a continuation": {
+			file: dated("%s UTC [7] LOG: statement: SELECT 1\n\tWHERE at > '2020-01-01 00:00:00'", withMillis),
+			step: milli, warning: "(6, first at line 2)",
+		},
+		"end before start": {
+			file: logOf(func(at time.Time) string {
+				end := at.Add(time.Duration(at.Second()) * time.Second)
+				return fmt.Sprintf(`https %s lb "GET /a" %s "forward"`, end.Format(iso), at.Format(iso))
+			}),
+			step: milli,
+		},
+		"short message": {file: dated("[%s] put 12", time.ANSIC), step: time.Second},
+		"time after a date": {
+			file: dated("2026-03-14 08:00:00 the request of %s was served", iso), s: Selection{Times: "time2"}, step: milli,
+		},
+		"colours":    {file: dated("\x1b[2m%s\x1b[0m INFO served a", iso), step: milli},
+		"named time": {file: dated("1700000000 the request of %s was served", iso), s: Selection{Times: "time2"}, step: milli},
+		"Gatling":    {file: gatling, s: Selection{Match: "^REQUEST"}, step: milli},
+		"comments":   {file: dated("# Time: %s\nSELECT 1;", iso), s: Selection{Match: "^# Time"}, step: milli},
+		"rows of a table": {
+			file: "time,event\n" + dated("%[1]s,start\n%[1]s,end", iso), s: Selection{Match: "start$"}, step: milli,
+		},
+	} {
+		trace, reading, err := readPart(c.file, c.s)
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+			continue
+		}
+		counts, warnings := fmt.Sprint(requestsBySecond(trace)), strings.Join(reading.Warnings, "\n")
+		hasWarning := strings.Contains(warnings, c.warning) && (c.warning == "") == (warnings == "")
+		if counts != "[3 1 0 2]" || reading.Step != c.step || !hasWarning {
+			t.Errorf("%s: got %s requests in steps of %v, and the warnings %q", name, counts, reading.Step, warnings)
+		}
+	}
+}
+
+func TestLinesOfSeveralKindsAreNeverCountedSilently(t *testing.T) {
+	for file, want := range map[string]string{
+		lines("", "REQUEST\t\tpay\t@\tOK\nREQUEST\t\tadd\t@\tOK\nUSER\tShop\t@", withMillis, irregular...):                                    `(20 with "REQUEST", 10 with "USER")`,
+		lines("", "@ [7] LOG: statement: SELECT a\n@ [7] LOG: duration: $ ms", withMillis, irregular...):                                      `--rate-match '\bstatement\b'`,
+		lines("", `{"time":"@","method":"GET","metric":"reqs"}`+"\n"+`{"time":"@","method":"GET","metric":"wait"}`, withMillis, irregular...): `10 with "reqs"`,
+		lines("time,event,items", "@,start,$\n@,end,$", withMillis, irregular...):                                                             `10 with "start", 10 with "end"`,
+	} {
+		for _, column := range []string{"", countRows} {
+			_, reading, err := readPart(file, Selection{Column: column})
+			message := fmt.Sprint(err)
+			if err == nil {
+				message = strings.Join(reading.Warnings, "\n")
+			}
+			if !strings.Contains(message, want) {
+				t.Errorf("%.60q with the column %q: got %q, want %q", file, column, message, want)
+			}
+		}
+	}
+}
+
+func TestRatesInLinesAndNames(t *testing.T) {
+	const (
+		sysbench = "sysbench 1.0\n[ 1s ] thds: 8 tps: 20.00 qps: 400.00 err/s: 0.00\n" +
+			"[ 2s ] thds: 8 tps: 40.00 qps: 800.00 err/s: 0.00\n[ 3s ] thds: 8 tps: 10.00 qps: 200.00 err/s: 0.00\n"
+		kibana = "@timestamp per 30 seconds,Count\n0,300\n30,600\n"
+	)
+	for _, c := range []struct {
+		file    string
+		s       Selection
+		want    string // empty if it is refused
+		message string // a part of the error or the warnings; empty if there are none
+	}{
+		{sysbench, Selection{}, "", "--rate-column qps gives a mean of 467/s for 3s"},
+		{sysbench, Selection{Column: "tps", Match: "thds"}, "every 1s: 20 40 10", ""},
+		{"progress: 5.0 s, 9.5 tps, lat 3 ms\nprogress: 10.0 s, 7.0 tps, lat 4 ms", Selection{}, "every 5s: 9.5 7", ""},
+		{lines("", "@:120 #0 sec: #00 operations; $ current ops/sec;", time.DateTime, 0, 10, 20, 30), Selection{}, "every 10s: 211 248 285 232", ""},
+		{lines("", `{"ts":"@","count":$}`, time.RFC3339, 0, 1, 2, 3), Selection{}, "every 1s: 211 248 285 232", ""},
+		{lines("", "@ INFO stats of web requests $", time.DateTime, 0, 5, 10), Selection{}, "every 5s: 211 248 285", countAdvice},
+		{lines("", "Period to @\nrequest_rate: .... $/sec", time.TimeOnly, evenly(5, 10)...), Selection{}, "every 10s: 211 248 285 232 269", "left out"},
+		{"[INFO] a took 5s\n[INFO] b took 7s\n[INFO] c took 8s", Selection{}, "", "no log with a time"},
+		{sysbench, Selection{Match: "("}, "", "--rate-match: error parsing regexp"},
+		{sysbench, Selection{Match: "^REQUEST"}, "", "no line matches --rate-match '^REQUEST'"},
+
+		{"Series;Time;Value\nrequests per minute;0;600\nrequests per minute;60;1200", Selection{}, "every 1m: 10 20", ""},
+		{"name,t,value\na/min,0,60\nb,0,5\na/min,1,120\nb,1,4", Selection{Column: sum}, "every 1s: 6 6", ""},
+		{"t,rate,note\n0,60,per minute\n1,30,", Selection{}, "every 1s: 60 30", ""},
+		{kibana + "300,150", Selection{}, "every 30s: 10 20; every 4m: 0; every 30s: 5", "read as 0, first after line 3"},
+		{kibana + "60,\n90,150", Selection{}, "every 30s: 10 20 20 5", "add rows with 0"},
+	} {
+		trace, reading, err := readPart(c.file, c.s)
+		message := fmt.Sprint(err)
+		if err == nil {
+			message = strings.Join(reading.Warnings, "\n")
+		}
+		if trace.String() != c.want || !strings.Contains(message, c.message) || (c.message == "" && message != "") {
+			t.Errorf("%q with %+v: got %q and %q, want %q and %q", c.file, c.s, trace, message, c.want, c.message)
+		}
+	}
+}
