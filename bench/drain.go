@@ -24,8 +24,8 @@ type ending struct {
 }
 
 // drain heals all faults, then waits for outstanding responses and for the replicas to apply the
-// same entry. The final proof follows. After an interruption it continues for a grace period and then takes
-// the cluster as it is. interrupted says whether the measured period was cut short.
+// same entry. The final proof and the end state follow. After an interruption it continues for a grace period and
+// then takes the cluster as it is. interrupted says whether the measured period was cut short.
 func (r *runner) drain(interruption context.Context, interrupted bool) (ending, error) {
 	ctx, cancel := r.withGracePeriod(interruption)
 	defer cancel()
@@ -50,6 +50,9 @@ func (r *runner) drain(interruption context.Context, interrupted bool) (ending, 
 	}
 	if prover, ok := r.system.(cluster.Prover); ok && err == nil {
 		err = r.prove(ctx, prover, &end)
+	}
+	if err == nil {
+		err = r.watchEnd(ctx, &end)
 	}
 	return end, err
 }

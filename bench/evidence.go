@@ -48,6 +48,15 @@ func (r *runner) explainError(err error, p period, end ending) error {
 		err = r.secrets(outcome).Error(err)
 	}
 	findings := []string{"The run failed: " + err.Error()}
+	if state := outcome.EndState; state != nil {
+		findings = append(findings, state.Text())
+		if r.options.Explore != nil {
+			r.options.Explore.EndState = state
+		}
+		if !r.keepsFigures(err, p) { // Otherwise the report has the table.
+			err = fmt.Errorf("%w\n%s", err, state.Text())
+		}
+	}
 	if from := r.measured.From(); from != smr.Never && r.clients.FailedAt != 0 {
 		at := r.clients.FailedAt - from
 		faults := lists.Map(last.faults, func(a *inject.Applied) result.Fault { return a.Record })

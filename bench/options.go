@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/result"
 )
 
 // Options say how the caller observes a run. Except for Explore and EndWhenHealed, they do not change what the cluster does.
@@ -57,6 +58,8 @@ type Exploration struct {
 
 	// LeaderChanges is how often a poll found another leader, from the start of the measured period to the end of the run.
 	LeaderChanges int
+
+	EndState *result.EndState // of described servers, if the run has failed and so has no result
 }
 
 type optionsKey struct{}

@@ -15,12 +15,17 @@ type partialError struct {
 
 func (e *partialError) Unwrap() error { return e.error }
 
+// keepsFigures reports whether [Options.KeepPartial] applies to a run that has failed with err.
+func (r *runner) keepsFigures(err error, p period) bool {
+	_, isOfNode := errors.AsType[cluster.NodeFailure](err)
+	hasMeasured := p.wall > 0 && p.to > p.from // The first is set when the period has ended.
+	return r.options.KeepPartial && isOfNode && hasMeasured
+}
+
 // withFigures returns err as a [partialError] if [Options.KeepPartial] applies to it. The run gets no verdict, because
 // its drain and its final proof are missing.
 func (r *runner) withFigures(err error, p period, end ending, last stopped) error {
-	_, isOfNode := errors.AsType[cluster.NodeFailure](err)
-	hasMeasured := p.wall > 0 && p.to > p.from // The first is set when the period has ended.
-	if !r.options.KeepPartial || !isOfNode || !hasMeasured {
+	if !r.keepsFigures(err, p) {
 		return err
 	}
 	if effects := last.outcome.Faults; effects != nil {

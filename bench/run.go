@@ -93,6 +93,7 @@ func (o Options) runAll(
 		fingerprint := cfg.Fingerprint(name) // It must match the configuration of the file.
 		skipped := cfg.SkippedBy(protocol)
 		cfg = cfg.Without(skipped)
+		cfg.Witnesses = launch.CountWitnesses(protocol)
 		debug.SetGCPercent(plan.Of(&cfg).GCPercent(protocol))
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
 		run, err := o.runOne(ctx, &cfg, *protocol, progress)

@@ -75,7 +75,8 @@ func (k *checking) liveErrors() (errs flagErrors) {
 		errs.addIf(k.IsSet("replay") && !describesNodes, name, "cannot be combined with --replay, because the file defines the case")
 	}
 	given, _ := k.Resolve()
-	errs.addIf(k.IsSet("nodes") && (given.Nodes < 3 || given.Nodes > 9), "nodes", "must be between 3 and 9")
+	fewest := max(3-countWitnesses(k.exec), 1)
+	errs.addIf(k.IsSet("nodes") && (given.Nodes < fewest || given.Nodes > 9), "nodes", "must be between %d and 9", fewest)
 	return errs
 }
 

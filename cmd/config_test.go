@@ -218,7 +218,7 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 
 // TestOptionsCoverConfig finds fields of the configuration that no flag sets.
 func TestOptionsCoverConfig(t *testing.T) {
-	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "SyncFile": true, "RateReading": true, "Meter": true, "Watch": true}
+	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "SyncFile": true, "RateReading": true, "Meter": true, "Watch": true, "Witnesses": true}
 	changed := map[string]bool{}
 	for _, o := range config.RunSettings {
 		c := bench.Defaults()

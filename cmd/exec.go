@@ -66,6 +66,30 @@ func checkDescriptions(p *smr.Protocol, cfg *config.Config) error {
 	return (&nodes.Options{UpgradeTo: p.Upgrade}).LoadDescriptions(path, schedule, cfg.Nodes)
 }
 
+// checkFaultTargets returns an error if the schedule of a valid configuration names a node that its described servers
+// lack. [config.Config.Validate] cannot tell, because it does not know their witnesses.
+func checkFaultTargets(cfg config.Config) error {
+	if !cfg.IsDescribed() || !cfg.RunsProgram() {
+		return nil
+	}
+	schedule, _ := cfg.Schedule() // It is valid.
+	cfg.Witnesses = countWitnesses(cfg.Exec)
+	if err := cfg.ValidateFaults(schedule, cfg.Nodes); err != nil {
+		return &config.FieldError{Flag: "fault", Msg: err.Error()}
+	}
+	return nil
+}
+
+// countWitnesses returns the number of nodes without data that a value of the setting exec starts.
+func countWitnesses(command string) int {
+	var options nodes.Options
+	path, ok := config.DescriptionOf(command)
+	if !ok || options.LoadDescriptions(path, nil, 0) != nil { // [checkDescriptions] reports the mistakes.
+		return 0
+	}
+	return len(options.Description.Witnesses)
+}
+
 // isDescribed reports whether a value of the setting exec comes from --server.
 func isDescribed(command string) bool {
 	_, ok := config.DescriptionOf(command)

@@ -117,7 +117,11 @@ func (in *invocation) runConfig(others ...error) (config.Config, error) {
 	}
 	in.noEffect = config.NoEffect(in.protocols, in.Input)
 	others = append(others, unmatched(in.scenario, in.protocols)...)
-	return in.Config(in.known(), append(others, in.checkExpectedRegions())...)
+	cfg, err := in.Config(in.known(), append(others, in.checkExpectedRegions())...)
+	if err != nil {
+		return cfg, err
+	}
+	return cfg, checkFaultTargets(cfg)
 }
 
 // known returns the protocols that a run can use: those of the program and, if it is requested by

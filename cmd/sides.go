@@ -178,6 +178,9 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 			continue
 		}
 		cfg, err := inputs[i].Config(c.protocols)
+		if err == nil {
+			err = checkFaultTargets(cfg)
+		}
 		err = cmp.Or(n.scenario.Check(inputs[i]), err)
 		if n.protocol != "" {
 			cfg = cfg.Only(c.protocols, n.protocol) // --system would add another one

@@ -297,7 +297,7 @@ func (k *sweeping) refused(o sweep.Options) (errs []error) {
 		for _, v := range values {
 			cfg, err := c.Config(v)
 			if err == nil {
-				err = errors.Join(k.checkMeasured(flag, &cfg, o.Objective),
+				err = errors.Join(checkFaultTargets(cfg), k.checkMeasured(flag, &cfg, o.Objective),
 					k.checkRegions(flag, &cfg, o.Objective), k.checkRegions("metrics", &cfg, nil, o.Metrics...))
 			}
 			if err == nil {

@@ -128,7 +128,8 @@ Targets (selected when the fault is injected):
   TARGET is leader, follower, any, all, minority, majority, node 3, {1,2} or
   region eu-west-1. After minority or majority, you can add "with leader" or
   "without leader". A LINK is written TARGET -> TARGET. follower, any, minority
-  and majority choose among the voters that are running.
+  and majority choose among the voters that are running. witness is a node
+  without data, if the description of --server has one.
   mencius and epaxos have no leader. For them, leader is the node that --leader
   names, or node 1. If that node is down, paused or has lost its log, it is the
   next one by number. follower is any other. For paxos, leader is the replica
@@ -181,6 +182,9 @@ Operations (they run one at a time, and take "at" and "jitter"):
                                 once; also "node 2", "follower" or "any"
   restart all in turn at 2s     one node at a time, the leader last; takes "for"
                                 too; also "{1,2} in turn"; see --upgrade-to
+  run failover on node 2 at 9s  run this entry of "commands" in the description
+                                of --server, without waiting for anything; a
+                                crash without "for" is then never healed
   remove node 2 at 5s force     carry out any operation even if it depends on
                                 replicas that are unresponsive or behind;
                                 otherwise it waits or is refused

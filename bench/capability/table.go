@@ -304,6 +304,10 @@ var (
 		refused(Library|execNodes, "does not support membership changes"),
 		refused(External, "has a membership that consbench never changes"),
 	).onlyIf(changesMembers, Refused, "does not support membership changes")
+
+	// NamedCommands are the shell commands that a description names.
+	NamedCommands = define(DescribedServers,
+		refused(Cores|Library|execNodes|External, "has no description that could name a command").instead("use --server"))
 )
 
 // What a run can observe. Package result derives from these rows what it stores about a backend.

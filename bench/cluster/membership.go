@@ -40,6 +40,14 @@ func (t Targets) Voters() []smr.NodeID {
 	return voters.IDs()
 }
 
+// Witnesses returns the nodes without data.
+func (t Targets) Witnesses() []smr.NodeID {
+	if s, ok := t.System.(Witnessed); ok {
+		return s.Witnesses()
+	}
+	return nil
+}
+
 // Live reports whether a replica is running and not paused.
 func (t Targets) Live(id smr.NodeID) bool { return t.System.Replicas()[id-1].Live }
 

@@ -59,6 +59,9 @@ type Outcome struct {
 
 	PresumedLeader bool // see [result.Run.PresumedLeader]
 
+	Witnesses []result.Witness
+	EndState  *result.EndState // nil unless the system is an [EndWatcher], and was asked for it or has lost a node
+
 	Extensions []string // of the node protocol, that all nodes declared
 	Failure    error    // why the nodes of a program cannot continue, which may have shown only when they were stopped
 

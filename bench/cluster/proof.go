@@ -28,6 +28,8 @@ type Proof struct {
 	Served  []smr.NodeID // the nodes that returned all keys
 	Excused []smr.NodeID // the nodes that did not, and need not because they are followers
 	Failed  []smr.NodeID // the other nodes that are running
+
+	KeptDown []smr.NodeID // the nodes whose crashes were not healed
 }
 
 // Failure says what the cluster has not done. It returns "" if the proof succeeded or was skipped.
@@ -45,7 +47,11 @@ func (p *Proof) Failure() string {
 	default:
 		return ""
 	}
-	text += " at the end, although no fault was active"
+	if len(p.KeptDown) > 0 {
+		text += " at the end, while " + NodeList(p.KeptDown) + " stayed down"
+	} else {
+		text += " at the end, although no fault was active"
+	}
 	if p.LastError != "" {
 		text += fmt.Sprintf(" (the last error was %s)", p.LastError)
 	}

@@ -183,6 +183,8 @@ type Config struct {
 	Exec string `json:"exec,omitempty"`
 	// UpgradeTo is the command, or the path of the description, that a node uses from its first orderly restart.
 	UpgradeTo string `json:"upgrade_to,omitempty"`
+	// Witnesses is the number of nodes without data in the description of --server. Each run takes it from that file.
+	Witnesses int `json:"-"`
 	// Maelstrom gives those nodes exactly the names, the envelopes and the init of Maelstrom.
 	Maelstrom bool `json:"maelstrom,omitempty"`
 

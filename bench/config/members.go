@@ -9,8 +9,8 @@ import (
 	"github.com/consbench/consbench/bench/topology"
 )
 
-// Replicas returns the number of replicas that run: the Nodes initial voters, and the spares that
-// the schedule adds. It parses the operations of the schedule, so keep it out of loops.
+// Replicas returns the number of replicas that run: the Nodes initial voters, the spares that
+// the schedule adds, and the Witnesses. It parses the operations of the schedule, so keep it out of loops.
 func (c *Config) Replicas() int { return c.plan(c.operations(), nil).Replicas }
 
 // Layout returns the replicas that the schedule needs, and their regions.
@@ -30,11 +30,14 @@ func (c *Config) operations() (all []fault.Fault) {
 
 // plan completes a schedule for the topology m, which may be nil, and returns its layout.
 func (c *Config) plan(all []fault.Fault, m *topology.Matrix) fault.Layout {
-	if m == nil || len(m.Regions) == 0 || c.Nodes > smr.MaxNodes { // Validate reports the last two
-		return fault.Plan(all, c.Nodes, nil)
+	var home func(smr.NodeID) string
+	if m != nil && len(m.Regions) > 0 && c.Nodes <= smr.MaxNodes { // Validate reports the last two
+		nameRegions(all, m)
+		home = func(id smr.NodeID) string { return m.Regions[m.Of(id)] }
 	}
-	nameRegions(all, m)
-	return fault.Plan(all, c.Nodes, func(id smr.NodeID) string { return m.Regions[m.Of(id)] })
+	layout := fault.Plan(all, c.Nodes, home)
+	layout.Replicas += c.Witnesses
+	return layout
 }
 
 // fewestVoters returns the lowest number of voters that the run may have. If faults or the network can

@@ -23,7 +23,7 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 		}
 		all = append(all, faults...)
 	}
-	c.plan(all, c.homes())
+	layout := c.plan(all, c.homes())
 	if err := c.survives(all); err != nil {
 		return nil, err
 	}
@@ -31,13 +31,18 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 	if len(c.Endpoints) > 0 && len(c.Protocols) == 1 { // the run checks again when the cluster has listed its members
 		nodes = smr.MaxNodes
 	}
-	return all, c.ValidateFaults(all, nodes)
+	widest := *c
+	mayHaveWitnesses := c.IsDescribed() && c.RunsProgram() && len(c.Protocols) == 1 && !layout.Changes
+	if mayHaveWitnesses && c.Witnesses == 0 { // Whoever reads the description checks again.
+		widest.Witnesses = max(smr.MaxNodes-c.Nodes, 0)
+	}
+	return all, widest.ValidateFaults(all, nodes)
 }
 
 // ValidateFaults checks a schedule for a cluster with the given number of initial voters.
 func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
 	limits := fault.Limits{
-		Nodes: nodes, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
+		Nodes: nodes, Witnesses: c.Witnesses, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
 		Verbs: fault.Verbs(), Refused: c.missingForFaults(),
 	}
 	if m := c.homes(); m != nil {

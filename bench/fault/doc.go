@@ -37,10 +37,11 @@
 //	          | "promote" "node" Number
 //	          | "remove" Member
 //	          | "replace" Member [ "with" "node" Number ] [ "in" Name ]
-//	          | "restart" ( Member | "any" | ( "all" | "{" Number { "," Number } "}" ) "in" "turn" ) .
+//	          | "restart" ( Member | "any" | "witness" | ( "all" | "{" Number { "," Number } "}" ) "in" "turn" )
+//	          | "run" Name "on" ( Member | "witness" ) .
 //	Member    = "node" Number | "leader" | "follower" .
 //	Link      = Target ( "->" | "<->" ) Target .
-//	Target    = "leader" | "follower" | "any" | "all"
+//	Target    = "leader" | "follower" | "any" | "all" | "witness"
 //	          | ( "minority" | "majority" ) [ ( "with" | "without" ) "leader" ]
 //	          | "node" Number | "{" Number { "," Number } "}" | "region" Name .
 //	Clause    = "at" Time | "every" Time | "for" Time | "until" "healed" | "jitter" Time | "force" .
@@ -95,6 +96,8 @@
 //     removes the target, which may be down. The replacement of a learner stays a learner.
 //   - restart: The replica shuts down in good order, stays down for the time of "for", starts again and catches
 //     up. With "in turn", the members among the targets restart one at a time, and the leader last.
+//   - run: A command from the description of the servers runs with the placeholders of the target. It waits neither
+//     for a leader nor for other operations.
 //
 // New replicas are numbered after the initial ones, without gaps. They run from the start, so any
 // fault can name them.
@@ -104,6 +107,7 @@
 // Targets are chosen when the action starts. follower, any, minority and majority are chosen at
 // random among the live voters. A minority is the largest set of voters that leaves a majority
 // outside it. all, node numbers and regions select replicas whether or not they are live or members.
+// witness is a random live node without data, which follower never chooses.
 //
 // A link connects every replica at one end with every other replica at the other end. An end
 // that is chosen at random avoids the replicas at the other end if it can.

@@ -18,6 +18,7 @@ var synonyms = map[string]string{
 	"replica": "node", "server": "node", "join": "add", "leave": "remove", "delete": "remove", "decommission": "remove",
 	"demote": "remove", "swap": "replace", "upgrade": "restart",
 	"move": "transfer", "move-leader": "transfer", "handover": "transfer", "stepdown": "transfer",
+	"arbiter": "witness", "monitor": "witness",
 }
 
 var usualAmounts = map[amountKind]string{
@@ -27,7 +28,7 @@ var usualAmounts = map[amountKind]string{
 // usualTargets has the verbs for which "leader" is no suitable target.
 var usualTargets = map[Verb]string{
 	Cut: "leader -> follower", Loss: "all", Delay: "all", Duplicate: "all", Reorder: "all",
-	Transfer: "to follower", Add: "node 4", AddLearner: "4", Promote: "node 4",
+	Transfer: "to follower", Add: "node 4", AddLearner: "4", Promote: "node 4", Run: "failover on node 2",
 }
 
 // separators are the marks with which people join the words of a fault.

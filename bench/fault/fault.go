@@ -38,12 +38,15 @@ const (
 	All
 	Minority
 	Majority
-	Node   // one replica, by number
-	Nodes  // several replicas, by number
-	Region // all replicas of a region
+	Node    // one replica, by number
+	Nodes   // several replicas, by number
+	Region  // all replicas of a region
+	Witness // a node without data
 )
 
-var roleNames = [...]string{"nobody", "leader", "follower", "any", "all", "minority", "majority", "node", "nodes", "region"}
+var roleNames = [...]string{
+	"nobody", "leader", "follower", "any", "all", "minority", "majority", "node", "nodes", "region", "witness",
+}
 
 func (r Role) String() string {
 	if int(r) < len(roleNames) {
@@ -72,7 +75,7 @@ type Target struct {
 
 // drawn reports whether the target is chosen at random.
 func (t Target) drawn() bool {
-	return slices.Contains([]Role{Follower, Any, Minority, Majority}, t.Role)
+	return slices.Contains([]Role{Follower, Any, Minority, Majority, Witness}, t.Role)
 }
 
 func (t Target) String() string {
@@ -115,6 +118,8 @@ type Fault struct {
 
 	With smr.NodeID // replace: the new replica; None until [Plan] has numbered it
 	In   string     // add, add learner, replace: the region of the new replica; empty for the default
+
+	Command string // run: the name of the command in the description
 
 	Force bool // an operation is carried out even if it depends on unresponsive replicas
 

@@ -3,6 +3,7 @@ package fault
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,7 +26,8 @@ var operands = map[Verb]struct {
 	Promote:    {[]Role{Node}, "node 4", "at jitter force"},
 	Remove:     {[]Role{Node, Leader, Follower}, "node 2, leader or follower", "at jitter force"},
 	Replace:    {[]Role{Node, Leader, Follower}, "node 2, leader or follower", "with in at jitter force"},
-	Restart:    {[]Role{Node, Leader, Follower, Any, All, Nodes}, "node 2, leader, follower or all in turn", "at every for jitter force"},
+	Restart:    {[]Role{Node, Leader, Follower, Any, All, Nodes, Witness}, "node 2, leader, follower or all in turn", "at every for jitter force"},
+	Run:        {[]Role{Node, Leader, Follower, Witness}, "node 2, leader, follower or witness", "at every jitter"},
 }
 
 // otherWords maps the names that other systems have for operations to advice.
@@ -106,9 +108,17 @@ func (v Verb) lead() string {
 	return v.String()
 }
 
+// lead returns the words of the operation f before its target.
+func (f Fault) lead() string {
+	if f.Verb.RunsCommand() {
+		return f.Verb.lead() + " " + f.Command + " on"
+	}
+	return f.Verb.lead()
+}
+
 // operation returns the canonical form of an operation without its timing.
 func (f Fault) operation() string {
-	text := f.Verb.lead() + " " + f.Target.String()
+	text := f.lead() + " " + f.Target.String()
 	if f.Verb == AddLearner {
 		text = strings.Replace(text, " node", "", 1)
 	}
@@ -124,10 +134,34 @@ func (f Fault) operation() string {
 	return text
 }
 
+var commandName = regexp.MustCompile(`^[a-z][a-z0-9_-]*$`)
+
+// IsCommandName reports whether a schedule can refer to a command by this name.
+func IsCommandName(name string) bool { return commandName.MatchString(name) && name != "on" }
+
+// command reads the name of a command, and the word that introduces its target.
+func (p *parser) command() (name string, err error) {
+	t := p.next()
+	name = strings.ToLower(t.text)
+	if !IsCommandName(name) {
+		return "", p.errorAt(t, "expected a name from the key commands of the description, as in run failover on node 2")
+	}
+	if t := p.peek(); !p.accept("on") {
+		return "", p.errorAt(t, `expected "on" and a node, as in run %s on node 2; the command itself belongs in the description`, name)
+	}
+	return name, nil
+}
+
 // operation reads the target of an operation.
 func (p *parser) operation(f *Fault) (err error) {
+	if f.Verb.RunsCommand() {
+		f.Command, err = p.command()
+		if err != nil {
+			return err
+		}
+	}
 	accepts := operands[f.Verb]
-	expected := fmt.Sprintf("a target such as %s after %q", accepts.example, f.Verb.lead())
+	expected := fmt.Sprintf("a target such as %s after %q", accepts.example, f.lead())
 	if t := p.peek(); f.Verb == Transfer && !p.accept("to") {
 		return p.errorAt(t, `expected "to" after "transfer", as in transfer to node 2`)
 	}
@@ -139,9 +173,9 @@ func (p *parser) operation(f *Fault) (err error) {
 		f.Target, err = p.node("add learner 4")
 		return err
 	case plain.MatchString(word):
-		return p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), word)
+		return p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.lead(), word)
 	case slices.Contains([]string{"learner", "voter", "member", "replica"}, word) && plain.MatchString(p.tokens[p.i+1].text):
-		return p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.Verb.lead(), p.tokens[p.i+1].text)
+		return p.errorAt(t, "expected \"node\" before the number: did you mean %s node %s?", f.lead(), p.tokens[p.i+1].text)
 	case word != "{" && !slices.Contains(targetWords, word) && !shortNode.MatchString(word):
 		known := lists.Map(accepts.roles, Role.String)
 		if f.Verb == Add {

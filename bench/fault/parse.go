@@ -295,13 +295,13 @@ func (p *parser) ends(f *Fault, info verbInfo) (err error) {
 	return nil
 }
 
-var targetWords = []string{"leader", "follower", "any", "all", "minority", "majority", "node", "region"}
+var targetWords = []string{"leader", "follower", "any", "all", "minority", "majority", "node", "region", "witness"}
 
 func (p *parser) target(what string) (g Target, err error) {
 	t := p.next()
 	word := strings.ToLower(t.text)
 	switch word {
-	case "leader", "follower", "any", "all":
+	case "leader", "follower", "any", "all", "witness":
 		g.Role = roleNamed(word)
 	case "minority", "majority":
 		g.Role = roleNamed(word)
@@ -323,6 +323,8 @@ func (p *parser) target(what string) (g Target, err error) {
 	case "region":
 		name, err := p.regionName("region eu-west-1", clauseWords)
 		return Target{Role: Region, Name: name}, err
+	case "arbiter", "monitor":
+		return g, p.errorAt(t, `a node without data is called a witness: write "witness", or its number, as in node 3`)
 	case "zone", "az", "dc", "datacenter", "site", "rack":
 		return g, p.errorAt(t, `a place with replicas is called a region: write "region eu-west-1", with a name from --topology`)
 	default:

@@ -97,10 +97,10 @@ expected a time after "at", such as 2s
 expected a target, such as leader, follower, any, minority, node 3 or {1,2}: did you mean leader?
   crash leeder at 2s
         ^^^^^^`, `
-expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, disk, clock or cpu): did you mean crash?
+expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, run, disk, clock or cpu): did you mean crash?
   crsh leader at 2s
   ^^^^`, `
-expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, disk, clock or cpu)
+expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, run, disk, clock or cpu)
   explode leader at 2s
   ^^^^^^^`, `
 expected at, every, for, until or jitter: did you mean for?
@@ -287,7 +287,7 @@ func random(r *rand.Rand) Fault {
 	f := Fault{Verb: Verb(r.IntN(len(verbs)))}
 	long := func() smr.Time { return 1 + smr.Time(r.Int64N(1<<(1+r.IntN(45)))) }
 	target := func() Target {
-		g := Target{Role: Role(1 + r.IntN(int(Region)))}
+		g := Target{Role: Role(1 + r.IntN(int(Witness)))}
 		switch g.Role {
 		case Node:
 			g.Nodes = []smr.NodeID{smr.NodeID(1 + r.IntN(smr.MaxNodes))}
@@ -329,6 +329,9 @@ func random(r *rand.Rand) Fault {
 		for f.Target = target(); !slices.Contains(operands[f.Verb].roles, f.Target.Role); f.Target = target() {
 		}
 		f.Force = r.IntN(2) == 0
+		if f.Verb.RunsCommand() {
+			f.Command = []string{"failover", "promote", "at", "step-2"}[r.IntN(4)]
+		}
 		if with := smr.NodeID(r.IntN(3)); f.Verb == Replace && with != f.Target.node() {
 			f.With = with
 		}

@@ -25,6 +25,11 @@ type VoterView interface {
 	Voters() []smr.NodeID // the current voters, ascending
 }
 
+// WitnessView is an optional interface for a [View] of a cluster that may have nodes without data.
+type WitnessView interface {
+	Witnesses() []smr.NodeID
+}
+
 // Errors returned by [Action.Resolve] when no replica matches a target.
 var (
 	ErrNoLeader = errors.New("there is no leader at this time")
@@ -51,17 +56,20 @@ type Effect struct {
 // the same replica whenever their leaders allow it.
 //
 // The target of an operation is a single replica, except in a drain or a restart in turn. For a follower or a
-// region, it is a live voter other than the leader.
+// region, it is a live voter other than the leader. Only a command can choose a follower while there is no leader.
 func (a *Action) Resolve(v View) (Effect, error) {
 	c := chooser{view: v, seed: a.Seed}
 	f := a.Fault
 	if changing, ok := v.(VoterView); ok {
 		c.voters = changing.Voters()
 	}
+	if witnessed, ok := v.(WitnessView); ok {
+		c.witnesses = witnessed.Witnesses()
+	}
 	e := Effect{voters: c.voters}
 	var err error
 	switch {
-	case f.Verb.Operation() && f.Verb != Drain && !f.InTurn():
+	case f.Verb.Operation() && f.Verb != Drain && !f.InTurn() && !f.Verb.RunsCommand():
 		e.Nodes, err = c.operand(f.Target)
 		if err == nil {
 			e.Text = set(e.Nodes)
@@ -121,10 +129,11 @@ func (e *Effect) Out(verb Verb, members []smr.NodeID) []smr.NodeID {
 
 // chooser picks the targets of one action. Each target has its own random stream.
 type chooser struct {
-	view   View
-	voters []smr.NodeID // nil if all replicas are voters
-	seed   uint64
-	stream uint64
+	view      View
+	voters    []smr.NodeID // nil if all replicas are voters
+	witnesses []smr.NodeID
+	seed      uint64
+	stream    uint64
 }
 
 // operand returns the one replica that the target of an operation names.
@@ -160,7 +169,10 @@ func (c *chooser) choose(t Target, taken []smr.NodeID) ([]smr.NodeID, error) {
 		qualifies = func(id smr.NodeID) bool { return id == leader }
 	case Follower:
 		size = 1
-		qualifies = func(id smr.NodeID) bool { return id != leader }
+		qualifies = func(id smr.NodeID) bool { return id != leader && !slices.Contains(c.witnesses, id) }
+	case Witness:
+		size = 1
+		qualifies = func(id smr.NodeID) bool { return slices.Contains(c.witnesses, id) }
 	case Any:
 		size = 1
 	case Minority, Majority:
@@ -187,7 +199,8 @@ func (c *chooser) choose(t Target, taken []smr.NodeID) ([]smr.NodeID, error) {
 	rng := rand.New(rand.NewPCG(c.seed, c.stream))
 	for _, i := range rng.Perm(len(members)) {
 		id := members[i]
-		if t.drawn() && !(c.view.Live(id) && slices.Contains(voters, id)) {
+		lacksVote := t.Role != Witness && !slices.Contains(voters, id)
+		if t.drawn() && (lacksVote || !c.view.Live(id)) {
 			continue
 		}
 		if len(out) < size && qualifies(id) && !slices.Contains(taken, id) && !slices.Contains(out, id) {

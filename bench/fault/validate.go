@@ -16,6 +16,8 @@ type Limits struct {
 	Nodes  int      // the initial voters are numbered 1 to Nodes
 	Period smr.Time // length of the measured period
 
+	Witnesses int // the nodes without data, which are numbered after the others
+
 	Verbs       []Verb          // supported verbs; nil means [Basic]
 	Refused     map[Verb]string // supported verbs that this run cannot use, with the reason
 	UntilHealed bool            // whether "until healed" is supported
@@ -47,6 +49,7 @@ func Validate(faults []Fault, l Limits) error {
 	}
 	faults = slices.Clone(faults)
 	layout := Plan(faults, l.Nodes, nil)
+	layout.Replicas += l.Witnesses
 	var errs []error
 	total := 0
 	for _, f := range faults {
@@ -132,8 +135,10 @@ func (t Target) wrong(l Limits, layout Layout) string {
 		return noRegions
 	case t.Role == Region && !slices.Contains(l.Regions, t.Name):
 		return fmt.Sprintf("no replica is in region %s%s", t.Name, didYouMean(t.Name, l.Regions))
-	case t.Role == Minority && layout.MostVoters < 3:
-		return fmt.Sprintf("a cluster of %d has no minority", layout.MostVoters)
+	case t.Role == Witness && l.Witnesses == 0:
+		return "the cluster has no witness; only the description of --server can declare one"
+	case t.Role == Minority && layout.MostVoters+l.Witnesses < 3:
+		return fmt.Sprintf("a cluster of %d has no minority", layout.MostVoters+l.Witnesses)
 	case t.Role == Follower && layout.MostVoters < 2:
 		return "a cluster of 1 has no follower"
 	}

@@ -39,6 +39,7 @@ const (
 	Drain
 	PowerLoss
 	Restart
+	Run
 
 	numVerbs
 )
@@ -72,16 +73,17 @@ type Subject uint8
 
 // The subjects of the verbs. The zero value is invalid.
 const (
-	OnProcess    Subject = iota + 1 // the process of a replica, which ends
-	OnExecution                     // the execution of a replica, which keeps its state
-	OnLinks                         // the links between replicas
-	OnStorage                       // the log device of a replica
-	OnClockRate                     // the speed of a replica's clock
-	OnClockTime                     // the time on a replica's clock
-	OnProcessor                     // the speed of a replica's CPU
-	OnLeadership                    // the choice of the leader
-	OnMembership                    // the set of members
-	OnLifecycle                     // the process of a replica, which ends in good order and starts again
+	OnProcess     Subject = iota + 1 // the process of a replica, which ends
+	OnExecution                      // the execution of a replica, which keeps its state
+	OnLinks                          // the links between replicas
+	OnStorage                        // the log device of a replica
+	OnClockRate                      // the speed of a replica's clock
+	OnClockTime                      // the time on a replica's clock
+	OnProcessor                      // the speed of a replica's CPU
+	OnLeadership                     // the choice of the leader
+	OnMembership                     // the set of members
+	OnLifecycle                      // the process of a replica, which ends in good order and starts again
+	OnDescription                    // whatever a command in the description of the servers acts on
 )
 
 // Impact says how a verb limits the part that its replicas can take in the cluster.
@@ -139,6 +141,7 @@ var verbs = [numVerbs]verbInfo{
 	Replace:     {name: "replace", on: OnMembership, impact: Harmless, needs: capability.MembershipChanges, instant: true},
 	Drain:       {name: "drain", on: OnLeadership, impact: Harmless, needs: capability.Transfers, instant: true},
 	Restart:     {name: "restart", on: OnLifecycle, impact: Harmless, needs: capability.Restarts, instant: true},
+	Run:         {name: "run", on: OnDescription, impact: Harmless, needs: capability.NamedCommands, instant: true},
 }
 
 // Verbs returns all verbs.
@@ -159,8 +162,13 @@ func (v Verb) Subject() Subject { return verbs[v].on }
 func (v Verb) Impact() Impact { return verbs[v].impact }
 
 // Operation reports whether the verb is a planned operation instead of a fault: a leadership
-// transfer, a membership change or an orderly restart.
-func (v Verb) Operation() bool { return v.MovesLeader() || v.ChangesMembers() || v.Restarts() }
+// transfer, a membership change, an orderly restart or a command.
+func (v Verb) Operation() bool {
+	return v.MovesLeader() || v.ChangesMembers() || v.Restarts() || v.RunsCommand()
+}
+
+// RunsCommand reports whether the verb runs a command that the description of the servers names.
+func (v Verb) RunsCommand() bool { return v.Subject() == OnDescription }
 
 // Restarts reports whether the verb is an orderly restart.
 func (v Verb) Restarts() bool { return v.Subject() == OnLifecycle }

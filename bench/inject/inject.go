@@ -37,6 +37,10 @@ type Injector struct {
 	holds  holds
 
 	longest smr.Time
+
+	// keepsCrashes is set if the schedule runs a command. That may promote a node, so a former leader that was started
+	// again without being asked for could become a second one.
+	keepsCrashes bool
 }
 
 // Applied is one occurrence of a scheduled fault, whether it was injected or skipped.
@@ -90,6 +94,7 @@ func New(s cluster.System, o Options) (*Injector, error) {
 		actions: actions, holds: newHolds(s, actions),
 		down:  map[cluster.FaultKind]map[smr.NodeID]int{cluster.ReplicaCrash: {}, cluster.ReplicaPause: {}},
 		disks: newDisks(), longest: longest,
+		keepsCrashes: slices.ContainsFunc(o.Schedule, func(f fault.Fault) bool { return f.Verb.RunsCommand() }),
 	}, nil
 }
 
@@ -253,7 +258,7 @@ func (j *Injector) end(f *Applied) {
 }
 
 // EndAll ends all active faults and discards the rest of the schedule. Faults that were already due
-// are recorded as skipped.
+// are recorded as skipped. If the schedule runs a command, a crash without a duration does not end.
 func (j *Injector) EndAll() {
 	for _, a := range j.actions {
 		if !a.Undo && j.from+a.At < j.now() {
@@ -265,7 +270,11 @@ func (j *Injector) EndAll() {
 	}
 	j.cancelHolds()
 	for _, f := range slices.Backward(slices.Clone(j.active)) {
-		j.heal(f)
+		spec := f.Action.Fault
+		isLastingCrash := spec.Verb.Subject() == fault.OnProcess && spec.For == 0 && !spec.UntilHealed
+		if !isLastingCrash || !j.keepsCrashes {
+			j.heal(f)
+		}
 	}
 	for _, id := range j.jumped {
 		_ = j.undo(cluster.Fault{Kind: cluster.ClockJump, Node: id})

@@ -78,7 +78,11 @@ var registry = func() []Metric {
 		define("election.split_votes", Count, Lower, true, PerFailover, Detail, "Fraction of the trials of consbench elections in which the first term or ballot did not elect the final leader."),
 		define("needless_elections", Count, Lower, true, Other, Detail, "Leaders elected although no fault had removed or impaired the previous leader or its quorum, per hour of the measured period. Planned handovers do not count. With several groups, it is the sum over all of them."),
 		define("leader_changes", Count, Lower, true, Other, Detail, "Leaders elected after the first one in the measured period, for any reason. A run with several groups has no value."),
-		define("operation.not_done", Count, Lower, true, Other, Outage, "Transfers, membership changes and restarts that failed, were refused, did not finish or did not start in the measured period."),
+		define("end.leaders", Count, Neither, true, Other, Detail, "Described servers that claimed to lead after all faults had "+
+			"healed and the cluster had had its time to settle."),
+		define("end.missing", Count, Lower, true, Other, Detail, "Described servers that ran at that time, but had not joined "+
+			"the cluster or did not answer; see end.leaders."),
+		define("operation.not_done", Count, Lower, true, Other, Outage, "Transfers, membership changes, restarts and commands that failed, were refused, did not finish or did not start in the measured period."),
 		define("operation.duration", Nanoseconds, Lower, true, Other, FailoverTime, "Time from the start of an operation until the leader saw it complete, until the last of several groups had moved, or until a restarted replica had caught up. An operation that is not done counts with the rest of the measured period."+worst),
 		define("operation.catch_up", Nanoseconds, Lower, true, Other, Detail, "Time from the start of an operation until its learner had caught up with the leader. For a restart, it begins when the replica is started again."+worst),
 		define("operation.catch_up_bytes", Bytes, Lower, true, Other, Detail, "Bytes that a learner received from other replicas until it had caught up."+worst),

@@ -17,6 +17,7 @@ var introduced = [...][]string{
 	4: {"downtime", "availability"},
 	5: {"quorum.recovery"},
 	6: {"leader_changes"},
+	7: {"end.*"},
 }
 
 // MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set

@@ -15,6 +15,8 @@
 //	replace      add as a learner, catch up, promote it and remove the old replica in one change
 //	restart      wait until the replica can be spared, hand over, shut down, stay down, start, catch up
 //
+// The operation run is the exception. Its command starts on time, and may overlap other operations (commands.go).
+//
 // A membership change is requested again until it is in force, so it survives a change of leader. A
 // transfer is requested only once, because each attempt pauses the clients. With several groups, the
 // operator asks whole nodes to hand over, and each group checks its own target; see [replica.Eviction].

@@ -103,7 +103,10 @@ func (d *drain) poll(o *Operator, s *state) (smr.Time, error) {
 // successor returns the eligible running voter that has acknowledged the most, or None. Among equals, it prefers
 // one that is near and responsive, and then the one that made progress last.
 func (o *Operator) successor(s *state, eligible func(smr.NodeID) bool) smr.NodeID {
-	candidates := lists.Filter(s.members.Voters.IDs(), func(id smr.NodeID) bool { return eligible(id) && s.canLead(id) })
+	witnesses := o.targets.Witnesses()
+	candidates := lists.Filter(s.members.Voters.IDs(), func(id smr.NodeID) bool {
+		return eligible(id) && s.canLead(id) && !slices.Contains(witnesses, id)
+	})
 	if len(candidates) == 0 {
 		return smr.None
 	}

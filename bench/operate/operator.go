@@ -47,6 +47,8 @@ type Operator struct {
 	servers cluster.Dispatcher    // nil if the system is none
 	from    smr.Time              // the start of the measured period
 
+	commands commands // they do not wait in the queue
+
 	queue     []fault.Action // the operations that have not started
 	current   *operation     // nil if none is in progress
 	turns     *turns         // nil unless a restart in turn has replicas left
@@ -70,7 +72,7 @@ type operation struct {
 }
 
 // New returns an Operator for s. It returns an error if the schedule has a transfer or a membership change, and
-// s is not a [cluster.Administrator].
+// s is not a [cluster.Administrator], or if it has a command and s is not a [cluster.Commander].
 func New(s cluster.System, opts Options) (*Operator, error) {
 	if opts.Note == nil {
 		opts.Note = func(smr.Time, string, ...any) {}
@@ -85,14 +87,18 @@ func New(s cluster.System, opts Options) (*Operator, error) {
 	}
 	o.admin, _ = s.(cluster.Administrator)
 	o.servers, _ = s.(cluster.Dispatcher)
+	o.commands = commands{targets: o.targets, note: opts.Note}
+	o.commands.system, _ = s.(cluster.Commander)
 	for _, a := range opts.Actions {
-		if !a.Fault.Verb.Operation() {
-			continue
+		switch verb := a.Fault.Verb; {
+		case !verb.Operation():
+		case verb.RunsCommand() && o.commands.system != nil:
+			o.commands.queue = append(o.commands.queue, a)
+		case verb.RunsCommand(), o.admin == nil && !verb.Restarts():
+			return nil, fmt.Errorf("the replicas of this run do not support the operation %q: remove it from --fault", verb)
+		default:
+			o.Enqueue(a)
 		}
-		if o.admin == nil && !a.Fault.Verb.Restarts() {
-			return nil, fmt.Errorf("the replicas of this run do not support the operation %q: remove it from --fault", a.Fault.Verb)
-		}
-		o.Enqueue(a)
 	}
 	return o, nil
 }
@@ -101,12 +107,15 @@ func New(s cluster.System, opts Options) (*Operator, error) {
 func (o *Operator) Enqueue(a fault.Action) { o.queue = append(o.queue, a) }
 
 // Begin sets the start of the measured period, to which the times in the schedule are relative.
-func (o *Operator) Begin(from smr.Time) { o.from = from }
+func (o *Operator) Begin(from smr.Time) { o.from, o.commands.from = from, from }
 
 func (o *Operator) now() smr.Time { return o.targets.System.Workload().Now() }
 
 // Busy reports whether an operation is in progress or due. The caller must then poll [Operator.Step].
-func (o *Operator) Busy() bool { return o.current != nil || o.turns != nil || o.due() }
+func (o *Operator) Busy() bool { return o.operates() || o.commands.busy(o.now()) }
+
+// operates is like Busy, but ignores the commands.
+func (o *Operator) operates() bool { return o.current != nil || o.turns != nil || o.due() }
 
 // due reports whether an operation that has not started is due.
 func (o *Operator) due() bool { return len(o.queue) > 0 && o.from+o.queue[0].At <= o.now() }
@@ -114,19 +123,23 @@ func (o *Operator) due() bool { return len(o.queue) > 0 && o.from+o.queue[0].At 
 // Next returns when the operator becomes busy. It returns Never if it is busy now or has no
 // operation left.
 func (o *Operator) Next() smr.Time {
-	if o.Busy() || len(o.queue) == 0 {
+	if o.Busy() {
 		return smr.Never
 	}
-	return o.from + o.queue[0].At
+	if len(o.queue) == 0 {
+		return o.commands.next()
+	}
+	return min(o.from+o.queue[0].At, o.commands.next())
 }
 
 // Step makes as much progress as the state of the replicas allows.
 func (o *Operator) Step() {
-	if !o.Busy() {
+	o.commands.step(o.now())
+	if !o.operates() {
 		return
 	}
 	s := o.observe()
-	for o.Busy() {
+	for o.operates() {
 		if o.current == nil {
 			if !s.ready {
 				return
@@ -240,7 +253,7 @@ func newRecord(a *fault.Action) result.Operation {
 	f := a.Fault
 	return result.Operation{
 		Action: f.Verb.String(), Role: f.Target.String(), Intended: int64(a.At),
-		With: uint32(f.With), For: int64(f.For), Forced: f.Force,
+		With: uint32(f.With), For: int64(f.For), Forced: f.Force, Command: f.Command,
 	}
 }
 
@@ -296,7 +309,8 @@ func (o *Operator) End() {
 		o.finish(o.now(), result.OperationUnfinished, "the measured period ended while "+op.steps[0].waiting())
 	}
 	o.skipTurns(why)
-	for ; o.Busy(); o.queue = o.queue[1:] {
+	o.commands.end(o.now())
+	for ; o.operates(); o.queue = o.queue[1:] {
 		r := newRecord(&o.queue[0])
 		r.Status, r.Reason = result.OperationNotStarted, why
 		o.records = append(o.records, r)
@@ -305,7 +319,17 @@ func (o *Operator) End() {
 }
 
 // Records returns the operations that have ended, in order.
-func (o *Operator) Records() []result.Operation { return slices.Clone(o.records) }
+func (o *Operator) Records() []result.Operation {
+	all := slices.Clone(o.records)
+	for _, command := range o.commands.records {
+		later := slices.IndexFunc(all, func(op result.Operation) bool { return op.Start() > command.Start() })
+		if later < 0 {
+			later = len(all)
+		}
+		all = slices.Insert(all, later, command)
+	}
+	return all
+}
 
 // Verify returns an error if a leader has reported a membership that this operator never requested,
 // now or at an earlier poll. The verdict compares only members, so it must not take a core's word for

@@ -7,10 +7,10 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Operation is one occurrence of a scheduled leadership transfer, membership change or restart. A restart in turn has
-// one for each replica. Times are in nanoseconds since the start of the measured period.
+// Operation is one occurrence of a scheduled leadership transfer, membership change, restart or command. A restart in
+// turn has one for each replica. Times are in nanoseconds since the start of the measured period.
 type Operation struct {
-	Action   string `json:"action"`      // transfer, drain, add, add learner, promote, remove, replace or restart
+	Action   string `json:"action"`      // transfer, drain, add, add learner, promote, remove, replace, restart or run
 	Role     string `json:"role"`        // the target as written in the schedule: leader, node 3 ...
 	Intended int64  `json:"intended_ns"` // scheduled start
 	At       *int64 `json:"at_ns"`       // actual start, after earlier operations have ended; null if it never started
@@ -38,6 +38,9 @@ type Operation struct {
 	Restart    *OrderlyRestart `json:"restart,omitempty"`     // nil unless it has begun to shut its replica down
 	LagUnknown bool            `json:"lag_unknown,omitempty"` // it waited only until its replica answered, and has no CatchUp
 
+	Command    string `json:"command,omitempty"`     // run: its name in the description
+	ExitStatus *int   `json:"exit_status,omitempty"` // run: nil unless the command exited by itself in the measured period
+
 	// The remaining fields say what the clients saw. They are nil if the operation never started, or if
 	// the run had no commands.
 	Pause        *int64  `json:"pause_ns,omitempty"`       // longest time in which clients were waiting but nothing was acknowledged
@@ -51,6 +54,9 @@ func (o *Operation) Name() string {
 	name := o.Action + " "
 	if o.Action == "transfer" {
 		name += "to "
+	}
+	if o.Command != "" {
+		name += o.Command + " on "
 	}
 	switch {
 	case o.Node == 0:

@@ -154,6 +154,10 @@ type Run struct {
 	NonVoters []uint32 `json:"non_voters,omitempty"`
 	// Health is the state of an external cluster after the run.
 	Health Health `json:"health,omitempty"`
+	// Witnesses lists the nodes without data of described servers. Nodes does not count them.
+	Witnesses []Witness `json:"witnesses,omitempty"`
+	// EndState is the state of described servers after a run with a schedule, or after a node has exited by itself.
+	EndState *EndState `json:"end_state,omitempty"`
 
 	// Capacity is the search that chose the clients of this run. It is nil without --clients max.
 	Capacity *Capacity `json:"capacity,omitempty"`

@@ -57,6 +57,8 @@ var severities = map[WarningCode]Severity{
 	WarnLagUnknown:      SeverityQualifies,
 	WarnTermFell:        SeverityQualifies,
 	WarnReadsRefused:    SeverityQualifies,
+	WarnTwoLeaders:      SeverityQualifies,
+	WarnNotRejoined:     SeverityQualifies,
 	WarnPacing:          SeverityQualifies,
 	WarnGroupLoad:       SeverityQualifies,
 	WarnLeadersMoved:    SeverityQualifies,

@@ -59,6 +59,8 @@ const (
 	WarnLagUnknown      WarningCode = "lag_unknown"      // the replication lag was not observed for a part of the run
 	WarnTermFell        WarningCode = "term_fell"        // a node of --exec reported a lower term than before
 	WarnReadsRefused    WarningCode = "reads_refused"    // a follower that used to serve reads refused the final ones
+	WarnTwoLeaders      WarningCode = "two_leaders"      // several described servers still claimed to lead after the faults
+	WarnNotRejoined     WarningCode = "not_rejoined"     // a described server was not in the cluster after the faults
 	WarnGroupLoad       WarningCode = "group_load"       // some groups got less load than the settings suggest
 	WarnPacing          WarningCode = "pacing"           // commands waited while the nodes estimated the capacity of their links
 	WarnLeadersMoved    WarningCode = "leaders_moved"    // the first leaders were replaced before the measured period

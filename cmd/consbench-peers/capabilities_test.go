@@ -133,6 +133,7 @@ var faultUses = map[fault.Verb]string{
 	fault.Add:         "add node 3 at 50ms --nodes 2",
 	fault.AddLearner:  "add learner 3 at 50ms --nodes 2",
 	fault.Promote:     "add learner 3 at 10ms; promote node 3 at 100ms --nodes 2",
+	fault.Run:         "run failover on node 2 at 50ms",
 	fault.Remove:      "remove follower at 50ms",
 	fault.Replace:     "replace follower at 50ms --nodes 2",
 }

@@ -165,6 +165,11 @@ func (n *node) observe(r *request) {
 func (n *node) acknowledge(r *request) {
 	c := n.cluster
 	value := r.Op.Do(r.Found, r.Expect, r.ID)
+	if r.Key == c.contestKey() {
+		n.observe(r)
+		c.ending.contest.acknowledged(r, value == r.ID)
+		return
+	}
 	if c.opts.Written != nil && value == r.ID {
 		c.opts.Written(n.id, r.term < c.term)
 	}
@@ -220,6 +225,9 @@ func (c *Cluster) countIfTooLate(r *request) {
 func (c *Cluster) probed(now smr.Time, n *node) {
 	if c.probing {
 		c.checkRoute(n.id)
+	}
+	if c.probing && c.ending != nil {
+		c.ending.contest.prepare(now, n)
 	}
 	if n == c.leader && n.status.Role == smr.Leader {
 		c.announcedAt = now

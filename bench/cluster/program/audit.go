@@ -139,10 +139,11 @@ func (c *Cluster) audit(now smr.Time, n *node, key uint32) {
 			other.sendAimedRead(now)
 		}
 	}
-	if c.writes%c.opts.Audit != 0 || len(c.nodes) == 1 {
+	nodes := c.dataNodes()
+	if c.writes%c.opts.Audit != 0 || len(nodes) == 1 {
 		return
 	}
-	other := c.nodes[(int(n.id)+c.writes/c.opts.Audit%(len(c.nodes)-1))%len(c.nodes)]
+	other := nodes[(int(n.id)+c.writes/c.opts.Audit%(len(nodes)-1))%len(nodes)]
 	if other.votes() {
 		other.audit = key
 		other.waker.Wake()

@@ -73,6 +73,9 @@ type Options struct {
 	NeedsStatus   bool
 	NeedsTimers   bool
 
+	// HasSchedule is set if described servers will get faults or operations.
+	HasSchedule bool
+
 	// LinkFlags are the settings that cause NeedsNetwork. A refusal names them.
 	LinkFlags []string
 
@@ -111,6 +114,7 @@ type Cluster struct {
 	removeDirs func() error
 	removeLink func() error // see [Cluster.usePlainDirs]
 	servers    *servers     // nil unless there is a description
+	ending     *endWatch    // likewise
 
 	gateway
 	leadership
@@ -162,15 +166,15 @@ func New(o Options) (*Cluster, error) {
 		return nil, err
 	}
 	c.sim, c.probing = sim, true
-	targets := make([]client.Target, o.Nodes)
-	for i, n := range c.nodes {
+	targets := make([]client.Target, len(c.dataNodes()))
+	for i, n := range c.dataNodes() {
 		targets[i] = client.Target{Box: n.commands, Wake: n.waker}
 	}
 	o.CheckAll, o.Histories = false, 0 // The gateway keeps the history.
 	o.Client.WatchWrites = true
 	workers, answers := c.Connect(&o.Options, targets, o.Distance)
 	c.do(func() {
-		for i, n := range c.nodes {
+		for i, n := range c.dataNodes() {
 			n.clients = answers[i]
 		}
 		c.startNodes()

@@ -38,6 +38,10 @@
 //	connections.go what the connections to described servers have added to a run
 //	emptyreads.go warning about reads of keys that have no value yet
 //	claims.go    noticing that several described servers claim to lead
+//	endstate.go  who leads and who has rejoined after the faults
+//	contest.go   the requests to several servers that then still claim to lead
+//	witnesses.go described servers without data
+//	commands.go  the commands of a description that the schedule runs
 //	survival.go  checking that a crashed or paused server does not answer
 //	restart.go   orderly shutdowns and upgrades
 //	members.go   the membership changes and transfers of described servers

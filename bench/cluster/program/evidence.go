@@ -72,6 +72,9 @@ func (c *Cluster) reportSetup(o *cluster.Outcome) {
 	var nodes strings.Builder
 	for _, n := range c.nodes {
 		fmt.Fprintf(&nodes, "%v\ndirectory: %s\n", n.id, n.dir)
+		if n.isWitness() {
+			fmt.Fprintf(&nodes, "witness: %s\n", n.server.Witness.Name)
+		}
 		for _, port := range slices.Concat(d.Ports, d.PeerPorts) {
 			address := n.layout.Listen(n.id, port)
 			fmt.Fprintf(&nodes, "port %s: %s", port, address)

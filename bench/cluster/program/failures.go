@@ -160,6 +160,9 @@ func (n *node) fail(err error) {
 	if c.opts.Maelstrom {
 		text = fmt.Sprintf("(node_id %s) %s", n.name, text)
 	}
+	if n.isWitness() {
+		text = fmt.Sprintf("(%s) %s", n.server.Witness.Name, text)
+	}
 	if n.upgraded {
 		text = fmt.Sprintf("(upgraded to %s) %s", c.opts.UpgradeTo, text)
 	}

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -58,22 +60,7 @@ func (c *Cluster) formCluster() {
 	if _, isProven := provenDescriptions.Load(s.Path); !isProven && c.opts.Notify != nil {
 		p.Waiting = c.tellWaiting
 	}
-	var all []*described.Server
-	var err error
-	for _, n := range c.nodes[:len(c.nodes)-c.opts.Replica.Core.Spares] {
-		all = append(all, n.server)
-	}
-	for i := 0; i < len(all) && err == nil; i++ {
-		s.startable.Store(int32(len(all)))
-		if s.JoinsInTurn { // Many servers allow only one change of their membership at a time.
-			s.startable.Store(int32(i + 1))
-		}
-		c.wakeNodes()
-		err = all[i].AwaitListening(s.lifetime, p)
-	}
-	if err == nil {
-		s.Findings, err = s.Try(s.lifetime, all, p)
-	}
+	err := c.startServers(p)
 	if f, ok := errors.AsType[*described.Failure](err); ok && s.lifetime.Err() == nil {
 		c.refuse("%w", c.explainStart(f))
 	}
@@ -84,21 +71,68 @@ func (c *Cluster) formCluster() {
 	c.wakeNodes()
 }
 
+// startServers starts the initial nodes in their order, and waits until they have formed a cluster.
+func (c *Cluster) startServers(p described.Patience) (err error) {
+	s := c.servers
+	initial := c.nodes[:c.opts.Replica.Core.InitialVoters()]
+	early := lists.Filter(c.witnesses(), func(n *node) bool { return n.server.Witness.StartsFirst })
+	late := lists.Filter(c.witnesses(), func(n *node) bool { return !n.server.Witness.StartsFirst })
+	allowStart(early...)
+	if err := c.awaitWitnesses(early, p); err != nil {
+		return err
+	}
+	if !s.JoinsInTurn { // Many servers allow only one change of their membership at a time.
+		allowStart(initial...)
+	}
+	for _, n := range initial {
+		allowStart(n)
+		if err := n.server.AwaitListening(s.lifetime, p); err != nil {
+			return err
+		}
+	}
+	allowStart(late...)
+	s.Findings, err = s.Try(s.lifetime, lists.Map(initial, func(n *node) *described.Server { return n.server }), p)
+	if err != nil {
+		return err
+	}
+	return c.awaitWitnesses(late, p)
+}
+
+func allowStart(nodes ...*node) {
+	for _, n := range nodes {
+		n.mayStart.Store(true)
+		n.waker.Wake()
+	}
+}
+
+func (c *Cluster) awaitWitnesses(witnesses []*node, p described.Patience) error {
+	for _, n := range witnesses {
+		if err := n.server.AwaitWitness(c.servers.lifetime, c.expectedVoters(), p); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (c *Cluster) wakeNodes() {
 	for _, n := range c.nodes {
 		n.waker.Wake()
 	}
 }
 
-// exchange returns the lines that show the request and the replies of a failure, without secrets.
-func (c *Cluster) exchange(f *described.Failure) string {
+// quote returns an excerpt of a request or a reply of a described server, without secrets.
+func (c *Cluster) quote(text string) string {
 	var secrets secret.Set
 	secrets.AddEnvironment(os.Environ())
 	secrets.AddConfiguration(c.servers.Text())
-	show := func(text string) string { return bothEnds(secrets.Redact(" " + text)) } // Redact needs a space in the text.
-	text := "\nRequest:" + show(f.Request) + "\nReply:  " + show(f.Reply)
+	return strings.TrimPrefix(bothEnds(secrets.Redact(" "+text)), " ") // Redact needs a space in the text.
+}
+
+// exchange returns the lines that show the request and the replies of a failure, without secrets.
+func (c *Cluster) exchange(f *described.Failure) string {
+	text := "\nRequest: " + c.quote(f.Request) + "\nReply:   " + c.quote(f.Reply)
 	for _, earlier := range f.Earlier {
-		text += fmt.Sprintf("\nEarlier at %v:%s", earlier.Node, show(earlier.Reply))
+		text += fmt.Sprintf("\nEarlier at %v: %s", earlier.Node, c.quote(earlier.Reply))
 	}
 	return text
 }

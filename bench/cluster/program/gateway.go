@@ -164,7 +164,7 @@ func (c *Cluster) hopeless(now smr.Time, r *request) bool {
 // request sends a request to the node, and returns its msg_id.
 func (n *node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64 {
 	c := n.cluster
-	if op == command.CompareAndSwap && (c.swaps.unsupported || c.values[key] == 0) { // lin-kv cannot expect an absent key.
+	if op == command.CompareAndSwap && (c.swaps.unsupported || c.expected(key) == 0) { // lin-kv cannot expect an absent key.
 		op = command.Write
 	}
 	c.last++
@@ -178,12 +178,20 @@ func (n *node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 	var seenSize int
 	r.size, seenSize = c.valueSizes(&r)
 	if op == command.CompareAndSwap {
-		r.Expect = c.values[key]
+		r.Expect = c.expected(key)
 	}
 	n.adapter.send(now, r, seenSize)
 	c.pending[r.ID], n.asked = r, true
 	c.forget(len(c.sent) + maxAbandoned)
 	return r.ID
+}
+
+// expected returns the value that a compare-and-set of key expects, or 0 if the key has none.
+func (c *Cluster) expected(key uint32) uint64 {
+	if key == c.contestKey() {
+		return c.ending.contest.seed
+	}
+	return c.values[key]
 }
 
 // writeRequest queues r as a line. seenSize is the size of the value that a compare-and-set expects.

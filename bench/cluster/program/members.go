@@ -59,6 +59,7 @@ func (c *Cluster) Request(id smr.NodeID, q replica.Request) error {
 			if step != "" && isNew {
 				c.order = &order{step: step, target: n, asked: c.nodes[id-1]}
 				c.objections.Final = false
+				c.ending.disturb()
 				n.leaving = n.leaving || step == described.Remove
 				c.nodes[id-1].waker.Wake()
 			}
@@ -171,6 +172,7 @@ func (n *node) listMembers(ctx context.Context) func() {
 		}
 		c.record("%v lists the %v", n.id, list.Membership)
 		c.members = replica.Members{Membership: list.Membership, Stable: true, Since: c.Now()}
+		c.ending.disturb()
 		c.markers.request()
 		c.announceMembers()
 		for _, other := range c.nodes {

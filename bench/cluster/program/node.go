@@ -44,6 +44,8 @@ type node struct {
 	reads    followerReads
 	final    *readBack // nil unless it takes part in the final proof
 
+	mayStart atomic.Bool // the turn of a described server in the start of the cluster has come
+
 	restarted bool // it has had an orderly shutdown
 	upgraded  bool // it runs the new version, or will from its next start
 	tenure

@@ -16,6 +16,7 @@ import (
 // Stop implements [cluster.System].
 func (c *Cluster) Stop() *cluster.Outcome {
 	o := &cluster.Outcome{Proof: c.Proof(), ViolatedAt: map[string]smr.Time{}}
+	c.ending.cutShort()
 	c.end()
 	c.checkDepartures()
 	o.Errors = slices.Concat(c.errorLog.writes, c.errorLog.reads)
@@ -111,7 +112,7 @@ func (c *Cluster) reportPresumedLeader(o *cluster.Outcome) {
 		o.Warn(result.WarnGuessedLeader, "the faults may have hit the wrong nodes, because the leader was only a guess; "+advice)
 	case c.inferred:
 		o.Setup = append(o.Setup, "the leader was inferred from the traffic")
-	case len(c.nodes) == 1:
+	case len(c.dataNodes()) == 1:
 	case c.servers != nil:
 		o.PresumedLeader = true
 		o.Warn(result.WarnOther, "the clients used the first server that answered, which may forward their requests; "+

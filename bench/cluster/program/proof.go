@@ -81,6 +81,7 @@ func (c *Cluster) beginProof() {
 		p.Skipped = "no majority of the nodes is running, because they cannot restart without a data directory"
 		return
 	}
+	p.KeptDown = idsOf(lists.Filter(c.nodes, func(n *node) bool { return n.hasCrashFault }))
 	written := map[uint32]bool{}
 	for _, o := range c.Observed.Operations {
 		if o.Op != command.Read {
@@ -105,7 +106,7 @@ func (c *Cluster) beginProof() {
 
 // isFinal reports whether r belongs to the final proof.
 func (c *Cluster) isFinal(r *request) bool {
-	return c.proof != nil && r.ID > c.proof.after && r.ticket == ticket{}
+	return c.proof != nil && r.ID > c.proof.after && r.ticket == ticket{} && r.Key != c.contestKey()
 }
 
 // sendFinal sends the node the requests of the proof that are due. After an error or a silence it sends only one,

@@ -57,7 +57,7 @@ func (c *Cluster) timeWrite(r *request) {
 // reportReplication warns if consbench carries the traffic of the nodes, and the writes have not waited for it.
 func (c *Cluster) reportReplication(o *cluster.Outcome, run *result.Run) {
 	carried := c.usesCarrier() || !o.Opaque
-	if len(c.nodes) == 1 || !carried || c.timed == 0 {
+	if len(c.dataNodes()) == 1 || !carried || c.timed == 0 {
 		return
 	}
 	var bytes uint64

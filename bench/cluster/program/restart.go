@@ -63,6 +63,9 @@ func (n *node) answers() bool {
 	if n.session == nil {
 		return n.initialized
 	}
+	if n.isWitness() {
+		return n.session.joined.Load()
+	}
 	awaitsPoll := n.cluster.Uses(Progress) && n.reportedAt == 0
 	return n.initialized && !n.entering && !awaitsPoll && (n.session.joined.Load() || !n.votes())
 }

@@ -32,7 +32,6 @@ type servers struct {
 	background sync.WaitGroup  // for the start, and the checks of faults
 	lifetime   context.Context // ends with the cluster
 	stop       context.CancelFunc
-	startable  atomic.Int32  // the nodes up to this ID may start
 	tried      atomic.Bool   // they have formed a cluster, and each request has worked
 	formed     chan struct{} // is closed when the start has succeeded or failed
 
@@ -102,6 +101,7 @@ func (c *Cluster) describeNodes() error {
 	}
 	c.servers = &servers{Description: d, formed: make(chan struct{})}
 	c.servers.lifetime, c.servers.stop = context.WithCancel(context.Background())
+	c.ending = newEndWatch(c)
 	c.declareDescribed()
 	if err := c.Err(); err != nil {
 		return err
@@ -124,7 +124,7 @@ func (c *Cluster) describeNodes() error {
 	}
 	for _, n := range c.nodes {
 		n.adapter = serverAdapter{n}
-		n.absent = !n.votes()
+		n.absent = !n.votes() && !n.isWitness()
 		n.layout = layout
 		n.layout.Adds = n.absent
 		if err := os.Mkdir(n.dir, 0o700); err != nil {
@@ -197,7 +197,7 @@ func (c *Cluster) declareDescribed() {
 	slices.Sort(c.extensions)
 	c.swaps.unsupported, c.termless = !d.HasCAS, true
 	switch {
-	case o.NeedsLeader && !d.FindsLeader && o.Nodes > 1:
+	case o.NeedsLeader && !d.FindsLeader && len(c.dataNodes()) > 1:
 		c.refuse("%s does not say how to find the leader, so no fault can choose a leader or a follower; "+
 			"%s (see docs/your-system/server-description.md); otherwise use run with a fault such as 'crash node 1 at 2s'", d.Path, d.leaderAdvice())
 	case o.NeedsNetwork && !c.usesCarrier():
@@ -289,6 +289,8 @@ func (c *Cluster) reportServers(o *cluster.Outcome) {
 		return
 	}
 	c.reportSetup(o)
+	c.reportWitnesses(o)
+	c.ending.report(o)
 	c.reportFollowerReads(o)
 	setup := []string{"the servers of " + s.Path + ", which decide themselves when they sync"}
 	if s.FindsLeader || s.FindsApplied {

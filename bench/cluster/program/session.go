@@ -30,6 +30,9 @@ type session struct {
 	freshUntil smr.Time  // after that, more than one poll has been missed
 	polled     chan poll // has room for the result of the poll in progress
 
+	looking bool          // see [endWatch.follow]
+	looked  chan sighting // has room for the result of the look in progress
+
 	// While it leads, the server may also be asked for its members and for a step of an operation.
 	listing, operating bool
 	listedAt           smr.Time
@@ -84,7 +87,7 @@ func (n *node) openSession() {
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &session{
 		ctx: ctx, connections: make(chan struct{}, n.cluster.servers.Connections),
-		polled: make(chan poll, 1), finished: make(chan func(), 2),
+		polled: make(chan poll, 1), looked: make(chan sighting, 1), finished: make(chan func(), 2),
 	}
 	process := n.process
 	n.session = s
@@ -102,13 +105,14 @@ func (n *node) openSession() {
 		s.joined.Store(true) // Otherwise the cluster does not start.
 		return
 	}
-	voters := len(n.cluster.nodes)
-	if n.cluster.opts.Replica.Core.Reconfigures {
-		voters = 0
-	}
+	voters := n.cluster.expectedVoters()
 	s.running.Go(func() { // If it never returns, the final proof says so.
 		limit := n.cluster.servers.PollLimit
 		forever := described.Patience{Mistake: time.Duration(smr.Never), Attempt: limit, Request: limit}
+		if n.isWitness() {
+			s.joined.Store(n.server.AwaitWitness(ctx, voters, forever) == nil)
+			return
+		}
 		s.listens.Store(n.server.AwaitListening(ctx, forever) == nil)
 		n.waker.Wake()
 		s.joined.Store(n.server.AwaitRejoining(ctx, voters, forever) == nil)
@@ -121,7 +125,7 @@ func (n *node) formsCluster() bool { return n.life == 1 && !n.layout.Adds }
 // serverTurn is an iteration of a described server. Every request has a time limit, so it needs no watchdog.
 func (n *node) serverTurn(began smr.Time) (wake smr.Time, err error) {
 	c := n.cluster
-	if n.life == 0 && int32(n.id) <= c.servers.startable.Load() && c.servers.lifetime.Err() == nil {
+	if n.life == 0 && n.mayStart.Load() && c.servers.lifetime.Err() == nil {
 		n.open()
 	}
 	if n.entering && n.process == nil && !n.hasCrashFault && !n.hasPauseFault {
@@ -142,15 +146,19 @@ func (n *node) serverTurn(began smr.Time) (wake smr.Time, err error) {
 	if closed != nil {
 		return smr.Never, n.exited(closed)
 	}
+	wake = c.ending.follow(n, now)
+	if n.isWitness() {
+		return wake, nil
+	}
 	isUp := n.formsCluster() && c.servers.tried.Load() || n.session.listens.Load()
 	if isUp && !n.initialized {
 		c.record("%v takes requests", n.id)
 		n.begin(now)
 	}
 	if !n.initialized || n.paused {
-		return smr.Never, nil
+		return wake, nil
 	}
-	wake = min(n.pollStatus(now), n.serve(now))
+	wake = min(wake, n.pollStatus(now), n.serve(now))
 	n.administer(now)
 	if c.opts.Measured.Has(now) {
 		c.busy += c.Now() - now

@@ -36,7 +36,7 @@ func (n *node) servedStaleGet(r *request) {
 func (n *node) rejectStaleGet(now smr.Time, r *request) {
 	c := n.cluster
 	leads := n.status.Role == smr.Leader && (c.Uses(Status) || c.inferred)
-	if leads || now < n.readsUntil || len(c.nodes) == 1 {
+	if leads || now < n.readsUntil || len(c.dataNodes()) == 1 {
 		n.respond(r, command.Deferred)
 	} else {
 		n.respond(r, command.Refused)

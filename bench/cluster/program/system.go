@@ -28,6 +28,7 @@ func (c *Cluster) Replicas() (all []cluster.ReplicaStatus) {
 				Opaque: true, View: view, Reported: n.reportedAt, Contact: n.contact(), Renumbered: c.renumbered,
 			})
 		}
+		c.describeWitnesses(all)
 	})
 	return all
 }
@@ -148,6 +149,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			n.clock.Inject(c.Now(), f)
 			n.waker.Wake()
 		}
+		c.ending.faultChanged(f, 1)
 	})
 	return nil
 }
@@ -179,6 +181,7 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 			n.clock.Heal(c.Now(), f)
 			n.waker.Wake()
 		}
+		c.ending.faultChanged(f, -1)
 	})
 	return nil
 }

@@ -92,6 +92,7 @@ func (c *Cluster) valueSizes(r *request) (written, seen int) {
 	if c.sized == nil {
 		return 0, 0
 	}
+	seen = c.sized.smallest
 	if !c.isMarker(r.Key) {
 		seen = c.sized.lengths[r.Key]
 	}

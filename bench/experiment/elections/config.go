@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
@@ -105,8 +106,9 @@ func Check(c *Config, p *smr.Protocol) error {
 	if c.Start == result.StartCrash {
 		crashed = " and a crashed leader"
 	}
-	most := c.Nodes - c.Nodes/2 - 1 - (c.Nodes - c.Down - survivors(c))
-	add(most < 0, "nodes", "a cluster of %d has no majority after its leader crashes; use at least 3 nodes", c.Nodes)
+	nodes := c.Nodes + described.CountWitnesses(p.Command)
+	most := nodes - nodes/2 - 1 - (c.Nodes - c.Down - survivors(c))
+	add(most < 0 || survivors(c)+c.Down < 1, "nodes", "a cluster of %d has no majority after its leader crashes; use at least 3 nodes", c.Nodes)
 	add(most >= 0 && c.Down > most, "down", "with %d replicas down%s, a cluster of %d has no majority; use at most %d", c.Down, crashed, c.Nodes, most)
 	switch {
 	case len(errs) > 0:

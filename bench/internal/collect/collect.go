@@ -116,6 +116,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	run.SetBackend(r.Backend, r.Outcome.Hidden, r.Outcome.Opaque)
 	run.PresumedLeader = r.Outcome.PresumedLeader
+	run.Witnesses, run.EndState = r.Outcome.Witnesses, r.Outcome.EndState
 	run.UnavailableAtLeast = outages.Unfinished(0, smr.Never)
 	if seconds := time.Duration(length).Seconds(); seconds > 0 {
 		run.Throughput = float64(ledger.Throughput) / seconds

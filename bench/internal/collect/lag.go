@@ -60,6 +60,9 @@ func (r *Run) analyzeLag() *lag.Analysis {
 	}
 	core := smr.Config{Peers: make([]smr.NodeID, r.Config.Nodes), Q1: r.Config.Q1, Q2: r.Config.Q2}
 	o := lag.Options{Length: r.To - r.From, Allowance: r.lagAllowance(), Quorums: core.QuorumSizes, Faults: r.faultsOverTime()}
+	for _, w := range r.Outcome.Witnesses {
+		o.Witnesses.Add(int(w.Node) - 1)
+	}
 	for _, f := range r.injected() {
 		nodes := affected(f)
 		o.Changes = append(o.Changes, lag.Change{At: smr.Time(f.Record.At), Nodes: nodes})

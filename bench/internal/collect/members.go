@@ -14,7 +14,13 @@ import (
 // memberships returns the voters over time, in the time of the cluster.
 func (r *Run) memberships() []measure.Voters {
 	core := r.quorumConfig()
-	all := []measure.Voters{r.votersFrom(-smr.Never, core.InitialMembership().Voters)}
+	initial := core.InitialMembership().Voters
+	for _, w := range r.Outcome.Witnesses {
+		if w.Votes {
+			initial.Add(int(w.Node) - 1)
+		}
+	}
+	all := []measure.Voters{r.votersFrom(-smr.Never, initial)}
 	for _, op := range r.Operations {
 		for _, c := range op.Changes {
 			all = append(all, r.votersFrom(r.From+smr.Time(c.At), setOf(c.Voters)))

@@ -81,7 +81,7 @@ func (m *impact) handedOver(i int, g measure.Gap) (own, other bool) {
 func (m *impact) measure(i int) {
 	op := &m.run.Operations[i]
 	from, end, next := smr.Time(*op.At), m.end(i), m.next(i)
-	if len(op.Changes) > 0 || op.Restart != nil {
+	if len(op.Changes) > 0 || op.Restart != nil || op.Command != "" {
 		end = m.extend(i, end, next)
 	}
 	felt := end // when the last command that the operation may have delayed was answered
@@ -171,7 +171,8 @@ func (m *impact) share(i int, g measure.Gap, to, next smr.Time) smr.Time {
 	case g.BelongsToNext(from, next):
 		g.To = next
 	}
-	if from-g.From > m.ordinary { // the outage began before the operation
+	beganEarlier := from-g.From > m.ordinary
+	if beganEarlier && m.run.Operations[i].Command == "" { // A command is usually the answer to an outage.
 		g.From = from
 	}
 	return g.Length()

@@ -35,11 +35,19 @@ func (r *Run) markLostQuorums(gaps []result.Gap) {
 		if !g.Kind.Interrupts() || from >= until {
 			continue
 		}
+		if !g.AtLeast && r.hadCommand() && !r.hasQuorum(until) { // An operator's command can make do without a majority.
+			continue
+		}
 		times := append([]smr.Time{from, (from + until) / 2}, faults[passed(faults, from):passed(faults, until-1)]...)
 		if i := slices.IndexFunc(times, func(t smr.Time) bool { return !r.hasQuorum(t) }); i >= 0 {
 			_, g.LostQuorum = r.quorumAt(times[i], true)
 		}
 	}
+}
+
+// hadCommand reports whether the schedule ran a command from the description of the servers.
+func (r *Run) hadCommand() bool {
+	return slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.Command != "" })
 }
 
 // hasQuorum reports whether enough voters for an election and a commit could communicate and write at a time.

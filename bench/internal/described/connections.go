@@ -100,7 +100,7 @@ func (r *request) run(ctx context.Context, o Operands) (*reply, error) {
 	if failed {
 		stdout.Write(stderr.Bytes())
 	}
-	return &reply{failed: failed, body: bytes.TrimSpace(stdout.Bytes())}, ctx.Err()
+	return &reply{failed: failed, body: bytes.TrimSpace(stdout.Bytes()), exitStatus: cmd.ProcessState.ExitCode()}, ctx.Err()
 }
 
 // A connection carries one request at a time. The pools of the client libraries are not used, because they repeat

@@ -29,7 +29,7 @@ var format = strictyaml.Format{
 var (
 	topKeys = []string{
 		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
-		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql",
+		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql", "witnesses", "commands",
 	}
 	allProtocols = []string{byHTTP, byRedis, byPostgres, byMySQL, byCommand}
 	listKeys     = []string{"each", "of", "separator"}
@@ -72,7 +72,7 @@ func newDecoder(path string, text []byte, l *Layout, id smr.NodeID) *decoder {
 		Decoder:     strictyaml.NewDecoder(path, text, format),
 		Description: Description{Path: path, Ports: []string{clientPort}, PeerPorts: []string{peerPort}, text: text},
 		layout:      l,
-		server:      Server{ID: id, Files: map[string]string{}, pools: map[poolKey]*pool{}},
+		server:      Server{ID: id, pools: map[poolKey]*pool{}},
 		lists:       map[string]list{},
 		reported:    map[string]bool{},
 	}
@@ -129,12 +129,11 @@ func (d *decoder) decode() {
 	}
 	d.items(top["ports"], "ports", func(n *yaml.Node, path string) { d.addPort(&d.Ports, n, path) })
 	d.items(top["peer-ports"], "peer-ports", func(n *yaml.Node, path string) { d.addPort(&d.PeerPorts, n, path) })
+	witnesses := d.declareWitnesses(top["witnesses"])
 	if n := top["lists"]; n != nil {
 		d.Fields(n, "lists", nil, d.addList)
 	}
-	if n := top["files"]; n != nil {
-		d.Fields(n, "files", nil, d.addFile)
-	}
+	d.server.Files = d.files(top["files"], "files")
 	d.items(top["unset"], "unset", d.addUnset)
 	d.StartTimeout = d.timeout(top["start-timeout"], "start-timeout")
 	d.StopTimeout = d.timeout(top["stop-timeout"], "stop-timeout")
@@ -146,6 +145,8 @@ func (d *decoder) decode() {
 	d.decodeSQL(top["sql"])
 	d.decodeRequests(top)
 	d.decodeOperations(top["operations"], operations)
+	d.decodeNamedCommands(top["commands"])
+	d.decodeWitnesses(witnesses)
 	d.limitConnections(top["sql"])
 }
 
@@ -217,11 +218,19 @@ func (d *decoder) choice(n *yaml.Node, path string, words ...string) string {
 	return word
 }
 
-func (d *decoder) addFile(name string, n *yaml.Node, path string) {
-	if !filepath.IsLocal(name) || name != filepath.Base(name) || name == "." {
-		d.At(n, path, "the file is written to {dir}, so give only a name, such as server.conf")
+// files returns the contents of configuration files by their names. n is nil if the key is missing.
+func (d *decoder) files(n *yaml.Node, path string) map[string]string {
+	files := map[string]string{}
+	if n == nil {
+		return files
 	}
-	d.server.Files[name] = d.fixed(n, path, verbatim)
+	d.Fields(n, path, nil, func(name string, n *yaml.Node, path string) {
+		if !filepath.IsLocal(name) || name != filepath.Base(name) || name == "." {
+			d.At(n, path, "the file is written to {dir}, so give only a name, such as server.conf")
+		}
+		files[name] = d.fixed(n, path, verbatim)
+	})
+	return files
 }
 
 var variablePattern = regexp.MustCompile(`^[\w*]+$`)
@@ -235,17 +244,19 @@ func (d *decoder) addUnset(n *yaml.Node, path string) {
 	d.unset = append(d.unset, pattern)
 }
 
+// shellCommands reads the commands that start a node. n is nil if the key is missing.
+func (d *decoder) shellCommands(n *yaml.Node, path string) (all []string) {
+	d.items(n, path, func(n *yaml.Node, path string) {
+		all = append(all, strings.TrimSpace(d.fixed(n, path, inShell)))
+	})
+	return all
+}
+
 // decodeCommands chooses the commands of the node. ofAdded is the value of operations.start, or nil.
 func (d *decoder) decodeCommands(top map[string]*yaml.Node, ofAdded *yaml.Node) {
-	commands := func(n *yaml.Node, path string) (all []string) {
-		d.items(n, path, func(n *yaml.Node, path string) {
-			all = append(all, strings.TrimSpace(d.fixed(n, path, inShell)))
-		})
-		return all
-	}
 	s := &d.server
-	s.Start, s.Restart = commands(top["start"], "start"), commands(top["restart"], "restart")
-	join, added := commands(top["join"], "join"), commands(ofAdded, "operations.start")
+	s.Start, s.Restart = d.shellCommands(top["start"], "start"), d.shellCommands(top["restart"], "restart")
+	join, added := d.shellCommands(top["join"], "join"), d.shellCommands(ofAdded, "operations.start")
 	d.JoinsInTurn = join != nil
 	if join != nil && s.ID > 1 {
 		s.Start = join
@@ -258,13 +269,14 @@ func (d *decoder) decodeCommands(top map[string]*yaml.Node, ofAdded *yaml.Node) 
 	}
 }
 
+// requests reads one request without operands, or a list of them. n is nil if the key is missing.
+func (d *decoder) requests(n *yaml.Node, section, path string) (all []*request) {
+	d.items(n, path, func(n *yaml.Node, path string) { all = append(all, d.request(n, section, path, nil)) })
+	return all
+}
+
 func (d *decoder) decodeRequests(top map[string]*yaml.Node) {
-	several := func(section string) (all []*request) {
-		d.items(top[section], section, func(n *yaml.Node, path string) {
-			all = append(all, d.request(n, section, path, nil))
-		})
-		return all
-	}
+	several := func(section string) []*request { return d.requests(top[section], section, section) }
 	one := func(section string, operands int) *request {
 		if top[section] == nil {
 			return nil
@@ -353,9 +365,7 @@ func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, section 
 	}
 	switch {
 	case r.protocol == byCommand:
-		add(n, path, d.scalar(n, path), inShell)
-		r.dir = d.Dir()
-		r.env, _ = d.Environment()
+		d.decodeShellCommand(r, n, path, operands)
 		return
 	case r.isSQL():
 		d.decodeStatement(r, n, path, operands)
@@ -384,6 +394,13 @@ func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, section 
 	}
 	r.port = cmp.Or(port, clientPort)
 	r.pool = d.server.poolFor(r, d.layout.Listen(d.server.ID, r.port), d.loginWith(keys, section))
+}
+
+// decodeShellCommand reads what a request of the protocol [byCommand] runs.
+func (d *decoder) decodeShellCommand(r *request, n *yaml.Node, path string, operands []string) {
+	r.words = []template{d.expand(n, path, d.scalar(n, path), inShell, operands)}
+	r.dir = d.Dir()
+	r.env, _ = d.Environment()
 }
 
 func (d *decoder) header(n *yaml.Node, path string) http.Header {

@@ -11,6 +11,9 @@
 //	sharedmemory.go what a killed PostgreSQL leaves outside its directory
 //	server.go       what the replies of a server mean
 //	operations.go   the steps of membership changes and transfers, and the list of members
+//	witnesses.go    nodes without data
+//	commands.go     the commands that a schedule can run
+//	sighting.go     asking a server whether it leads and has joined
 //	failure.go      a request that did not work as the description says
 //	silence.go      why a request got no reply
 //	patience.go     repeating a step of the start
@@ -54,6 +57,9 @@ type Description struct {
 	UsesSQL       bool // the clients send SQL statements
 	JoinsInTurn   bool // a node may start only when the previous one listens
 
+	// Witnesses are the nodes without data. They are numbered after the others, in this order.
+	Witnesses []Witness
+
 	// Connections is the most requests that the clients may have in progress at one node.
 	Connections int
 
@@ -62,6 +68,7 @@ type Description struct {
 	StartTimeout, StopTimeout time.Duration
 
 	operations map[string]bool // the keys in the section of that name, and learner if the list of members has it
+	commands   []string        // the names in the section of that name
 	unset      []string        // patterns for the names of variables
 	text       []byte
 }
@@ -78,7 +85,8 @@ func Load(path string) (*Description, error) {
 // parse validates a description by decoding it for a cluster that does not exist.
 func parse(path string, text []byte) (*Description, error) {
 	const anyAddress = "127.0.0.1:1"
-	sample := &Layout{Dirs: []string{"1", "2", "3"}, Members: []smr.NodeID{1, 2, 3}, First: 1}
+	sample := &Layout{Members: []smr.NodeID{1, 2, 3}, First: 1}
+	sample.Dirs = slices.Repeat([]string{"dir"}, len(sample.Members)+maxWitnesses)
 	sample.Listen = func(smr.NodeID, string) string { return anyAddress }
 	sample.Advertised = sample.Listen
 	d := newDecoder(path, text, sample, 1)
@@ -99,6 +107,7 @@ func (d *Description) CheckUpgrade(next *Description) error {
 		{"peer-ports", !slices.Equal(d.PeerPorts, next.PeerPorts)},
 		{"advertised addresses", d.Advertises != next.Advertises},
 		{"connections", d.Connections != next.Connections},
+		{"witnesses", !slices.Equal(d.Witnesses, next.Witnesses)},
 		{"cas", d.HasCAS != next.HasCAS},
 		{"status", d.FindsLeader != next.FindsLeader || d.FindsApplied != next.FindsApplied},
 	} {
@@ -139,7 +148,7 @@ func (d *Description) Environment() (env, removed []string) {
 type Layout struct {
 	Dirs []string // the data directory of node i+1, for all nodes that the run may start; see [PlainPath]
 
-	// Members and First are the nodes that lists and the placeholders of the first node stand for.
+	// Members and First are the nodes that lists and the placeholders of the first node stand for. None is a witness.
 	Members []smr.NodeID
 	First   smr.NodeID
 	Adds    bool // the node is added to a running cluster
@@ -172,6 +181,7 @@ func (d *Description) placeholders(l *Layout, id smr.NodeID) map[string]string {
 	for name, value := range d.ownPlaceholders(l, l.First) {
 		values["first."+name] = value
 	}
+	maps.Copy(values, d.witnessPlaceholders(l))
 	maps.Copy(values, d.ownPlaceholders(l, id))
 	return values
 }

@@ -29,7 +29,7 @@ read: {http: "GET /{key}"}
 // testLayout gives port P of node N the address 127.0.0.1:L0N, where L is the length of P. The proxy's is 9L0N.
 func testLayout(dir string) *Layout {
 	return &Layout{
-		Dirs:    []string{"/1", dir, "/3"},
+		Dirs:    append([]string{"/1", dir, "/3"}, slices.Repeat([]string{"/w"}, maxWitnesses)...),
 		Members: []smr.NodeID{1, 2, 3}, First: 1,
 		Listen:      func(id smr.NodeID, port string) string { return fmt.Sprintf("127.0.0.1:%d0%d", len(port), uint64(id)) },
 		Advertised:  func(id smr.NodeID, port string) string { return fmt.Sprintf("127.0.0.1:9%d0%d", len(port), uint64(id)) },
@@ -51,6 +51,29 @@ func mustServer(t *testing.T, text string, l *Layout, id smr.NodeID) (*Descripti
 	return d, s
 }
 
+func TestWitnessHasItsOwnCommands(t *testing.T) {
+	const text = minimal + `
+lists: {all: "{name}"}
+restart: r {arbiter.name} {arbiter.peer.advertised} {voters} {nodes} {all}
+files: {shared: "{name}", own: data}
+witnesses:
+  proxy: {start: p, votes: false}
+  arbiter: {start: "a {name} {peer} {first.name}", files: {own: arbiter}}
+`
+	_, node := mustServer(t, text, testLayout("/2"), 2)
+	if want := []string{"r n5 127.0.0.1:9405 4 3 n1,n2,n3"}; node.Witness != nil || !slices.Equal(node.Restart, want) {
+		t.Errorf("n2 restarts with %q, want %q", node.Restart, want)
+	}
+	_, arbiter := mustServer(t, text, testLayout("/2"), 5)
+	if want := []string{"a n5 127.0.0.1:405 n1"}; !slices.Equal(arbiter.Start, want) || !slices.Equal(arbiter.Restart, want) {
+		t.Errorf("n5 has the commands %q and %q, want %q", arbiter.Start, arbiter.Restart, want)
+	}
+	if want := map[string]string{"shared": "n5", "own": "arbiter"}; !maps.Equal(arbiter.Files, want) {
+		t.Errorf("n5 has the files %q, want %q", arbiter.Files, want)
+	}
+	mustServer(t, minimal+`lists: {voters: "{id}"}`, testLayout("/2"), 1) // Only witnesses reserve this name.
+}
+
 func TestMistakes(t *testing.T) {
 	replace := func(old, with string) string { return strings.Replace(minimal, old, with, 1) }
 	for _, c := range []struct{ text, want string }{
@@ -58,6 +81,13 @@ func TestMistakes(t *testing.T) {
 		{"start: s\nread: {http: 'GET /{key}'}", "s.yaml:1:1: the key write is missing"},
 		{minimal + "stauts: {}", `s.yaml:4:1: stauts: unknown key; did you mean "status"?`},
 		{minimal + "start: t", "s.yaml:4:1: start: duplicate key"},
+		{minimal + "witnesses: {start: w}", "witnesses.start: give the witness a name first"},
+		{minimal + "witnesses: {w: {votes: true}}", "witnesses.w: the key start is missing"},
+		{minimal + "witnesses: {w: {start: w, starts: early}}", `"early" is not one of first, last`},
+		{minimal + "witnesses: {w: {start: '{v.peer}'}}", "witnesses.w.start: {v.peer}: unknown placeholder"},
+		{minimal + "witnesses: {peer: {start: w}}", "{peer} already has a meaning"},
+		{minimal + "commands: {Fail over: x}", "is not a name in lower case"},
+		{minimal + "commands: {failover: {command: x}}", "commands.failover: expected one shell command"},
 		{minimal + "join: s --to {frist.peer}", `s.yaml:4:14: join: {frist.peer}: unknown placeholder; did you mean "first.peer"?`},
 		{minimal + "join: awk '{print}'", "for the text itself, write {{print}}"},
 		{minimal + "join: s {client.advertised}", "unknown placeholder"},
@@ -175,6 +205,7 @@ func TestSchema(t *testing.T) {
 	compare("the file", schema, topKeys)
 	compare("operations", schema.Defs["operations"], operationKeys)
 	compare("sql", schema.Defs["sql"], sqlKeys)
+	compare("a witness", schema.Defs["witness"], witnessKeys)
 	compare("a list", schema.Defs["list"], listKeys)
 	for section, keys := range furtherKeys {
 		compare(section, schema.Defs[section], slices.Concat(requestKeys, keys))

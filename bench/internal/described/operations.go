@@ -107,6 +107,12 @@ func (d *Description) Lacks(v fault.Verb) string {
 func (d *Description) CheckSchedule(schedule []fault.Fault, nodes int) error {
 	var added []smr.NodeID
 	for _, f := range schedule {
+		if err := d.checkCommand(f); err != nil {
+			return err
+		}
+		if f.Verb.ChangesMembers() && len(d.Witnesses) > 0 {
+			return fmt.Errorf("%s: the members of a cluster with witnesses cannot be changed; remove the operation, or the key witnesses in %s", f, d.Path)
+		}
 		if key := d.Lacks(f.Verb); key != "" {
 			return fmt.Errorf("%s: %s lacks the key %s; add it (see docs/your-system/server-description.md), or remove the operation", f, d.Path, key)
 		}

@@ -20,17 +20,23 @@ type Server struct {
 	Description    *Description
 	Start, Restart []string          // a shell command for each of its processes
 	Files          map[string]string // by their names in its data directory
+	Witness        *Witness          // nil if it has data
 
 	setup, joined, status []*request
 	write, read, cas      *request // cas may be nil
 	refused               selectors
 	operations            operations
+	commands              map[string]*request // by their names
 	pools                 map[poolKey]*pool
+	addresses             []string // of all ports of a witness
 }
 
 // poolKey says which requests share their connections.
 type poolKey struct {
 	protocol, address string
+
+	// The status keeps a connection of its own, because a server whose requests block may accept no new one.
+	ofStatus bool
 
 	// The rest applies only to SQL. The clients have sessions of their own, because a statement can change its session.
 	user, password, database string
@@ -39,7 +45,7 @@ type poolKey struct {
 
 // poolFor returns the pool of a request to the given address.
 func (s *Server) poolFor(r *request, address string, login sqlclient.Login) *pool {
-	key := poolKey{protocol: r.protocol, address: address}
+	key := poolKey{protocol: r.protocol, address: address, ofStatus: r.section == "status"}
 	if r.isSQL() {
 		key.user, key.password, key.database = login.User, login.Password, login.Database
 		key.ofClients = r.section == "write" || r.section == "read" || r.section == "cas"

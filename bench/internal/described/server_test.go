@@ -152,6 +152,10 @@ func TestRedis(t *testing.T) {
 		"*3\r\n$6\r\nmaster\r\n:42\r\n*1\r\n+x\r\n", "")
 	_, s := mustServer(t, `{start: s, refused: ^READONLY, write: {redis: "SET k{key} {value}"}, read: {redis: [GET, "a {key}"]},
 status: {redis: ROLE, leads: ^master, applied: '\n(\d+)\nx'}}`, at(address), 1)
+	if s.status[0].pool == s.read.pool {
+		t.Error("the status has no connection of its own")
+	}
+	s.status[0].pool = s.read.pool // This server accepts only one connection.
 	expect := func(op command.Op, want Outcome, text string) {
 		t.Helper()
 		if a := s.Do(t.Context(), op, Operands{Key: "1", Value: "7a"}); a.Outcome != want || !strings.HasPrefix(a.Text(), text) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // AwaitListening returns when the server accepts a connection for writes.
@@ -150,7 +151,7 @@ func (t *trial) awaitFirstWrite(ctx context.Context, p Patience) error {
 	for _, s := range t.servers {
 		steps = append(steps, func(ctx context.Context) error {
 			began := time.Now()
-			err := s.checkJoined(ctx, len(t.servers))
+			err := s.checkJoined(ctx, t.Voters(len(t.servers)))
 			if err == nil {
 				keepLeast(&t.joinedTime, time.Since(began))
 			}
@@ -370,11 +371,14 @@ func (t *trial) readOverwritten(ctx context.Context) error {
 // listMembers shows that the list of members is understood.
 func (t *trial) listMembers(ctx context.Context) error {
 	list, err := t.leader.Members(ctx)
-	if err == nil && list.Voters.Len() != len(t.servers) {
-		return t.leader.failure(&list.answer, fmt.Sprintf("gave a list in which %d of the %d nodes are recognized as voters; "+
-			"correct the keys each, is and learner", list.Voters.Len(), len(t.servers)))
+	if err != nil {
+		return err
 	}
-	return err
+	if voters := lists.Count(t.servers, func(s *Server) bool { return list.Votes(s.ID) }); voters != len(t.servers) {
+		return t.leader.failure(&list.answer, fmt.Sprintf("gave a list in which %d of the %d nodes are recognized as voters; "+
+			"correct the keys each, is and learner", voters, len(t.servers)))
+	}
+	return nil
 }
 
 // swap tries a compare-and-set that must fail, and one that must succeed.

@@ -54,7 +54,7 @@ func New(c plan.Plan, p *smr.Protocol, now func() smr.Time) *Recorder {
 
 // size describes the initial cluster in the heading of a transcript.
 func size(c plan.Plan) string {
-	if spares := c.Replicas() - c.Nodes; spares > 0 {
+	if spares := c.Replicas() - c.Nodes - c.Witnesses; spares > 0 {
 		return fmt.Sprintf("%d nodes and %d more to be added", c.Nodes, spares)
 	}
 	return fmt.Sprintf("%d nodes", c.Nodes)

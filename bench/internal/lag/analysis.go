@@ -13,6 +13,8 @@ type Options struct {
 	Allowance smr.Time
 	// Quorums returns the sizes of the election and the replication quorum for a number of voters.
 	Quorums func(voters int) (q1, q2 int)
+	// Witnesses are the nodes without data. Their samples show the most that any replica has applied.
+	Witnesses smr.Set
 	// Faults returns the effect of the faults that are in force at a time. The times do not decrease between calls.
 	Faults func(at smr.Time) Faults
 	// Changes lists the starts and the ends of faults, in the order of their times.
@@ -135,7 +137,8 @@ func (a *Analysis) assess(k int) {
 	states := a.statesOf(k)
 
 	var voters, current, unobserved, upToDate, lagging int
-	nearest := -1 // the lagging voter that has applied most
+	var copies int // the voters with data that may be current
+	nearest := -1  // the lagging voter that has applied most
 	hasLeader, electing := false, a.isElecting(k, faults)
 	for i, s := range a.log.sample(k) {
 		own := &states[i]
@@ -156,6 +159,9 @@ func (a *Analysis) assess(k int) {
 		if own.current {
 			current++
 		}
+		if (own.current || own.inService && own.unobserved) && !a.options.Witnesses.Has(i) {
+			copies++
+		}
 		switch {
 		case !own.inService:
 		case own.unobserved:
@@ -170,7 +176,7 @@ func (a *Analysis) assess(k int) {
 		}
 	}
 	q1, q2 := a.options.Quorums(voters)
-	a.atRisk = append(a.atRisk, current+unobserved-1 < max(q1, q2))
+	a.atRisk = append(a.atRisk, current+unobserved-1 < max(q1, q2) || copies < 2)
 
 	needsLagging := upToDate+unobserved < q2 && upToDate+lagging >= q2
 	stalled := k+1 == len(a.frontier) || a.frontier[k+1].entries == a.frontier[k].entries

@@ -27,6 +27,9 @@ func (a *Analysis) Result() *result.Lag {
 	l.Risks = a.spans(0, func(k int) (smr.NodeID, bool) { return smr.None, a.atRisk[k] })
 	l.Waits = a.spans(a.allowance, func(k int) (smr.NodeID, bool) { return a.waits[k], a.waits[k] != smr.None })
 	for node := range a.log.nodes {
+		if a.options.Witnesses.Has(node) {
+			continue
+		}
 		recoveries := a.recoveries(node)
 		l.Recoveries = append(l.Recoveries, recoveries...)
 		if replica, wasMember := a.replica(node, step); wasMember {

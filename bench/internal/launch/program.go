@@ -10,6 +10,8 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // Program starts the nodes of --exec or --server. A simulation first runs once without a result, and the system
@@ -32,6 +34,9 @@ func Program(run *Setup) (cluster.System, error) {
 	return run.startNodes(journal)
 }
 
+// CountWitnesses returns the number of nodes without data that a run of p has.
+func CountWitnesses(p *smr.Protocol) int { return described.CountWitnesses(p.Command) }
+
 // auditEvery is [program.Options.Audit] in a benchmark. It adds at most 2% to the requests.
 const auditEvery = 50
 
@@ -50,6 +55,10 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		if err := o.LoadDescriptions(path, run.Schedule, c.Nodes); err != nil {
 			return nil, err
 		}
+		if err := c.ValidateFaults(run.Schedule, c.Nodes); err != nil { // The number of witnesses is now known.
+			return nil, &config.FieldError{Flag: "fault", Msg: err.Error()}
+		}
+		o.HasSchedule = len(run.Schedule) > 0
 	}
 	if c.NeedsSizedValues() || isDescribed {
 		o.SmallestValue = c.SmallestSize()

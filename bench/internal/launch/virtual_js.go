@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // A js/wasm build only simulates. Leaving out the real networks makes it a third smaller.
@@ -23,5 +24,8 @@ var (
 func simulationOnly(*Setup) (cluster.System, error) {
 	return nil, errors.New("this build supports only simulation (--network sim)")
 }
+
+// CountWitnesses returns 0, because this build starts no servers.
+func CountWitnesses(*smr.Protocol) int { return 0 }
 
 func isExhausted(error) bool { return false }

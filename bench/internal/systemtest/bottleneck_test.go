@@ -273,7 +273,7 @@ func TestInterventionRefutesWrongLimits(t *testing.T) {
 // nthLimitCase draws the case of a seed for protocol i. Consecutive seeds take the candidates and the verbs in turn.
 func nthLimitCase(t *testing.T, i int, seed uint64) (cfg bench.Config, scarce result.Resource) {
 	p := protocols[i]
-	verbs := lists.Filter(fault.Verbs(), func(v fault.Verb) bool { return !v.Operation() || slices.Contains(withOperations, p.Name) })
+	verbs := lists.Filter(simulatedVerbs, func(v fault.Verb) bool { return !v.Operation() || slices.Contains(withOperations, p.Name) })
 	scarce = candidates[(int(seed)+2*i)%len(candidates)]
 	shift := int(seed) / len(candidates) // lets every verb meet every candidate
 	verb := verbs[(int(seed)+shift+7*i)%len(verbs)]

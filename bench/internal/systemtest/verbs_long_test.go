@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -23,7 +22,7 @@ func TestLongEveryVerbChangesARun(t *testing.T) {
 	if changesRun(t, "loss 0.0001% leader -> follower at 500ms for 1us", nil) {
 		t.Fatal("a fault that affects no message changes the run")
 	}
-	for _, v := range fault.Verbs() {
+	for _, v := range simulatedVerbs {
 		t.Run(v.String(), func(t *testing.T) {
 			if entry, needed := exampleOf(v, " for 500ms"); !changesRun(t, entry, needed) {
 				t.Errorf("%q changes neither the response times nor the messages", entry)

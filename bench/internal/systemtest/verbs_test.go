@@ -1,6 +1,8 @@
 package systemtest
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/fault"
 )
 
@@ -29,6 +31,9 @@ var verbExamples = map[fault.Verb]verbExample{
 	fault.AddLearner:  {arguments: "4"},
 	fault.Promote:     {arguments: "node 4", companion: "add learner 4 at 100ms"},
 }
+
+// simulatedVerbs leaves out the commands, which only described servers have.
+var simulatedVerbs = slices.DeleteFunc(fault.Verbs(), fault.Verb.RunsCommand)
 
 // exampleOf returns an entry of a schedule that applies a verb at 500 ms, and the settings that it needs. clause is
 // added if the verb can last.

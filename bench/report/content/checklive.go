@@ -27,6 +27,12 @@ func LiveCheck(t *result.LiveSearch) *doc.Document {
 	}
 	leaders := []string{doc.Plural(int(t.LeaderChanges), "change")}
 	var caveats []string
+	hadTwoLeaders := slices.ContainsFunc(t.Warnings, func(w result.LiveWarning) bool { return w.Kind == string(result.WarnTwoLeaders) })
+	if t.Failure == nil && hadTwoLeaders {
+		caveats = append(caveats, "faults left the cluster with TWO LEADERS")
+	} else if hadTwoLeaders {
+		title += ", and faults left the cluster with two leaders"
+	}
 	untested := lists.Filter(result.FaultKinds, func(k result.FaultKind) bool { return !slices.Contains(t.Covered, k) })
 	if isReplay := t.Election == 0; t.Failure == nil && !isReplay && len(untested) > 0 {
 		caveats = append(caveats, faultKinds(untested)+" were not tested")

@@ -42,18 +42,21 @@ type Evidence struct {
 }
 
 // Assess returns the findings of a run of c in the order of their harm to users, followed by the run's warnings.
-// The figures of a run that is not valid show nothing, so it has only its warnings.
+// The figures of a run that is not valid show nothing, so it has only its warnings and its end state.
 func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 	add := func(code result.WarningCode, f Finding) {
 		f.Code, f.Severity = code, code.Severity()
 		f.Until = cmp.Or(f.Until, r.Measured)
 		findings = append(findings, f)
 	}
-	if r.Error == "" && r.Verdict.Correct {
-		for _, k := range kinds {
-			for _, f := range k.detect(c, r) {
-				add(k.code, f)
-			}
+	isValid := r.Error == "" && r.Verdict.Correct
+	for _, k := range kinds {
+		concernsEndState := k.code == result.WarnTwoLeaders || k.code == result.WarnNotRejoined
+		if !isValid && !concernsEndState {
+			continue
+		}
+		for _, f := range k.detect(c, r) {
+			add(k.code, f)
 		}
 	}
 	for _, w := range r.CodedWarnings() {

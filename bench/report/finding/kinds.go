@@ -28,6 +28,7 @@ const (
 
 // kinds lists the findings in the order of their harm to users. A cause follows its effect.
 var kinds = []kind{
+	{result.WarnTwoLeaders, promoted(result.WarnTwoLeaders), detail},
 	{result.FindingNoCommands, noCommands, func(f Finding) string { return nothingSent + ", because " + f.Detail }},
 	{result.WarnSameVersion, promoted(result.WarnSameVersion), detail},
 	{result.WarnUnreplicated, promoted(result.WarnUnreplicated), detail},
@@ -37,6 +38,7 @@ var kinds = []kind{
 	{result.FindingSmallPart, smallPart, detail},
 	{result.FindingErrors, errorAnswers, detail},
 	{result.FindingUnrecovered, unrecovered, func(f Finding) string { return notRecovered + f.Detail }},
+	{result.WarnNotRejoined, promoted(result.WarnNotRejoined), detail},
 	{result.FindingLivelock, livelock, func(f Finding) string {
 		return "the elections were in a livelock for " + timeText(f.Value)
 	}},

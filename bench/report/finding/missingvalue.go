@@ -40,6 +40,7 @@ const (
 	NoRestart                              // no replica restarted
 	NoQuorumLoss                           // no client waited for a quorum to return
 	NoObservedLag                          // the lag of the replicas was not observed
+	NoEndState                             // the run has no end state, or that does not say who leads
 )
 
 // WhyMissing returns the reason why [values.Of] has no figure of r for a metric.
@@ -59,6 +60,8 @@ func WhyMissing(r *result.Run, metric string) MissingValue {
 		return because(NoSuchRegion)
 	case family == "lag" || family == "at_risk":
 		return because(NoObservedLag)
+	case family == "end":
+		return because(NoEndState)
 	case m.Kind == measure.PerFailover:
 		return whyNoFailoverValue(r, m)
 	case family == "operation" && len(r.Operations) == 0:
@@ -139,6 +142,7 @@ var missingTexts = map[MissingCause]string{
 	NoRestart:          "no replica restarted",
 	NoQuorumLoss:       "no client waited for a lost quorum to return",
 	NoObservedLag:      "the lag was not observed",
+	NoEndState:         "it needs --server and a fault, and end.leaders also a status that names the leader",
 }
 
 // Text returns the reason as a clause that can follow "because", with advice if there is any.

@@ -16,7 +16,7 @@ func incompleteOperations(_ *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	e := Evidence{Count: r.OperationsNotDone(), Subject: "the operation", Detail: OperationAt(first) + " " + HowItEnded(first)}
-	if first.Status == result.OperationRefused || isRestart(*first) {
+	if first.Status == result.OperationRefused || isRestart(*first) || first.Command != "" {
 		e.Detail += ", because " + first.Reason
 	}
 	if needed := durationForRestarts(r); needed > 0 {

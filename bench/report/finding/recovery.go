@@ -51,7 +51,7 @@ func unrecovered(_ *config.Config, r *result.Run) []Finding {
 func durationForOwnTimers(r *result.Run) time.Duration {
 	leavesNoQuorum := func(f result.Fault) bool {
 		stopsNodes := f.Action == fault.Crash.String() || f.Action == fault.Pause.String()
-		return stopsNodes && f.Until == nil && 2*len(f.Nodes) >= r.Nodes
+		return stopsNodes && f.Until == nil && 2*len(f.Nodes) >= r.Voters()
 	}
 	if !r.Hidden.Has(result.AspectTimers) || slices.ContainsFunc(r.Faults, leavesNoQuorum) {
 		return 0

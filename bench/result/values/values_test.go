@@ -122,6 +122,8 @@ func TestRunsHaveEachMetric(t *testing.T) {
 	r.Lag = &result.Lag{LagFigures: result.LagFigures{Max: ptr(value()), End: ptr(value()), AtRisk: value()}}
 	r.Heap = &result.Heap{Live: value(), Growth: value(), Operations: 1009}
 	r.NodeUsage = &result.NodeUsage{CPUPerOperation: ptr(f()), PeakRSS: value()}
+	r.EndState = &result.EndState{Nodes: slices.Concat(
+		slices.Repeat([]result.NodeState{{State: result.NodeLeads}}, 4001), slices.Repeat([]result.NodeState{{State: result.NodeSilent}}, 4003))}
 	seen := map[float64]string{}
 	for _, m := range measure.Metrics() {
 		run := r

@@ -20,6 +20,7 @@ import (
 
 // abilities determine the cases that suit a system.
 type abilities struct {
+	witnesses  int // the faults hit these nodes like any other
 	verbs      []fault.Verb
 	operations []fault.Verb
 	disks      bool          // cases may also have [swarm.LiveDiskVerbs]
@@ -41,7 +42,7 @@ func (s *session) discover(ctx context.Context) (*abilities, error) {
 	}
 	s.overhead = max(first.took-first.c.duration(), 0)
 	s.estimateStart()
-	a := &abilities{verbs: s.supportedVerbs(first, noLinks)}
+	a := &abilities{verbs: s.supportedVerbs(first, noLinks), witnesses: described.CountWitnesses(s.Base.Exec)}
 	s.runBursts(ctx)
 	if s.failure != nil {
 		return nil, nil
@@ -110,6 +111,10 @@ func (s *session) supportedOperations(a *abilities) ([]fault.Verb, error) {
 				return nil, err
 			}
 			verbs = slices.DeleteFunc(verbs, func(v fault.Verb) bool { return d.Lacks(v) != "" })
+			if len(d.Witnesses) > 0 {
+				verbs = slices.DeleteFunc(verbs, fault.Verb.ChangesMembers)
+				reason = "the description lacks their keys, or has witnesses"
+			}
 		}
 	}
 	omitted := lists.Filter([]fault.Verb{fault.Restart, fault.Transfer, fault.Replace}, func(v fault.Verb) bool {

@@ -70,6 +70,9 @@ func (a *attempt) judge() {
 	a.outcome = result.OutcomeUndecided
 	if node, ok := errors.AsType[*program.NodeError](a.err); ok && !node.Starved {
 		a.outcome, a.reason = result.OutcomeIncorrect, "nodes healthy: "+node.Error()
+		if state := a.seen.EndState; state != nil {
+			a.reason += "\n" + state.Text()
+		}
 		return
 	}
 	if a.err != nil {

@@ -62,7 +62,7 @@ func (s *Search) useDisks(c *Case) {
 func (s *Search) draw(a *abilities, seed uint64) *Case {
 	rng := rand.New(rand.NewPCG(seed, streamSettings))
 	c := s.newCase(seed)
-	cluster := swarm.LiveCluster{Nodes: s.Base.Nodes, Verbs: a.verbs, Election: a.election}
+	cluster := swarm.LiveCluster{Nodes: s.Base.Nodes + a.witnesses, Verbs: a.verbs, Election: a.election}
 	hasDisks := a.disks && seed%2 == 1 // Real syncs slow the nodes down, so every other case keeps to the other faults.
 	if hasDisks {
 		cluster.Verbs = slices.Concat(a.verbs, swarm.LiveDiskVerbs)

@@ -24,7 +24,9 @@ func (s *session) count(a *attempt) {
 
 // searchWarnings are the warnings of a run that matter to a search, besides those about its environment. The others
 // concern the figures.
-var searchWarnings = []result.WarningCode{result.WarnTermFell, result.WarnReadsRefused, result.WarnSameVersion}
+var searchWarnings = []result.WarningCode{
+	result.WarnTermFell, result.WarnReadsRefused, result.WarnSameVersion, result.WarnTwoLeaders, result.WarnNotRejoined,
+}
 
 // countWork adds what an attempt exercised, and its warnings, to the summary.
 func (s *session) countWork(a *attempt) {

@@ -65,6 +65,7 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(periodBlocks(named, briefPeriods)...)
 	s.Add(briefFaultTable(r)...)
 	s.Add(faultNotes(r, false)...)
+	s.Add(endState(r)...)
 	s.Add(endpoints(r)...)
 	if !r.Covers(result.AspectCommits) { // The setup names the assumptions made about an external cluster.
 		s.Add(doc.Labeled("Setup", r.Setup...))
@@ -191,6 +192,7 @@ func briefOverview(runs []namedRun) doc.Section {
 		}
 	}
 	s.Add(responseBySize(runs...)...)
+	s.Add(endStatesOfRuns(ordinary)...)
 	s.Add(caveatsOfRuns(runs)...)
 	for _, g := range groupByFamily(runs) {
 		switch {

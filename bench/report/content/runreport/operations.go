@@ -51,6 +51,9 @@ func operationFigures(r *result.Run, o *result.Operation) (figures []string) {
 	} else if known {
 		figures = append(figures, "took "+wording.Time(duration))
 	}
+	if o.ExitStatus != nil {
+		figures = append(figures, fmt.Sprint("exit status ", *o.ExitStatus))
+	}
 	if o.Groups != nil {
 		figures = append(figures, doc.Plural(*o.Groups, "group"))
 	}
@@ -202,6 +205,10 @@ func findingOfOperations(r *result.Run) string {
 	text := fmt.Sprintf("The longest of %d %s took %s", n, kind, wording.Time(duration))
 	if n == 1 {
 		text = "The operation (" + finding.OperationAt(&r.Operations[0]) + ") took " + wording.Time(duration)
+	}
+	if n == 1 && r.Operations[0].ExitStatus != nil {
+		text = fmt.Sprintf("The command (%s) exited with status %d after %s",
+			finding.OperationAt(&r.Operations[0]), *r.Operations[0].ExitStatus, wording.Time(duration))
 	}
 	if pause, known := values.Of(r, "operation.pause"); known {
 		text += ", and the longest pause for clients was " + wording.Time(pause) + inOneGroup(r)

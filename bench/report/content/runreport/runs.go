@@ -89,6 +89,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		add("Lag", lagOfRuns(runs)...)
 		add("Periods", periodsOfRuns(runs)...)
 		add("Failures", failures(runs)...)
+		add("End state", endStatesOfRuns(runs)...)
 	}
 	eventful := slices.ContainsFunc(runs, func(r namedRun) bool {
 		return applied(r.Run)+len(r.Operations) > 0 || r.file.config.RateTrace != nil || lagIsNotable(r.Run)

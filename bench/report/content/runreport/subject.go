@@ -33,7 +33,7 @@ func measuredCluster(c *config.Config, r *result.Run) string {
 	simulated := r.Network == config.NetworkSim
 	switch isProgram := r.Protocol == smr.ExecName; {
 	case isProgram && c.IsDescribed():
-		return count + " real server" + plural + ", described in " + name + ","
+		return count + " real server" + plural + wording.AndWitnesses(r) + ", described in " + name + ","
 	case isProgram && simulated:
 		return count + " node" + plural + " of " + name + ", in simulated time,"
 	case isProgram:

@@ -25,7 +25,7 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	} else if n := len(r.NonVoters); n > 0 {
 		add(aboutOther, doc.Plural(r.Nodes, "voter")+" and "+doc.Plural(n, "non-voter"))
 	} else {
-		add(aboutOther, doc.Plural(r.Nodes, "node"))
+		add(aboutOther, doc.Plural(r.Nodes, "node")+AndWitnesses(r))
 	}
 	if c.Groups > 1 {
 		add(aboutOther, groupsOf(c, r))
@@ -141,6 +141,18 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	}
 	add(AboutSeed, "seed "+strconv.FormatUint(r.Seed, 10))
 	return parts
+}
+
+// AndWitnesses returns the words that follow the number of nodes if a run also had witnesses, and otherwise "".
+func AndWitnesses(r *result.Run) string {
+	switch n := len(r.Witnesses); n {
+	case 0:
+		return ""
+	case 1:
+		return " and a witness"
+	default:
+		return fmt.Sprintf(" and %d witnesses", n)
+	}
 }
 
 // SharedConditions returns the conditions that all the headlines have. If only their delays differ, it still names

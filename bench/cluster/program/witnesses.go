@@ -1,0 +1,83 @@
+package program
+
+import (
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// A witness is a described server without data. It has a process, ports and links like any other node, but it never
+// becomes initialized and is not among [administration.members], so nothing sends it a request for a key.
+
+// witnessCount returns the number of witnesses, which are the last nodes.
+func (o *Options) witnessCount() int {
+	if o.Description == nil {
+		return 0
+	}
+	return len(o.Description.Witnesses)
+}
+
+// dataNodes returns all nodes except the witnesses.
+func (c *Cluster) dataNodes() []*node { return c.nodes[:len(c.nodes)-c.opts.witnessCount()] }
+
+// witnesses returns the nodes without data.
+func (c *Cluster) witnesses() []*node { return c.nodes[len(c.dataNodes()):] }
+
+func (n *node) isWitness() bool { return int(n.id) > len(n.cluster.dataNodes()) }
+
+// Witnesses implements [cluster.Witnessed].
+func (c *Cluster) Witnesses() []smr.NodeID { return idsOf(c.witnesses()) }
+
+func idsOf(nodes []*node) []smr.NodeID {
+	return lists.Map(nodes, func(n *node) smr.NodeID { return n.id })
+}
+
+// membersWithWitnesses returns the present members. A witness without a vote counts as a learner.
+func (c *Cluster) membersWithWitnesses() smr.Membership {
+	members := c.members.Membership
+	for _, n := range c.witnesses() {
+		if n.server.Witness.Votes {
+			members = members.WithVoter(n.id)
+		} else {
+			members = members.WithLearner(n.id)
+		}
+	}
+	return members
+}
+
+// expectedVoters returns the number of voters that a described server should list, or 0 if that can change.
+func (c *Cluster) expectedVoters() int {
+	if c.opts.Replica.Core.Reconfigures {
+		return 0
+	}
+	return c.servers.Voters(len(c.dataNodes()))
+}
+
+// describeWitnesses completes the status of a cluster that has witnesses. They have no log in which they could fall
+// behind, so they get the furthest position that any node has reported.
+func (c *Cluster) describeWitnesses(all []cluster.ReplicaStatus) {
+	if c.opts.witnessCount() == 0 {
+		return
+	}
+	var furthest uint64
+	var reportedAt smr.Time
+	for _, n := range c.dataNodes() {
+		furthest, reportedAt = max(furthest, n.furthest), max(reportedAt, n.reportedAt)
+	}
+	members := c.membersWithWitnesses()
+	for i, n := range c.nodes {
+		all[i].View.Members.Membership, all[i].View.Members.Stable = members, true
+		if n.isWitness() {
+			all[i].View.Applied, all[i].Reported, all[i].Contact = furthest, reportedAt, cluster.Reporting
+		}
+	}
+}
+
+// reportWitnesses adds the witnesses to o.
+func (c *Cluster) reportWitnesses(o *cluster.Outcome) {
+	for _, n := range c.witnesses() {
+		w := n.server.Witness
+		o.Witnesses = append(o.Witnesses, result.Witness{Node: uint32(n.id), Name: w.Name, Votes: w.Votes})
+	}
+}
