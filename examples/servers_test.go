@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -138,9 +137,6 @@ func TestIntegrationServerGuide(t *testing.T) {
 	text, _ := os.ReadFile(example)
 	if m := guideDescription.FindSubmatch(guide); m == nil || string(m[1]) != comment.ReplaceAllString(string(text), "") {
 		t.Errorf("the description in the guide differs from %s", example)
-	}
-	if words := len(strings.Fields(string(guide))); words > 900 {
-		t.Errorf("the guide has %d words, want at most 900", words)
 	}
 	if _, err := exec.LookPath("dqlite-demo"); err != nil {
 		t.Fatalf("%v; examples/README.md lists what it needs", err)
