@@ -98,6 +98,7 @@ func against(c *result.Comparison, base, side int) result.Against {
 	drafts = slices.Concat(drafts, b.after(reads), b.regions(reads))
 	drafts = append(drafts, b.asked(drafts)...)
 	b.decide(drafts, isKey)
+	b.decideWithFewSeeds(drafts)
 	reweighted := b.reweighted()
 	for _, d := range drafts {
 		b.qualify(d, reweighted, a.Workload != nil)

@@ -82,10 +82,11 @@ func TestNoSeedsBeyondARecordedSide(t *testing.T) {
 	}
 }
 
-func TestOneSeedGivesAVerdictOnlyIfNothingIsRandom(t *testing.T) {
+func TestFewCommandsOfOneSeedGiveAVerdictOnlyIfNothingIsRandom(t *testing.T) {
 	for jitter, want := range map[time.Duration]string{0: "worse", time.Microsecond: "cannot tell"} {
 		sides := []compare.Side{virtual("raft"), virtual("paxos")}
 		sides[0].Config.Jitter, sides[1].Config.Jitter = jitter, jitter
+		sides[0].Config.Clients, sides[1].Config.Clients = 2, 2
 		if l := find(t, run(t, sides, 1, carryOut).Against[0], "response.p50"); l.Verdict != want {
 			t.Errorf("with a jitter of %v: %+v", jitter, l)
 		}
