@@ -81,11 +81,18 @@ func buildIfOutdated(ctx context.Context, path string, building func()) (*Binary
 	}
 	// Go builds are reproducible, so the same source and flags give the same bytes.
 	flags, env := originalFlags(info)
+	variables := buildVariables(info)
 	build := func(more ...string) error {
-		_, err := outputWithEnv(ctx, env, module, "go", slices.Concat([]string{"build", "-o", b.Path}, more, []string{info.Path})...)
+		args := slices.Concat([]string{"build", "-o", b.Path}, more, []string{info.Path})
+		_, err := outputWithEnv(ctx, slices.Concat(variables, env), module, "go", args...)
 		return err
 	}
-	if err = build(flags...); err == nil && sameContent(path, b.Path) {
+	err = build(flags...)
+	if err != nil && slices.Contains(variables, "CGO_ENABLED=1") { // This machine may have no C compiler.
+		variables = nil
+		err = build(flags...)
+	}
+	if err == nil && sameContent(path, b.Path) {
 		return nil, b.Remove()
 	}
 	if err == nil && (bench.Version != "" || env != nil) { // the new build must not claim the old one's version
@@ -287,6 +294,17 @@ func originalFlags(info *debug.BuildInfo) (flags, env []string) {
 		return flags, env
 	}
 	return append(flags, "-ldflags="+ldflags), env
+}
+
+// buildVariables returns the environment variables that affected the build of a binary, such as CGO_ENABLED=0. They
+// are the settings whose names are in capitals.
+func buildVariables(info *debug.BuildInfo) (variables []string) {
+	for _, s := range info.Settings {
+		if s.Key == strings.ToUpper(s.Key) {
+			variables = append(variables, s.Key+"="+s.Value)
+		}
+	}
+	return variables
 }
 
 // tags returns the flag that selects the build tags of a binary, if it has any.
