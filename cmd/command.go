@@ -59,7 +59,7 @@ type command struct {
 	varies      func(setting string) bool                 // reports the settings to which a flag gives several values
 
 	// separatesScenarios reports whether the command reads each scenario by itself, instead of combining them.
-	separatesScenarios func() bool
+	separatesScenarios func(args []string) bool
 
 	// Exactly one of prepare and run is set. Both return all errors in the command line at once.
 	prepare func(*invocation) (action, error) // for long-running commands; see [program.execute]

@@ -37,12 +37,15 @@ type gating struct {
 	save         string
 	verbose      bool
 	inconclusive string
+
+	unlikeMachines bool
 }
 
 func (p program) gateCommand() command {
 	k, out := &gating{inconclusive: "fail", changes: "fail", options: gate.Options{Budget: gate.DefaultBudget, Pairs: livePairs}}, &output{saves: "the verdict"}
 	return command{
-		use: "gate --save DIR | --baseline DIR | --against REV [SCENARIO ...]", short: "check for regressions against a baseline or a git revision",
+		use:   "gate OLD NEW | --save DIR | --baseline DIR | --against REV",
+		short: "check for regressions against a result, a baseline or a revision",
 		about: gateAbout, examples: gateExamples, ending: gateEnding,
 		groups:        append([]string{"Gate", "Output"}, config.Groups...),
 		output:        out,
@@ -50,7 +53,7 @@ func (p program) gateCommand() command {
 		allByDefault:  true,
 		checkArgs: func(args []string) error {
 			switch {
-			case len(args) == 0:
+			case len(args) == 0, k.comparesFiles(args):
 				return nil
 			case (k.live() || k.save != "") && (isScenario(args[0]) || isRunResult(args[0])):
 				return p.checkScenarios(args)
@@ -63,11 +66,19 @@ func (p program) gateCommand() command {
 		},
 		settings:           slices.Concat(k.runSettings(), out.settings(), k.settings()),
 		settingsUse:        config.InGate,
-		separatesScenarios: func() bool { return k.save != "" },
-		// A baseline and the standard suite contain their own settings.
-		ignores: func(in *invocation, _ config.Assignment) bool { return !k.live() && len(in.args) == 0 },
+		separatesScenarios: func(args []string) bool { return k.save != "" || k.comparesFiles(args) },
+		// A baseline, a saved result and the standard suite contain their own settings.
+		ignores: func(in *invocation, a config.Assignment) bool {
+			if k.comparesFiles(in.args) {
+				return config.RunSettings.Find(a.Name) != nil
+			}
+			return !k.live() && len(in.args) == 0
+		},
 		prepare: func(c *invocation) (action, error) {
 			k.invocation = c
+			if k.comparesFiles(c.args) {
+				return k.prepareFiles(out)
+			}
 			if k.savesScenarios() {
 				if err := k.readScenarios(); err != nil {
 					return nil, err
@@ -148,10 +159,11 @@ func (k *gating) settings() config.Settings {
 		},
 		{
 			Name:    "allow",
-			Help:    "with --against, accept a trade-off in live runs: replace the default limit of one metric, and keep all others (repeatable)",
+			Help:    "accept a trade-off in live runs: replace the default limit of one metric, and keep all others (repeatable)",
 			Example: "unavailable<=+150%",
 			Var:     (*thresholdsValue)(&k.options.Allow),
 		},
+		switchSetting(&k.unlikeMachines, "unlike-machines", "compare two live results even if they come from different machines"),
 		switchSetting(&k.options.Update, "update", "rerun the baselines, show the changes and overwrite the files that changed"),
 		{
 			Name: "changes",
@@ -231,6 +243,9 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	}
 	if !k.live() && k.save == "" && k.HasFlag("protocol") {
 		o.Only = cfg.Protocols
+	}
+	if o.Against != "" && ex.progress.w != nil {
+		say(k.stderr, k.plan(&cfg))
 	}
 	o.ReadScenario = k.rereadScenario
 	baselines, err := gate.ReadBaselines(o, k.baselines)

@@ -86,11 +86,18 @@ func (k *gating) checkAllow(cfg *bench.Config) (errs flagErrors) {
 	replacesAll := slices.ContainsFunc(k.options.Thresholds, func(t stat.Threshold) bool { return !gate.VirtualOnly(t.Metric.Name) })
 	errs.addIf(replacesAll, "allow", "cannot be combined with --threshold, which replaces all default limits of live runs")
 	limited := gate.LiveMetrics(cfg.Exec != "")
+	for _, t := range k.options.Allow {
+		errs.addIf(!slices.Contains(limited, t.Metric.Name), "allow", "%s has no default limit in live runs; use one of %s",
+			t.Metric.Name, strings.Join(limited, ", "))
+	}
+	return append(errs, k.checkAllowedLimits()...)
+}
+
+// checkAllowedLimits validates the values of --allow, whatever the default limits are.
+func (k *gating) checkAllowedLimits() (errs flagErrors) {
 	var seen []string
 	for _, t := range k.options.Allow {
 		name := t.Metric.Name
-		errs.addIf(!slices.Contains(limited, name), "allow", "%s has no default limit in live runs; use one of %s",
-			name, strings.Join(limited, ", "))
 		errs.addIf(t.Likely() != t, "allow", "%s does not limit a regression; write %s", t, config.Quote(t.Likely().String()))
 		errs.addIf(slices.Contains(seen, name), "allow", "%s is given twice", name)
 		seen = append(seen, name)
@@ -122,8 +129,9 @@ func (k *gating) check(out *output) (bench.Config, error) {
 		errs = append(errs, k.checkRegions("threshold", &cfg, k.options.Thresholds), k.checkExpectedRegions())
 	}
 	if len(k.baselines) == 0 && !k.IsSet("against") && !k.options.SelfTest && !k.IsSet("save") {
-		errs = append(errs, errors.New("nothing to check against: use --baseline FILE, --against REV or --self-test"))
+		errs = append(errs, errors.New("nothing to check against: give two results, or use --baseline FILE, --against REV or --self-test"))
 	}
+	errs.addIf(k.unlikeMachines, "unlike-machines", "applies only to two saved results")
 	errs.addIf(k.IsSet("against") && k.options.Against == "", "against", "needs a git revision, such as main or HEAD~1")
 	writesOrTests := k.options.Update || k.save != "" || k.options.SelfTest
 	errs.addIf(k.HasFlag("deadline") && writesOrTests, "deadline", "applies only to a comparison; remove it with --save, --update or --self-test")
@@ -223,6 +231,12 @@ The report starts with the most serious regression. It ends with the protocols,
 networks and features that were not tested. If the running consbench binary was
 not built from the working tree, the gate builds the tree and checks that build.
 
+With two results of consbench run, OLD and NEW, the gate runs nothing, and fails
+if NEW is worse. Save both with the same load and --repeat 10. One simulated run
+is enough if it has thousands of commands, and neither faults nor loss. Other
+single runs need a --threshold. Live results have wider default limits than
+--against, because a machine drifts (see docs/experiments/gate-files.md).
+
 In any language, save baselines once with --save and commit them. Check each
 change with --baseline, and accept an intended one with --update. --against is
 an optional addition that also finds slower code.
@@ -291,7 +305,8 @@ Unless that setting was given explicitly, the working tree runs with the new
 default. A new default that makes a metric worse can therefore fail the gate.
 The other flags of consbench run apply only to --against and --self-test.`
 
-const gateExamples = `  consbench gate --save baselines
+const gateExamples = `  consbench gate old.json new.json
+  consbench gate --save baselines
   consbench gate --baseline baselines --changes warn
   consbench gate --baseline baselines --update
   consbench gate --against main
@@ -299,7 +314,7 @@ const gateExamples = `  consbench gate --save baselines
   consbench gate --against main --build make --exec ./my-node`
 
 const gateEnding = `
-Without --threshold, the limits for live runs are throughput>=-3%,
+Without --threshold, the live runs of --against have the limits throughput>=-3%,
 response.p50<=+5% and response.p99<=+5%. Run consbench metrics to list the
 metrics that a threshold can use. With a topology, a threshold can name a
 region, as in 'p99@eu-west-1<=+5%'. With faults or phases, it can name a period,

@@ -29,7 +29,7 @@ var commonFlags = map[string]string{
 	"elections":        "protocol nodes network election-timeout heartbeat delay topology trials figure16 output html svg",
 	"sweep":            "over find-max find-min metrics protocol network topology cost duration output html",
 	"check":            "protocol exec seeds first time replay save",
-	"gate":             "against baseline save threshold update exec protocol network budget inconclusive output",
+	"gate":             "against baseline save threshold update exec protocol budget inconclusive output",
 	"scenario explain": "protocol nodes network topology delay rate clients duration mix storage fault seed",
 }
 

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
@@ -44,8 +43,8 @@ func (h *history) diff(in *invocation) error {
 	}
 	unlike := store.Unlike(&found[0].Environment, &found[1].Environment)
 	if len(unlike) > 0 && !h.unlike && slices.ContainsFunc(files[:], isLive) {
-		return failed(fmt.Errorf("%s and %s were measured on different machines (%s), which may explain any difference; use --unlike-machines to compare them anyway",
-			found[0].Short(), found[1].Short(), strings.Join(unlike, ", ")))
+		return failed(fmt.Errorf("%s; use --unlike-machines to compare them anyway",
+			store.UnlikeText(found[0].Short(), found[1].Short(), unlike)))
 	}
 	if found[0].Kind == store.Sweep {
 		d, err := diffOfSweeps([2]*result.Sweep{files[0].Sweep, files[1].Sweep}, [2]string{found[0].Short(), found[1].Short()})

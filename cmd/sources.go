@@ -53,7 +53,7 @@ func (in *invocation) readLowerSources(k *command) (err error) {
 	if slices.ContainsFunc(in.Settings, func(s config.Setting) bool { return !s.FlagOnly }) {
 		in.AssignExcept(skip, func(*config.Input) { in.readVariables(k) })
 	}
-	isSeparate := k.separatesScenarios != nil && k.separatesScenarios()
+	isSeparate := k.separatesScenarios != nil && k.separatesScenarios(in.args)
 	if !k.takesScenario || len(in.args) == 0 || isSeparate {
 		return nil
 	}

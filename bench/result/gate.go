@@ -16,6 +16,11 @@ type Gate struct {
 	MergeBase   bool        `json:"merge_base,omitempty"`  // Revision is the merge base with Against, which has moved on
 	Interrupted bool        `json:"interrupted,omitempty"` // ended early by a signal: rows are missing
 
+	// Files holds the old and the new result of a gate of two files. If they have too few runs, Repeat is the command
+	// that saves the new one with enough, split like Rerun.
+	Files  []string `json:"files,omitempty"`
+	Repeat []string `json:"repeat,omitempty"`
+
 	Program string `json:"program,omitempty"` // what reports call the protocol exec: the file of --exec or --server
 
 	Unchanged []string `json:"unchanged_baselines,omitempty"` // the files that --update did not need to write

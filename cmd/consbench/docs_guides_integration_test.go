@@ -92,6 +92,8 @@ func runGuideCommands(t *testing.T, dir, commands string) string {
 	// No guide shows output that depends on the number of seeds in a baseline, and the default takes minutes.
 	commands = strings.NewReplacer("gate --save", "gate --seeds 6 --save", " --update", " --update --seeds 6").Replace(commands)
 	commands = onLabFixture.Replace(commands)
+	// The verdict on two live results would depend on the other tests that use the machine.
+	commands = strings.ReplaceAll(commands, "--network tcp -d 300ms", "--network sim -d 300ms")
 	var messages strings.Builder
 	shell := exec.Command("sh", "-ec", strings.ReplaceAll(commands, "~/.local/share/consbench", `"$CHECKOUT"`))
 	shell.Dir = dir

@@ -52,6 +52,10 @@
 // judged like any other change. The result names the changed defaults, and the protocols, networks
 // and features that the gate did and did not cover.
 //
+// # Two files
+//
+// [CheckFiles] judges a saved result against another one, with the judgements of both layers. It runs nothing.
+//
 // # Self-test
 //
 // The self-test injects known regressions (see [Flaw]) and checks that both layers detect them.

@@ -164,26 +164,35 @@ func (t *Trial) pair(ctx context.Context, i int, seed uint64, protocol string, i
 	t.responses = min(files[0].Runs[0].Latency.Response.Count, files[1].Runs[0].Latency.Response.Count)
 	for k, l := range t.Thresholds {
 		name := l.Metric.Name
-		old, known := values.Of(&files[0].Runs[0], name)
-		now, both := values.Of(&files[1].Runs[0], name)
+		pair := seriesOfPair(&files[0].Runs[0], &files[1].Runs[0], name, t.floors[name])
 		added := slices.ContainsFunc(t.Thresholds[:k], func(o stat.Threshold) bool { return o.Metric == l.Metric })
-		if !known || !both || added {
+		if pair == nil || added {
 			continue
-		}
-		if floor := float64(t.floors[name]); floor > 0 { // Such a bound means that the excess ended with the warm-up.
-			old.AtLeast = old.AtLeast && old.Value > floor
-			now.AtLeast = now.AtLeast && now.Value > floor
 		}
 		if into[name] == nil {
 			into[name] = &series{}
 		}
-		into[name].add(&series{
-			old: []float64{old.Value}, new: []float64{now.Value}, oldAtLeast: old.AtLeast, newAtLeast: now.AtLeast,
-			redefined: redefinedLive(files[0], files[1], name), precision: now.Precision,
-			ordinaryGap: max(files[0].Runs[0].OrdinaryGap, files[1].Runs[0].OrdinaryGap),
-		})
+		pair.redefined = redefinedLive(files[0], files[1], name)
+		into[name].add(pair)
 	}
 	return nil
+}
+
+// seriesOfPair returns the values of a metric in two runs, or nil if one of them lacks it. floor is as in [Trial].
+func seriesOfPair(oldRun, newRun *result.Run, metric string, floor time.Duration) *series {
+	old, inOld := values.Of(oldRun, metric)
+	now, inNew := values.Of(newRun, metric)
+	if !inOld || !inNew {
+		return nil
+	}
+	if floor > 0 { // Such a bound means that the excess ended with the warm-up.
+		old.AtLeast = old.AtLeast && old.Value > float64(floor)
+		now.AtLeast = now.AtLeast && now.Value > float64(floor)
+	}
+	return &series{
+		old: []float64{old.Value}, new: []float64{now.Value}, oldAtLeast: old.AtLeast, newAtLeast: now.AtLeast,
+		precision: now.Precision, ordinaryGap: max(oldRun.OrdinaryGap, newRun.OrdinaryGap),
+	}
 }
 
 // redefinedLive reports whether the two live runs of a pair define a metric differently. Throughput and
@@ -251,8 +260,12 @@ func (t *Trial) judge(protocol string, l stat.Threshold, s series, confidence fl
 	// Only the outcome uses the raised values. The reader gets the measured ones.
 	c.old.Value, c.new.Value = stat.Summarize(s.old).Median, stat.Summarize(s.new).Median
 	c.change, c.interval, c.visible = change(c.old.Value, c.new.Value), interval{}, nil
-	c.note = cmp.Or(c.note, fmt.Sprintf("the limit treats figures below %v as %[1]v", floor))
+	c.note = cmp.Or(c.note, floorNote(floor))
 	return c
+}
+
+func floorNote(floor time.Duration) string {
+	return fmt.Sprintf("the limit treats figures below %v as %[1]v", floor)
 }
 
 // judgeValues is like [Trial.judge], without floors.

@@ -276,6 +276,12 @@ func Machine(e *result.Environment) string {
 	return fmt.Sprintf("%s, %d CPUs%s, GOMAXPROCS %d, %s/%s, %.0f GiB", e.CPU, e.CPUs, quota, e.GOMAXPROCS, e.OS, e.Arch, math.Round(float64(e.Memory)/(1<<30)))
 }
 
+// UnlikeText says that the results a and b come from machines with the differences that [Unlike] has listed.
+func UnlikeText(a, b string, differences []string) string {
+	return fmt.Sprintf("%s and %s were measured on different machines (%s), which may explain any difference",
+		a, b, strings.Join(differences, ", "))
+}
+
 // Unlike lists the differences between two machines.
 func Unlike(a, b *result.Environment) []string {
 	var out []string

@@ -357,9 +357,13 @@ func (g *report) overview(runs source) doc.Facts {
 	}
 	label := "Exact"
 	title := first.Source + ": the gate repeated " + what
-	switch {
-	case first.Layer == result.LayerMeasured:
+	if first.Layer == result.LayerMeasured {
 		label = "Measured"
+	}
+	switch {
+	case g.comparesFiles():
+		title = g.filesTitle(first)
+	case first.Layer == result.LayerMeasured:
 		title = "against " + first.Source + ": " + doc.Plural(first.Pairs, "pair") + " of interleaved live runs"
 	case g.Against != "" && first.Source == g.Against:
 		title = "against " + first.Source + ": " + what + " on both revisions"

@@ -307,6 +307,8 @@ func gateDefaults(g *result.Gate) []doc.Section {
 // advice says what changes the exit status of an inconclusive gate, or of a failure although nothing is worse.
 func (g *report) advice() doc.Block {
 	switch {
+	case g.comparesFiles():
+		return g.filesAdvice()
 	case g.Verdict == result.GateFail && g.found.NotWorse:
 		return doc.Note("any change fails the gate; " + doc.Keep("--changes warn") + " lets this one pass")
 	case len(g.Renew) > 0 && g.missedLimits() > 0:

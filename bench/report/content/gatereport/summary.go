@@ -147,7 +147,7 @@ func (g *report) workloadsOf(runs []run) string {
 	slices.SortStableFunc(runs, func(a, b run) int { return cmp.Compare(g.rank(a), g.rank(b)) })
 	names := lists.Distinct(runs, func(rows run) string { return workloadOf(rows[0]) })
 	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
-	if len(names) == 0 {
+	if len(names) == 0 || g.comparesFiles() {
 		return ""
 	}
 	if len(names) > named+1 {

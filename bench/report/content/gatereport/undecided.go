@@ -15,6 +15,8 @@ import (
 func (g *report) undecided() string {
 	open := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool { return r.Outcome == stat.Inconclusive.String() })
 	switch {
+	case g.comparesFiles() && len(open) > 0:
+		return g.undecidedFiles(open[0])
 	case g.Expired:
 		return "Undecided: --deadline expired before the gate had judged everything."
 	case len(open) > 0 && open[0].Metric == result.Progress:

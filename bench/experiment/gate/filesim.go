@@ -1,0 +1,109 @@
+package gate
+
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/experiment/internal/onerun"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// simulations returns the two sides in the form of package onerun.
+func (p *filePair) simulations() onerun.Sides {
+	return onerun.Sides{Configs: p.configs, Mean: func(side int, metric string) float64 {
+		f := p.figures(measure.Lookup(metric))
+		if mean := [2]*values.Figure{f.old, f.new}[side]; mean != nil {
+			return mean.Value
+		}
+		return 0
+	}}
+}
+
+// judgeSimulated judges the main metrics as those of a changed baseline. A threshold replaces the default limit
+// of its metric.
+func (p *filePair) judgeSimulated(g *ledger) {
+	g.add(lostSwaps(p.id, failuresOf(p.runs[0][0]), failuresOf(p.runs[1][0]))...)
+	p.checkThresholds(g)
+	old := &reference{config: p.configs[0], run: p.runs[0][0], samples: lists.Map(p.runs[0], sampleOf)}
+	checks := p.mainChecks(g)
+	judgements := p.judgeMetrics(old, lists.Map(checks, func(c *check) measure.Metric { return c.metric }))
+	for _, c := range checks {
+		i := slices.IndexFunc(judgements, func(j *judgement) bool { return j.metric == c.metric })
+		switch {
+		case !c.bothKnown():
+			c.setUndecided(p.missingValues(c.metric, true))
+		case i >= 0:
+			p.record(c, judgements[i])
+		case c.equal():
+			c.outcome = outcomePass
+		default:
+			why := "too few seeds have a value in both files"
+			g.Skipped = append(g.Skipped, c.skip("", why))
+			continue
+		}
+		g.add(c)
+	}
+}
+
+// mainChecks returns a check for each main metric that a file has and that no threshold limits. It lists those in g
+// as skipped that the age of a file makes incomparable.
+func (p *filePair) mainChecks(g *ledger) (checks []*check) {
+	for _, m := range judgedMetrics {
+		hasThreshold := slices.ContainsFunc(p.Thresholds, func(t stat.Threshold) bool { return t.Metric == m })
+		c := p.newCheck(m)
+		switch {
+		case hasThreshold, c.old == nil && c.new == nil:
+		case m.Name == heapGrowth: // Only a longer run can tell a leak from a buffer that grows late.
+		case c.tooNew:
+			g.Skipped = append(g.Skipped, c.skip(result.SkipNewMetric, notYetMeasured))
+		case c.redefined:
+			g.Skipped = append(g.Skipped, c.skip(result.SkipRedefined, otherFiles))
+		case isHeap(m.Name) && !c.bothKnown():
+			g.Skipped = addSkipped(g.Skipped, skipHeap(c))
+		default:
+			checks = append(checks, c)
+		}
+	}
+	return checks
+}
+
+// judgeMetrics judges the metrics by the statistics of the seeds or, if those are too few, by the rule of package onerun.
+func (p *filePair) judgeMetrics(old *reference, metrics []measure.Metric) []*judgement {
+	now := lists.Map(p.runs[1], sampleOf)
+	if p.pairs() >= stat.MinPairs {
+		return old.compare(metrics, now, significance/float64(len(p.selected(p.Old))), true)
+	}
+	sides := p.simulations()
+	return lists.Map(metrics, func(m measure.Metric) *judgement {
+		j := pairUp(m, old.samples, now[:p.pairs()])
+		j.change.Mean = mean(now, m.Name) - mean(old.samples, m.Name)
+		pValue := 1.0
+		if sides.Differ(m) {
+			pValue = 0
+		}
+		j.decide(old.tolerance(m), old.leastMargin(m), pValue, significance)
+		return j
+	})
+}
+
+// record stores a judgement in c. Only a change for the worse fails.
+func (p *filePair) record(c *check, j *judgement) {
+	if p.pairs() >= stat.MinPairs {
+		j.store(c)
+	} else {
+		c.meaning, c.seeds, c.margin = j.verdict, p.pairs(), &j.limit
+	}
+	c.outcome = (&exactLayer{Options: &Options{WarnOfChanges: true}}).outcomeFor(j.verdict)
+	if j.verdict == result.JudgedEqual {
+		c.outcome = outcomePass
+	}
+	if c.margin != nil {
+		c.limit = unchanged // Reports show the margin instead.
+	}
+	if missing := p.missingValues(c.metric, true); missing != "" && c.metric.IsLatency() {
+		c.withholdPass(missing)
+	}
+}
