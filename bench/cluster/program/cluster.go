@@ -82,7 +82,7 @@ type Options struct {
 	// Record receives the starts, the failures and the changes of status of the nodes. It may be nil.
 	Record func(at smr.Time, format string, args ...any)
 
-	// Notify is told what holds up the start of described servers. It may be nil, and is called from any goroutine.
+	// Notify is told what held up an interrupted start of described servers. It may be nil, and is called from any goroutine.
 	Notify func(text string)
 
 	// The rest is optional, and applies only to simulations.
@@ -259,7 +259,7 @@ func NewManual(o Options, d driver.Driver, network netsim.Network) (_ *Cluster, 
 	return c, nil
 }
 
-// usePlainDirs gives the data directories paths that need no quotes, because a description puts them into commands.
+// usePlainDirs gives the data directories short paths that need no quotes, because a description puts them into commands.
 func (c *Cluster) usePlainDirs() error {
 	plain, removeLink, err := described.PlainPath(c.dir)
 	if err != nil {

@@ -1,13 +1,13 @@
 package program
 
 import (
-	"cmp"
 	"fmt"
 	"sync"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -28,16 +28,37 @@ func (o *openings) add(took time.Duration) {
 // rejectedLogins counts the measured requests that a server's limit on connections has delayed. It is safe for
 // concurrent use.
 type rejectedLogins struct {
-	mu    sync.Mutex
-	count uint64
-	first error
+	mu sync.Mutex
+
+	lowLimit rejections // the limit has no room for the clients' connections
+	filled   rejections // sessions that the clients had abandoned took that room
+
+	// The most sessions that had been abandoned at one node when it rejected a login.
+	abandoned   int
+	abandonedAt smr.NodeID
 }
 
-func (r *rejectedLogins) add(err error) {
+// rejections are the delayed requests that have one cause.
+type rejections struct {
+	count uint64
+	first string // the server's error
+}
+
+// add counts a request at a node. abandoned is the result of [described.Answer.AbandonedSessions].
+func (r *rejectedLogins) add(node smr.NodeID, err error, abandoned int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.count++
-	r.first = cmp.Or(r.first, err)
+	cause := &r.lowLimit
+	if abandoned > 0 {
+		cause = &r.filled
+	}
+	cause.count++
+	if cause.first == "" {
+		cause.first = excerpt([]byte(err.Error()))
+	}
+	if abandoned > r.abandoned {
+		r.abandoned, r.abandonedAt = abandoned, node
+	}
 }
 
 // reportConnections adds to o what the connections have added to the figures. All requests must have ended.
@@ -55,10 +76,16 @@ func (s *servers) reportConnections(o *cluster.Outcome, unqueued uint64) {
 		fix = "raise connections under sql in " + s.Path + ", and if the throughput then stays the same, the cluster is the limit"
 		o.Setup = append(o.Setup, fmt.Sprintf("the clients had %d SQL connections to each server", s.Connections))
 	}
-	if rejected := &s.rejectedLogins; rejected.count > 0 { // More connections of the clients would not help.
+	if r := &s.rejectedLogins; r.filled.count > 0 {
+		o.Warn(codeFor(r.filled.count, result.WarnLoadGenerator), fmt.Sprintf("sessions that consbench itself had abandoned "+
+			"filled the limit on connections of %v, which delayed %s of the requests (\"%s\"); the clients had given up on "+
+			"%d statements there, and a database keeps such a session until its statement ends",
+			r.abandonedAt, workload.Count(r.filled.count), r.filled.first, r.abandoned))
+	}
+	if rejected := s.rejectedLogins.lowLimit; rejected.count > 0 { // More connections of the clients would not help.
 		o.Warn(codeFor(rejected.count, result.WarnNodeErrors), fmt.Sprintf("the servers' limit on connections delayed %s of the requests "+
 			"(they rejected a login with \"%s\"); raise that limit, such as max_connections, well above the clients' %d "+
-			"connections to each server", workload.Count(rejected.count), excerpt([]byte(rejected.first.Error())), s.Connections))
+			"connections to each server", workload.Count(rejected.count), rejected.first, s.Connections))
 	} else if queued := s.queued.Load(); queued > 0 {
 		o.Warn(codeFor(queued, result.WarnLoadGenerator), fmt.Sprintf("the client of consbench may limit this run: "+
 			"%d requests waited for one of its %d connections to a server, which also happens if the servers or their links "+

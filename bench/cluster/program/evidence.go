@@ -3,6 +3,7 @@ package program
 import (
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -71,7 +72,11 @@ func (c *Cluster) reportSetup(o *cluster.Outcome) {
 	d := c.opts.Description
 	var nodes strings.Builder
 	for _, n := range c.nodes {
-		fmt.Fprintf(&nodes, "%v\ndirectory: %s\n", n.id, n.dir)
+		dir := filepath.Join(c.dir, filepath.Base(n.dir))
+		fmt.Fprintf(&nodes, "%v\ndirectory: %s\n", n.id, dir)
+		if n.dir != dir {
+			fmt.Fprintf(&nodes, "link to it during the run: %s\n", n.dir)
+		}
 		if n.isWitness() {
 			fmt.Fprintf(&nodes, "witness: %s\n", n.server.Witness.Name)
 		}

@@ -7,7 +7,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -17,10 +16,6 @@ import (
 	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/workload"
 )
-
-// provenDescriptions has the paths of the descriptions whose servers have started in this process. A slow start of these
-// is no mistake, so an experiment with many runs warns about it only at first.
-var provenDescriptions sync.Map
 
 // Limits implements [cluster.Limiter]. In an upgrade, the longer limits of the two descriptions apply.
 func (c *Cluster) Limits() (limits cluster.Limits) {
@@ -55,17 +50,14 @@ func (c *Cluster) formCluster() {
 	defer close(s.formed)
 	p := described.Patience{
 		Deadline: time.Now().Add(time.Duration(c.Limits().Start)), Mistake: described.MistakeLimit,
-		Attempt: described.AttemptLimit, Request: c.requestLimit(),
-	}
-	if _, isProven := provenDescriptions.Load(s.Path); !isProven && c.opts.Notify != nil {
-		p.Waiting = c.tellWaiting
+		Attempt: described.AttemptLimit, Request: c.requestLimit(), Waiting: s.holdUp.Store,
 	}
 	err := c.startServers(p)
 	if f, ok := errors.AsType[*described.Failure](err); ok && s.lifetime.Err() == nil {
 		c.refuse("%w", c.explainStart(f))
 	}
-	if err == nil {
-		provenDescriptions.Store(s.Path, true)
+	if isInterrupted := err != nil && c.Err() == nil; isInterrupted {
+		c.warnOfHoldUp()
 	}
 	s.tried.Store(err == nil)
 	c.wakeNodes()
@@ -75,6 +67,8 @@ func (c *Cluster) formCluster() {
 func (c *Cluster) startServers(p described.Patience) (err error) {
 	s := c.servers
 	initial := c.nodes[:c.opts.Replica.Core.InitialVoters()]
+	founders := lists.Map(initial, func(n *node) *described.Server { return n.server })
+	s.founders.Store(&founders)
 	early := lists.Filter(c.witnesses(), func(n *node) bool { return n.server.Witness.StartsFirst })
 	late := lists.Filter(c.witnesses(), func(n *node) bool { return !n.server.Witness.StartsFirst })
 	allowStart(early...)
@@ -84,14 +78,18 @@ func (c *Cluster) startServers(p described.Patience) (err error) {
 	if !s.JoinsInTurn { // Many servers allow only one change of their membership at a time.
 		allowStart(initial...)
 	}
-	for _, n := range initial {
+	for i, n := range initial {
 		allowStart(n)
-		if err := n.server.AwaitListening(s.lifetime, p); err != nil {
+		awaited := founders
+		if s.JoinsInTurn {
+			awaited = founders[:i+1]
+		}
+		if err := described.AwaitStarted(s.lifetime, awaited, p); err != nil {
 			return err
 		}
 	}
 	allowStart(late...)
-	s.Findings, err = s.Try(s.lifetime, lists.Map(initial, func(n *node) *described.Server { return n.server }), p)
+	s.Findings, err = s.Try(s.lifetime, founders, p)
 	if err != nil {
 		return err
 	}
@@ -137,12 +135,6 @@ func (c *Cluster) exchange(f *described.Failure) string {
 	return text
 }
 
-// tellWaiting warns the user of a failure that holds up the start.
-func (c *Cluster) tellWaiting(f *described.Failure) {
-	c.opts.Notify(fmt.Sprintf("%v%s\nThis has lasted %s. A slow start can look the same, so consbench waits up to %s.",
-		f, c.exchange(f), inSeconds(f.Lasted), inSeconds(time.Duration(c.Limits().Start))))
-}
-
 func inSeconds(d time.Duration) string { return workload.FormatDuration(d.Round(time.Second)) }
 
 // explainStart returns the error of a start that has failed.
@@ -151,14 +143,16 @@ func (c *Cluster) explainStart(f *described.Failure) error {
 	if f.Passing { // The server itself may explain the failure.
 		text += (&tail{text: []byte(c.nodes[f.Node-1].stderr.LastLines(tailLines))}).describe("output")
 	}
-	if !c.servers.UsesDir && !f.OldData && (f.Late || f.Starting) {
+	mayBeSlow := !f.Final && (f.Late || f.Starting)
+	if !c.servers.UsesDir && mayBeSlow {
 		text += "\n" + c.servers.dirAdvice()
 	}
-	if slices.Contains(c.opts.LinkFlags, "--bandwidth") && (f.Late || f.Starting) {
+	if slices.Contains(c.opts.LinkFlags, "--bandwidth") && mayBeSlow {
 		text += "\n--bandwidth also slows down a server that copies its data from another one before it starts. " +
 			"If the cluster starts without that flag, it only needs more time."
 	}
 	switch path, limit := c.servers.Path, workload.FormatDuration(time.Duration(c.Limits().Start)); {
+	case f.Final:
 	case f.Late && f.Lasted > described.MistakeLimit:
 		text += fmt.Sprintf("\nThis lasted %s, until the start reached its limit of %s. "+
 			"Raise start-timeout in %s only if it is normal while the servers start.", inSeconds(f.Lasted), limit, path)

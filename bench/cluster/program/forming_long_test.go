@@ -30,9 +30,13 @@ start: |
   # It's a comment.
   cp {dir}/a {dir}/commented
   SERVER`
-	temporary := t.TempDir()
-	t.Setenv("TMPDIR", temporary)
+	temporary, err := os.MkdirTemp("/tmp", "") // The link would avoid a long path.
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { os.RemoveAll(temporary) })
 	dir := filepath.Join(t.TempDir(), `my data&'"$x*é`)
+	t.Setenv("TMPDIR", temporary)
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -47,39 +51,55 @@ start: |
 	}
 }
 
-func TestIntegrationWarningsOfTheStart(t *testing.T) {
+// watchStart runs a description, and calls onProgress with each text about its start. It returns the warnings.
+func watchStart(ctx context.Context, t *testing.T, exec string, onProgress func(string)) (warnings []string, _ error) {
+	known := []smr.Protocol{smr.Exec(exec)}
+	settings := []string{"exec", exec, "dir", t.TempDir(), "rate", "100/s", "warmup", "0s", "duration", "300ms"}
+	cfg, err := config.NewInput(config.RunSettings).With(settings...).Config(known)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := bench.Options{Notify: func(text string) { warnings = append(warnings, text) }}
+	_, err = o.Run(ctx, cfg, known, func(u bench.Update) { onProgress(u.Start) })
+	return warnings, err
+}
+
+func TestIntegrationSuccessfulStartHasNoWarning(t *testing.T) {
+	t.Parallel()
+	proceed := filepath.Join(t.TempDir(), "proceed")
+	exec := describe(t, "", "start:", "start: until [ {id} != 1 -o -e "+proceed+" ]; do sleep 0.1; done;")
+	warnings, err := watchStart(t.Context(), t, exec, func(text string) {
+		if strings.HasPrefix(text, "started: n2, n3; not started yet: n1\nwaiting: n1 does not listen") {
+			os.WriteFile(proceed, nil, 0o600)
+		}
+	})
+	if err != nil || len(warnings) > 0 {
+		t.Errorf("got the error %v and the warnings %q", err, warnings)
+	}
+}
+
+func TestIntegrationInterruptedStartSaysWhy(t *testing.T) {
 	const password = "hunter2x"
-	for name, c := range map[string]struct{ old, with, want string }{
-		"request": {"leader: $.leader, id: $.self,", "leads: $.missing,", "server.yaml:6:9: status: n1 is in a cluster in which 0 nodes"},
-		"command": {"start:", "setup: {command: sleep 600 || login --password " + password + "}\nstart:", "setup: n1 has not finished"},
+	for name, c := range map[string]struct{ old, with, key, want string }{
+		"request": {"leader: $.leader, id: $.self,", "leads: $.missing,", "status", "n1 is in a cluster in which 0 nodes"},
+		"command": {"start:", "setup: {command: sleep 600 || login --password " + password + "}\nstart:", "setup", "n1 has not finished"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			exec := describe(t, "", c.old, c.with)
-			known := []smr.Protocol{smr.Exec(exec)}
-			cfg, err := config.NewInput(config.RunSettings).With("exec", exec, "dir", t.TempDir()).Config(known)
-			if err != nil {
-				t.Fatal(err)
-			}
-			ctx, cancel := context.WithCancelCause(t.Context())
-			defer cancel(nil)
-			warnings := make(chan string, 8)
-			o := bench.Options{Notify: func(text string) {
-				warnings <- text
-				if strings.Contains(text, c.want) {
-					cancel(nil)
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			warnings, err := watchStart(ctx, t, describe(t, "", c.old, c.with), func(text string) {
+				if strings.Contains(text, "\nwaiting: "+c.want) {
+					wantText(t, text, "\nlast attempt ("+c.key+"): ")
+					cancel()
 				}
-			}}
-			_, err = o.Run(ctx, cfg, known, nil)
-			if ctx.Err() == nil {
-				t.Fatalf("the run ended with %v, and without the warning %q", err, c.want)
+			})
+			if ctx.Err() == nil || len(warnings) != 1 {
+				t.Fatalf("the run ended with %v and the warnings %q", err, warnings)
 			}
-			for len(warnings) > 0 {
-				text := <-warnings
-				wantText(t, text, "\nRequest: ", "\nReply:   ", "consbench waits up to 1m")
-				if strings.Contains(text, password) {
-					t.Errorf("the warning has the password: %s", text)
-				}
+			wantText(t, warnings[0], "server.yaml:", c.key+": "+c.want, "\nRequest: ", "\nReply:   ")
+			if strings.Contains(warnings[0], password) {
+				t.Errorf("the warning has the password: %s", warnings[0])
 			}
 		})
 	}

@@ -35,6 +35,9 @@ type servers struct {
 	tried      atomic.Bool   // they have formed a cluster, and each request has worked
 	formed     chan struct{} // is closed when the start has succeeded or failed
 
+	founders atomic.Pointer[[]*described.Server] // the nodes with data that the cluster starts with
+	holdUp   atomic.Pointer[described.Failure]   // what has held up the current step of the start for long, or nil
+
 	described.Findings // valid once tried is set
 
 	claims      rivalClaims

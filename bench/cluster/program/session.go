@@ -212,7 +212,7 @@ func (n *node) call(r *request, expectedSize int) {
 				c.servers.openings.add(a.Opening)
 			}
 			if err := a.ConnectionLimit(); err != nil && isMeasured {
-				c.servers.rejectedLogins.add(err)
+				c.servers.rejectedLogins.add(n.id, err, a.AbandonedSessions())
 			}
 		}
 		s.inbox.add(arrival{answer: result, id: id, at: c.Now()})

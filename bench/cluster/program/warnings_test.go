@@ -15,11 +15,23 @@ import (
 func TestRejectedLoginsReplaceTheAdviceToAddConnections(t *testing.T) {
 	s := &servers{Description: &described.Description{UsesSQL: true, Connections: 32}}
 	s.queued.Add(5)
-	s.rejectedLogins.add(&sqlclient.Error{Number: 1040, SQLState: "08004", Message: "Too many connections"})
+	s.rejectedLogins.add(1, &sqlclient.Error{Number: 1040, SQLState: "08004", Message: "Too many connections"}, 0)
 	var o cluster.Outcome
 	s.reportConnections(&o, 95)
 	if w := o.Warnings; len(w) != 1 || w[0].Code != result.WarnNodeErrors || !strings.Contains(w[0].Text, "ERROR 1040") {
 		t.Errorf("got the warnings %v, want only one that quotes the server", w)
+	}
+}
+
+func TestAbandonedSessionsAreBlamedInsteadOfTheLimit(t *testing.T) {
+	s := &servers{Description: &described.Description{UsesSQL: true, Connections: 32}}
+	for _, abandoned := range []int{70, 93} {
+		s.rejectedLogins.add(2, &sqlclient.Error{SQLState: "53300"}, abandoned)
+	}
+	var o cluster.Outcome
+	s.reportConnections(&o, 100)
+	if w := o.Warnings; len(w) != 1 || w[0].Code != result.WarnLoadGenerator || !strings.Contains(w[0].Text, " 93 ") {
+		t.Errorf("got the warnings %v, want only one about the clients' 93 sessions", w)
 	}
 }
 

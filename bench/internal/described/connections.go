@@ -114,9 +114,10 @@ type connection interface {
 // pool keeps the idle connections to one port. It is safe for concurrent use.
 type pool struct {
 	protocol, address string
-	login             sqlclient.Login // only for SQL
-	opened            atomic.Int32    // the connections that are idle or in use
-	freed             chan struct{}   // wakes a request that waits for a connection
+	login             sqlclient.Login   // only for SQL
+	abandoned         abandonedSessions // only for SQL
+	opened            atomic.Int32      // the connections that are idle or in use
+	freed             chan struct{}     // wakes a request that waits for a connection
 
 	mu        sync.Mutex
 	idle      []connection
@@ -202,6 +203,7 @@ func (p *pool) open(ctx context.Context) (connection, error) {
 	if err == nil {
 		p.opened.Add(1)
 	} else if exceedsConnections(err) {
+		err = p.abandoned.explain(err)
 		p.mu.Lock()
 		p.limit, p.nextLogin = err, time.Now().Add(loginPause)
 		p.mu.Unlock()

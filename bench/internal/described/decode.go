@@ -61,6 +61,7 @@ type decoder struct {
 
 	login         sqlclient.Login // of the section sql
 	sqlPort       string          // of that section, or ""
+	sqlUnknown    selectors       // of that section
 	hasStatements bool            // some request is an SQL statement
 
 	lists    map[string]list

@@ -4,10 +4,11 @@
 //	description.go  the file as a whole, and the addresses and placeholders of a cluster
 //	decode.go       the keys of the file
 //	template.go     placeholders, and their escaping
-//	plainpath.go    a path that needs no escaping
+//	plainpath.go    a short path that needs no escaping
 //	selector.go     finding something in a reply
 //	connections.go  sending a request over HTTP, over the Redis protocol or as a command
 //	sql.go          requests that are SQL statements, and their sessions
+//	sqlabandoned.go sessions that stay at a database after their clients have given up
 //	sharedmemory.go what a killed PostgreSQL leaves outside its directory
 //	server.go       what the replies of a server mean
 //	operations.go   the steps of membership changes and transfers, and the list of members
@@ -16,6 +17,7 @@
 //	sighting.go     asking a server whether it leads and has joined
 //	failure.go      a request that did not work as the description says
 //	silence.go      why a request got no reply
+//	stage.go        how far each node has come in the start
 //	patience.go     repeating a step of the start
 //	setup.go        finding the server that accepts a request of the section setup
 //	trial.go        waiting for the cluster, and trying each request before the load

@@ -21,6 +21,9 @@ type Failure struct {
 	// Passing is set if a cluster that is still starting behaves like this. Otherwise the description is probably wrong.
 	Passing bool
 
+	// Final is set if waiting cannot help, so that the start ends at once.
+	Final bool
+
 	Starting bool // the servers had not yet acknowledged a write
 	Late     bool // the step was not repeated because [Patience.Deadline] had passed
 	OldData  bool // the servers have data from an earlier run
@@ -34,15 +37,17 @@ type Failure struct {
 func (f *Failure) Error() string { return fmt.Sprintf("%s: %v %s", f.Origin, f.Node, f.What) }
 
 func (s *Server) failure(a *Answer, what string) *Failure {
-	return &Failure{
+	f := &Failure{
 		Node: s.ID, Origin: a.request.origin, What: what, Request: a.request.describe(a.operands), Reply: a.Text(),
 		Passing: (a.err != nil || a.Outcome == Refused) && !rejectsLogin(a.err), answer: a,
 	}
+	f.blameSetting()
+	return f
 }
 
 // passing returns a failure that is normal while the cluster starts.
 func (s *Server) passing(a *Answer, what string) *Failure {
 	f := s.failure(a, what)
-	f.Passing = true
+	f.Passing = !f.Final
 	return f
 }

@@ -109,12 +109,17 @@ func simulateStart(t *testing.T, text string, nodes [2]behaviour, waiting func(*
 	d := servers[0].Description
 	p := Patience{
 		Deadline: time.Now().Add(max(time.Minute, d.StartTimeout)), Mistake: MistakeLimit,
-		Attempt: AttemptLimit, Request: 10 * time.Second, Waiting: waiting,
+		Attempt: AttemptLimit, Request: 10 * time.Second,
 	}
-	for _, s := range servers {
-		if err := s.AwaitListening(t.Context(), p); err != nil {
-			return servers, err
+	told := map[string]bool{}
+	p.Waiting = func(f *Failure) {
+		if f != nil && waiting != nil && !told[f.Error()] {
+			told[f.Error()] = true
+			waiting(f)
 		}
+	}
+	if err := AwaitStarted(t.Context(), servers, p); err != nil {
+		return servers, err
 	}
 	_, err := d.Try(t.Context(), servers, p)
 	return servers, err
@@ -231,6 +236,23 @@ func TestSlowReplicaIsAwaited(t *testing.T) {
 			_, err := simulateStart(t, storeAPI, [2]behaviour{servesHTTP, replica}, func(*Failure) { messages++ })
 			if err != nil || messages != want {
 				t.Errorf("a copy of %v gave %d messages and the error %v, want %d and none", copying, messages, err, want)
+			}
+		})
+	}
+}
+
+func TestSlowNodeDoesNotHideTheOthers(t *testing.T) {
+	for _, c := range []struct {
+		first behaviour
+		want  [2]Stage
+	}{
+		{nil, [2]Stage{Starting, Started}},
+		{answers("GET /status", never), [2]Stage{Started, Joined}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			servers, _ := simulateStart(t, storeAPI, [2]behaviour{c.first, servesHTTP}, nil)
+			if got := [2]Stage{servers[0].Stage(), servers[1].Stage()}; got != c.want {
+				t.Errorf("got the stages %v, want %v", got, c.want)
 			}
 		})
 	}

@@ -17,8 +17,8 @@ type Patience struct {
 	// had a leader. The limit doubles whenever an attempt reaches it, up to Request.
 	Attempt, Request time.Duration
 
-	// Waiting, unless it is nil, is told once about each failure that has lasted for [MistakeLimit] while its step
-	// goes on. It may be called from another goroutine.
+	// Waiting, unless it is nil, gets each further failure of a step that has failed in that way for [MistakeLimit],
+	// and nil when a step succeeds. It may be called from another goroutine.
 	Waiting func(*Failure)
 }
 
@@ -60,12 +60,15 @@ func (p Patience) repeat(ctx context.Context, attempt func(context.Context) erro
 func (p Patience) repeatUnlimited(ctx context.Context, attempt func() error) error {
 	began := time.Now()
 	foreseen := began // the last time that it failed in a foreseen way
-	firstSeen, told := map[string]time.Time{}, map[string]bool{}
+	firstSeen := map[string]time.Time{}
 	for {
 		attempted := time.Now()
 		err := attempt()
 		f, isFailure := errors.AsType[*Failure](err)
-		if !isFailure || f.OldData {
+		if err == nil && p.Waiting != nil {
+			p.Waiting(nil)
+		}
+		if !isFailure || f.Final {
 			return err
 		}
 		if f.Passing {
@@ -80,8 +83,7 @@ func (p Patience) repeatUnlimited(ctx context.Context, attempt func() error) err
 			f.examine(ctx, false)
 			return err
 		}
-		if p.Waiting != nil && f.Lasted > MistakeLimit && !told[cause] {
-			told[cause] = true
+		if p.Waiting != nil && f.Lasted > MistakeLimit && ctx.Err() == nil {
 			f.examine(ctx, true)
 			p.Waiting(f)
 		}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/command"
@@ -28,7 +29,8 @@ type Server struct {
 	operations            operations
 	commands              map[string]*request // by their names
 	pools                 map[poolKey]*pool
-	addresses             []string // of all ports of a witness
+	stage                 atomic.Int32 // see [Server.Stage]
+	addresses             []string     // of all ports of a witness
 }
 
 // poolKey says which requests share their connections.
@@ -56,10 +58,11 @@ func (s *Server) poolFor(r *request, address string, login sqlclient.Login) *poo
 	return s.pools[key]
 }
 
-// Disconnect closes the idle connections.
+// Disconnect closes the idle connections when the server has ended.
 func (s *Server) Disconnect() {
 	for _, p := range s.pools {
 		p.close()
+		p.abandoned.reset()
 	}
 }
 

@@ -22,7 +22,7 @@ import (
 var (
 	// loginKeys may be in the section sql, and in each request other than write, read and cas.
 	loginKeys = []string{"user", "password", "database"}
-	sqlKeys   = append([]string{"port", "settings", "connections"}, loginKeys...)
+	sqlKeys   = append([]string{"port", "settings", "connections", "unknown"}, loginKeys...)
 
 	settingName = regexp.MustCompile(`^[A-Za-z_][\w.]*$`)
 )
@@ -51,6 +51,7 @@ func (d *decoder) decodeSQL(n *yaml.Node) {
 	if settings := keys["settings"]; settings != nil {
 		d.Fields(settings, "sql.settings", nil, d.addSetting)
 	}
+	d.sqlUnknown = d.selectors(keys["unknown"], "sql.unknown")
 	const path = "sql.connections"
 	if text := d.scalar(keys["connections"], path); text != "" {
 		d.Connections, _ = strconv.Atoi(text) // The result of an error is out of range.
@@ -98,6 +99,9 @@ func (d *decoder) limitConnections(section *yaml.Node) {
 // can then infer a different type for each.
 func (d *decoder) decodeStatement(r *request, n *yaml.Node, path string, operands []string) {
 	d.hasStatements = true
+	if r.section == "write" || r.section == "cas" { // Whether another request has had an effect is not checked.
+		r.finds["unknown"] = d.sqlUnknown
+	}
 	t := d.expand(n, path, strings.TrimSpace(d.scalar(n, path)), verbatim, operands)
 	r.words = []template{t}
 	for i, p := range t.parts {
@@ -187,15 +191,25 @@ func (c sqlConnection) exchange(ctx context.Context, r *request, o Operands) (*r
 		result, err = c.Execute(ctx, r.statement, parameters)
 	}
 	if e, ok := errors.AsType[*sqlclient.Error](err); ok {
-		return &reply{failed: true, noEffect: e.HadNoEffect(), body: []byte(e.Error())}, !c.IsClosed(), nil
+		return r.replyOfError(e), !c.IsClosed(), nil
 	}
 	if !isSent {
 		return nil, false, fmt.Errorf("%w: %w", errNotSent, err)
 	}
 	if err != nil {
+		if ctx.Err() != nil {
+			r.pool.abandoned.add()
+		}
 		return nil, false, err
 	}
 	return r.replyOf(result), true, nil
+}
+
+// replyOfError returns the reply of a statement that has failed.
+func (r *request) replyOfError(e *sqlclient.Error) *reply {
+	failure := &reply{failed: true, body: []byte(e.Error())}
+	failure.noEffect = e.HadNoEffect() && !r.finds["unknown"].match(failure)
+	return failure
 }
 
 // replyOf returns the reply of a statement that has succeeded.
@@ -219,6 +233,19 @@ func rowsAsText(rows [][][]byte) []byte {
 func rejectsLogin(err error) bool {
 	e, ok := errors.AsType[*sqlclient.Error](err)
 	return ok && e.RejectsLogin()
+}
+
+// blameSetting makes f final if the server has rejected a login because a session cannot have one of the settings.
+func (f *Failure) blameSetting() {
+	e, ok := errors.AsType[*sqlclient.Error](f.answer.err)
+	if !ok {
+		return
+	}
+	if name := e.ImpossibleSetting(f.answer.request.pool.login.Settings); name != "" {
+		f.What = "cannot set " + name + " in a session; correct that name under sql.settings, " +
+			"or move the setting to the server's command or configuration"
+		f.Passing, f.Final = false, true
+	}
 }
 
 // exceedsConnections reports whether a database has refused a login because it allows no more connections.

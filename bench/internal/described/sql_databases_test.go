@@ -104,6 +104,18 @@ func mustPassTrial(t *testing.T, s *Server) {
 	s.Disconnect()
 }
 
+// expectImpossibleSettings requires that each variable ends the start, which would otherwise go on for a minute.
+func expectImpossibleSettings(t *testing.T, db *database, requests string, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		s := db.client(requests + "start-timeout: 1m\nsql: {settings: {" + name + ": 1}}")
+		_, err := s.Description.Try(t.Context(), []*Server{s}, Patience{Attempt: time.Minute, Request: time.Minute})
+		if f, ok := err.(*Failure); !ok || !f.Final || !strings.Contains(f.What, name) {
+			t.Errorf("the setting %s gives the error %v", name, err)
+		}
+	}
+}
+
 // patroniClient returns a server with the requests of the example patroni.yaml.
 func patroniClient(db *database) *Server {
 	d, err := Load(filepath.Join(examplesDir, "patroni.yaml"))
@@ -134,10 +146,14 @@ func TestDatabasePostgres(t *testing.T) {
 	expectAnswer(t, example, command.CompareAndSwap, "3 c a", Mismatch, "")
 	expectAnswer(t, example, command.CompareAndSwap, "4 c a", Mismatch, "")
 
+	expectImpossibleSettings(t, db, requests, "fsync", "max_connections", "no_such_setting")
+
 	with := func(setting string) *Server { return db.client(requests + "sql: {settings: {" + setting + "}}") }
 	expectAnswer(t, with("default_transaction_read_only: on"), command.Write, "1 a", Refused, "ERROR 25006: ")
 	db.run(admin, "BEGIN", "UPDATE kv SET v = 'first' WHERE k = 1")
 	expectAnswer(t, with("lock_timeout: 1ms"), command.Write, "1 a", Refused, "ERROR 55P03: ")
+	distrusting := db.client(requests + "sql: {settings: {lock_timeout: 1ms}, unknown: ^ERROR 55P03}")
+	expectAnswer(t, distrusting, command.Write, "1 a", Unknown, "ERROR 55P03: ")
 	wait := writeInBackground(t, with("default_transaction_isolation: serializable"), "1 a", Refused, "ERROR 40001: ")
 	db.await("SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'", "1")
 	db.run(admin, "COMMIT")
@@ -200,6 +216,7 @@ func TestDatabaseMariaDB(t *testing.T) {
 	db.database = "test"
 	testCommonOutcomes(t, db, requests+"sql: {"+login+"}\n")
 
+	expectImpossibleSettings(t, db, requests, "sync_binlog", "port", "max_allowed_packet", "no_such_setting")
 	const update = "UPDATE kv SET v = {value} WHERE k = {key} AND v = {expected}"
 	const parameters, body = "(a bigint, b blob, c blob)", "UPDATE kv SET v = b WHERE k = a AND v = c"
 	db.run(admin, "CREATE PROCEDURE test.counts"+parameters+" "+body,

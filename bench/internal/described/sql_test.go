@@ -1,6 +1,8 @@
 package described
 
 import (
+	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -70,4 +72,79 @@ func TestRequestAtTheLimitWaitsForAConnection(t *testing.T) {
 			t.Errorf("got the error %v after %v, and the limit %v", err, waited, a.ConnectionLimit())
 		}
 	})
+}
+
+func TestDescriptionCanDistrustARefusal(t *testing.T) {
+	deadlock, readOnly := &sqlclient.Error{Number: 1213, SQLState: "40001"}, &sqlclient.Error{Number: 1290, SQLState: "HY000"}
+	text := minimalSQL + "cas: {mysql: 'CALL swap({key}, {value}, {expected})'}\n"
+	_, trusting := mustServer(t, text, at("127.0.0.1:1"), 1)
+	_, s := mustServer(t, text+"sql: {unknown: ^ERROR 1213}", at("127.0.0.1:1"), 1)
+	for _, c := range []struct {
+		request  *request
+		err      *sqlclient.Error
+		noEffect bool
+	}{
+		{trusting.write, deadlock, true},
+		{s.write, deadlock, false},
+		{s.cas, deadlock, false},
+		{s.read, deadlock, true},
+		{s.write, readOnly, true},
+	} {
+		if got := c.request.replyOfError(c.err).noEffect; got != c.noEffect {
+			t.Errorf("%s with %v: no effect is %t", c.request.section, c.err, got)
+		}
+	}
+}
+
+func TestImpossibleSettingEndsTheStartAtOnce(t *testing.T) {
+	_, s := mustServer(t, minimalSQL+"sql: {settings: {sync: 1, Sync_Binlog: 1, other: 1}}", at("127.0.0.1:1"), 1)
+	for e, isFinal := range map[sqlclient.Error]bool{
+		{Number: 1229, SQLState: "HY000", Message: "Variable 'sync_binlog' is a GLOBAL variable"}: true,
+		{Number: 1193, SQLState: "HY000", Message: "Unknown system variable 'Sync_Binlog'"}:       true,
+		{SQLState: "55P02", Message: `parameter "sync_binlog" cannot be changed now`}:             true,
+		{SQLState: "42501", Message: `permission denied to set parameter "sync_binlog"`}:          false, // A grant may follow.
+		{SQLState: "57P03", Message: "the database system is starting up"}:                        false,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			a := Answer{request: s.write, Outcome: Refused, err: fmt.Errorf("%w: %w", errNotSent, &e)}
+			p := Patience{Deadline: began.Add(time.Minute), Mistake: time.Minute}
+			err := p.repeatUnlimited(t.Context(), func() error { return s.passing(&a, "has not joined") })
+			atOnce, namesSetting := time.Since(began) == 0, strings.Contains(err.Error(), "Sync_Binlog")
+			if atOnce != isFinal || namesSetting != isFinal {
+				t.Errorf("%v ended the start after %v with %v", &e, time.Since(began), err)
+			}
+		})
+	}
+}
+
+// hangingSession is a session whose statements wait until their client gives up.
+type hangingSession struct{ sqlclient.Conn }
+
+func (hangingSession) Prepare(context.Context, string) error { return nil }
+
+func (hangingSession) Execute(ctx context.Context, _ string, _ []string) (sqlclient.Result, error) {
+	<-ctx.Done()
+	return sqlclient.Result{}, ctx.Err()
+}
+
+func TestAbandonedSessionsExplainOnlyALimitThatHadRoom(t *testing.T) {
+	_, s := mustServer(t, minimalSQL, at("127.0.0.1:1"), 1)
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	abandon := func() { sqlConnection{Conn: hangingSession{}}.exchange(ended, s.write, Operands{}) }
+	expectBlamed := func(want int) {
+		t.Helper()
+		a := Answer{limit: s.write.pool.abandoned.explain(&sqlclient.Error{SQLState: "53300"})}
+		if got := a.AbandonedSessions(); got != want || !exceedsConnections(a.limit) {
+			t.Errorf("%v is blamed on %d sessions, want %d", a.limit, got, want)
+		}
+	}
+	abandon()
+	abandon()
+	expectBlamed(2)
+	s.Disconnect()
+	expectBlamed(0)
+	abandon()
+	expectBlamed(0) // The limit was reached before.
 }

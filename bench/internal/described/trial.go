@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/command"
@@ -17,13 +18,15 @@ import (
 
 // AwaitListening returns when the server accepts a connection for writes.
 func (s *Server) AwaitListening(ctx context.Context, p Patience) error {
-	return p.repeat(ctx, func(ctx context.Context) error {
-		if err := s.write.pool.knock(ctx); err != nil {
-			a := Answer{request: s.write, operands: trialOperands(0), err: fmt.Errorf("%w: %w", errNotSent, err)}
-			return s.failure(&a, "does not listen on its port")
-		}
-		return nil
-	})
+	return p.repeat(ctx, s.checkListening)
+}
+
+func (s *Server) checkListening(ctx context.Context) error {
+	if err := s.write.pool.knock(ctx); err != nil {
+		a := Answer{request: s.write, operands: trialOperands(0), err: fmt.Errorf("%w: %w", errNotSent, err)}
+		return s.failure(&a, "does not listen on its port")
+	}
+	return nil
 }
 
 // AwaitRejoining returns when a restarted server has joined again, and gives a read a known answer.
@@ -147,18 +150,21 @@ func (t *trial) awaitFirstWrite(ctx context.Context, p Patience) error {
 			return err
 		}
 	}
-	var steps []step
-	for _, s := range t.servers {
-		steps = append(steps, func(ctx context.Context) error {
-			began := time.Now()
-			err := s.checkJoined(ctx, t.Voters(len(t.servers)))
-			if err == nil {
-				keepLeast(&t.joinedTime, time.Since(began))
-			}
-			return err
-		})
+	if !t.ChecksMembers {
+		return p.repeat(ctx, t.write)
 	}
-	return p.repeatEach(ctx, append(steps, t.write)...)
+	var mu sync.Mutex // guards t.joinedTime
+	join := advance(t.servers, Joined, func(s *Server, ctx context.Context) error {
+		began := time.Now()
+		if err := s.checkJoined(ctx, t.Voters(len(t.servers))); err != nil {
+			return err
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		keepLeast(&t.joinedTime, time.Since(began))
+		return nil
+	})
+	return p.repeatEach(ctx, join, t.write)
 }
 
 // keepLeast lowers *least to took. Zero stands for no time yet.
@@ -276,8 +282,11 @@ func (t *trial) read(ctx context.Context) error {
 		return s.refusal(&a, "reads")
 	}
 	if err == nil && (a.Outcome != Done || string(a.Value) != t.written.Value) {
-		return s.failure(&a, fmt.Sprintf("did not return the value %s that it had acknowledged; "+
-			"correct the request, or its keys value and decode, or the write", t.written.Value))
+		fix := "correct the request, or its keys value and decode, or the write"
+		if s.read.isSQL() {
+			fix = "correct the request or the write, or give the column a type that keeps a text unchanged"
+		}
+		return s.failure(&a, fmt.Sprintf("did not return the value %s that it had acknowledged; %s", t.written.Value, fix))
 	}
 	return err
 }
@@ -325,7 +334,7 @@ func (s *Server) oldData(a *Answer) *Failure {
 		fix = "the description does not use {dir}, which is the directory in which a node must keep its data"
 	}
 	f := s.failure(a, "has data from an earlier run; "+fix)
-	f.OldData = true
+	f.OldData, f.Final = true, true
 	return f
 }
 

@@ -68,6 +68,24 @@ func (e *Error) ExceedsConnections() bool {
 func (e *Error) RejectsLogin() bool {
 	// These classes are a data exception, an invalid authorization, an invalid database, and an access rule violation.
 	classes := []string{"22", "28", "3D", "42"}
-	const unknownVariable = 1193
-	return e.Number == unknownVariable || slices.Contains(classes, e.SQLState[:min(len(e.SQLState), 2)])
+	return slices.Contains(classes, e.SQLState[:min(len(e.SQLState), 2)])
+}
+
+// ImpossibleSetting returns the name of the setting that has caused an error of [Open], if no session of this server
+// can have it. Otherwise it returns "".
+func (e *Error) ImpossibleSetting(settings []Setting) string {
+	const unknownVariable, onlyGlobal, readOnly, readOnlyInSession = 1193, 1229, 1238, 1621
+	const undefinedObject, cannotChange = "42704", "55P02"
+	isImpossible := slices.Contains([]uint16{unknownVariable, onlyGlobal, readOnly, readOnlyInSession}, e.Number) ||
+		e.SQLState == undefinedObject || e.SQLState == cannotChange
+	if !isImpossible {
+		return ""
+	}
+	longest := "" // One name can be a part of another, or of the message's other words.
+	for _, s := range settings {
+		if len(s.Name) > len(longest) && strings.Contains(strings.ToLower(e.Message), strings.ToLower(s.Name)) {
+			longest = s.Name
+		}
+	}
+	return longest
 }

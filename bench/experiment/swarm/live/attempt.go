@@ -43,7 +43,7 @@ func (s *session) attempt(ctx context.Context, c *Case) *attempt {
 	if errors.Is(a.err, cluster.ErrSurvivor) { // No case can test such servers, and each would leave more of them running.
 		s.abort(a.err)
 	}
-	if f, ok := errors.AsType[*described.Failure](a.err); ok && f.OldData { // The description is wrong, not the server.
+	if f, ok := errors.AsType[*described.Failure](a.err); ok && f.Final { // The description is wrong, not the server.
 		s.abort(a.err)
 	}
 	if ctx.Err() != nil {

@@ -1,0 +1,43 @@
+package program
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/consbench/consbench/bench/internal/described"
+)
+
+// stageNames has the word under which the progress lists the nodes of each stage.
+var stageNames = [...]string{described.Starting: "not started yet", described.Started: "started", described.Joined: "joined"}
+
+// StartProgress implements [cluster.Starter]. It gives no advice, because a slow start looks like a mistake until it
+// succeeds.
+func (c *Cluster) StartProgress() string {
+	if c.servers == nil || c.servers.founders.Load() == nil {
+		return ""
+	}
+	var nodes [len(stageNames)][]string
+	for _, s := range *c.servers.founders.Load() {
+		stage := s.Stage()
+		nodes[stage] = append(nodes[stage], s.ID.String())
+	}
+	var groups []string
+	for stage := described.Joined; stage >= described.Starting; stage-- {
+		if len(nodes[stage]) > 0 {
+			groups = append(groups, stageNames[stage]+": "+strings.Join(nodes[stage], ", "))
+		}
+	}
+	text := strings.Join(groups, "; ")
+	if f := c.servers.holdUp.Load(); f != nil {
+		text += fmt.Sprintf("\nwaiting: %s\nlast attempt (%s): %s", f.Observation(), f.Key(), c.quote(f.Reply))
+	}
+	return text
+}
+
+// warnOfHoldUp tells a user who has interrupted the start what it was waiting for.
+func (c *Cluster) warnOfHoldUp() {
+	if f := c.servers.holdUp.Load(); f != nil && c.opts.Notify != nil {
+		c.opts.Notify(fmt.Sprintf("%v%s\nThe start was interrupted while it waited for this. A slow start can look the same.",
+			f, c.exchange(f)))
+	}
+}
