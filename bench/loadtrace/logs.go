@@ -61,7 +61,7 @@ func (l *textLog) contents(chosen choice) (c *contents, mayBeTable bool, err err
 			"--rate-time %s uses others", cells[0].Text, sampled.rival)}
 	}
 	if without != nil {
-		c.warnings = append(c.warnings, fmt.Sprintf("lines without a time at the usual place were left out "+
+		c.warnings = append(c.warnings, fmt.Sprintf("lines without a time of the usual place and format were left out "+
 			"(%d, first at line %d)", len(without), without[0].Line))
 	}
 	if l.IsAccessLog {
@@ -153,14 +153,24 @@ func (l *textLog) seriesOf(times []sheet.Cell, isPeriodic bool) []series {
 	return lists.Filter(all, func(s series) bool { return s.amount >= plainAmount || s.isRequestRate() })
 }
 
-// describeKinds names the kinds of lines and the flag that selects one. It returns "" if there are none.
+// describeKinds lists the kinds of lines and the flags that select them. It recommends none, because only the user
+// knows which of them are requests. It returns "" if there are none.
 func describeKinds(kinds []logtext.Kind) string {
+	const mostKinds = 8
 	if kinds == nil {
 		return ""
 	}
-	texts := lists.Map(kinds[:min(len(kinds), mostListed)], func(k logtext.Kind) string {
-		return fmt.Sprintf("%s with %.60q", workload.Count(uint64(k.Lines)), k.Pattern)
+	texts := lists.Map(kinds[:min(len(kinds), mostKinds)], func(k logtext.Kind) string {
+		count := workload.Count(uint64(k.Lines))
+		if k.Estimated {
+			count = "about " + count
+		}
+		example := strings.ReplaceAll(k.Example, `"`, "")
+		return fmt.Sprintf("--rate-match %s selects %s like %.40q", quoteArgument(k.Pattern), count, example)
 	})
-	return fmt.Sprintf("the lines are of several kinds (%s); if only some are requests, select them, as with --rate-match %s",
-		strings.Join(texts, ", "), quoteArgument(`\b`+kinds[0].Pattern+`\b`))
+	if len(kinds) > mostKinds {
+		texts = append(texts, fmt.Sprintf("and %d more", len(kinds)-mostKinds))
+	}
+	return "the lines are of several kinds; choose the kind that occurs once for each request, " +
+		"or keep all if each line is a request: " + strings.Join(texts, "; ")
 }

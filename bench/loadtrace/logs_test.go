@@ -2,6 +2,7 @@ package loadtrace
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -79,6 +80,10 @@ func TestLogs(t *testing.T) {
 			}),
 			step: milli,
 		},
+		"two formats": {
+			file: "[2026-03-14 09:00:00.000][info] starting\n" + dated(`[%s] "GET /a" 200`, iso),
+			step: milli, warning: "(1, first at line 1)",
+		},
 		"short message": {file: dated("[%s] put 12", time.ANSIC), step: time.Second},
 		"time after a date": {
 			file: dated("2026-03-14 08:00:00 the request of %s was served", iso), s: Selection{Times: "time2"}, step: milli,
@@ -105,21 +110,57 @@ func TestLogs(t *testing.T) {
 }
 
 func TestLinesOfSeveralKindsAreNeverCountedSilently(t *testing.T) {
-	for file, want := range map[string]string{
-		lines("", "REQUEST\t\tpay\t@\tOK\nREQUEST\t\tadd\t@\tOK\nUSER\tShop\t@", withMillis, irregular...):                                    `(20 with "REQUEST", 10 with "USER")`,
-		lines("", "@ [7] LOG: statement: SELECT a\n@ [7] LOG: duration: $ ms", withMillis, irregular...):                                      `--rate-match '\bstatement\b'`,
-		lines("", `{"time":"@","method":"GET","metric":"reqs"}`+"\n"+`{"time":"@","method":"GET","metric":"wait"}`, withMillis, irregular...): `10 with "reqs"`,
-		lines("time,event,items", "@,start,$\n@,end,$", withMillis, irregular...):                                                             `10 with "start", 10 with "end"`,
+	var metrics []string
+	for _, name := range strings.Fields("reqs wait send receive connect block shake total fail in out rounds") {
+		metrics = append(metrics, `{"time":"@","method":"GET","metric":"`+name+`"}`)
+	}
+	const broker = "@ Received PUBLISH from a#\n@ Sending PUBACK to a#\n@ Sending PUBLISH to panel"
+	for _, c := range []struct{ header, request, match, want string }{
+		{"", "REQUEST\t\tpay\t@\tOK\nREQUEST\t\tadd\t@\tOK\nUSER\tShop\t@", "", `'\bUSER\b' selects 10`},
+		{"", "@ [7] LOG: statement: SELECT a\n@ [7] LOG: duration: $ ms", "", `'\bstatement\b' selects 10`},
+		{"", strings.Join(metrics, "\n"), "", `'\breqs\b' selects 10`},
+		{"time,event,items", "@,start,$\n@,end,$", "", `'\bstart\b' selects 10`},
+		{"", "@ INFO [web] GET /a started\n@ INFO [web] GET /a finished", "", `'\bfinished\b' selects 10`},
+		{"", "ts=@ method=GET event=http.in\nts=@ method=GET event=http.out", "", `'\bhttp\.in\b' selects 10`},
+		{"", "[@] [web] <-- GET /a\n[@] [web] --> GET /a 200", "", `selects 10 like "[web] <-- GET /a"`},
+		{"", "@ [web] GET /done began\n@ [web] GET /done done", "", `done($|[^\w/.<>-])' selects 10`},
+		{"", "@ [web] GET /a 200\n@ [web] GET /b 200\n@ [web] GET /b slow query", "", `'\bslow\b' selects 10`},
+		{"", "@ [x] in from a# id#\n@ [x] out from a#\n@ [x] read of b#\n@ [x] write of b#", "", `'\bin\b' selects 10`},
+		{"", broker, "", `'\bReceived\b' selects 10`},
+		{"", broker, "Sending", `'\bPUBACK\b' selects 10`},
 	} {
+		file := lines(c.header, c.request, withMillis, irregular...)
 		for _, column := range []string{"", countRows} {
-			_, reading, err := readPart(file, Selection{Column: column})
+			_, reading, err := readPart(file, Selection{Column: column, Match: c.match})
 			message := fmt.Sprint(err)
 			if err == nil {
 				message = strings.Join(reading.Warnings, "\n")
 			}
-			if !strings.Contains(message, want) {
-				t.Errorf("%.60q with the column %q: got %q, want %q", file, column, message, want)
+			if !strings.Contains(message, c.want) {
+				t.Errorf("%.60q with the column %q: got %q, want %q", file, column, message, c.want)
 			}
+		}
+	}
+}
+
+func TestDetailsOfRequestsAreNoKinds(t *testing.T) {
+	random, file := rand.New(rand.NewPCG(1, 2)), ""
+	pick := func(words ...string) string { return words[random.IntN(len(words))] }
+	for i := range 600 {
+		at := morning.Add(time.Duration(i*i) * time.Millisecond).Format(withMillis)
+		file += fmt.Sprintf("[%s] %s /a 200 %s %s\n", at, pick("GET", "PUT"), pick("HIT", "MISS"), pick("a.test", "b.test"))
+	}
+	if _, reading, err := readPart(file, Selection{}); err != nil || reading.Warnings != nil {
+		t.Errorf("got %+v and %v", reading, err)
+	}
+}
+
+func TestDatesWithoutYear(t *testing.T) {
+	for _, days := range [][2]string{{"Dec 31", "Jan  1"}, {"Feb 28", "Mar  1"}, {"Feb 28", "Feb 29"}, {"Feb 29", "Mar  1"}} {
+		file := fmt.Sprintf("%s 23:59:58 api: served\n%[2]s 00:00:01 api: served\n%[2]s 00:00:01 api: served\n", days[0], days[1])
+		trace, _, err := readPart(file, Selection{})
+		if err != nil || trace.Length() != 4*time.Second {
+			t.Errorf("%s: got %q and %v", days, trace, err)
 		}
 	}
 }

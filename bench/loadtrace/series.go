@@ -163,8 +163,9 @@ func (c *contents) read(name string) (*recording, error) {
 	}
 	r.Times, r.Requests = c.timesName, rounded(r.total())
 	r.Warnings = slices.Concat(c.warnings, r.Warnings)
-	if log != nil && c.log == nil && !c.file.IsFiltered() {
-		if r.kinds = describeKinds(c.file.Kinds(log.times.cells)); r.kinds != "" {
+	if log != nil && log.kinds.cells == nil && c.file != nil {
+		areRequests := c.log != nil || c.file.IsFiltered() // The format or the user says so.
+		if r.kinds = describeKinds(c.file.Kinds(log.times.cells, areRequests)); r.kinds != "" {
 			r.Warnings = append(r.Warnings, "each line was read as one request, but "+r.kinds)
 		}
 	}

@@ -187,6 +187,9 @@ func parseDate(text, fileDate string, times []time.Time) (time.Time, bool) {
 			if err != nil {
 				continue
 			}
+			if date != "" && at.Year() == 0 {
+				at = inNearestYear(at, times[len(times)/2])
+			}
 			if date == "" {
 				sinceMidnight := func(t time.Time) time.Duration { return t.Sub(t.Truncate(day)) }
 				at = first.Add((sinceMidnight(at) - sinceMidnight(first) + day) % day)
@@ -210,5 +213,31 @@ func readLayout(cells []sheet.Cell, layout string, hasDate bool) (times []time.T
 		}
 		times = append(times, at)
 	}
+	if hasDate && times != nil && times[0].Year() == 0 {
+		return withYears(times)
+	}
 	return times
+}
+
+// withYears gives each date the year that puts it nearest to the previous one, so that a trace can pass New Year. It
+// uses a leap year only if a date is February 29, and returns nil if no years fit.
+func withYears(dates []time.Time) []time.Time {
+	for _, firstYear := range []int{2, 4, 3, 5} { // The year 4 is a leap year.
+		previous := dates[0].AddDate(firstYear, 0, 0)
+		times := lists.Map(dates, func(date time.Time) time.Time {
+			previous = inNearestYear(date, previous)
+			return previous
+		})
+		if slices.EqualFunc(dates, times, func(a, b time.Time) bool { return a.Day() == b.Day() }) {
+			return times
+		}
+	}
+	return nil
+}
+
+// inNearestYear moves a date of the year 0 to the year in which it is nearest to another time.
+func inNearestYear(date, other time.Time) time.Time {
+	const year = 365 * day
+	years := other.Sub(date.AddDate(other.Year(), 0, 0)).Round(year) / year
+	return date.AddDate(other.Year()+int(years), 0, 0)
 }

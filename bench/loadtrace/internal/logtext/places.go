@@ -33,6 +33,16 @@ var (
 type Place struct {
 	pattern *regexp.Regexp // matches a time with its lead
 	index   int            // among the matches in a line
+	format  format
+}
+
+// format tells apart the ways in which the parts of one program write their times.
+type format struct{ hasT, hasZone bool }
+
+// formatOf returns the format of a time that one of the three forms has matched in a line.
+func formatOf(line string, match []int) format {
+	_, afterHour, _ := strings.Cut(line[match[2]:match[3]], ":")
+	return format{hasT: match[4] < match[5] && line[match[4]] == 'T', hasZone: strings.ContainsAny(afterHour, "Z+-")}
 }
 
 // placesOf returns the place at which most lines have a time of some form, and those that are nearly as common.
@@ -42,8 +52,9 @@ func placesOf(form *regexp.Regexp, lines []sheet.Cell) (places []Place) {
 		longestLead = 40
 	)
 	type occurrence struct {
-		lead  string
-		index int
+		lead   string
+		index  int
+		format format
 	}
 	var all []occurrence
 	for _, line := range lines {
@@ -53,7 +64,7 @@ func placesOf(form *regexp.Regexp, lines []sheet.Cell) (places []Place) {
 			if start := match[0]; start > 0 {
 				pattern = regexp.QuoteMeta(lead.FindString(line.Text[max(0, start-longestLead):start]))
 			}
-			all = append(all, occurrence{pattern, earlier[pattern]})
+			all = append(all, occurrence{pattern, earlier[pattern], formatOf(line.Text, match)})
 			earlier[pattern]++
 			if dateEnd, clockStart := match[4], match[5]; dateEnd < clockStart {
 				// A pattern with this lead also finds the time of day that follows the date.
@@ -67,7 +78,7 @@ func placesOf(form *regexp.Regexp, lines []sheet.Cell) (places []Place) {
 	most := lists.MaxOf(groups, func(g lists.Group[occurrence, occurrence]) int { return len(g.Values) })
 	for _, g := range groups {
 		if nearlyAll(len(g.Values), most) {
-			places = append(places, Place{regexp.MustCompile(g.Key.lead + form.String()), g.Key.index})
+			places = append(places, Place{regexp.MustCompile(g.Key.lead + form.String()), g.Key.index, g.Key.format})
 		}
 	}
 	return places
@@ -76,14 +87,16 @@ func placesOf(form *regexp.Regexp, lines []sheet.Cell) (places []Place) {
 func nearlyAll(some, all int) bool { return 10*some >= 9*all }
 
 // find returns the indexes of the match and its groups in a line, or nil.
-func (p Place) find(line string) []int {
+func (p Place) find(line string) (match []int) {
 	if p.index == 0 {
-		return p.pattern.FindStringSubmatchIndex(line)
+		match = p.pattern.FindStringSubmatchIndex(line)
+	} else if matches := p.pattern.FindAllStringSubmatchIndex(line, p.index+1); len(matches) > p.index {
+		match = matches[p.index]
 	}
-	if matches := p.pattern.FindAllStringSubmatchIndex(line, p.index+1); len(matches) > p.index {
-		return matches[p.index]
+	if match == nil || formatOf(line, match) != p.format {
+		return nil
 	}
-	return nil
+	return match
 }
 
 // Times returns the times that some lines have at p, and the lines that have none.

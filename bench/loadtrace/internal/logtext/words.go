@@ -1,11 +1,9 @@
 package logtext
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sheet"
@@ -63,71 +61,47 @@ func (l *Log) Series(times []sheet.Cell) []*Series {
 	return lists.Filter(all, func(s *Series) bool { return 2*len(s.Times) >= len(times) })
 }
 
-// A Kind is a word that tells some lines from the others.
-type Kind struct {
-	Pattern string // a word, or a regular expression for the methods of HTTP
-	Lines   int
-}
+// anyMethod is the one word that stands for all methods of HTTP.
+const anyMethod = "HTTP method"
 
 var (
 	methods       = strings.Fields("GET HEAD POST PUT PATCH DELETE OPTIONS")
-	anyMethod     = "(" + strings.Join(methods, "|") + ")"
 	calendarWords = strings.Fields("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun AM PM")
+
+	// token matches the name of a browser, an arrow, or a word, number, path or address.
+	token = regexp.MustCompile(`Mozilla/[^"\t]*|[\pL\w/.-]*[\pL\w/]|<-+|-+>|[<>]+`)
 )
 
-// Kinds returns the words by which the lines of some cells first differ, starting with the most common one. It returns
-// nil if the lines are alike, or if they differ only in rare words such as identifiers.
-func (f *File) Kinds(cells []sheet.Cell) (kinds []Kind) {
-	var words []string
-	counts, listed := map[string]int{}, map[string]bool{}
-	for _, c := range cells {
-		words = appendWords(words[:0], f.lines[c.Line-1])
-		for _, word := range words {
-			counts[word]++
-		}
-	}
-	for _, c := range cells {
-		words = appendWords(words[:0], f.lines[c.Line-1])
-		for _, word := range words {
-			if counts[word] < len(cells) && !listed[word] {
-				kinds, listed[word] = append(kinds, Kind{word, counts[word]}), true
-			}
-			if !nearlyAll(counts[word], len(cells)) { // The later words only describe this kind.
-				break
-			}
-		}
-	}
-	slices.SortStableFunc(kinds, func(a, b Kind) int { return cmp.Compare(b.Lines, a.Lines) })
-	most := lists.MaxOf(kinds, func(k Kind) int { return k.Lines })
-	if most < 2 || nearlyAll(len(cells)-most, len(cells)) {
-		return nil
-	}
-	return kinds
+// A word is a part of a line that is no number, path, date or name of a browser.
+type word struct {
+	text     string
+	isDetail bool // It probably describes a request, as the name of a host or the status of a cache does.
 }
 
-// appendWords appends the first different words of a line. Numbers, paths, addresses and dates are not words. The
-// methods of HTTP count as one word. What follows it only describes the request, except in JSON, whose fields have no order.
-func appendWords(words []string, line string) []string {
-	const mostWords = 40
-	isLetter := func(r rune) bool { return unicode.IsLetter(r) || r == '_' }
-	endsField := func(r rune) bool { return !isLetter(r) && !unicode.IsDigit(r) && r != '/' && r != '.' && r != '-' }
-	for field := range strings.FieldsFuncSeq(line, endsField) {
-		isWord := len(field) > 1 && strings.TrimLeftFunc(field, isLetter) == ""
-		switch {
-		case strings.HasPrefix(field, "Mozilla/"): // The names of browsers follow.
-			return words
-		case !isWord || slices.Contains(words, field) || slices.Contains(calendarWords, field):
-		case slices.Contains(methods, field):
-			if !slices.Contains(words, anyMethod) {
-				words = append(words, anyMethod)
+// wordsOf returns the first different words of a line. After a method of HTTP, all are details but a word of prose
+// that follows the path. That does not hold for JSON, whose fields have no order.
+func wordsOf(line string) (words []word) {
+	const mostTokens = 120
+	method := mostTokens // the index of its token
+	for i, at := range token.FindAllStringIndex(line, mostTokens) {
+		text, before, after := line[at[0]:at[1]], line[:at[0]], line[at[1]:]
+		standsAlone := strings.HasSuffix(before, " ") && (after == "" || after[0] == ' ')
+		isProse := standsAlone && text == strings.ToLower(text)
+		isDetail := i > method && (i != method+2 || !isProse)
+		w := word{text, isDetail || strings.ContainsAny(text, ".-<>")}
+		if slices.Contains(methods, text) {
+			w.text = anyMethod
+			if line[0] != '{' {
+				method = min(method, i)
 			}
-			if !strings.HasPrefix(line, "{") {
-				return words
-			}
-		case len(words) >= mostWords:
-			return words
-		default:
-			words = append(words, field)
+		}
+		isWord := len(text) > 1 && !strings.ContainsAny(text, "0123456789/")
+		if strings.ContainsAny(text, "<>") {
+			isWord = standsAlone
+		}
+		isNew := !slices.ContainsFunc(words, func(other word) bool { return other.text == w.text })
+		if isWord && isNew && !slices.Contains(calendarWords, text) {
+			words = append(words, w)
 		}
 	}
 	return words
