@@ -49,6 +49,10 @@ func (c *changedRun) retest(ctx context.Context, level float64) ([]*judgement, e
 
 // addUnpaired also uses the values of seeds that only this build has run, if that gives a narrower interval. It
 // does not if both sides still draw the same random numbers, because pairs then cancel most of the variation.
+//
+// The p-value allows for rare, costly seeds that the few old ones lack by chance, because those would look like a harm.
+// The interval does not, because it only has to rule out a harm. If the old code has such seeds too, the true harm is
+// smaller than the estimate.
 func (j *judgement) addUnpaired(further []float64, confidence float64) {
 	if len(further) == 0 {
 		return
@@ -57,6 +61,7 @@ func (j *judgement) addUnpaired(further []float64, confidence float64) {
 	if change := stat.UnpairedDifference(j.old, all, confidence); change.HalfWidth < j.change.HalfWidth {
 		j.now = all
 		j.change = change
+		j.change.HalfWidth = stat.WelchHalfWidth(j.old, all, confidence)
 	}
 }
 

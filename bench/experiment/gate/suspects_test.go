@@ -36,6 +36,22 @@ func TestSuspectsGetMoreSeeds(t *testing.T) {
 	}
 }
 
+// A rare, slow seed is as likely to be missing from the old seeds as to be new. It passes if the mean stays within the margin.
+func TestRareSeedThatTheOldOnesLack(t *testing.T) {
+	const metric = "response.mean"
+	usual := []sample{{metric: {Value: 5e6}}, {metric: {Value: 6e6}}, {metric: {Value: 6e6}}, {metric: {Value: 5e6}}}
+	old := reference{config: &crashRun, run: new(result.Run), samples: slices.Repeat(usual, DefaultSeeds/len(usual))}
+	for slowSeeds, want := range map[int]meaning{1: result.JudgedEqual, 4: result.JudgedInconclusive, 32: result.JudgedWorse} {
+		now := slices.Repeat(usual, suspectSeeds/len(usual))
+		for i := range slowSeeds {
+			now[4*i] = sample{metric: {Value: 27e6}}
+		}
+		if got := old.compare([]measure.Metric{measure.Lookup(metric)}, now, 0.005, true)[0].verdict; got != want {
+			t.Errorf("%d slow seeds of %d: got %s, want %s", slowSeeds, suspectSeeds, got, want)
+		}
+	}
+}
+
 func TestOnlyAnOutageWidensTheMarginOfATail(t *testing.T) {
 	for gap, want := range map[float64]float64{10e6: 0.75e6, 200e6: 30e6} {
 		old := reference{config: &crashRun, run: &result.Run{OrdinaryGap: 50e6}}

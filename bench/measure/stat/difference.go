@@ -36,6 +36,13 @@ func UnpairedDifference(a, b []float64, confidence float64) Difference {
 	return testDifference(Mean(b)-Mean(a), standardError, n-1, confidence)
 }
 
+// WelchHalfWidth returns the half width of the interval of [UnpairedDifference] with Welch's standard error alone. Each
+// sample must have at least two values.
+func WelchHalfWidth(a, b []float64, confidence float64) float64 {
+	variance := math.Pow(deviation(a), 2)/float64(len(a)) + math.Pow(deviation(b), 2)/float64(len(b))
+	return math.Sqrt(variance) * studentQuantile((1+confidence)/2, min(len(a), len(b))-1)
+}
+
 // testDifference applies the t-test to a difference.
 func testDifference(mean, standardError float64, freedom int, confidence float64) Difference {
 	d := Difference{Mean: mean, HalfWidth: standardError * studentQuantile((1+confidence)/2, freedom), P: 1}

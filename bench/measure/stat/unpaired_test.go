@@ -21,4 +21,7 @@ func TestUnpairedDifference(t *testing.T) {
 			t.Errorf("%s: got %+v", name, d)
 		}
 	}
+	if got := WelchHalfWidth(make([]float64, 6), many, 0.95); math.Abs(got/math.Sqrt(1.0/23)-critical) > 1e-3 {
+		t.Errorf("Welch's half width is %g", got)
+	}
 }
