@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math"
 
 	"github.com/consbench/consbench/bench/config"
@@ -131,7 +132,8 @@ func (r *runner) whyMissed(p *result.SweepPoint, objective []stat.Threshold) str
 	return withinNoise(p, objective, standardErrors)
 }
 
-// withinNoise names a limit that the mean of the runs of p does not meet by the given standard errors, or returns "".
+// withinNoise finds a limit that the mean of the runs of p does not meet by the given standard errors. It describes the
+// figure that missed, which includes that margin, or returns "".
 func withinNoise(p *result.SweepPoint, objective []stat.Threshold, errors float64) string {
 	for _, t := range objective {
 		average, _ := p.Average(t.Metric.Name)
@@ -140,14 +142,15 @@ func withinNoise(p *result.SweepPoint, objective []stat.Threshold, errors float6
 			return deviation * deviation
 		})
 		margin := errors * math.Sqrt(squares/float64(p.Good*(p.Good-1)))
-		cautious := figure(t.Metric, average)
+		cautious, sign := average, "plus"
 		if t.AtLeast {
-			cautious.Value -= margin
+			cautious.Value, sign = max(0, average.Value-margin), "minus"
 		} else {
 			cautious.Value += margin
 		}
-		if !cautious.Meets(t) {
-			return t.Metric.Name + " " + show(t, average) + " is within the noise of the limit"
+		if !figure(t.Metric, cautious).Meets(t) {
+			return fmt.Sprintf("%s %s with the margin for noise (the mean of %d seeds, %s, %s %g standard errors)",
+				t.Metric.Name, show(t, cautious), p.Good, show(t, average), sign, errors)
 		}
 	}
 	return ""
