@@ -434,5 +434,5 @@ type Middle struct {
 	AtLeast bool `json:"at_least,omitempty"` // Median, or the mean if the line has one, is only a lower bound
 
 	Overloaded bool `json:"overloaded,omitempty"` // this side is a reason for the verdict [Overloaded]
-	Stalled    bool `json:"stalled,omitempty"`    // most of the runs behind Overloaded stalled; see [Sample.Stalled]
+	Stalled    bool `json:"stalled,omitempty"`    // this side stalled, so the line has no ratio; see [Side.MostlyStalled]
 }

@@ -166,6 +166,7 @@ func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	b.allowForPipes(d)
 	b.allowForOutageLimits(d)
 	b.allowForOverload(d)
+	b.allowForStalls(d)
 	b.allowForInvalidRuns(d)
 	l.Within = within(d)
 }

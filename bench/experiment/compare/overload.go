@@ -1,6 +1,10 @@
 package compare
 
-import "github.com/consbench/consbench/bench/result"
+import (
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+)
 
 // unsteady reports whether side 0 or 1 was not in a steady state.
 func (b *both) unsteady(side int) bool { return b.sides[side].Unsteady(b.c.Exact) }
@@ -19,6 +23,19 @@ func (b *both) allowForOverload(d *draft) {
 		dropRatio(&d.Line)
 		d.Verdict = result.Overloaded
 		d.A.Overloaded, d.B.Overloaded = b.unsteady(0), b.unsteady(1)
+		d.A.Stalled, d.B.Stalled = b.stalled(0), b.stalled(1)
+	}
+}
+
+// allowForStalls removes the ratio of a rate, a total or an extreme if a side stalled, because the length of the runs
+// decides that ratio. The verdict stays. A line with a lower bound has no ratio, and is already marked as a bound.
+func (b *both) allowForStalls(d *draft) {
+	_, period := measure.SplitRegion(d.Metric)
+	dependsOnLength := (d.metric.Kind == measure.CommandRate || d.metric.DependsOnDuration()) && period != measure.Before
+	hasDifference := d.Verdict != result.OneSided && d.Verdict != stat.Same.String()
+	isBound := d.bounded[0] || d.bounded[1]
+	if dependsOnLength && hasDifference && !isBound && (b.stalled(0) || b.stalled(1)) {
+		d.Ratio, d.Low, d.High, d.Visible = nil, nil, nil, nil
 		d.A.Stalled, d.B.Stalled = b.stalled(0), b.stalled(1)
 	}
 }

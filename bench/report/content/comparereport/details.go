@@ -214,8 +214,10 @@ func ratios(a *result.Against, lines []*result.Line) *doc.Table {
 
 func verdictOf(l *result.Line) doc.Cell {
 	c := doc.Cell{Text: l.Verdict, Tone: wording.ToneOf(l)}
-	switch {
-	case l.A.Stalled || l.B.Stalled:
+	switch hasStall := l.A.Stalled || l.B.Stalled; {
+	case hasStall && l.Ranked():
+		c.Text, c.Note = l.Verdict+":", "a side "+result.Stalled
+	case hasStall:
 		c.Text = result.Stalled
 	case l.Needed > 0 && measure.Lookup(l.Metric).Kind == measure.PerFailover:
 		c.Text, c.Note = l.Verdict+":", fmt.Sprintf("needs ~%d failovers", stat.TwoDigits(l.Needed))

@@ -184,7 +184,7 @@ func sweepLayout(f *finding.Sweep, axis string, live bool) wording.Layout {
 		case p == nil:
 		case finding.LacksSamples(p, r.Metric.Name):
 			cell.Note = result.LacksSamples
-		case p.Incorrect > 0 || cell.Tone == doc.Plain || r.Cells[side].Overloaded:
+		case p.Incorrect > 0 || cell.Tone == doc.Plain || cell.Tone == doc.Doubt:
 			cell.Note = cmp.Or(strings.Join(pointProblems(p), ", "), cell.Note)
 		}
 	}

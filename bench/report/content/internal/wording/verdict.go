@@ -161,8 +161,11 @@ func JudgedFigure(m measure.Metric, f finding.Cell, live bool) doc.Cell {
 	if f.Overloaded {
 		c.Tone, c.Note = doc.Doubt, result.Overloaded
 	}
-	if f.Stalled {
-		c.Note = result.Stalled
+	switch {
+	case f.Stalled && f.Line != nil && f.Line.Ranked():
+		c.Note = f.Line.Verdict + ", " + result.Stalled
+	case f.Stalled:
+		c.Tone, c.Note = doc.Doubt, result.Stalled
 	}
 	return c
 }
