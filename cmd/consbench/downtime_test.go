@@ -168,6 +168,17 @@ func TestComparisonOpensWithASideThatDidNotRecover(t *testing.T) {
 			"raft:nodes=3 stopped answering and did not recover in 6 of 6 runs", "hit or deposed the leader in 6 of 6 runs")
 		lacks(t, report, "better in throughput", "worse in throughput", "change is throughput")
 		mustMatch(t, report, `change is \S*unavailable from `)
+		mustMatch(t, report, `throughput +\S+ +(stalled +\S+ +better|\S+ +worse, stalled)\s+[a-z]`)
+	}
+}
+
+func TestNotesOnExpectationsAreNotRepeatedForEachSeed(t *testing.T) {
+	const run = "run -p raft,multipaxos --rate 100/s -d 2s --fault 'crash {1,2} at 1500ms' --repeat 3 "
+	report := runLine(t, 0, run+"--threshold 'downtime>=100ms' --threshold 'p50<=1s' --threshold 'commit.p50<=1s'")
+	for note, want := range map[string]int{"counts gaps above": 1, "to limit those too": 2} {
+		if got := strings.Count(strings.Join(strings.Fields(report), " "), note); got != want {
+			t.Errorf("the report says %q %d times, want %d: %s", note, got, want, report)
+		}
 	}
 }
 

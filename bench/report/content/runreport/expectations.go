@@ -83,12 +83,7 @@ func expectations(file *result.File) []doc.Block {
 		f.Tone = max(f.Tone, doc.Doubt)
 		f.Items = append(f.Items, "uncertain, because "+doc.And(lists.Unique(uncertain)))
 	}
-	for _, x := range lists.Pointers(list) {
-		if note := leftOutOf(x, runs); note != "" && !slices.Contains(f.Items, note) {
-			f.Items = append(f.Items, note)
-		}
-	}
-	f.Items = slices.Concat(f.Items, missingValues(file), unchecked)
+	f.Items = slices.Concat(f.Items, countedGaps(&c, list, runs), unansweredCommands(&c, list, runs), missingValues(file), unchecked)
 	return []doc.Block{doc.Facts{f}, t}
 }
 
@@ -107,36 +102,6 @@ func missingValues(file *result.File) []string {
 	return lists.Map(lists.GroupBy(missing, reasonOf), func(g lists.Group[reason, *result.Expectation]) string {
 		return g.Key.metric + " has " + Found(file, g.Values[0])
 	})
-}
-
-// leftOutOf says what the figure of an expectation does not show, or returns "".
-func leftOutOf(x *result.Expectation, runs []namedRun) string {
-	r := runOf(x, runs)
-	if r == nil {
-		return ""
-	}
-	ofRun := ""
-	if len(runs) > 1 {
-		ofRun = " of " + r.name
-	}
-	if x.Metric == "downtime" && r.Downtime != nil && r.Downtime.Limit > 0 {
-		return "the downtime" + ofRun + " counts " + gapsAbove(&r.file.config, r.Downtime)
-	}
-	unknown := max(r.Latency.Response.RankedLast, r.Latency.Response.Unanswered)
-	if !x.Met || !measure.Lookup(x.Metric).IsLatency() || unknown == 0 {
-		return ""
-	}
-	share := wording.Share(float64(unknown) / float64(r.Latency.Response.Count))
-	commands := share + " of the commands" + ofRun
-	switch endsInOutage, closedLoop := unknown > r.Latency.Response.Unanswered, r.Availability == nil; {
-	case endsInOutage && closedLoop:
-		return "the clients" + ofRun + " ended in an outage, during which they sent nothing; to limit that too, use downtime"
-	case endsInOutage:
-		return commands + " were still unanswered when the run ended in an outage; to limit those too, use availability or downtime"
-	case closedLoop:
-		return commands + " were never answered; to limit those too, use availability with --rate"
-	}
-	return commands + " were never answered; to limit those too, use availability"
 }
 
 // runOf returns the run that x refers to, or nil.
