@@ -13,6 +13,7 @@ func TestLiveCheckQualifiesItsVerdict(t *testing.T) {
 	const all = " with crashes, pauses, link faults and power losses"
 	const seldom = all + ", but the leader seldom changed"
 	every, some := result.FaultKinds, []result.FaultKind{result.Crashes, result.Pauses}
+	twoLeaders := []result.LiveWarning{{Kind: string(result.WarnTwoLeaders)}}
 	for _, tc := range []struct {
 		search         result.LiveSearch
 		caveat, advice string
@@ -25,6 +26,8 @@ func TestLiveCheckQualifiesItsVerdict(t *testing.T) {
 		{result.LiveSearch{Election: time.Second, Cases: 1, Covered: some, Failure: &result.LiveFailure{}}, "", ""},
 		{result.LiveSearch{Cases: 5}, "", ""}, // a replay
 		{result.LiveSearch{Cases: 5, Overloaded: true}, ", but heavy load stalled the nodes", ""},
+		{result.LiveSearch{Cases: 5, Warnings: twoLeaders}, ", but faults left the cluster with TWO LEADERS", ""},
+		{result.LiveSearch{Cases: 1, Warnings: twoLeaders, Failure: &result.LiveFailure{}}, ", and faults left the cluster with two leaders", ""},
 	} {
 		section := LiveCheck(&tc.search).Sections[0]
 		_, caveat, _ := strings.Cut(section.Title, "in real time")
