@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/activity"
+	"github.com/consbench/consbench/bench/internal/observe/activity"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"

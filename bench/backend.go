@@ -2,7 +2,7 @@ package bench
 
 import (
 	"github.com/consbench/consbench/bench/capability"
-	"github.com/consbench/consbench/bench/internal/launch"
+	"github.com/consbench/consbench/bench/internal/run/launch"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )

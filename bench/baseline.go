@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/internal/strictjson"
+	"github.com/consbench/consbench/bench/internal/encoding/strictjson"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )

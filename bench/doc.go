@@ -19,19 +19,17 @@
 // The table lists the directories of bench and of the module, from the bottom layer to the top.
 // Blank lines separate the layers. A package may import packages from lower layers and from its
 // own entry. An entry includes its subdirectories, except those with an entry of their own.
-// TestLayers in cmd/consbench enforces the table.
+// Each folder of internal is one entry, so no two of them import each other. TestLayers in cmd/consbench enforces
+// the table.
 //
 //	support              small utilities, and the registry of deliberate bugs
 //	machine              the CPUs, memory limits and load of this machine
-//	internal/packed      a binary encoding for plain data
-//	internal/strictjson  JSON decoding that rejects unknown and missing fields
 //
 //	smr                  the contract with protocols, its shared helpers and its test suite
 //
 //	capability           the table of what each backend and protocol supports
-//	internal/agenda      the queue and the timers of an event loop with many groups
-//	internal/strictyaml  YAML decoding that reports every mistake with its position
-//	internal/command     the encoding of client commands and responses
+//	internal/encoding    the encodings of commands and plain data, and the strict readers of JSON and YAML
+//	internal/test        tests of whole runs and of the source, and their helpers
 //
 //	raft                 the Raft core
 //	paxos                the Multi-Paxos, Paxos, Mencius and EPaxos cores
@@ -43,35 +41,26 @@
 //
 //	builtin              the list of the built-in protocols
 //	fault                the fault schedule and its syntax
-//	loadtrace            recorded loads, and the readers of their CSV files and Prometheus replies
+//	loadtrace            recorded loads, and the readers of their logs, tables and Prometheus replies
 //	measure              histograms, statistics and the registry of metrics
 //	synctime             distributions of sync latency, and the readers of etcd's and fio's measurements
 //
 //	config               the settings of a run, and scenario files
-//	internal             the replica, the load generator and the correctness checks
+//	internal/node        the replica, the load generator, and the consistency checks of their logs and histories
+//	internal/described   the descriptions of --server, and their HTTP, Redis and SQL clients
 //	machine/copyonly     the copy-only upper bound on throughput
 //
 //	result               result files, their metrics and the store
+//	internal/observe     observers of running nodes: transcripts, busy times and the time to recover
 //
-//	cluster              the backends that run replicas: local, remote, library, program and service
-//	internal/environment describes the machine and the build
-//	internal/hardware    measures the hardware lower bounds, and the bounds of a run
+//	cluster              the implementations of the backends: local, remote, library, program and service
 //	internal/harm        ranks the changes of metrics by their effect on users
 //
-//	internal/plan        translates a configuration into options for cores, clients and links
-//	internal/retained    measures the memory that a simulated cluster retains
-//	internal/lag         measures how far each replica is behind
 //	inject               applies the fault schedule to a cluster
 //	operate              carries out leadership transfers and membership changes
 //	report               findings, their wording, terminal reports, HTML pages and exports
-//	internal/verdict     decides whether a run was correct
 //
-//	internal/collect     builds the result from the measurements
-//	internal/evidence    the transcript of a run, and the files that explain a verdict
-//	internal/resources   checks that a run has enough memory, disk space and file descriptors
-//
-//	internal/launch      starts the system of each backend
-//	internal/diagnose    explains why a cluster did not reach the measured period
+//	internal/run         the steps of a run: planning, starting, collecting, deciding the verdict and explaining a failure
 //
 //	bench                runs the phases of a benchmark
 //

@@ -3,10 +3,10 @@ package bench
 import (
 	"cmp"
 
-	"github.com/consbench/consbench/bench/internal/environment"
-	"github.com/consbench/consbench/bench/internal/hardware"
-	"github.com/consbench/consbench/bench/internal/plan"
-	"github.com/consbench/consbench/bench/internal/resources"
+	"github.com/consbench/consbench/bench/internal/run/environment"
+	"github.com/consbench/consbench/bench/internal/run/hardware"
+	"github.com/consbench/consbench/bench/internal/run/plan"
+	"github.com/consbench/consbench/bench/internal/run/resources"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/launch"
+	"github.com/consbench/consbench/bench/internal/run/launch"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 )

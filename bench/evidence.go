@@ -9,10 +9,10 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/inject"
-	"github.com/consbench/consbench/bench/internal/diagnose"
-	"github.com/consbench/consbench/bench/internal/evidence"
-	"github.com/consbench/consbench/bench/internal/launch"
-	"github.com/consbench/consbench/bench/internal/verdict"
+	"github.com/consbench/consbench/bench/internal/run/evidence"
+	"github.com/consbench/consbench/bench/internal/run/launch"
+	"github.com/consbench/consbench/bench/internal/run/postmortem"
+	"github.com/consbench/consbench/bench/internal/run/verdict"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -43,7 +43,7 @@ func (r *runner) explainError(err error, p period, end ending) error {
 	last := stopped{replicas: r.system.Replicas()}
 	outcome := r.system.Stop()
 	last.outcome, last.faults = outcome, r.faults.Applied()
-	err = diagnose.Nodes(r.system, err)
+	err = postmortem.Nodes(r.system, err)
 	if outcome.Files != nil { // The error may quote a command or the output of a server.
 		err = r.secrets(outcome).Error(err)
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/inject"
-	"github.com/consbench/consbench/bench/internal/collect"
-	"github.com/consbench/consbench/bench/internal/hardware"
-	"github.com/consbench/consbench/bench/internal/verdict"
+	"github.com/consbench/consbench/bench/internal/run/collect"
+	"github.com/consbench/consbench/bench/internal/run/hardware"
+	"github.com/consbench/consbench/bench/internal/run/verdict"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )

@@ -2,7 +2,7 @@ package bench
 
 import (
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/lag"
+	"github.com/consbench/consbench/bench/internal/run/lag"
 	"github.com/consbench/consbench/bench/smr"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/activity"
-	"github.com/consbench/consbench/bench/internal/lag"
+	"github.com/consbench/consbench/bench/internal/observe/activity"
+	"github.com/consbench/consbench/bench/internal/run/lag"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"

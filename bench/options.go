@@ -3,7 +3,7 @@ package bench
 import (
 	"context"
 
-	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/result"
 )
 

@@ -9,11 +9,11 @@ import (
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/inject"
-	"github.com/consbench/consbench/bench/internal/diagnose"
-	"github.com/consbench/consbench/bench/internal/evidence"
-	"github.com/consbench/consbench/bench/internal/launch"
-	"github.com/consbench/consbench/bench/internal/resources"
-	"github.com/consbench/consbench/bench/internal/retained"
+	"github.com/consbench/consbench/bench/internal/run/evidence"
+	"github.com/consbench/consbench/bench/internal/run/launch"
+	"github.com/consbench/consbench/bench/internal/run/postmortem"
+	"github.com/consbench/consbench/bench/internal/run/resources"
+	"github.com/consbench/consbench/bench/internal/run/retained"
 	"github.com/consbench/consbench/bench/operate"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -125,7 +125,7 @@ func (r *runner) rehearse(ctx context.Context, start launch.Func, journal launch
 	first.backend.start = start
 	defer first.close(nil)
 	measured, end, err := first.runPhases(ctx)
-	if _, stalled := errors.AsType[*diagnose.StallError](err); stalled {
+	if _, stalled := errors.AsType[*postmortem.StallError](err); stalled {
 		err = nil // The second run stalls too, and writes the transcript.
 	}
 	err = first.explainError(err, measured, end)
@@ -173,13 +173,13 @@ func (r *runner) warmUp(ctx context.Context) error {
 		return nil
 	}
 	r.evidence.Note(r.clients.Now(), "the warm-up begins")
-	first := diagnose.ProgressOf(r.system.Replicas())
+	first := postmortem.ProgressOf(r.system.Replicas())
 	r.clients.Load(r.clients.Now(), smr.Never)
 	if _, err := r.await(ctx, WarmingUp, smr.Time(r.cfg.Warmup), nil); err != nil {
 		return err
 	}
 	r.clients.Unload()
-	unloaded := diagnose.ProgressOf(r.system.Replicas())
+	unloaded := postmortem.ProgressOf(r.system.Replicas())
 	isSettled := func() bool { return r.clients.Open() == 0 && r.system.Settled() }
 	var applied uint64
 	for waited := settleLimit; ; waited += settleLimit {
@@ -196,8 +196,8 @@ func (r *runner) warmUp(ctx context.Context) error {
 }
 
 // stalled returns the cluster for the diagnosis of a stall.
-func (r *runner) stalled() diagnose.Cluster {
-	return diagnose.Cluster{
+func (r *runner) stalled() postmortem.Cluster {
+	return postmortem.Cluster{
 		Plan: r.cfg, Protocol: &r.protocol, System: r.system,
 		Hidden: r.backend.hidden(), Refused: r.connections.Refused(),
 	}

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/capability"
-	"github.com/consbench/consbench/bench/internal/diagnose"
-	"github.com/consbench/consbench/bench/internal/launch"
-	"github.com/consbench/consbench/bench/internal/plan"
-	"github.com/consbench/consbench/bench/internal/retained"
+	"github.com/consbench/consbench/bench/internal/run/launch"
+	"github.com/consbench/consbench/bench/internal/run/plan"
+	"github.com/consbench/consbench/bench/internal/run/postmortem"
+	"github.com/consbench/consbench/bench/internal/run/retained"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -145,7 +145,7 @@ func recordError(file *result.File, run result.Run, name string, err error) (fai
 	}
 	file.Interrupted = errors.Is(err, context.Canceled)
 	unhealthy, isUnhealthy := errors.AsType[*unhealthyError](err)
-	stall, isStall := errors.AsType[*diagnose.StallError](err)
+	stall, isStall := errors.AsType[*postmortem.StallError](err)
 	run.Error = err.Error()
 	switch {
 	case isUnhealthy: // The user must learn of this even after an interruption.
@@ -179,7 +179,7 @@ func (o Options) runOne(ctx context.Context, cfg *Config, p smr.Protocol, progre
 	r := newRunner(cfg, p, o, progress)
 	defer func() { r.close(run) }()
 	measured, end, err := r.runPhases(ctx)
-	if _, stalled := errors.AsType[*diagnose.StallError](err); stalled { // the transcript shows why
+	if _, stalled := errors.AsType[*postmortem.StallError](err); stalled { // the transcript shows why
 		if err := r.evidence.Close(); err != nil {
 			return nil, err
 		}

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/plan"
+	"github.com/consbench/consbench/bench/internal/run/plan"
 	"github.com/consbench/consbench/bench/smr"
 )
 

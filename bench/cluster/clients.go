@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster/driver"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim"
@@ -27,8 +27,8 @@ type Clients struct {
 	records []*client.Record // cached by Records or Gather
 
 	measured *measure.Period
-	stream   *check.Stream // see [Clients.Stream]
-	stale    *StaleReads   // cached by StaleReads
+	stream   *consistency.Stream // see [Clients.Stream]
+	stale    *StaleReads         // cached by StaleReads
 
 	Remote    RemoteWorkers // workers in other processes; may be nil
 	Supervise func() error  // called periodically by Await; an error ends the run; may be nil
@@ -41,7 +41,7 @@ type Clients struct {
 	// ObservedStale is set if the reads in Observed may be stale.
 	ObservedStale bool
 	// Audits are further operations of such a backend, which are exempt from sampling.
-	Audits []check.Operation
+	Audits []consistency.Operation
 
 	// Overflowed counts the messages between these clients and the replicas that a full queue has dropped.
 	Overflowed *atomic.Uint64

@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/consbench/consbench/bench/internal/check"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/wal"
 )
 
 // Findings collects the evidence for the verdict while the replicas run.
 type Findings struct {
-	digests  *check.Digests
+	digests  *consistency.Digests
 	Restarts []Restart
 	Stops    []Stop
 
@@ -42,9 +42,9 @@ type Stop struct {
 // NewFindings returns empty findings. If hold is not nil, it is called whenever a problem or a
 // digest mismatch is found.
 func NewFindings(hold func()) Findings {
-	f := Findings{digests: check.NewDigests(), mu: new(sync.Mutex), hold: hold}
+	f := Findings{digests: consistency.NewDigests(), mu: new(sync.Mutex), hold: hold}
 	if hold != nil {
-		f.digests.Found = func(check.Divergence) { hold() }
+		f.digests.Found = func(consistency.Divergence) { hold() }
 	}
 	return f
 }
@@ -70,7 +70,7 @@ func (f *Findings) Report(o *Outcome) {
 }
 
 // Digests returns the running comparison of the replicas' digests.
-func (f *Findings) Digests() *check.Digests { return f.digests }
+func (f *Findings) Digests() *consistency.Digests { return f.digests }
 
 // Problems returns the correctness violations recorded so far.
 func (f *Findings) Problems() []string {

@@ -1,10 +1,10 @@
 package cluster
 
 import (
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -15,7 +15,7 @@ func (l *Clients) newHistory(o *Options) *client.History {
 	switch {
 	case o.CheckAll:
 		if l.stream == nil {
-			l.stream = check.NewStream(c.Keys, c.Sessions*c.Inflight)
+			l.stream = consistency.NewStream(c.Keys, c.Sessions*c.Inflight)
 			if c.ReadMode == smr.ReadStale {
 				l.stream.AllowStale(o.Measured)
 			}
@@ -28,7 +28,7 @@ func (l *Clients) newHistory(o *Options) *client.History {
 }
 
 // Stream returns the checker of a run with [Options.CheckAll], or nil.
-func (l *Clients) Stream() *check.Stream { return l.stream }
+func (l *Clients) Stream() *consistency.Stream { return l.stream }
 
 // RecordedBytes returns the memory of the statistics and the checker's records that grow during a
 // simulation.
@@ -44,7 +44,7 @@ func (l *Clients) RecordedBytes() (bytes int64) {
 
 // History returns the operations that all clients of a run without a Stream performed on the keys,
 // and which sample of the run they cover. Call it after Stop, unless Observed is set.
-func (l *Clients) History() (history check.History, part client.Sample) {
+func (l *Clients) History() (history consistency.History, part client.Sample) {
 	n := 0
 	records := []*client.Record{{History: l.Observed}}
 	if l.Observed == nil {
@@ -55,7 +55,7 @@ func (l *Clients) History() (history check.History, part client.Sample) {
 		part = part.And(w.History.Sample)
 		n += len(w.History.Operations)
 	}
-	history.Part, history.Operations = !part.Whole(), make([]check.Operation, 0, n)
+	history.Part, history.Operations = !part.Whole(), make([]consistency.Operation, 0, n)
 	for _, w := range records {
 		for _, o := range w.History.Operations {
 			if part.Has(o.Key, o.Call) {
@@ -76,8 +76,8 @@ func (l *Clients) History() (history check.History, part client.Sample) {
 
 // CheckSessions compares what the clients of one group saw with the state machines of the named replicas.
 // proposed lists the sessions of the --propose values. Call it after Stop.
-func (l *Clients) CheckSessions(s *check.Sessions, group int, names []string, states []*replica.State, proposed []uint32) {
-	tables := make([]check.Table, len(states))
+func (l *Clients) CheckSessions(s *consistency.Sessions, group int, names []string, states []*replica.State, proposed []uint32) {
+	tables := make([]consistency.Table, len(states))
 	compare := func(id uint32, acked command.Seen, next uint64) {
 		for i, state := range states {
 			tables[i] = state.Table(id)

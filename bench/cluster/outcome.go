@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"github.com/consbench/consbench/bench/cost"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -20,8 +20,8 @@ type Outcome struct {
 	// Groups replaces States and Elections if there are several groups; see [Outcome.SetGroups].
 	Groups []Group
 
-	Digests  *check.Digests // digests of applied entries, compared during the run
-	Problems []string       // correctness violations that replicas reported
+	Digests  *consistency.Digests // digests of applied entries, compared during the run
+	Problems []string             // correctness violations that replicas reported
 	Restarts []Restart
 	Stops    []Stop
 	Faults   *FaultEffects // nil if faults always take effect and end
@@ -44,11 +44,11 @@ type Outcome struct {
 	// Checks are the checks of a backend that cannot inspect the replicas. If there are any, they
 	// replace the checks of States, Digests, Problems and Restarts.
 	Checks     []result.Check
-	ViolatedAt map[string]smr.Time // when a check was violated, by its name, if that is known
-	Omissions  []result.Omission   // what the backend could not check in full
-	NoHistory  string              // why the clients kept no history of the keys; empty if they did
-	Errors     []check.ErrorAnswer // the latest ones, if the backend keeps them
-	WeakReads  string              // names the setting that allows stale reads; empty if that is --read-mode
+	ViolatedAt map[string]smr.Time       // when a check was violated, by its name, if that is known
+	Omissions  []result.Omission         // what the backend could not check in full
+	NoHistory  string                    // why the clients kept no history of the keys; empty if they did
+	Errors     []consistency.ErrorAnswer // the latest ones, if the backend keeps them
+	WeakReads  string                    // names the setting that allows stale reads; empty if that is --read-mode
 
 	// ContradictedAt is the time of the earlier event that a violation in ViolatedAt contradicts, if that is known.
 	ContradictedAt map[string]smr.Time

@@ -1,13 +1,13 @@
 package cluster
 
 import (
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/client"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
 	"github.com/consbench/consbench/bench/smr"
 )
 
 // StaleAdvice returns the end of the explanation of a violation that is an outdated read of a program, or "".
-func (l *Clients) StaleAdvice(m *check.Misfit) string {
+func (l *Clients) StaleAdvice(m *consistency.Misfit) string {
 	switch {
 	case l.Observed == nil || m.StaleRead() == "":
 		return ""
@@ -22,7 +22,7 @@ func (l *Clients) StaleAdvice(m *check.Misfit) string {
 // staleModeWouldPass reports whether the history has no violation other than stale reads. That mode still requires
 // linearizable writes, values that were written, and current values at the end. It would have waited for nodes that
 // lag, so only the latest value that a final read has returned for each key must be current.
-func (l *Clients) staleModeWouldPass(m *check.Misfit) bool {
+func (l *Clients) staleModeWouldPass(m *consistency.Misfit) bool {
 	history, _ := l.History()
 	var lastWrite int64
 	for _, o := range history.Operations {
@@ -30,7 +30,7 @@ func (l *Clients) staleModeWouldPass(m *check.Misfit) bool {
 			lastWrite = max(lastWrite, o.Call)
 		}
 	}
-	final := map[uint32]check.Operation{}
+	final := map[uint32]consistency.Operation{}
 	for _, o := range l.Audits {
 		if o.OnlyReads() && o.Call > lastWrite && o.Found >= final[o.Key].Found {
 			final[o.Key] = o
@@ -49,12 +49,12 @@ func (l *Clients) staleModeWouldPass(m *check.Misfit) bool {
 
 // StaleReads is the outcome of examining the Gets of a run in stale mode.
 type StaleReads struct {
-	*check.Staleness
+	*consistency.Staleness
 	Sample client.StaleSample // of a live run
 
 	// Unwritten is a Get of a live run that returned a version that no client wrote, or nil. A
-	// simulated run reports such a Get in [check.Stream.Misfit].
-	Unwritten *check.Misfit
+	// simulated run reports such a Get in [consistency.Stream.Misfit].
+	Unwritten *consistency.Misfit
 }
 
 // StaleReads examines the Gets of a run in stale mode, and returns nil for other runs. Call it after
@@ -74,7 +74,7 @@ func (l *Clients) StaleReads() *StaleReads {
 }
 
 func (l *Clients) sampledStaleReads(records []*client.Record) *StaleReads {
-	r := &StaleReads{Staleness: check.NewStaleness(), Sample: client.StaleSample{Until: smr.Never}}
+	r := &StaleReads{Staleness: consistency.NewStaleness(), Sample: client.StaleSample{Until: smr.Never}}
 	var unsure smr.Time
 	for _, w := range records {
 		r.Sample, unsure = r.Sample.And(w.History.Stale.Sample), max(unsure, w.Unsure)
@@ -115,7 +115,7 @@ func (l *Clients) sampledStaleReads(records []*client.Record) *StaleReads {
 	}
 	eachGet(func(o *client.Operation, v version) {
 		if !read[v].written && r.Unwritten == nil {
-			r.Unwritten = &check.Misfit{Key: o.Key, Operations: []check.Operation{o.Checked(0)}}
+			r.Unwritten = &consistency.Misfit{Key: o.Key, Operations: []consistency.Operation{o.Checked(0)}}
 		}
 		if l.measured.Has(o.Call) {
 			r.Record(int64(o.Call), read[v].replaced)

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/cost"
-	"github.com/consbench/consbench/bench/internal/strictjson"
+	"github.com/consbench/consbench/bench/internal/encoding/strictjson"
 	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/support/textfile"
 )

@@ -1,7 +1,7 @@
 package measure
 
 import (
-	"github.com/consbench/consbench/bench/internal/packed"
+	"github.com/consbench/consbench/bench/internal/encoding/packed"
 	"github.com/consbench/consbench/bench/smr"
 )
 

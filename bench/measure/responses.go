@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/consbench/consbench/bench/internal/packed"
+	"github.com/consbench/consbench/bench/internal/encoding/packed"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )

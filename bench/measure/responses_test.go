@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/consbench/consbench/bench/internal/packed"
+	"github.com/consbench/consbench/bench/internal/encoding/packed"
 	"github.com/consbench/consbench/bench/smr"
 )
 

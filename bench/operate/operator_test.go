@@ -8,7 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/fault"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )

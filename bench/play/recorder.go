@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
-	"github.com/consbench/consbench/bench/internal/transcript"
+	"github.com/consbench/consbench/bench/internal/observe/transcript"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
 	"github.com/consbench/consbench/bench/smr/window"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/builtin"
-	"github.com/consbench/consbench/bench/internal/transcript"
+	"github.com/consbench/consbench/bench/internal/observe/transcript"
 	"github.com/consbench/consbench/bench/play"
 	"github.com/consbench/consbench/bench/smr"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/strictjson"
+	"github.com/consbench/consbench/bench/internal/encoding/strictjson"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/textfile"
 )

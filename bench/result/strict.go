@@ -3,7 +3,7 @@ package result
 import (
 	"fmt"
 
-	"github.com/consbench/consbench/bench/internal/strictjson"
+	"github.com/consbench/consbench/bench/internal/encoding/strictjson"
 )
 
 // FormatError describes invalid data in a result file and its position.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 )
 
 func TestParseSizes(t *testing.T) {

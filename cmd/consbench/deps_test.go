@@ -102,6 +102,11 @@ func TestLayers(t *testing.T) {
 		if !used[entry] {
 			t.Errorf("%s is in the table of bench/doc.go, but has no package", entry)
 		}
+		// An entry for all of internal, or for a part of one folder, would let two folders import each other.
+		isInternal := entry == "internal" || strings.HasPrefix(entry, "internal/")
+		if isInternal && strings.Count(entry, "/") != 1 {
+			t.Errorf("%s is in the table of bench/doc.go, but the entries of internal must be its folders", entry)
+		}
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 )
 
-// TestLongReportedFacts checks the wording of facts whose values bench/internal/crosscheck verifies, and which
+// TestLongReportedFacts checks the wording of facts whose values bench/internal/test/crosscheck verifies, and which
 // histograms each report has.
 func TestLongReportedFacts(t *testing.T) {
 	t.Setenv("COLUMNS", "80")

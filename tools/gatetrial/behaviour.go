@@ -66,7 +66,7 @@ var behaviourChanges = []change{
 	{
 		name: "idle-frames", area: raftArea, kind: message, harm: `frames`,
 		what:  "idle leaders do not align their heartbeats",
-		pairs: replace("bench/internal/replica/mux.go", "if !idleLeader || !awaitsTimer {", "if idleLeader || !awaitsTimer || wake > 0 {"),
+		pairs: replace("bench/internal/node/replica/mux.go", "if !idleLeader || !awaitsTimer {", "if idleLeader || !awaitsTimer || wake > 0 {"),
 	},
 	{
 		name: "unaligned-heartbeats", area: raftArea, kind: message, harm: `frames|catch.up`,

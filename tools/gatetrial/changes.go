@@ -195,11 +195,11 @@ var changes = []change{
 		name: "client-allocation", area: "client", kind: allocation,
 		what: "the client builds each payload in a new buffer",
 		pairs: `
-@@ bench/internal/client/send.go
+@@ bench/internal/node/client/send.go
 -copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+id, seq), size))
 +w.payload = append([]byte(nil), w.Payloads.At(command.ID(g.firstSession+id, seq), size)...)
 +copy(dst[command.HeaderSize:], w.payload)
-@@ bench/internal/client/client.go
+@@ bench/internal/node/client/client.go
  unwoken []bool
 +payload []byte
 `,
@@ -208,7 +208,7 @@ var changes = []change{
 		name: "client-late-retry", area: "client", kind: failover,
 		what: "the client does not resend its commands when a new leader is announced",
 		pairs: `
-@@ bench/internal/client/answers.go
+@@ bench/internal/node/client/answers.go
 -g.suspectLoss(now, rt.retries, leader, before)
 -w.failOver(g, now, rt, leader)
 +_ = before
@@ -230,11 +230,11 @@ var changes = []change{
 		name: "state-leak", area: "replica", kind: memory,
 		what: "the state machine keeps 64 bytes of every entry",
 		pairs: `
-@@ bench/internal/replica/state_apply.go
+@@ bench/internal/node/replica/state_apply.go
 +s.kept = append(s.kept, [64]byte{})
  if s.partial != nil {
  	return s.applyPartial(e, want, answers)
-@@ bench/internal/replica/state.go
+@@ bench/internal/node/replica/state.go
  type State struct {
 +kept [][64]byte
 `,

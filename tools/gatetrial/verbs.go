@@ -29,7 +29,7 @@ var verbChanges = []change{
 	{ // --storage disk --sync-latency 5ms --read-ratio 10% --size 8KiB --keys 400 --retain 256KiB --rate 500/s
 		name: "snapshot-blocks", area: raftArea, kind: sync, harm: anyWait,
 		what: "a replica proposes nothing while it makes a snapshot of over 1 MiB durable",
-		pairs: replace("bench/internal/replica/propose.go", "if backlogged ||",
+		pairs: replace("bench/internal/node/replica/propose.go", "if backlogged ||",
 			"if backlogged || g.snapshot.saving != 0 && g.snapshot.size > 1<<20 ||"),
 	},
 	{ // the same, with --fault 'crash follower at 200ms for 600ms'

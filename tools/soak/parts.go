@@ -24,7 +24,7 @@ type row struct {
 }
 
 const (
-	systemTests = "bench/internal/systemtest"
+	systemTests = "bench/internal/test/systemtest"
 	swarmTests  = "bench/experiment/swarm"
 	peersTests  = "cmd/consbench-peers"
 
@@ -101,8 +101,8 @@ func allRows() []row {
 		// These two tests share a shard, because each needs up to 6 GiB of memory.
 		{"storage/gibibyte", systemTests, "TestGibibyte(Snapshot|CatchUp)", "-values.large -catchup.large", 1, 1, 1},
 
-		{"measurements/random", "bench/internal/crosscheck", "TestMeasurements", crosscheckFlags, 1500, 20_000, 800},
-		{"measurements/groups", "bench/internal/crosscheck", "TestGroupMeasurements", sampleFlags, 600, 5000, 1000},
+		{"measurements/random", "bench/internal/test/crosscheck", "TestMeasurements", crosscheckFlags, 1500, 20_000, 800},
+		{"measurements/groups", "bench/internal/test/crosscheck", "TestGroupMeasurements", sampleFlags, 600, 5000, 1000},
 		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 100, 1000, 100},
 		{"measurements/risk", systemTests, "TestRiskPredictsTheOutage", sampleFlags, 400, 2000, 1000},
 		{"measurements/queue", systemTests, "TestQueue", "-cost.samples 4000000", 1, 1, 1},

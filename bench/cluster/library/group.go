@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/cluster/driver"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim/mailbox"
 )
@@ -35,7 +35,7 @@ func (e *endpoint) send(answers []byte) {
 type group struct {
 	endpoint
 	lib     smr.Library
-	digests *check.Digests
+	digests *consistency.Digests
 	failed  func(error)
 
 	batch    int                          // the maximum commands per entry
@@ -45,7 +45,7 @@ type group struct {
 
 	mu      sync.Mutex
 	state   *replica.State
-	entries check.Entries
+	entries consistency.Entries
 }
 
 // view returns the status of the group. It also has the fields that a node with several groups sums up.

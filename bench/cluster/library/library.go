@@ -9,10 +9,10 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -93,7 +93,7 @@ func (c *Cluster) startGroup(ctx context.Context, n *node, e endpoint) (err erro
 	g := &group{
 		endpoint: e, state: o.NewState(), digests: c.Digests(), batch: o.Batch, window: int64(o.Core.Inflight),
 		failed:  func(err error) { c.Failed(n.id, err) },
-		entries: check.NewEntries(o.Sample, c.opts.Nodes*max(o.Groups.Active, 1), o.Core.Seed),
+		entries: consistency.NewEntries(o.Sample, c.opts.Nodes*max(o.Groups.Active, 1), o.Core.Seed),
 	}
 	g.inFlight.Store(new(atomic.Int64))
 	g.state.Node = uint32(n.id)

@@ -1,7 +1,7 @@
 package local
 
 import (
-	"github.com/consbench/consbench/bench/internal/activity"
+	"github.com/consbench/consbench/bench/internal/observe/activity"
 	"github.com/consbench/consbench/bench/measure"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/local"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/bench/wal"
@@ -212,13 +212,13 @@ func (l *powerLoss) judge() {
 			t.Errorf("seed %d: states differ at the end", l.seed)
 		}
 	}
-	var sessions check.Sessions
-	tables := make([]check.Table, len(states))
+	var sessions consistency.Sessions
+	tables := make([]consistency.Table, len(states))
 	for _, w := range c.Records() {
 		for i, s := range w.Sessions {
 			id := w.ID(i)
 			for i, state := range states {
-				tables[i] = check.Table{Seen: state.Sessions[id].Seen, Effects: state.Sessions[id].Effects}
+				tables[i] = consistency.Table{Seen: state.Sessions[id].Seen, Effects: state.Sessions[id].Effects}
 			}
 			sessions.Check(id, s.Acked, s.Next, names, tables)
 		}

@@ -3,7 +3,7 @@ package local
 import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/netsim"

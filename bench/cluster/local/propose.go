@@ -1,8 +1,8 @@
 package local
 
 import (
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/wraptest"
+	"github.com/consbench/consbench/bench/internal/test/wraptest"
 	"github.com/consbench/consbench/bench/smr"
 )
 

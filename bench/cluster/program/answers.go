@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -93,12 +93,12 @@ func (n *node) settle(now smr.Time, r request, a *answer) error {
 	case a.succeeded && r.Op == command.CompareAndSwap:
 		r.Found = r.Expect
 	case a.succeeded:
-		r.Found = check.Unreported
+		r.Found = consistency.Unreported
 	case a.code == codeUnsupported:
 		return n.replaceSwap(now, &r, a)
 	case a.code == codeAbsent && r.Op != command.Write:
 	case a.code == codeMismatch && r.Op == command.CompareAndSwap:
-		r.Found = check.Unreported
+		r.Found = consistency.Unreported
 	case c.isFinal(&r):
 		n.keepError(now, r, a, a.isDefinite())
 		c.finalFailed(&r, a)
@@ -194,7 +194,7 @@ func (n *node) acknowledge(r *request) {
 		return
 	}
 	mayBeStale := c.ObservedStale && r.Op == command.Read
-	if value != check.Unreported && !mayBeStale && !r.damaged {
+	if value != consistency.Unreported && !mayBeStale && !r.damaged {
 		c.values[r.Key] = value
 		if c.sized != nil {
 			c.sized.lengths[r.Key] = r.size

@@ -8,15 +8,15 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
 	"github.com/consbench/consbench/bench/smr"
 )
 
 // errorLog keeps the latest error answers. The writes are apart, so that many refused reads cannot displace one whose
 // value may yet show up.
 type errorLog struct {
-	reads, writes []check.ErrorAnswer
+	reads, writes []consistency.ErrorAnswer
 	raw, text     string // the text of the latest one, and its excerpt; most errors repeat it
 }
 
@@ -30,7 +30,7 @@ func (n *node) keepError(now smr.Time, r request, a *answer, refused bool) {
 		l.raw, l.text = string(a.text), excerpt(a.text)
 	}
 	r.Return = now
-	e := check.ErrorAnswer{Operation: r.Checked(0), Refused: refused, Text: l.text}
+	e := consistency.ErrorAnswer{Operation: r.Checked(0), Refused: refused, Text: l.text}
 	e.Node, e.Rule = n.id, a.rule
 	if a.codeText != nil { // A described server has no codes.
 		e.Code = a.code

@@ -1,8 +1,8 @@
 package program
 
 import (
-	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/smr"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"

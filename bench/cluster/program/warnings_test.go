@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/command"
 	"github.com/consbench/consbench/bench/internal/described"
-	"github.com/consbench/consbench/bench/internal/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 )

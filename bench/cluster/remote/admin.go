@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 )
 

@@ -3,9 +3,9 @@ package remote
 import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
-	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/mailbox"

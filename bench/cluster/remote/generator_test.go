@@ -18,8 +18,8 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/remote"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/raft"
 )
@@ -113,8 +113,8 @@ func generate(t *testing.T, r *remote.Cluster, o *remote.Options) {
 		t.Fatal(err)
 	}
 	out := r.Stop()
-	var sessions check.Sessions
-	tables := make([]check.Table, len(out.States))
+	var sessions consistency.Sessions
+	tables := make([]consistency.Table, len(out.States))
 	var acknowledged uint64
 	for _, w := range r.Records() {
 		acknowledged += w.Ledger.Acknowledged
@@ -123,7 +123,7 @@ func generate(t *testing.T, r *remote.Cluster, o *remote.Options) {
 		}
 		for i, s := range w.Sessions {
 			for k, state := range out.States {
-				tables[k] = check.Table{Seen: state.Sessions[w.ID(i)].Seen, Effects: state.Sessions[w.ID(i)].Effects}
+				tables[k] = consistency.Table{Seen: state.Sessions[w.ID(i)].Seen, Effects: state.Sessions[w.ID(i)].Effects}
 			}
 			sessions.Check(w.ID(i), s.Acked, s.Next, out.Names, tables)
 		}

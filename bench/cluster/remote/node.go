@@ -19,8 +19,8 @@ import (
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/cluster/remote/certs"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -242,7 +242,7 @@ func (n *remoteNode) open() (reply any, err error) {
 	devices.TCP, _ = n.port.(netsim.TCPReporter)
 	n.replica, recovery, err = replica.NewHost(devices, cfg.Replica, replica.Parts{
 		Commands: &n.commands, Clients: answers,
-		Clock: clock.Now, Measured: n.period, Digests: check.NewRelay(cfg.Stride, n.mark), Events: n.events, Recorded: n.recorded, Failed: n.failed,
+		Clock: clock.Now, Measured: n.period, Digests: consistency.NewRelay(cfg.Stride, n.mark), Events: n.events, Recorded: n.recorded, Failed: n.failed,
 	}, &n.board, cfg.Incarnation)
 	if err != nil {
 		return nil, err
@@ -258,7 +258,7 @@ func clientNetwork(name, protocol string, addrs map[smr.NodeID]string, local smr
 	}
 }
 
-func (n *remoteNode) mark(_ smr.NodeID, at check.Point, digest uint64) {
+func (n *remoteNode) mark(_ smr.NodeID, at consistency.Point, digest uint64) {
 	n.mu.Lock()
 	if at.Index != 0 {
 		n.marks = append(n.marks, digestMark{at.Index, digest})

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster/remote/control"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 )
 
 // TestProtocolNumber fails if a field of a control message changes while control.Protocol stays the same.

@@ -5,9 +5,9 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/packed"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/encoding/packed"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -125,7 +125,7 @@ type digestMark struct{ Index, Digest uint64 }
 
 // pointMark is the digest at a point of a partial order.
 type pointMark struct {
-	Point  check.Point
+	Point  consistency.Point
 	Digest uint64
 }
 

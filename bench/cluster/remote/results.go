@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/activity"
-	"github.com/consbench/consbench/bench/internal/check"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/observe/activity"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -27,7 +27,7 @@ func (r *Cluster) handleReport(m *member, rep *report) {
 		r.Failed(m.id, err)
 	}
 	for _, mark := range rep.marks {
-		r.mark(m.id, check.Point{Index: mark.Index}, mark.Digest)
+		r.mark(m.id, consistency.Point{Index: mark.Index}, mark.Digest)
 	}
 	for _, mark := range rep.points {
 		r.mark(m.id, mark.Point, mark.Digest)
@@ -43,7 +43,7 @@ func (r *Cluster) handleReport(m *member, rep *report) {
 }
 
 // mark compares a replica's digest with those of the others, if its point is among the sampled ones.
-func (r *Cluster) mark(id smr.NodeID, at check.Point, digest uint64) {
+func (r *Cluster) mark(id smr.NodeID, at consistency.Point, digest uint64) {
 	if r.Digests().WantsAt(&at) {
 		r.Digests().MarkAt(id, at, digest)
 	}

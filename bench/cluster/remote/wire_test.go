@@ -8,11 +8,11 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/packed"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/encoding/packed"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
@@ -31,7 +31,7 @@ func fullReport() *report {
 	r.samples = [len(r.samples)][]byte{h.AppendSparse(nil), nil, []byte("?")}
 	r.counters[measure.FastCommands] = 3
 	r.Executed = 77
-	r.points = []pointMark{{check.Point{Key: 3, Writes: 5}, 4}}
+	r.points = []pointMark{{consistency.Point{Key: 3, Writes: 5}, 4}}
 	r.acks = []replica.Ack{{Index: 9, Idle: 8, Seen: true}, {}}
 	return r
 }

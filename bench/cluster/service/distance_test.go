@@ -3,7 +3,7 @@ package service
 import (
 	"testing"
 
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim"
 )

@@ -16,10 +16,10 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -357,7 +357,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	c.trials.Stop()
 	c.closing = c.closeEndpoints() // so that no abandoned write is sent during the read-back
 	probes := c.probeResults()
-	o := &cluster.Outcome{Digests: check.NewDigests(), Probe: c.probe.available, WeakReads: "the consistency level of the reads"}
+	o := &cluster.Outcome{Digests: consistency.NewDigests(), Probe: c.probe.available, WeakReads: "the consistency level of the reads"}
 	if c.opts.Setup != "" {
 		o.Setup = append(o.Setup, c.opts.Setup)
 	}

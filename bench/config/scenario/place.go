@@ -7,7 +7,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
-	"github.com/consbench/consbench/bench/internal/strictyaml"
+	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 )
 
 // faults adds one Setting for each fault in text, which must be valid.

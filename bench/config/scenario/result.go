@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/internal/strictjson"
+	"github.com/consbench/consbench/bench/internal/encoding/strictjson"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 

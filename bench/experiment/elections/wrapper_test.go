@@ -3,7 +3,7 @@ package elections
 import (
 	"testing"
 
-	"github.com/consbench/consbench/bench/internal/wraptest"
+	"github.com/consbench/consbench/bench/internal/test/wraptest"
 	"github.com/consbench/consbench/bench/smr"
 )
 

@@ -17,7 +17,7 @@ const module = "github.com/consbench/consbench/"
 // coveredPackages are the cores and their shared helpers, the replica, the client and the log.
 var coveredPackages = []string{
 	"raft/...", "paxos/...", "bench/smr/arena", flowControl, "bench/smr/readindex", "bench/smr/window",
-	"bench/internal/replica", "bench/internal/client", "bench/wal",
+	"bench/internal/node/replica", "bench/internal/node/client", "bench/wal",
 }
 
 // flowControl is the package of which the suite must run every statement. Its rare cases decide the performance.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
-	"github.com/consbench/consbench/bench/internal/environment"
+	"github.com/consbench/consbench/bench/internal/run/environment"
 	"github.com/consbench/consbench/bench/result"
 )
 

@@ -3,7 +3,7 @@ package gate
 import (
 	"testing"
 
-	"github.com/consbench/consbench/bench/internal/wraptest"
+	"github.com/consbench/consbench/bench/internal/test/wraptest"
 	"github.com/consbench/consbench/bench/smr"
 )
 

@@ -3,7 +3,7 @@ package swarm
 import (
 	"slices"
 
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/consbench/consbench/bench/internal/transcript"
+	"github.com/consbench/consbench/bench/internal/observe/transcript"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/support/lists"

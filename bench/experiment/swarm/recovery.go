@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/consbench/consbench/bench/internal/recovery"
+	"github.com/consbench/consbench/bench/internal/observe/recovery"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 )

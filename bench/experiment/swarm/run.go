@@ -19,10 +19,10 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/local"
 	"github.com/consbench/consbench/bench/cluster/program"
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/client"
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
@@ -46,7 +46,7 @@ type Outcome struct {
 	Crashes   [replica.Boundaries]uint64 // crashes at each crash point
 	Probes    probe.Set                  // coverage probes reached
 	Skipped   []invariant.Skip           // checks that could not be applied
-	Misfit    *check.Misfit              // the operation that cannot be linearized, if any
+	Misfit    *consistency.Misfit        // the operation that cannot be linearized, if any
 	Warning   string                     // describes a recovery that was late; empty if there was none
 }
 
@@ -470,7 +470,7 @@ func (r *run) verify() {
 		}
 		r.blame(int(d[0].Index>>command.GroupShift), v)
 	}
-	var sessions check.Sessions
+	var sessions consistency.Sessions
 	for number, g := range groups {
 		if err := replica.Compare(names, g.States, true); err != nil {
 			r.failIn(number, invariant.Agreement, smr.None, "%v", err)
@@ -479,7 +479,7 @@ func (r *run) verify() {
 	}
 	for _, w := range r.local.Records() {
 		if v := &w.Wrong; v.Count > 0 {
-			r.fail(invariant.Linearizable, v.Replica, "answered a read of key %d at %.3f ms with bytes that are not those of version %s", v.Key, float64(v.At)/1e6, check.ValueName(v.Version))
+			r.fail(invariant.Linearizable, v.Replica, "answered a read of key %d at %.3f ms with bytes that are not those of version %s", v.Key, float64(v.At)/1e6, consistency.ValueName(v.Version))
 		}
 	}
 	if p := sessions.Problems(); len(p) > 0 {
@@ -492,7 +492,7 @@ func (r *run) verify() {
 
 // differ records when digests first differ. The run continues, so that the transcript can compare
 // the replicas after they have applied the same entry.
-func (r *run) differ(d check.Divergence) {
+func (r *run) differ(d consistency.Divergence) {
 	if r.differed == 0 {
 		r.differed = r.cluster.Now()
 		r.record.note(r.differed, d.Node, "DIGEST MISMATCH: %v", d)
@@ -500,7 +500,7 @@ func (r *run) differ(d check.Divergence) {
 }
 
 // checkOrder fails if one of the clients' operations cannot be linearized. misfit may be nil.
-func (r *run) checkOrder(misfit *check.Misfit, operations uint64) {
+func (r *run) checkOrder(misfit *consistency.Misfit, operations uint64) {
 	if r.out.Misfit = misfit; misfit != nil {
 		advice := ""
 		if r.program != nil {

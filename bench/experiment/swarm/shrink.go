@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/experiment/internal/parallel"
-	"github.com/consbench/consbench/bench/internal/replica"
+	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/wal"

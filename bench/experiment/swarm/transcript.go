@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/consbench/consbench/bench/internal/transcript"
+	"github.com/consbench/consbench/bench/internal/observe/transcript"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/watch"

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/consbench/consbench/bench/internal/check"
-	"github.com/consbench/consbench/bench/internal/command"
-	"github.com/consbench/consbench/bench/internal/replica"
-	"github.com/consbench/consbench/bench/internal/transcript"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/consistency"
+	"github.com/consbench/consbench/bench/internal/node/replica"
+	"github.com/consbench/consbench/bench/internal/observe/transcript"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -96,7 +96,7 @@ func (t *caseTranscript) differ() {
 		if printed == maxDifferences {
 			break
 		}
-		if printGroups(t, fmt.Sprintf("key %d", k+1), false, func(s *replica.State) uint64 { return s.Keys[k] }, check.ValueName) {
+		if printGroups(t, fmt.Sprintf("key %d", k+1), false, func(s *replica.State) uint64 { return s.Keys[k] }, consistency.ValueName) {
 			printed++
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cost"
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 )
 
 // TestLongSustainableRate checks the search against closed forms. A link of B bytes per second carries

@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/consbench/consbench/bench/fault"
-	"github.com/consbench/consbench/bench/internal/strictyaml"
+	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 )
 
 // decodeNamedCommands reads the section commands. section is nil if it is missing.

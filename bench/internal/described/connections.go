@@ -17,7 +17,7 @@ import (
 
 	"github.com/gomodule/redigo/redis"
 
-	"github.com/consbench/consbench/bench/internal/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/sqlclient"
 	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/support/lists"
 )

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/strictyaml"
+	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/child"
 )

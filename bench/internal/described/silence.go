@@ -10,7 +10,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/sqlclient"
 )
 
 // protocolNames has the protocols whose missing replies [Failure.examine] can explain.

@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/sqlclient"
 )
 
 const minimalSQL = `start: s

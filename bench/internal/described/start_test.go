@@ -19,7 +19,7 @@ import (
 
 	"github.com/gomodule/redigo/redis"
 
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/command"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 )
 
 // schedule is a way to share the work of replicas and clients among goroutines.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/consbench/consbench/bench/internal/transcript"
+	"github.com/consbench/consbench/bench/internal/observe/transcript"
 	"github.com/consbench/consbench/bench/play"
 	"github.com/consbench/consbench/bench/smr"
 )

@@ -8,7 +8,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/consbench/consbench/bench/internal/environment"
+	"github.com/consbench/consbench/bench/internal/run/environment"
 )
 
 // identifyImport gives consbench a version in all later results, if this is a user's program that takes it from a

@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/internal/plan"
-	"github.com/consbench/consbench/bench/internal/resources"
+	"github.com/consbench/consbench/bench/internal/run/plan"
+	"github.com/consbench/consbench/bench/internal/run/resources"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/smr"
 )

@@ -1,0 +1,160 @@
+package collect
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// interruptions knows when faults had stopped or deposed a leader, or removed the quorum. Clients then wait for the cluster
+// and not for a slow response, so the longest gap of such a time is an outage whatever its length.
+type interruptions struct {
+	*Run
+	noQuorum  []measure.Gap
+	failovers []measure.Gap // each lasts until the next leader is elected
+	stops     []stop
+	terms     [][]leadership // by group, in order of time
+}
+
+// stop is a fault or a restart that took replicas out of service.
+type stop struct {
+	measure.Gap
+	nodes     []smr.NodeID
+	hadLeader bool // the injector took one of them for the leader, which helps if the elections are hidden
+}
+
+// leadership is the start of a replica's time as the leader.
+type leadership struct {
+	from   smr.Time
+	leader smr.NodeID
+}
+
+func (r *Run) findInterruptions() *interruptions {
+	in := &interruptions{Run: r, terms: lists.Map(r.Outcome.AllGroups(), r.leaderships)}
+	for _, e := range r.elections {
+		if e.Crash != nil {
+			elected := cmp.Or(e.Elected, new(int64(smr.Never)))
+			in.failovers = append(in.failovers, measure.Gap{From: smr.Time(*e.Crash), To: smr.Time(*elected)})
+		}
+	}
+	faults := r.injected()
+	ends := slices.Sorted(slices.Values(lists.Map(faults, func(f *inject.Applied) smr.Time { return f.Until })))
+	ends = ends[:passed(ends, r.To-r.From)]
+	for _, f := range faults {
+		at := smr.Time(f.Record.At)
+		if nodes := r.takenOutBy(f); len(nodes) > 0 {
+			in.stops = append(in.stops, stop{measure.Gap{From: at, To: f.Until}, nodes, f.Leader != smr.None})
+		}
+		if r.hasQuorum(at) {
+			continue
+		}
+		lost := measure.Gap{From: at, To: smr.Never}
+		if regained := lists.Find(ends[passed(ends, at):], r.hasQuorum); regained != nil {
+			lost.To = *regained
+		}
+		in.noQuorum = append(in.noQuorum, lost)
+	}
+	for _, op := range r.Operations {
+		// A leader hands over before its restart. Without a leader, the clients of the replica must fail over.
+		if op.Restart != nil && op.Restart.Down > 0 && !r.Protocol.Routing().HasLeader() {
+			down := measure.Gap{From: smr.Time(op.Restart.Stopped()), To: smr.Time(op.Restart.Started)}
+			in.stops = append(in.stops, stop{Gap: down, nodes: []smr.NodeID{smr.NodeID(op.Node)}})
+		}
+	}
+	return in
+}
+
+// takenOutBy returns the voters that a fault stopped, or that could no longer reach a quorum because of it.
+func (r *Run) takenOutBy(f *inject.Applied) []smr.NodeID {
+	before, after := r.obstaclesAt(smr.Time(f.Record.At)-1), r.obstaclesAt(smr.Time(f.Record.At))
+	out := f.Effect.Out(f.Action.Fault.Verb, after.voters) // A failed disk stops its replica only at the next write.
+	return lists.Filter(after.voters, func(id smr.NodeID) bool {
+		return slices.Contains(out, id) || before.reachesQuorum(id) && !after.reachesQuorum(id)
+	})
+}
+
+// leaderships returns the observed elections of a group.
+func (r *Run) leaderships(g cluster.Group) (all []leadership) {
+	for _, log := range g.Elections {
+		for _, e := range log.Events {
+			if e.Type == smr.Elected {
+				all = append(all, leadership{e.Time - r.From, log.Node})
+			}
+		}
+	}
+	slices.SortFunc(all, func(a, b leadership) int { return cmp.Compare(a.from, b.from) })
+	return all
+}
+
+// of returns the times in which the given clients of a group could not be served.
+func (in *interruptions) of(clients clientSet, group int) []measure.Gap {
+	mayReadAnywhere := in.Config.ReadMode == smr.ReadStale || in.separatesWrites()
+	if mayReadAnywhere && clients.kind != measure.OnlyWrites {
+		return nil
+	}
+	var terms []leadership
+	if group < len(in.terms) {
+		terms = in.terms[group]
+	}
+	times := slices.Concat(in.noQuorum, in.failovers)
+	for _, s := range in.stops {
+		next, _ := slices.BinarySearchFunc(terms, s.From+1, func(l leadership, t smr.Time) int { return cmp.Compare(l.from, t) })
+		if !in.stoppedServerOf(clients, s, terms[:next]) {
+			continue
+		}
+		if next < len(terms) {
+			s.To = min(s.To, terms[next].from)
+		}
+		times = append(times, s.Gap)
+	}
+	return times
+}
+
+// stoppedServerOf reports whether s stopped the replica that all of the clients used. earlier has the elections of their
+// group until then.
+func (in *interruptions) stoppedServerOf(clients clientSet, s stop, earlier []leadership) bool {
+	switch routing := in.Protocol.Routing(); {
+	case clients.replica != smr.None:
+		return in.stoppedReplicaInUse(clients, clients.replica, s)
+	case routing == smr.ToNearest:
+		return clients.region != anyRegion && in.stoppedReplicaInUse(clients, in.nearestReplica(clients.region-1), s)
+	case routing == smr.ToAny && in.Config.Proposers == "all":
+		return false
+	case len(earlier) > 0:
+		return slices.Contains(s.nodes, earlier[len(earlier)-1].leader)
+	}
+	return s.hadLeader && !in.Groups.Many()
+}
+
+// stoppedReplicaInUse reports whether s stopped the replica that the clients prefer, or the one that they had failed over to.
+func (in *interruptions) stoppedReplicaInUse(clients clientSet, preferred smr.NodeID, s stop) bool {
+	usedStopped := func(w *client.Record) bool {
+		return slices.Contains(s.nodes, w.ReplicaBefore(in.From+s.From, preferred))
+	}
+	return slices.Contains(s.nodes, preferred) || slices.ContainsFunc(in.workersOf(clients), usedStopped)
+}
+
+// longestIn returns the longest of the gaps that overlap each of the times. The gaps must be sorted and disjoint.
+func longestIn(times, gaps []measure.Gap) map[measure.Gap]bool {
+	found := map[measure.Gap]bool{}
+	for _, t := range times {
+		first, _ := slices.BinarySearchFunc(gaps, t.From+1, func(g measure.Gap, from smr.Time) int { return cmp.Compare(g.To, from) })
+		var longest measure.Gap
+		for _, g := range gaps[first:] {
+			if g.From >= t.To {
+				break
+			}
+			if g.Length() > longest.Length() {
+				longest = g
+			}
+		}
+		found[longest] = true
+	}
+	return found
+}

@@ -1,0 +1,237 @@
+package collect
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/cost"
+	"github.com/consbench/consbench/bench/inject"
+	"github.com/consbench/consbench/bench/internal/observe/activity"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/wal"
+)
+
+// link returns the utilization of the busiest link that commits need. After a fault or an operation, a link that
+// they do not need can be slow, or busy with a catch-up.
+func (d *diagnosis) link() result.Bottleneck {
+	counter := measure.BusiestLink
+	if len(d.injected())+len(d.Operations) > 0 {
+		counter = measure.QuorumLink
+	}
+	b := d.ofProposer(result.ResourceLink, counter)
+	if !d.slowedLinks() {
+		b.Amount = float64(d.Config.Bandwidth)
+	}
+	return b
+}
+
+// slowedLinks reports whether a fault reduced the bandwidth of some link.
+func (d *diagnosis) slowedLinks() bool {
+	return slices.ContainsFunc(d.injected(), func(f *inject.Applied) bool { return f.Action.Fault.Verb.LimitsBandwidth() })
+}
+
+// mayLimitLinks reports whether some link had a finite bandwidth. Flow control also finds the queues of slow replicas.
+func (d *diagnosis) mayLimitLinks() bool {
+	return d.Config.Bandwidth > 0 || d.slowedLinks() || len(d.run.Machines) > 0
+}
+
+// bulkSync is the mean size of a sync from which a real disk spends most of its time on the bytes.
+const bulkSync = 1 << 20
+
+// disks returns the utilization of the log devices of a quorum. A log with group commit is busy all the time at
+// almost any load, and still has room, because more commands would share each sync. It counts only if its syncs are bulky.
+func (d *diagnosis) disks() result.Bottleneck {
+	b := result.Bottleneck{Resource: result.ResourceDisk}
+	bulky := d.Config.Network != config.NetworkSim && d.ofAllHosts(activity.SyncBytes) >= bulkSync*d.ofAllHosts(activity.Syncs)
+	if d.run.Storage != nil && (d.Config.Policy() == wal.Always || bulky) {
+		b.Busy = d.ofNeededDisks(func(c *activity.Counts) float64 { return d.share(c[activity.SyncTime] / d.logsPerHost()) })
+	}
+	writing := d.ofNeededDisks(func(c *activity.Counts) float64 { return d.share(c[measure.DiskWriting]) })
+	if writing > b.Busy/2 { // The bytes take most of the time of a sync.
+		b.Busy, b.Amount = max(b.Busy, writing), float64(d.Config.DiskBandwidth)
+	}
+	return b
+}
+
+// ofNeededDisks returns the highest value of a figure among the disks that commands must wait for.
+func (d *diagnosis) ofNeededDisks(figure func(*activity.Counts) float64) float64 {
+	byNode := map[smr.NodeID]float64{}
+	for i, h := range d.Outcome.Hosts {
+		byNode[h.Node] = max(byNode[h.Node], figure(&d.counts.Hosts[i]))
+	}
+	if d.Config.BlockingSync || d.Config.DatabaseSync > 0 { // The leader then waits for its own disk.
+		return max(d.quorumOf(byNode), byNode[d.leader])
+	}
+	return d.quorumOf(byNode)
+}
+
+// isSyncBound reports whether syncs made up more than half of the response time of writes.
+func (d *diagnosis) isSyncBound() bool {
+	if d.writeTime == 0 || d.Config.Policy() == wal.Off {
+		return false
+	}
+	syncing := d.ofNeededDisks(func(c *activity.Counts) float64 { return c[activity.SyncTime] / max(c[activity.Syncs], 1) })
+	if d.Config.BlockingSync {
+		const inTurn = 3 // the sync in progress at the leader, the command's own, and the one that delays its commit
+		syncing *= inTurn
+	}
+	if d.Config.Topology == "" { // The estimate is an upper bound, and the round trips give another.
+		syncing = min(syncing, d.writeTime-float64(2*d.Config.Delay+d.Config.LocalTrip()))
+	}
+	return syncing > d.writeTime/2
+}
+
+// logsPerHost returns the number of logs that a host syncs in parallel.
+func (d *diagnosis) logsPerHost() float64 {
+	if d.Config.GroupLog != config.GroupLogSeparate {
+		return 1
+	}
+	return max(1, float64(d.Groups.Active)/float64(d.Groups.Hosts()))
+}
+
+// processors returns the utilization of the CPUs, and of the network interfaces of a cost model.
+func (d *diagnosis) processors() []result.Bottleneck {
+	switch {
+	case d.Config.Network == config.NetworkSim:
+		return d.modelledProcessors()
+	case d.hasSingleCommand():
+		return nil
+	}
+	return append(d.eventLoops(), d.machine())
+}
+
+// hasSingleCommand reports whether at most one command is ever in flight. It never waits for another one, even if
+// passing it around keeps a CPU busy.
+func (d *diagnosis) hasSingleCommand() bool { return d.Config.Clients*d.Config.Inflight == 1 }
+
+// modelledProcessors returns the busiest resource of the cost model, the CPU of the load generator, and the
+// resources of the leaders if there were several.
+func (d *diagnosis) modelledProcessors() []result.Bottleneck {
+	if d.modelled == nil {
+		return nil
+	}
+	b := *d.modelled
+	b.CPU, b.Interface = d.stretched(b.CPU), d.stretched(b.Interface)
+	b.Busy = b.CPU
+	if b.Resource == result.ResourceInterface {
+		b.Busy = b.Interface
+	}
+	generator := lists.MaxOf(d.counts.Clients, func(c activity.Counts) float64 { return c[activity.CPU] })
+	all := []result.Bottleneck{{Resource: result.ResourceGenerator, Busy: d.share(generator)}, b}
+	if !d.hasOneProposer() || d.leader != smr.None {
+		return all
+	}
+	cpu := d.ofProposer(result.ResourceCPU, measure.ProposerCPU)
+	nic := d.ofProposer(result.ResourceInterface, measure.ProposerInterface)
+	cpu.CPU, cpu.Interface = cpu.Busy, nic.Busy
+	nic.CPU, nic.Interface = cpu.Busy, nic.Busy
+	return append(all, nic, cpu)
+}
+
+// busiestModelled returns the busiest resource of the cost model according to d.counts.
+func (d *diagnosis) busiestModelled() *result.Bottleneck {
+	work := func(c activity.Counts) result.Work {
+		return result.Work{
+			Busy: int64(c[activity.CPU]), Sending: int64(c[activity.Sending]), Receiving: int64(c[activity.Receiving]),
+			Done: cost.Work{Proposed: uint64(c[activity.Proposed])},
+		}
+	}
+	c := &result.Cost{Replicas: lists.Map(d.counts.Hosts, work), Clients: lists.Map(d.counts.Clients, work)}
+	return d.bottleneck(c, d.serving, d.leader, func(i int) bool { return c.Replicas[i].Busy > 0 })
+}
+
+// batches reports whether a resource is a CPU that would do less work per command under more load, because more commands
+// would share its iterations and messages. They cannot if commands are already queueing.
+func (d *diagnosis) batches(resource result.Resource) bool {
+	isCPU := resource == result.ResourceCPU || resource == result.ResourceSharedCPUs
+	if _, held := d.heldCommands(); held || d.overloaded {
+		return false
+	}
+	if d.modelled == nil {
+		return isCPU || resource == result.ResourceGenerator
+	}
+	var all cost.Work
+	for i, w := range d.run.Cost.Replicas {
+		if d.modelled.Node == 0 || d.modelled.Node == uint32(i+1) {
+			all.Add(&w.Done)
+		}
+	}
+	shared := cost.Work{Turns: all.Turns, Received: all.Received, Sent: all.Sent}
+	if 2*all.Applied <= all.Entries*uint64(d.Config.Batch) { // The entries have room to double.
+		shared.Entries = all.Entries
+	}
+	model := d.Config.Work().For(d.Protocol.Name, d.Config.Nodes)
+	return isCPU && model.Cost(&shared) > (1-dominant)*model.Cost(&all)
+}
+
+// eventLoops returns the utilization of the event loops of a live run.
+func (d *diagnosis) eventLoops() (all []result.Bottleneck) {
+	loops := slices.Clone(d.loops)
+	for i, h := range d.Outcome.Hosts {
+		loops = append(loops, cluster.Loop{Node: h.Node, Busy: d.share(d.counts.Hosts[i][measure.LoopBusy])})
+	}
+	for _, l := range loops {
+		b := result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: l.Busy}
+		if l.Clients {
+			b.Resource = result.ResourceGenerator
+		} else if l.Node != smr.None {
+			b.Resource, b.Node, b.Leader = result.ResourceCPU, uint32(l.Node), l.Node == d.leader
+		}
+		all = append(all, b)
+	}
+	return all
+}
+
+// machine returns the utilization of all CPUs of this machine, if it runs the replicas or is only a load generator.
+// Unrelated programs count only if the run has used more CPU time than they have.
+func (d *diagnosis) machine() result.Bottleneck {
+	if d.Wall <= 0 || len(d.run.Machines) > 0 {
+		return result.Bottleneck{}
+	}
+	own, processors := d.utilization()
+	if d.spins {
+		own = min(own, lists.SumOf(d.eventLoops(), func(b result.Bottleneck) float64 { return b.Busy })/processors)
+	}
+	generator := result.Bottleneck{Resource: result.ResourceGenerator, Busy: d.stretched(own)}
+	if onlySendsLoad(d.run) && (d.Config.Start == "" || generator.Busy >= exhausted) {
+		return generator
+	}
+	used := own*processors/d.Processors.Usable() + d.startedPrograms()
+	if unrelated := d.foreign() - d.startedPrograms(); unrelated < used {
+		used += max(unrelated, 0)
+	}
+	return result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: d.stretched(max(own, used))}
+}
+
+// spinsForTimers reports whether the event loops need precise timers. They use CPU time while they wait for those.
+func (r *Run) spinsForTimers() bool {
+	c := r.Config
+	return len(r.Outcome.Hosts) > 0 && (c.Rate > 0 || c.Trip() > 0 || c.Bandwidth > 0 || c.SyncLatency > 0 || c.ApplyLatency > 0)
+}
+
+// startedPrograms returns the share of the CPUs that replicas in other programs used. Unless the operating system
+// reports that, it assumes that they caused all foreign load.
+func (d *diagnosis) startedPrograms() float64 {
+	before := cmp.Or(d.Before.Nodes, d.Before.Servers)
+	switch {
+	case d.run.Covers(result.AspectProcesses):
+		return 0
+	case before != nil && d.NodesAtEnd != nil:
+		return float64(d.NodesAtEnd.CPU-before.CPU) / float64(d.Wall) / d.Processors.Usable()
+	}
+	return d.foreign()
+}
+
+// shortOfProcessors reports whether other programs took so much of the CPUs that commands may have waited for one.
+func (d *diagnosis) shortOfProcessors() bool {
+	if d.Config.Network == config.NetworkSim || len(d.run.Machines) > 0 || d.hasSingleCommand() || d.Wall <= 0 {
+		return false
+	}
+	own := float64(d.CPU) / float64(d.Wall) / d.Processors.Usable()
+	return d.foreign() > own && own+d.foreign() >= exhausted
+}

@@ -1,0 +1,40 @@
+package collect
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// region returns the results of one worker, whose clients are all in one region. l is its ledger.
+func (r *Run) region(worker int, l *client.Ledger) result.Region {
+	m, at, records := r.Config.World(), r.Config.ClientPlaces()[worker], r.Clients.Records()[worker:worker+1]
+	out := result.Region{
+		Name: m.Regions[at], Clients: records[0].Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
+		Response: ranked(l.Response, r.unfinished.any()), Service: ranked(l.Service, r.unfinished.any()),
+	}
+	roundTrip := func(to smr.NodeID) int64 { return int64(r.Config.ClientTrip(m, at, m.Of(to))) }
+	if r.Leader != smr.None {
+		out.ToLeader = new(roundTrip(r.Leader))
+	}
+	if r.Protocol.Routing() != smr.ToNearest {
+		return out
+	}
+	out.ToReplica = new(roundTrip(r.nearestReplica(worker)))
+	if o := r.gaps[allClients.inRegionOf(worker)]; l.Issued > 0 {
+		out.Unavailable, out.UnavailableAtLeast = new(int64(o.Longest())), o.Unfinished(0, smr.Never)
+	}
+	return out
+}
+
+// nearestReplica returns the first of the replicas with the shortest round trip to the clients of a worker.
+func (r *Run) nearestReplica(worker int) smr.NodeID {
+	m, at := r.Config.World(), r.Config.ClientPlaces()[worker]
+	return slices.MinFunc(cluster.Members(r.Config.Nodes), func(a, b smr.NodeID) int {
+		return cmp.Compare(r.Config.ClientTrip(m, at, m.Of(a)), r.Config.ClientTrip(m, at, m.Of(b)))
+	})
+}

@@ -1,0 +1,108 @@
+package collect
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/node/client"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// throughputTolerance is the error of throughput, as a fraction, above which a run gets a warning.
+const throughputTolerance = 0.02
+
+// warnOfEdges warns if the start or the end of the measured period distorts a figure. Responses may arrive in so few
+// groups that throughput depends on whether the last group falls inside the period, and a closed loop starts with
+// empty queues.
+func (r *Run) warnOfEdges(run *result.Run, l *client.Ledger) {
+	if l.Throughput == 0 {
+		return
+	}
+	var coarse, firstRound string
+	if r.Config.OpeningRate() == 0 {
+		coarse, firstRound = r.fewRounds(run, l)
+	} else {
+		coarse = r.fewBatches(run, l)
+	}
+	run.Warn(result.WarnImprecise, cmp.Or(coarse, r.aboveCapacity(run)))
+	run.Warn(result.WarnFirstRound, firstRound)
+}
+
+// aboveCapacity warns if throughput exceeds what a link can carry, and the responses that are counted
+// after the end of the period can explain it.
+func (r *Run) aboveCapacity(run *result.Run) string {
+	capacity := float64(r.Config.Bandwidth) / r.Config.MeanSize()
+	if r.Config.Bandwidth == 0 || r.Config.Nodes == 1 || r.changesMembers() || r.Groups.Many() || writeThroughput(run) <= (1+throughputTolerance)*capacity {
+		return ""
+	}
+	var shift smr.Time
+	for _, w := range r.Clients.Records() {
+		if w.Shortest != smr.Never {
+			shift = max(shift, w.Shortest)
+		}
+	}
+	share := float64(shift) / float64(run.Measured)
+	if share <= throughputTolerance {
+		return ""
+	}
+	return fmt.Sprintf("throughput may be off by %.0f%%, because responses up to %v after the measured period are counted, and one link carries only %.1f commands/s: raise --duration",
+		math.Ceil(100*share), rounded(shift), capacity)
+}
+
+// fewBatches warns if an open loop without faults or operations is answered in a few large batches.
+func (r *Run) fewBatches(run *result.Run, l *client.Ledger) string {
+	// An open loop that keeps up has the throughput that it was offered. One that falls behind is
+	// answered a batch at a time.
+	behind := float64(l.Throughput) < (1-throughputTolerance)*float64(l.Issued)
+	if !behind || len(r.injected())+len(r.Operations) > 0 || r.Groups.Many() {
+		return ""
+	}
+	return farApart(run)
+}
+
+// farApart warns if the longest gap between responses is a noticeable part of the measured period.
+func farApart(run *result.Run) string {
+	share := float64(run.Unavailable) / float64(run.Measured)
+	if share <= throughputTolerance {
+		return ""
+	}
+	return fmt.Sprintf("throughput may be off by %.0f%%, because responses arrived in batches up to %v apart: raise --duration",
+		math.Ceil(100*share), rounded(smr.Time(run.Unavailable)))
+}
+
+// fewRounds compares the throughput and the mean service time of a closed loop by Little's law. If they disagree, it
+// returns a warning for each of them that can be wrong.
+//
+// The end of the period can change the throughput by about the longest gap between responses. If that explains less
+// than half of the difference, and the commands wait in a queue, the mean is too low instead: the first command of each
+// client has joined a queue that was still filling.
+func (r *Run) fewRounds(run *result.Run, l *client.Ledger) (ofThroughput, ofMean string) {
+	round := l.Service.Observed().Mean()
+	if round == 0 || r.inFlight == 0 || l.Unanswered() > 0 || float64(run.Measured)/round > 1/throughputTolerance {
+		return "", ""
+	}
+	steady := float64(r.inFlight / round * float64(time.Second))
+	off := math.Abs(run.Throughput-steady) / steady
+	if off <= throughputTolerance {
+		return "", ""
+	}
+	enough := time.Duration(round/throughputTolerance).Truncate(time.Second) + time.Second
+	gapShare := float64(run.Unavailable) / float64(run.Measured)
+	hasQueue := run.Limit != nil && run.Limit.Saturated
+	if hasQueue && run.Throughput < steady && gapShare < off/2 {
+		steadyTime := smr.Time(r.inFlight / run.Throughput * float64(time.Second))
+		ofMean = fmt.Sprintf("the mean response time is about %.0f%% too low, because the run starts with empty queues: the throughput implies a steady mean of %v; raise --duration to %v",
+			100*off, rounded(steadyTime), enough)
+		return farApart(run), ofMean
+	}
+	rate := fmt.Sprintf("%.1f", steady)
+	if steady >= 1000 {
+		rate = workload.Count(uint64(math.Round(steady)))
+	}
+	return fmt.Sprintf("throughput may be off by %.0f%%, because whole rounds of %v are counted: the response times imply a steady rate of %s/s; raise --duration to %v",
+		100*off, rounded(smr.Time(round)), rate, enough), ""
+}
