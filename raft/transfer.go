@@ -111,7 +111,7 @@ func (c *core) leaderHint() smr.NodeID {
 }
 
 // keepsCommands reports whether a server that is not the leader makes commands wait instead of
-// refusing them. The old leader does so until its driver knows where to redirect them, and the target
+// refusing them. The old leader does so until its caller knows where to redirect them, and the target
 // until its election is decided.
 func (c *core) keepsCommands() bool {
 	successorUnnamed := c.handover.active() && !c.handover.named

@@ -17,7 +17,7 @@ import (
 	"github.com/consbench/consbench/netsim/mailbox"
 )
 
-// Clients are the clients of a cluster, together with the driver that runs them. All backends use
+// Clients are the clients of a cluster, together with the scheduler that runs them. All backends use
 // the same clients.
 type Clients struct {
 	driver  driver.Driver

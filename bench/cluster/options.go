@@ -30,7 +30,7 @@ type Options struct {
 	QueueBytes int
 
 	// CheckAll checks every operation for linearizability as it completes, instead of recording a
-	// history. It needs a simulated driver.
+	// history. It needs a simulated scheduler.
 	CheckAll bool
 
 	// Lean allocates memory on demand instead of in advance. It suits runs in which a page fault takes no

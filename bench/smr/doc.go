@@ -4,7 +4,7 @@
 // A protocol implements [Core], a deterministic state machine. Its inputs are messages from
 // peers, commands from clients and the current time. Its outputs are messages for peers,
 // records for its write-ahead log and committed entries, all returned in a [Ready]. The
-// code that calls a core and acts on its outputs is called the driver.
+// code that calls a core and acts on its outputs is called the replica.
 //
 // A core must not read a clock, start a goroutine, take a lock or do I/O. Its only source
 // of randomness is a generator seeded with Config.Seed. The same inputs in the same order
@@ -23,7 +23,7 @@
 //
 // # The event loop
 //
-// The driver calls a core from a single goroutine. In each iteration of its event loop, it
+// The replica calls a core from a single goroutine. In each iteration of its event loop, it
 // does the following:
 //
 //  1. It calls Step for each message received.
@@ -63,17 +63,17 @@
 //
 // A slice passed to a core is valid only during the call. A slice returned by a core must
 // stay valid until the next call on that core. The [Ready] struct itself belongs to the
-// driver, which reuses it. In steady state a core should not allocate.
+// replica, which reuses it. In steady state a core should not allocate.
 //
 // # Starting and restarting
 //
-// The driver starts a core with this sequence of calls:
+// The replica starts a core with this sequence of calls:
 //
 //  1. Protocol.New creates the core.
 //  2. Restore passes it the latest snapshot, if there is one.
 //  3. Replay passes it each log record, starting at the latest durable checkpoint. A
 //     checkpoint is a group of records that replaces all earlier records (see
-//     Ready.Baseline). The driver calls Ready after each record, so that a long log is
+//     Ready.Baseline). The replica calls Ready after each record, so that a long log is
 //     applied while it is read. During replay, a Ready may contain committed entries but no
 //     other output.
 //  4. Start ends recovery, and the event loop begins.
@@ -87,7 +87,7 @@
 //
 // A replica that loses its entire log, including the synced part, forgets votes, promises
 // and acknowledgements that other replicas rely on. Some of those messages may still be in
-// flight. It is not safe for such a replica to vote again, so the driver sets
+// flight. It is not safe for such a replica to vote again, so it sets
 // Config.NonVoter in every incarnation that starts after the loss. A non-voter follows
 // these rules:
 //

@@ -51,7 +51,7 @@ func (a Access) Conflicts(b Access) bool { return a.Key == b.Key && (a.Write || 
 //     knows of and has not executed. Status.Durable is a number of applied instances that a restart
 //     is certain to recover. Status.First is not checked.
 //   - Core.Meta must record which instances a snapshot includes.
-//   - The driver installs a peer's snapshot only if its index is higher than the applied index. The
+//   - The replica installs a peer's snapshot only if its index is higher than the applied index. The
 //     snapshot may still lack instances that this replica has executed. After Core.Installed, and
 //     after a restart from that snapshot, the core returns those instances again, with tag 0.
 //   - A core may therefore discard an instance, from memory or from its log, only when every state of

@@ -175,7 +175,7 @@ var (
 	ErrBadTarget = errors.New("smr: the requested membership or leader is not possible")
 )
 
-// Reconfigurer is an optional interface for a Core whose membership can change. The driver uses it
+// Reconfigurer is an optional interface for a Core whose membership can change. The replica uses it
 // only if Config.Reconfigures is set. A change is an entry of the log (see Entry.Membership), and the
 // core also stores its membership in the result of Core.Meta.
 type Reconfigurer interface {
@@ -208,12 +208,12 @@ type Transferer interface {
 	TransferLeadership(to NodeID) error
 }
 
-// ProgressReporter is an optional interface for a Core with a leader. The driver uses it to refuse a
+// ProgressReporter is an optional interface for a Core with a leader. The replica uses it to refuse a
 // transfer or a membership change that depends on unresponsive replicas. Without it, these operations
 // are carried out anyway, and are reported as unchecked.
 type ProgressReporter interface {
 	// Progress returns the index up to which a peer has told this leader that its log is durable, and
-	// a count that grows with each of the peer's replies to entries or heartbeats. The driver calls it
+	// a count that grows with each of the peer's replies to entries or heartbeats. The replica calls it
 	// only on a leader. It expects the leader's own progress in Status.Durable.
 	Progress(peer NodeID) (acknowledged, replies uint64)
 }

@@ -71,13 +71,13 @@ type ReadTag uint64
 // ReadIndexer is an optional interface for a Core that serves linearizable reads without
 // appending them to the log. Config.ReadMode says how.
 type ReadIndexer interface {
-	// RequestRead asks for a read index on behalf of all reads that have reached the driver so
+	// RequestRead asks for a read index on behalf of all reads that have reached the replica so
 	// far. A read index is a committed log index that is at least as high as that of every entry
 	// that was committed, on any replica, before the request.
 	//
 	// The core must resolve each request in Ready.Reads within a few election timeouts, unless
 	// the replica crashes first. It checks its lease against the time passed to Ready, so the
-	// driver must read that time from the clock after the reads have arrived.
+	// replica must read that time from the clock after the reads have arrived.
 	RequestRead(tag ReadTag)
 }
 
@@ -86,7 +86,7 @@ type ReadResult struct {
 	// Tag is the newest request that the result covers.
 	Tag ReadTag
 
-	// Index is the read index. The driver serves the reads once it has applied this index.
+	// Index is the read index. The replica serves the reads once it has applied this index.
 	Index uint64
 
 	// Refused is true if the core cannot provide a read index, for example because it knows no

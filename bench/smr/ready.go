@@ -76,7 +76,7 @@ type Entry struct {
 	Data []byte
 }
 
-// Ready holds the output of a core: the work that the driver must do next.
+// Ready holds the output of a core: the work that the replica must do next.
 type Ready struct {
 	// Number identifies this Ready in later calls to Persisted. It must increase with each
 	// Ready that has Records, and must be 0 if there are none.
@@ -95,7 +95,7 @@ type Ready struct {
 	// the log may discard all earlier records.
 	Baseline bool
 
-	// Frames lists the messages to send, in order. The driver sends them without waiting
+	// Frames lists the messages to send, in order. The replica sends them without waiting
 	// for Records to become durable.
 	Frames []Frame
 
@@ -106,12 +106,12 @@ type Ready struct {
 
 	// Decided lists the proposals of this replica that it now knows to be chosen. It is optional,
 	// and meant for a protocol in which a chosen entry may have to wait for others before it can be
-	// applied. The driver then measures commit latency up to this point, and execution latency up to
+	// applied. The replica then measures commit latency up to this point, and execution latency up to
 	// Committed. A core that uses Decided lists each proposal once, no later than in the Ready that
 	// has it in Committed. A decided proposal can still be Lost, if a snapshot covers it.
 	Decided []Decision
 
-	// Upcoming lists entries beyond Committed, so that the driver can answer commands before it applies
+	// Upcoming lists entries beyond Committed, so that the replica can answer commands before it applies
 	// them. It is empty unless Config.OutOfOrder is set. Indexes increase, also from one Ready to the next.
 	//
 	//   - An entry with a Tag is chosen at its index, and this or an earlier Ready has it in Decided.
@@ -141,10 +141,10 @@ type Ready struct {
 	// Events lists the election events since the previous Ready.
 	Events []Event
 
-	// Deadline is the time at which the driver must next call Tick, or Never.
+	// Deadline is the time at which the replica must next call Tick, or Never.
 	Deadline Time
 
-	// More is true if the core has more output than it put in this Ready. The driver then
+	// More is true if the core has more output than it put in this Ready. The replica then
 	// calls Ready again immediately.
 	More bool
 }

@@ -17,7 +17,7 @@ type Share struct {
 // Budget is what the groups of a node may still send to one peer in the current iteration.
 type Budget struct {
 	Bytes   int  // it may be negative, because messages are not split and heartbeats do not wait
-	Refused bool // the running group has data that must wait; the driver runs it again when there is room
+	Refused bool // the running group has data that must wait; the replica runs it again when there is room
 }
 
 // Account is one group's use of a number of bytes that several groups share.

@@ -371,7 +371,7 @@ var (
 	// ErrNotLeader means that this replica may not propose.
 	ErrNotLeader = errors.New("smr: not the leader")
 
-	// ErrFull means that too many entries are in flight. The driver retries later.
+	// ErrFull means that too many entries are in flight. The replica retries later.
 	ErrFull = errors.New("smr: too many entries are in flight")
 )
 
@@ -389,7 +389,7 @@ type Core interface {
 	// Replay is called for each record from the latest durable checkpoint onward, in the order
 	// in which the records were written. Its argument is the record's Head followed by its
 	// Body. The core must skip entries that the snapshot already covers. After each record the
-	// driver calls Ready. If that Ready has committed entries, the driver applies them and
+	// replica calls Ready. If that Ready has committed entries, the replica applies them and
 	// calls Applied. The core can then discard those entries, so the log may be larger than
 	// the core's memory.
 	Replay(record []byte) error
@@ -419,13 +419,13 @@ type Core interface {
 	// newest Config.Retain bytes of them. It must discard the older entries when its in-memory
 	// log fills up, even if no snapshot covers them yet. If the core were to keep them until
 	// the next snapshot, it could deadlock. Its full log would accept no new entries, and the
-	// driver might need new entries before it takes the next snapshot.
+	// replica might need new entries before it takes the next snapshot.
 	Applied(index uint64)
 
 	// Meta encodes the protocol state that must be stored with a snapshot. It appends that
 	// state to dst and returns the result. The snapshot is taken at the given index, which is
-	// the last applied index. The driver either sends the snapshot to a peer or saves it
-	// locally. After a local save, the driver calls Snapshotted. It skips that call if a newer
+	// the last applied index. The replica either sends the snapshot to a peer or saves it
+	// locally. After a local save, the replica calls Snapshotted. It skips that call if a newer
 	// snapshot from a peer has replaced the local one in the meantime.
 	Meta(index uint64, dst []byte) []byte
 	// Snapshotted notifies the core that its local snapshot at the given index is durable. The
@@ -439,7 +439,7 @@ type Core interface {
 	Installed(now Time, index uint64, meta []byte)
 
 	// Ready resets rd and fills it with the core's pending output. It reuses the slices in rd.
-	// If the core sets rd.More, the driver calls Ready again before passing new input.
+	// If the core sets rd.More, the replica calls Ready again before passing new input.
 	Ready(now Time, rd *Ready)
 	// Status fills the given Status value with the core's current state.
 	Status(*Status)
@@ -486,10 +486,10 @@ func Step(c Core, now Time, from NodeID, head, body []byte) error {
 }
 
 // Pacer is an optional interface for a Core with flow control (see package bench/smr/flow).
-// It lets the driver adapt its batches to the capacity of the network.
+// It lets the replica adapt its batches to the capacity of the network.
 type Pacer interface {
 	// Room returns the size in bytes that the next proposal should not exceed. A single command
-	// may still be larger. If Room returns 0, the driver waits and asks again after the next
+	// may still be larger. If Room returns 0, the replica waits and asks again after the next
 	// input. A core that would return ErrNotLeader must not return 0.
 	Room() int
 }

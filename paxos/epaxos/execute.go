@@ -26,7 +26,7 @@ const maxDelivered = 1024
 type executor struct {
 	resolved vector // these instances are committed or executed
 	executed vector // these instances have their place in the order of execution; later ones may have too
-	applied  vector // the driver has applied these; never above executed
+	applied  vector // the replica has applied these; never above executed
 
 	count        uint64                // the number of executed instances
 	delivered    uint64                // how many of them were returned in Ready.Committed
@@ -235,7 +235,7 @@ func (c *replica) execute(in *instance, joined bool) {
 	}
 }
 
-// deliver returns the executed instances to the driver.
+// deliver returns the executed instances to the replica.
 func (c *replica) deliver(rd *smr.Ready) {
 	for _, in := range c.history.Items()[c.delivered-c.appliedIndex:] {
 		if len(rd.Committed) == maxDelivered {

@@ -23,7 +23,7 @@ const (
 // window returns the limit on the bytes in flight to peer i.
 func (c *replica) window(i int) int { return c.pacer.Window(i, c.syncTime()) }
 
-// Room implements smr.Pacer. The driver calls it only while commands are waiting.
+// Room implements smr.Pacer. The replica calls it only while commands are waiting.
 func (c *replica) Room() int {
 	room := c.proposalRoom()
 	c.detector.NoteBlocked(c.self, room == 0)
@@ -85,7 +85,7 @@ func (c *replica) batchTime(i int) smr.Time {
 }
 
 // waits reports whether less than d has passed since the last batch of proposals. That batch is still in
-// flight, so a reply will make the driver ask again.
+// flight, so a reply will make the replica ask again.
 func (c *replica) waits(d smr.Time) bool { return c.now > c.proposedAt && c.now-c.proposedAt < d }
 
 // saturated reports whether the link to a voter carries most of the configured bandwidth. Such a peer is

@@ -12,7 +12,7 @@
 //
 // The log has one total order, so an entry is applied only when all earlier slots are known. Skipped
 // and revoked slots are returned as empty entries. Membership changes, flexible quorums, read indexes
-// and leases are not supported. With Config.OutOfOrder, the driver can answer a command before it is applied.
+// and leases are not supported. With Config.OutOfOrder, the replica can answer a command before it is applied.
 //
 // # Where the code is
 //

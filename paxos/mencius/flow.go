@@ -10,7 +10,7 @@ import (
 // maxReadyBytes limits the entries that one Ready sends to one peer.
 const maxReadyBytes = 1 << 20
 
-// Room implements smr.Pacer. The driver calls it only while commands are waiting.
+// Room implements smr.Pacer. The replica calls it only while commands are waiting.
 func (c *replica) Room() int {
 	room := c.proposalRoom()
 	c.detector.NoteBlocked(c.self, room == 0)

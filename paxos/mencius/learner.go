@@ -162,7 +162,7 @@ func (c *replica) advanceCommit() {
 	}
 }
 
-// deliver returns the committed entries to the driver.
+// deliver returns the committed entries to the replica.
 func (c *replica) deliver(rd *smr.Ready) {
 	for c.delivered < c.commit {
 		if len(rd.Committed) == maxReadyEntries {
@@ -182,7 +182,7 @@ func (c *replica) deliver(rd *smr.Ready) {
 	}
 }
 
-// listUpcoming tells the driver what can precede this replica's chosen proposals, for out-of-order
+// listUpcoming tells the replica what can precede its own chosen proposals, for out-of-order
 // commit. It stops at a slot in which a value that it does not hold may still be chosen. That includes
 // a slot with an accepted no-op, because a higher ballot may adopt the owner's value.
 func (c *replica) listUpcoming(rd *smr.Ready) {

@@ -3,7 +3,7 @@
 //
 // [Simulated] runs them from the event queue of a simulator, deterministically. [Live] runs them in
 // real time on event loops: goroutines that each serve one or more actors and park when there is no
-// work. [Polling] is a live driver whose event loops also poll their actors' sockets, and which can
+// work. [Polling] is a live scheduler whose event loops also poll their actors' sockets, and which can
 // move the leader to the loop of the clients. [Stepped] and [Inline] run actors on the caller's
 // goroutine, in simulated and in real time, and return control as soon as a condition holds.
 //

@@ -7,7 +7,7 @@ import (
 	"github.com/consbench/consbench/netsim"
 )
 
-// Actor is a replica, a client worker or another component that a driver runs. Turn executes one
+// Actor is a replica, a client worker or another component that a scheduler runs. Turn executes one
 // event-loop iteration and returns the time at which the next one is due.
 type Actor interface {
 	Turn(now smr.Time) (wake smr.Time)

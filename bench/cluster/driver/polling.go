@@ -10,7 +10,7 @@ import (
 	"github.com/consbench/consbench/netsim/park"
 )
 
-// Polling is a live driver with one event loop per processor. The loops poll the sockets
+// Polling is a live scheduler with one event loop per processor. The loops poll the sockets
 // themselves, and actors can move between them.
 type Polling struct {
 	*Live

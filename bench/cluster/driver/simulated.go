@@ -19,7 +19,7 @@ type Simulated struct {
 	actors []Actor
 }
 
-// NewSimulated returns a driver for n actors whose iterations are events of sim.
+// NewSimulated returns a scheduler for n actors whose iterations are events of sim.
 func NewSimulated(sim *netsim.Sim, n int) *Simulated {
 	d := &Simulated{sim: sim, actors: make([]Actor, n)}
 	for i := range n {

@@ -9,7 +9,7 @@ import (
 	"github.com/consbench/consbench/netsim/park"
 )
 
-// Stepped is a simulated driver whose Await checks its condition after every event, so that the
+// Stepped is a simulated scheduler whose Await checks its condition after every event, so that the
 // caller can act between two events of the same instant.
 type Stepped struct{ *Simulated }
 
@@ -46,7 +46,7 @@ type Inline struct {
 // maxPark is how long [Inline.Await] sleeps at most before it checks its context.
 const maxPark = smr.Time(50 * time.Millisecond)
 
-// NewInline returns a driver for n actors with precise timers.
+// NewInline returns a scheduler for n actors with precise timers.
 func NewInline(clock *park.Clock, n int) *Inline {
 	d := &Live{clock: clock}
 	l := d.newLoop(park.Options{Precise: true})

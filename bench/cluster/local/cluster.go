@@ -25,7 +25,7 @@ import (
 // from one start to the next crash. A replica with several worker loops has a node for each.
 type node struct {
 	loop  int
-	actor int // its number in the driver, and its index in Cluster.nodes
+	actor int // its number in the scheduler, and its index in Cluster.nodes
 	id    smr.NodeID
 	board replica.Board
 	log   wal.Store
@@ -94,7 +94,7 @@ func (n *node) Fetch() {
 	}
 }
 
-// Cluster runs replicas and clients in this process, under one driver. Its methods must be called
+// Cluster runs replicas and clients in this process, under one scheduler. Its methods must be called
 // from one goroutine.
 type Cluster struct {
 	cluster.Clients

@@ -109,7 +109,7 @@ type ReportingNetwork interface {
 	Report(o *cluster.Outcome)
 }
 
-// liveDriver is a driver whose event loops run in real time.
+// liveDriver is a scheduler whose event loops run in real time.
 type liveDriver interface {
 	Measure(*measure.Period)
 	Busy() []driver.Busy

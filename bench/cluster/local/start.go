@@ -117,7 +117,7 @@ func (c *Cluster) connecting() bool {
 	return false
 }
 
-// reportPolling adds the statistics of the polling driver to o. The driver must have stopped.
+// reportPolling adds the statistics of the polling scheduler to o. The scheduler must have stopped.
 func (c *Cluster) reportPolling(d *driver.Polling, o *cluster.Outcome) {
 	o.Pollers, o.Spun = c.opts.Pollers, d.Spun()
 	setup := "replicas and clients on 1 processor"

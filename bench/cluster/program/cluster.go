@@ -95,7 +95,7 @@ type Options struct {
 }
 
 // Cluster is a cluster of nodes that speak the node protocol. It implements [cluster.System]. Node i+1 is
-// actor i of its driver. All actors share one event loop, which owns the state of the cluster.
+// actor i of its scheduler. All actors share one event loop, which owns the state of the cluster.
 type Cluster struct {
 	cluster.Clients
 	cluster.Links

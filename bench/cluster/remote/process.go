@@ -19,7 +19,7 @@ type process struct {
 	place    Place
 	driver   *driver.Live // runs one actor
 	watch    *measure.Watch
-	devices  []io.Closer   // closed after the driver has stopped
+	devices  []io.Closer   // closed after the scheduler has stopped
 	finished chan struct{} // closed on shutdown
 	died     chan error    // receives the error that ends the process
 

@@ -140,7 +140,7 @@ func (r *runner) begin(seed uint64) error {
 	return nil
 }
 
-// newNetwork returns the network of a trial and the driver that goes with it.
+// newNetwork returns the network of a trial and the scheduler that goes with it.
 func (r *runner) newNetwork(seed uint64) (driver.Driver, netsim.Network, error) {
 	switch r.cfg.Network {
 	case NetworkSim:

@@ -72,7 +72,7 @@ type checkedCore struct {
 	auditor   invariant.PeerAuditor // nil if the core has no such audit, or has lost its log
 	applied   uint64                // the last argument of Applied; there is no snapshot at index 0
 	started   bool
-	listens   bool       // the driver passes messages on, which that of a spare without a state does not
+	listens   bool       // the replica passes messages on, which a spare without a state does not
 	lost      smr.NodeID // the peer whose connection a Disconnect fault has reported as down
 	restarted []smr.NodeID
 }
@@ -153,10 +153,10 @@ type readingCore struct {
 	interval smr.Time
 	next     smr.Time      // the earliest time of the next extra request
 	tag      smr.ReadTag   // the last tag that the core has received
-	waiting  []readRequest // the driver's unresolved requests
+	waiting  []readRequest // the replica's unresolved requests
 }
 
-// readRequest holds the tags by which the driver and the core know a request.
+// readRequest holds the tags by which the replica and the core know a request.
 type readRequest struct{ driver, core smr.ReadTag }
 
 func (c *readingCore) RequestRead(tag smr.ReadTag) {

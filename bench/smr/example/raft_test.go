@@ -413,7 +413,7 @@ func (c *core) Snapshotted(index uint64) { c.checkpoint = index }
 func (c *core) Installed(now smr.Time, _ uint64, meta []byte) {
 	snapshot, _, err := decode(meta)
 	if err != nil {
-		panic(err) // The driver passes exactly what Meta returned.
+		panic(err) // The replica passes exactly what Meta returned.
 	}
 	c.loseProposals()
 	c.install(now, snapshot)

@@ -28,7 +28,7 @@ func (a *Admission) Add(l *Link, unsent int, votes bool) {
 func (a *Admission) Limited() bool { return a.limit != 0 }
 
 // Room returns the size that the next entry should not exceed, or 0 if it should wait. needed is
-// the number of peers that must acknowledge an entry. Commands that wait in the driver form
+// the number of peers that must acknowledge an entry. Commands that wait in the replica form
 // larger batches than entries that wait in the log, and a change of leader cannot duplicate them.
 //
 // A slow minority does not hold entries back, but it limits their size, because it would

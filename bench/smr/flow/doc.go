@@ -40,7 +40,7 @@
 //
 // A follower restarts its election timer only when a whole message has arrived. [Link.Chunk]
 // therefore limits a message to the bytes that the link carries in half a heartbeat interval.
-// An entry is never split, so a core also passes the limit to its driver (see [Admission]
+// An entry is never split, so a core also passes the limit to its replica (see [Admission]
 // and smr.Pacer).
 //
 // # Retransmission

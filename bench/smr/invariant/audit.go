@@ -9,7 +9,7 @@ import (
 // belief or a forgotten vote at once, although that may need several more faults to do harm. An audit
 // changes neither core, and the text of its error continues a sentence that starts with the replica.
 
-// PeerAuditor is a core that can verify what it believes about a peer. The driver calls it, because no
+// PeerAuditor is a core that can verify what it believes about a peer. The replica calls it, because no
 // event directly follows the processing of a message. Only the built-in cores implement it, so it also
 // enables the rules of [ClassBuiltIn].
 type PeerAuditor interface {

@@ -9,7 +9,7 @@ const (
 	ClassSafety Class = "safety"
 	// ClassLiveness is for progress.
 	ClassLiveness Class = "liveness"
-	// ClassContract is for the rules that the driver and the checks rely on. A safe protocol can break them.
+	// ClassContract is for the rules that the replica and the checks rely on. A safe protocol can break them.
 	ClassContract Class = "contract"
 	// ClassBuiltIn is for the stricter rules that apply only to the built-in cores.
 	ClassBuiltIn Class = "built-in"

@@ -109,7 +109,7 @@ func (p *instances) captures(n *node, index uint64, meta []byte) {
 		p.fail(Contract, n.id, "took a snapshot at index %d, but has executed %d instances, %d of them since it restored one", index, n.committed, len(r.recent))
 	}
 	state := slices.Clone(r.state)
-	for _, id := range r.recent[len(r.recent)-int(n.committed-index):] { // The driver has not applied these yet.
+	for _, id := range r.recent[len(r.recent)-int(n.committed-index):] { // The replica has not applied these yet.
 		state.remove(id)
 	}
 	id := snapshotID{index, string(meta)}

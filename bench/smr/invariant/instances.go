@@ -111,7 +111,7 @@ func (p *instances) tell(n *node, e *watch.Event) {
 	r := &p.replicas[n.pos]
 	switch e.Kind {
 	case watch.Created:
-		if e.Config != nil { // The driver may add Accesses to the configuration that the judge was given.
+		if e.Config != nil { // The replica may add Accesses to the configuration that the judge was given.
 			p.accesses = e.Config.Accesses
 		}
 		r.restart()

@@ -384,7 +384,7 @@ func TestExecution(t *testing.T) {
 		}},
 		{"again after a snapshot that lacks it", "", "", func(g *group) {
 			run(g, 1, 1, 2, 3)
-			g.capture(1, 2, "m") // The driver has not applied instance 3 yet.
+			g.capture(1, 2, "m") // The replica has not applied instance 3 yet.
 			run(g, 2, 5)
 			g.install(2, 2, "m")
 			run(g, 2, 5, 3)

@@ -17,7 +17,7 @@ var (
 	skipVotes       = Skip{"one vote per term", "the core does not implement smr.Voter"}
 )
 
-// SkipStored is for drivers that verify a core's stored entries at the end of a run.
+// SkipStored is for callers that verify a core's stored entries at the end of a run.
 var SkipStored = Skip{"stored entries", "they were not read again at the end, because the core does not implement smr.Inspector and smr.Reader"}
 
 // Skipped lists the checks that the judge could not apply to the events so far.

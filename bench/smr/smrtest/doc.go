@@ -34,7 +34,7 @@
 //
 // # The simulation
 //
-// A [World] is a cluster of cores in simulated time. It acts as the driver of each core. It
+// A [World] is a cluster of cores in simulated time. It acts as the caller of each core. It
 // writes records to a log that becomes durable after a delay, and sends messages over links
 // that can lose, duplicate, reorder and delay them. It applies committed entries, takes a
 // snapshot when the log has grown, and sends snapshots to peers that need one.
@@ -85,7 +85,7 @@
 //
 // # What a core must tolerate
 //
-// The World relies on the following, and so may any other driver:
+// The World relies on the following, and so may any other caller of a core:
 //
 //   - Ready and Applied are called during replay, so the log may be larger than the core's
 //     memory.

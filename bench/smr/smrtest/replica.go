@@ -10,7 +10,7 @@ const (
 	maxMail = 64 // the number of messages queued for a paused replica
 )
 
-// replica is the driver of one core: its log, network, state machine and clock.
+// replica is the caller of one core: its log, network, state machine and clock.
 type replica struct {
 	w      *World
 	pos    int

@@ -59,7 +59,7 @@ func (r *replica) tellApplied() {
 	}
 }
 
-// consume does what one Ready asks for, in a driver's order: records to the
+// consume does what one Ready asks for, in a replica's order: records to the
 // log, frames to the network, committed entries to the state machine. It reports
 // false if the replica crashed on the way.
 func (r *replica) consume(rd *smr.Ready) bool {

@@ -24,7 +24,7 @@ const (
 	Installed             // A peer's snapshot at Index is durable. Sets Data to its metadata.
 	Output                // The core returned a Ready. Sets Ready, Status, Vote, Members and Slots.
 
-	// Cores do not see the following events, so the driver reports them.
+	// Cores do not see the following events, so the replica reports them.
 	Crashed       // The incarnation ended. Text gives the reason, unless it was an injected fault.
 	Wiped         // The replica lost its entire log.
 	PieceSent     // A snapshot chunk or its acknowledgement was sent. Sets Peer and Text.
@@ -33,9 +33,9 @@ const (
 	Measured      // The measured period began. Sets Text; Node is None.
 	Noted         // Text is a note about the whole cluster; Node is None.
 
-	// The driver also reports the reads that bypass the log. The core's results are in the
+	// The replica also reports the reads that bypass the log. The core's results are in the
 	// Ready of an Output event.
-	ReadsRequested // The driver is about to request a read index for Reads. Sets ReadTag.
+	ReadsRequested // The replica is about to request a read index for Reads. Sets ReadTag.
 	ReadsServed    // The replica responded to Reads from its state at Index.
 
 	IndexRequested // The core is about to get a call of RequestRead. Sets ReadTag. [Outline] omits it.

@@ -86,7 +86,7 @@ func (l *lab) start(id smr.NodeID) {
 
 func (l *lab) crash(id smr.NodeID) { l.cores[id-1] = nil }
 
-// drain processes all output of a replica, as a driver does after an input.
+// drain processes all output of a core, as a replica does after an input.
 func (l *lab) drain(id smr.NodeID) {
 	c, i := l.core(id), id-1
 	for {

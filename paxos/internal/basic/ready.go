@@ -42,7 +42,7 @@ func (c *replica) Ready(now smr.Time, rd *smr.Ready) {
 	rd.Deadline = c.deadline()
 }
 
-// deliver returns the chosen entries to the driver, in slot order.
+// deliver returns the chosen entries to the replica, in slot order.
 func (c *replica) deliver(rd *smr.Ready) {
 	for c.delivered < c.commit {
 		if len(rd.Committed) == maxReadyEntries {

@@ -138,7 +138,7 @@ func (m *MultiPaxos) stepLearn(now smr.Time, from smr.NodeID, in *message) error
 // maxCommitted limits the committed entries per Ready.
 const maxCommitted = 4096
 
-// deliver returns the chosen entries to the driver, in slot order and without gaps.
+// deliver returns the chosen entries to the replica, in slot order and without gaps.
 func (m *MultiPaxos) deliver(rd *smr.Ready) {
 	for m.delivered < m.commit {
 		if len(rd.Committed) == maxCommitted {

@@ -73,7 +73,7 @@ type slotState struct {
 // peer is what this replica knows about another one.
 type peer struct {
 	id   smr.NodeID // constant after New
-	down bool       // the driver reports that the connection is down
+	down bool       // the replica reports that the connection is down
 	link flow.Link  // flow control; it outlives a ballot
 
 	progress // used while we lead

@@ -105,7 +105,7 @@ func (m *MultiPaxos) successor(higher roles.Ballot) smr.NodeID {
 }
 
 // keepsCommands reports whether a replica that is not the leader makes commands wait instead of refusing
-// them. The old leader does so until its driver knows where to redirect them, and the target until its
+// them. The old leader does so until its caller knows where to redirect them, and the target until its
 // campaign is decided.
 func (m *MultiPaxos) keepsCommands() bool {
 	successorUnnamed := m.named == m.cfg.ID && m.transfer.asked

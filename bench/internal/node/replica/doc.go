@@ -1,4 +1,4 @@
-// Package replica implements the driver of one replica. A [Host] owns the network port, the log device
+// Package replica implements the replica, which calls a protocol core. A [Host] owns the network port, the log device
 // and the event loop. It runs one [Group] or many. Each owns a protocol core, its proposals, its reads and
 // its state machine.
 //

@@ -300,7 +300,7 @@ func TestReadsDoNotAllocate(t *testing.T) {
 	}
 }
 
-// BenchmarkRead measures the driver's work for one read of 100 bytes, without that of a core.
+// BenchmarkRead measures the replica's work for one read of 100 bytes, without that of a core.
 func BenchmarkRead(b *testing.B) {
 	for _, mode := range []smr.ReadMode{smr.ReadIndex, smr.ReadStale} {
 		b.Run(string(mode), func(b *testing.B) {
