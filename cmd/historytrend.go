@@ -99,8 +99,8 @@ func (h *history) results(s *store.Store, entries []store.Entry, asked bool) ([]
 			if h.protocol != "" && r.Protocol != h.protocol || h.network != "" && r.Network != h.network {
 				continue
 			}
-			if v := r.OutcomeWord(); v != "CORRECT" {
-				bad[v]++
+			if r.Outcome() != result.OutcomeCorrect {
+				bad[r.OutcomeWord()]++
 				continue
 			}
 			r.Series = nil // It is large, and no metric reads it.

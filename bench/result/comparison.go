@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -421,8 +422,11 @@ type Line struct {
 	TotalMessages *float64 `json:"total_messages_ratio,omitempty"`
 }
 
+// Is reports whether l has the verdict v. A line that was not judged, such as one that is [OneSided], has none of them.
+func (l *Line) Is(v stat.Verdict) bool { return l.Verdict == v.String() }
+
 // Ranked reports whether the verdict of l is "better" or "worse".
-func (l *Line) Ranked() bool { return l.Verdict == "better" || l.Verdict == "worse" }
+func (l *Line) Ranked() bool { return l.Is(stat.Better) || l.Is(stat.Worse) }
 
 // Middle holds the median and quartiles of one side's values over its runs or elections.
 type Middle struct {

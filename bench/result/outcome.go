@@ -25,7 +25,7 @@ func (r *Run) Outcome() Outcome {
 	switch {
 	case r.Error != "" && !r.Health.Worse():
 		return OutcomeFailed
-	case slices.ContainsFunc(r.Verdict.Checks, Check.Violated):
+	case r.Verdict.Violated():
 		return OutcomeIncorrect
 	case r.Health.Worse():
 		return OutcomeUnhealthy

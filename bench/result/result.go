@@ -580,12 +580,14 @@ func (v *Verdict) Word() string {
 		return "CORRECT"
 	case len(v.Checks) == 0:
 		return "UNCHECKED"
-	}
-	if slices.ContainsFunc(v.Checks, Check.Violated) {
+	case v.Violated():
 		return "INCORRECT"
 	}
 	return "UNDECIDED"
 }
+
+// Violated reports whether a check found a violation.
+func (v *Verdict) Violated() bool { return slices.ContainsFunc(v.Checks, Check.Violated) }
 
 // SkippedBy returns the [Run.SkippedSettings] of a protocol's runs.
 func (f *File) SkippedBy(protocol string) []string {

@@ -185,7 +185,7 @@ func hasHigherMedian(r, base *result.AdvisedRun) bool {
 // judged reports whether lines give a metric of the whole cluster the verdict v.
 func judged(lines []result.Line, metric string, v stat.Verdict) bool {
 	return slices.ContainsFunc(lines, func(l result.Line) bool {
-		return l.Metric == metric && l.Region == "" && l.Verdict == v.String()
+		return l.Metric == metric && l.Region == "" && l.Is(v)
 	})
 }
 

@@ -69,7 +69,7 @@ func allowForBounds(l *result.Line, better measure.Direction, bounded [2]bool) {
 // allowForDefinitions withdraws the verdict on a metric that the two sides define differently,
 // unless their values are exactly equal.
 func allowForDefinitions(l *result.Line) {
-	equal := l.Method == "exact" && l.Verdict == stat.Same.String() && l.A == l.B
+	equal := l.Method == "exact" && l.Is(stat.Same) && l.A == l.B
 	if !equal && l.Verdict != result.OneSided {
 		dropRatio(l)
 		l.Verdict = result.Redefined

@@ -176,7 +176,7 @@ func within(d *draft) *float64 {
 	hasInterval := d.estimate != nil && d.Low != nil && d.High != nil
 	tooFewFailovers := isFailover(d.Metric) && min(d.A.Count, d.B.Count) < result.MinElections
 	// The interval of an availability is that of the failed commands.
-	if d.Verdict != stat.CannotTell.String() || !hasInterval || tooFewFailovers || d.Metric == availability {
+	if !d.Is(stat.CannotTell) || !hasInterval || tooFewFailovers || d.Metric == availability {
 		return nil
 	}
 	return finite(max(*d.High, 1 / *d.Low) - 1)
@@ -341,7 +341,7 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 		case keptUp && (b.missedDeadlines(0, m) || b.missedDeadlines(1, m)): // The offered rate does not set this goodput.
 		case keptUp:
 			d.Verdict, d.Lacks, d.Needed = result.OfferedRate, "", 0
-		case d.Verdict != stat.Same.String() && b.slowerHasRoom(&d.Line):
+		case !d.Is(stat.Same) && b.slowerHasRoom(&d.Line):
 			d.Verdict, d.Lacks, d.Needed = result.NotRanked, "", 0
 		}
 	}
@@ -356,7 +356,7 @@ func (b *both) exactly(d *draft, paired [2][]float64) {
 	e.Value = stat.Exact(*d.MeanA, *d.MeanB).Value
 	fill(&d.Line, "exact", e)
 	d.Verdict = e.Verdict(d.metric.Better, b.c.Tolerance).String()
-	random := b.configs[0].Random() || b.configs[1].Random() || d.Verdict == stat.CannotTell.String()
+	random := b.configs[0].Random() || b.configs[1].Random() || d.Is(stat.CannotTell)
 	equal := slices.Equal(paired[0], paired[1]) && b.provesEqual()
 	if random && !equal {
 		d.Verdict, d.Lacks, d.Needed = stat.CannotTell.String(), result.LacksSeeds, stat.MinPairs

@@ -32,7 +32,7 @@ func (b *both) allowForOverload(d *draft) {
 func (b *both) allowForStalls(d *draft) {
 	_, period := measure.SplitRegion(d.Metric)
 	dependsOnLength := (d.metric.Kind == measure.CommandRate || d.metric.DependsOnDuration()) && period != measure.Before
-	hasDifference := d.Verdict != result.OneSided && d.Verdict != stat.Same.String()
+	hasDifference := d.Verdict != result.OneSided && !d.Is(stat.Same)
 	isBound := d.bounded[0] || d.bounded[1]
 	if dependsOnLength && hasDifference && !isBound && (b.stalled(0) || b.stalled(1)) {
 		d.Ratio, d.Low, d.High, d.Visible = nil, nil, nil, nil

@@ -51,7 +51,7 @@ func (b *both) pipesExplain(d *draft) bool {
 	if !isOutage {
 		allowance = max(allowance, pipeShare*min(d.A.Median, d.B.Median))
 	}
-	differs := d.Verdict == stat.Better.String() || d.Verdict == stat.Worse.String()
+	differs := d.Is(stat.Better) || d.Is(stat.Worse)
 	return !b.c.Exact && differs && math.Abs(d.A.Median-d.B.Median) <= allowance
 }
 

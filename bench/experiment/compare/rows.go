@@ -110,7 +110,7 @@ func needsSeeds(s *finding.ScenarioResult) bool {
 		lacks := s.Change.Line.Lacks
 		return lacks != result.LacksLowerBound && lacks != result.LacksSamples
 	case finding.Mixed:
-		return s.Wait.Line.Verdict == stat.CannotTell.String()
+		return s.Wait.Line.Is(stat.CannotTell)
 	case finding.Same:
 		// The sides may differ only in rare elections, which the spread of a few seeds does not show.
 		neitherRecovers := s.Healed == [2]int{s.Pairs, s.Pairs}

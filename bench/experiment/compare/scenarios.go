@@ -93,8 +93,8 @@ func correctForRows(c *result.Comparison, rows int) {
 			if l.Adjusted != nil {
 				l.Adjusted = new(min(1, *l.Adjusted*float64(rows)))
 			}
-			claimsDifference := l.Ranked() || l.Verdict == stat.Different.String()
-			claimsEquality := l.Verdict == stat.Same.String() && c.Looks > 0
+			claimsDifference := l.Ranked() || l.Is(stat.Different)
+			claimsEquality := l.Is(stat.Same) && c.Looks > 0
 			if (claimsDifference || claimsEquality) && strictLines[j].Verdict != l.Verdict {
 				l.Verdict, l.Lacks = stat.CannotTell.String(), result.LacksTableSignificance
 				l.AllMessages, l.TotalMessages = nil, nil

@@ -78,7 +78,7 @@ func writeAnnotations(w io.Writer, g *result.Gate) error {
 		switch {
 		case intended(g) || r.Outcome == changed:
 			level = "notice"
-		case r.Outcome == inconclusive && !(g.Verdict == inconclusive && g.Exit != 0):
+		case r.Outcome == inconclusive && !(g.Verdict == result.GateInconclusive && g.Exit != 0):
 			level = "warning"
 		}
 		add(level, gatereport.RunName(r)+" "+r.Metric+": "+r.Outcome, gateSentence(r)+" ("+r.Layer+", "+r.Source+")")

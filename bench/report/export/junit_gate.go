@@ -17,7 +17,7 @@ import (
 // An interruption, a failed run and a protocol that was not measured are errors, even beside a failure.
 func gateSuites(d *Document) (suites []junitSuite) {
 	g := d.Gate
-	strict := g.Verdict == inconclusive && g.Exit != 0
+	strict := g.Verdict == result.GateInconclusive && g.Exit != 0
 	about := properties("file", d.Name, "verdict", g.Verdict, "against", g.Against, "against.revision", g.Revision)
 	if g.MergeBase {
 		about = append(about, properties("against.merge_base", "true")...)

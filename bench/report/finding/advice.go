@@ -269,7 +269,7 @@ func (f *Advice) addLosses(option int, run *result.AdvisedRun, crash bool) {
 	if run == nil {
 		return
 	}
-	better := func(c Cell) bool { return c.Line != nil && c.Line.Verdict == stat.Better.String() }
+	better := func(c Cell) bool { return c.Line != nil && c.Line.Is(stat.Better) }
 	for _, l := range run.Versus {
 		kind, _, _ := strings.Cut(l.Metric, ".")
 		isLatency := measure.Lookup(l.Metric).IsLatency()

@@ -108,7 +108,7 @@ func (r *Reason) isTie() bool {
 func (r *Reason) IsUndecided() bool {
 	l := r.Own.Line // It compares the option with the recommended one.
 	isExact := !r.Own.AtLeast && !r.Other.AtLeast
-	return r.Against == 0 && isExact && l != nil && l.Verdict == stat.CannotTell.String()
+	return r.Against == 0 && isExact && l != nil && l.Is(stat.CannotTell)
 }
 
 // weakerLatency returns the median or the p99, whichever is higher for option i relative to the other option.

@@ -416,11 +416,11 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 		} else {
 			outcomes = append(outcomes, l)
 		}
-		if l.Verdict == stat.Worse.String() && !shown && !f.marksRegion(side, l) {
+		if l.Is(stat.Worse) && !shown && !f.marksRegion(side, l) {
 			s.Hidden = append(s.Hidden, l)
 		}
 	}
-	s.Losses = lists.Filter(judged, func(l *result.Line) bool { return l.Verdict == stat.Worse.String() })
+	s.Losses = lists.Filter(judged, func(l *result.Line) bool { return l.Is(stat.Worse) })
 	s.Open = lists.Filter(outcomes, isOpen)
 	s.Standing = combineVerdicts(outcomes)
 	s.OnlyRanked = f.onlyRanked(side, outcomes)
@@ -477,7 +477,7 @@ func (f *Comparison) withoutPauses(side int, judged []*result.Line) []*result.Li
 }
 
 // isOpen reports whether the data of a line is inconclusive.
-func isOpen(l *result.Line) bool { return l.Verdict == stat.CannotTell.String() }
+func isOpen(l *result.Line) bool { return l.Is(stat.CannotTell) }
 
 // lacksSeeds reports whether a line has too few seeds to rule out even a large difference.
 func lacksSeeds(l *result.Line) bool { return l.Lacks == result.LacksSeeds }
@@ -487,19 +487,19 @@ func (f *Comparison) marksRegion(side int, l *result.Line) bool {
 	kind, _, _ := strings.Cut(l.Metric, ".")
 	return l.Region != "" && slices.ContainsFunc(f.Rows, func(r Row) bool {
 		row := r.Cells[side].Line
-		return r.Region == l.Region && r.Metric.Name == kind+".p50" && row != nil && row.Verdict == stat.Worse.String()
+		return r.Region == l.Region && r.Metric.Name == kind+".p50" && row != nil && row.Is(stat.Worse)
 	})
 }
 
 // combineVerdicts summarizes the verdicts of lines.
 func combineVerdicts(lines []*result.Line) Standing {
 	has := func(v stat.Verdict) bool {
-		return slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == v.String() })
+		return slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Is(v) })
 	}
 	one := func(v *float64) bool { return v == nil || *v == 1 }
 	differs := func(l *result.Line) bool {
 		// Allocations are counted for the whole process, so they differ slightly even between identical simulations.
-		isNoise := measure.Lookup(l.Metric).Kind == measure.Allocations && l.Verdict == stat.Same.String()
+		isNoise := measure.Lookup(l.Metric).Kind == measure.Allocations && l.Is(stat.Same)
 		return !isNoise && (l.Ratio == nil || !one(l.Ratio) || !one(l.Low) || !one(l.High))
 	}
 	switch {

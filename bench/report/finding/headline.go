@@ -75,7 +75,7 @@ func (f *Comparison) ChangeOf(l *result.Line) *Change {
 // one in the longest wait.
 func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change {
 	overloaded := slices.ContainsFunc(lines, func(l *result.Line) bool { return l.Verdict == result.Overloaded })
-	selected := lists.Filter(lines, func(l *result.Line) bool { return l.Verdict == verdict.String() })
+	selected := lists.Filter(lines, func(l *result.Line) bool { return l.Is(verdict) })
 	changes := lists.Map(selected, f.ChangeOf)
 	if len(changes) == 0 {
 		return nil

@@ -57,9 +57,9 @@ func InScenario(row *result.ScenarioRow, side int) ScenarioResult {
 		shown := r.Change != nil && l == r.Change.Line || r.Wait != nil && l == r.Wait.Line
 		switch {
 		case shown, m.IsCost(), IsPause(l):
-		case l.Verdict == stat.Better.String():
+		case l.Is(stat.Better):
 			r.OtherLosses[0] = append(r.OtherLosses[0], l)
-		case l.Verdict == stat.Worse.String():
+		case l.Is(stat.Worse):
 			r.OtherLosses[1] = append(r.OtherLosses[1], l)
 		}
 	}
@@ -90,7 +90,7 @@ func (r *ScenarioResult) examineOutages(a *result.Against) {
 		}
 	}
 	l := r.Change.Line
-	winnerHasOwnClients := l.Verdict == stat.Better.String() && side.Nearest || l.Verdict == stat.Worse.String() && base.Nearest
+	winnerHasOwnClients := l.Is(stat.Better) && side.Nearest || l.Is(stat.Worse) && base.Nearest
 	switch {
 	case IsPause(l) && r.Healed == [2]int{}:
 		// Unlike a percentile, the mean shows a fault that affects any share of the commands.
@@ -119,13 +119,13 @@ func (r *ScenarioResult) standing() Standing {
 	switch {
 	case allHealed && r.Pairs < stat.MinPairs:
 		return Undecided
-	case allHealed, l.Verdict == stat.Same.String():
+	case allHealed, l.Is(stat.Same):
 		return Same
 	case r.Wait != nil && r.Wait.Line.Verdict != l.Verdict:
 		return Mixed
-	case l.Verdict == stat.Better.String():
+	case l.Is(stat.Better):
 		return Better
-	case l.Verdict == stat.Worse.String():
+	case l.Is(stat.Worse):
 		return Worse
 	case isOpen(l):
 		return Undecided

@@ -83,6 +83,9 @@ type Head struct {
 // Name returns the protocol, cluster size and network, such as raft/3/sim.
 func (h *Head) Name() string { return fmt.Sprintf("%s/%d/%s", h.Protocol, h.Nodes, h.Network) }
 
+// IsCorrect reports whether the run was complete and passed every check.
+func (h *Head) IsCorrect() bool { return strings.EqualFold(h.Verdict, string(result.OutcomeCorrect)) }
+
 // file has the fields of a result file that a listing needs.
 type file struct {
 	Schema      string

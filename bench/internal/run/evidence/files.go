@@ -49,7 +49,7 @@ func (r *Recorder) temporaryName(kind string) (pattern string) {
 // measured period.
 func (r *Recorder) SaveTrace(v *result.Verdict, from, to smr.Time, faults []*inject.Applied) error {
 	traces := r.rings
-	if v.Word() != "INCORRECT" || len(traces) == 0 || r.transcript != nil {
+	if !v.Violated() || len(traces) == 0 || r.transcript != nil {
 		return nil
 	}
 	path, err := r.Save("trace.txt", func(w io.Writer) error {

@@ -295,16 +295,16 @@ var gateTitles = map[string]struct {
 	title string
 	tone  doc.Tone
 }{
-	"pass":         {"The gate passed", doc.Good},
-	"fail":         {"The gate failed", doc.Bad},
-	"inconclusive": {"The gate was inconclusive", doc.Doubt},
-	"updated":      {"The baseline was updated", doc.Good},
-	"incorrect":    {"A run was INCORRECT", doc.Bad},
-	"broken":       {"The gate could not compare anything with the baseline", doc.Bad},
-	"interrupted":  {"The gate was interrupted", doc.Doubt},
-	"misused":      {"The gate was called with invalid arguments", doc.Doubt},
-	"caught":       {"The gate passed its self-test", doc.Good},
-	"missed":       {"The gate failed its self-test", doc.Bad},
+	result.GatePass:         {"The gate passed", doc.Good},
+	result.GateFail:         {"The gate failed", doc.Bad},
+	result.GateInconclusive: {"The gate was inconclusive", doc.Doubt},
+	result.GateUpdated:      {"The baseline was updated", doc.Good},
+	result.GateIncorrect:    {"A run was INCORRECT", doc.Bad},
+	result.GateBroken:       {"The gate could not compare anything with the baseline", doc.Bad},
+	result.GateInterrupted:  {"The gate was interrupted", doc.Doubt},
+	result.GateMisused:      {"The gate was called with invalid arguments", doc.Doubt},
+	result.GateCaught:       {"The gate passed its self-test", doc.Good},
+	result.GateMissed:       {"The gate failed its self-test", doc.Bad},
 }
 
 func gateTitle(g *result.Gate) (string, doc.Tone) {
@@ -560,7 +560,7 @@ func Conclusion(g *result.Gate) string {
 		return fmt.Sprintf("%d of %s passed: exit %d", right, doc.Plural(len(g.Tests), "test"), g.Exit)
 	}
 	passed := "passed"
-	if g.Verdict == "updated" {
+	if g.Verdict == result.GateUpdated {
 		passed = "unchanged"
 	}
 	var parts []string
@@ -581,7 +581,7 @@ func Conclusion(g *result.Gate) string {
 	switch g.Verdict {
 	case "pass", "fail", "inconclusive", "updated":
 	default:
-		if g.Why == "" && (len(g.Rows) > 0 || g.Verdict != "broken") {
+		if g.Why == "" && (len(g.Rows) > 0 || g.Verdict != result.GateBroken) {
 			parts = append(parts, g.Verdict)
 		}
 	}

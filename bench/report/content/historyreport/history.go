@@ -74,8 +74,8 @@ func History(entries []store.Entry) *doc.Document {
 // verdict replaces the values.
 func medians(runs []store.Head) []doc.Cell {
 	name := runs[0].Name()
-	if verdict := runs[0].Verdict; verdict != wording.Correct {
-		return []doc.Cell{doc.Words(name), {Text: verdict, Tone: doc.Bad}, {}, {}}
+	if !runs[0].IsCorrect() {
+		return []doc.Cell{doc.Words(name), {Text: runs[0].Verdict, Tone: doc.Bad}, {}, {}}
 	}
 	if len(runs) > 1 {
 		name += fmt.Sprintf(" ×%d", len(runs))
@@ -102,8 +102,8 @@ func medians(runs []store.Head) []doc.Cell {
 // mergeSeeds groups the correct runs with the same name. The key of a group is the index of its first run.
 func mergeSeeds(runs []store.Head) (rows lists.Groups[int, store.Head]) {
 	for i, r := range runs {
-		if r.Verdict == wording.Correct {
-			i = slices.IndexFunc(runs, func(o store.Head) bool { return o.Verdict == r.Verdict && o.Name() == r.Name() })
+		if r.IsCorrect() {
+			i = slices.IndexFunc(runs, func(o store.Head) bool { return o.IsCorrect() && o.Name() == r.Name() })
 		}
 		rows.Add(i, r)
 	}

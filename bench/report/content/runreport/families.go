@@ -131,8 +131,9 @@ func groupCell(g []namedRun, m measure.Metric) doc.Cell {
 // groupVerdict returns the verdict of a group, with the number of invalid runs if there are any.
 func groupVerdict(g []namedRun) doc.Cell {
 	bad := slices.IndexFunc(g, func(r namedRun) bool { return !r.valid() })
-	word := verdictWord(g[max(bad, 0)].Run)
-	if word.Text == "INCORRECT" {
+	shown := g[max(bad, 0)].Run
+	word := verdictWord(shown)
+	if shown.Outcome() == result.OutcomeIncorrect {
 		word.Link = g[bad].failure()
 	}
 	if n := len(g) - lists.Count(g, namedRun.valid); len(g) > 1 && n > 0 {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
@@ -69,7 +68,7 @@ func matchingRuns(f *result.File, protocol string, earlier []store.Entry) (out [
 			continue
 		}
 		for _, h := range e.Runs {
-			if h.Protocol == protocol && h.Verdict == wording.Correct {
+			if h.Protocol == protocol && h.IsCorrect() {
 				out = append(out, h)
 			}
 		}

@@ -6,7 +6,6 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/contenttest"
-	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
@@ -25,7 +24,7 @@ func TestSpread(t *testing.T) {
 		for i := range n {
 			p99 := int64(1e6 * (i + 1))
 			e := store.Entry{Kind: store.Run, Environment: environment, Config: configured(uint64(i), 64), Runs: []store.Head{
-				{Protocol: "raft", Verdict: wording.Correct, Throughput: 777_123 + 1000*float64(i), P99: &p99}, {Protocol: "paxos", Verdict: wording.Correct, Throughput: 1},
+				{Protocol: "raft", Verdict: "CORRECT", Throughput: 777_123 + 1000*float64(i), P99: &p99}, {Protocol: "paxos", Verdict: "CORRECT", Throughput: 1},
 			}}
 			change(&e)
 			out = append(out, e)

@@ -16,8 +16,8 @@ import (
 func verdict(c *config.Config, r *result.Run) doc.Facts {
 	v := &r.Verdict
 	f := doc.Fact{Label: v.Word()}
-	switch f.Label {
-	case "CORRECT":
+	switch {
+	case v.Correct:
 		f.Tone = doc.Good
 		for _, k := range v.Checks {
 			item := k.Title()
@@ -30,9 +30,9 @@ func verdict(c *config.Config, r *result.Run) doc.Facts {
 			f.Items = append(f.Items, "but NOT DURABLE (--fsync off: commands are acknowledged before they reach stable storage)")
 		}
 		return append(doc.Facts{f}, wording.Omitted(v.Omissions)...)
-	case "UNCHECKED":
+	case len(v.Checks) == 0:
 		f.Tone, f.Items = doc.Doubt, []string{"the run ended before any check ran, so its results are not valid"}
-	case "UNDECIDED":
+	case !v.Violated():
 		f.Tone, f.Items = doc.Doubt, []string{"no check failed, but some could not be completed, so the results above are not valid"}
 	default:
 		f.Tone, f.Items = doc.Bad, []string{"a check failed, so the results above are not valid"}
@@ -57,7 +57,7 @@ func verdict(c *config.Config, r *result.Run) doc.Facts {
 		}
 	}
 	out = append(out, wording.Omitted(v.Omissions)...)
-	if f.Label == "INCORRECT" && r.Network == config.NetworkSim {
+	if v.Violated() && r.Network == config.NetworkSim {
 		add(" replay", doc.Plain, fmt.Sprintf("add --transcript run.txt to the RERUN command to record every message; seed %d reproduces this run exactly", r.Seed))
 	}
 	label, paths := " stderr", v.Stderr

@@ -92,9 +92,6 @@ func FigureCell(f values.Figure, known bool) doc.Cell {
 // Time formats a time that may be a lower bound.
 func Time(f values.Figure) string { return doc.Bound(doc.Duration(f.Value), f.AtLeast) }
 
-// Correct is the verdict of a correct run in the history.
-const Correct = "CORRECT"
-
 // MaxKeyRows is the largest number of rows in a table of key figures. Larger results have no such table.
 const MaxKeyRows = 12
 

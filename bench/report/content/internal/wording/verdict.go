@@ -36,10 +36,10 @@ func FewOrCount(names []string, most int, noun string) []string {
 
 // ToneOf returns the tone for the verdict of a line.
 func ToneOf(l *result.Line) doc.Tone {
-	switch l.Verdict {
-	case stat.Better.String():
+	switch {
+	case l.Is(stat.Better):
 		return doc.Good
-	case stat.Worse.String():
+	case l.Is(stat.Worse):
 		return doc.Bad
 	}
 	return doc.Plain
@@ -59,7 +59,7 @@ func VerdictInShort(l *result.Line) string {
 	case l.Ranked() && l.Ratio != nil:
 		size, _ := SizeOfChange(*l.Ratio) // the verdict gives the direction
 		return l.Verdict + " " + size
-	case l.Verdict == stat.Different.String():
+	case l.Is(stat.Different):
 		return strings.TrimSpace(l.Verdict + " " + PercentChange(l))
 	}
 	return l.Verdict
