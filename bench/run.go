@@ -96,7 +96,9 @@ func (o Options) runAll(
 		cfg.Witnesses = launch.CountWitnesses(protocol)
 		debug.SetGCPercent(plan.Of(&cfg).GCPercent(protocol))
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
-		run, err := o.runOne(ctx, &cfg, *protocol, progress)
+		complete := *protocol
+		complete.Description = smr.Exec(protocol.Command).Description // The caller may have set only Command.
+		run, err := o.runOne(ctx, &cfg, complete, progress)
 		partial, isPartial := errors.AsType[*partialError](err)
 		if isPartial {
 			run = partial.run

@@ -47,11 +47,10 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 
 // checkDescriptions returns the mistakes in the files of --server and --upgrade-to, if p runs described servers.
 func checkDescriptions(p *smr.Protocol, cfg *config.Config) error {
-	path, ok := config.DescriptionOf(p.Command)
-	if !ok {
+	if !p.IsDescribed() {
 		return nil
 	}
-	for _, given := range [][2]string{{"server", path}, {"upgrade-to", p.Upgrade}} {
+	for _, given := range [][2]string{{"server", p.Description}, {"upgrade-to", p.Upgrade}} {
 		flag, file := given[0], given[1]
 		info, err := os.Stat(file)
 		isFile := err == nil && info.Mode().IsRegular() // Each run reads it, so a pipe would not do.
@@ -63,7 +62,7 @@ func checkDescriptions(p *smr.Protocol, cfg *config.Config) error {
 	if err != nil { // The validation of cfg reports it.
 		schedule = nil
 	}
-	return (&nodes.Options{UpgradeTo: p.Upgrade}).LoadDescriptions(path, schedule, cfg.Nodes)
+	return (&nodes.Options{UpgradeTo: p.Upgrade}).LoadDescriptions(p.Description, schedule, cfg.Nodes)
 }
 
 // checkFaultTargets returns an error if the schedule of a valid configuration names a node that its described servers

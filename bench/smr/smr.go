@@ -260,6 +260,9 @@ type Protocol struct {
 	Command string
 	// Upgrade takes the place of Command for the replicas that a run upgrades. It may be empty.
 	Upgrade string
+	// Description is the path of the file that describes the replicas, if they are the servers of --server. [Exec] and
+	// bench.Run derive it from Command, which then holds the form that configurations store; see [DescribedPrefix].
+	Description string
 
 	// Leaderless is true if any replica may propose and there are no elections.
 	Leaderless bool
@@ -351,12 +354,17 @@ type Protocol struct {
 // ExecName is the name of the protocols that [Exec] returns.
 const ExecName = "exec"
 
-// Exec returns the protocol whose replicas are started by a shell command.
+// Exec returns the protocol whose replicas are started by a shell command, or by a description of servers.
 func Exec(command string) Protocol {
-	return Protocol{Name: ExecName, Doc: "the program that --exec names", Command: command, Describe: func(m []byte) string { return string(m) }}
+	p := Protocol{Name: ExecName, Doc: "the program that --exec names", Command: command}
+	p.Describe = func(m []byte) string { return string(m) }
+	if path, isDescribed := strings.CutPrefix(command, DescribedPrefix); isDescribed {
+		p.Description = path
+	}
+	return p
 }
 
-// DescribedPrefix begins a [Protocol.Command] that is the path of a description of servers, and no shell command.
+// DescribedPrefix begins a stored command that is the path of a description of servers, and no shell command.
 const DescribedPrefix = "--server "
 
 // IsDescribed reports whether the replicas are servers that a file describes. That file says which operations they have.

@@ -88,8 +88,9 @@ func (o *Options) warningsOf(s *result.ElectionSetting, p *smr.Protocol) (warnin
 	switch fixed := result.FixedTimeoutWarning(p, c.ElectionMin, c.ElectionMax); {
 	case s.OwnTimers() && o.ChosenTimers:
 		text := "the nodes do not declare the extension timers, so they may have ignored --election-timeout and --heartbeat"
-		if path, isDescribed := config.DescriptionOf(p.Command); isDescribed {
-			text = "--election-timeout and --heartbeat did not reach the servers, because " + path + " does not use {election_ms}"
+		if p.IsDescribed() {
+			text = "--election-timeout and --heartbeat did not reach the servers, because " + p.Description +
+				" does not use {election_ms}"
 		}
 		warnings = append(warnings, result.Warning{Code: result.WarnTimers, Text: text})
 	case fixed != "" && p.Service == nil && !s.OwnTimers():

@@ -50,9 +50,9 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 	}
 	o.Record, o.Notify = run.Evidence.Record, run.Notify
 	o.UpgradeTo = c.UpgradeTo
-	path, isDescribed := config.DescriptionOf(run.Protocol.Command)
+	isDescribed := run.Protocol.IsDescribed()
 	if isDescribed {
-		if err := o.LoadDescriptions(path, run.Schedule, c.Nodes); err != nil {
+		if err := o.LoadDescriptions(run.Protocol.Description, run.Schedule, c.Nodes); err != nil {
 			return nil, err
 		}
 		if err := c.ValidateFaults(run.Schedule, c.Nodes); err != nil { // The number of witnesses is now known.
