@@ -294,6 +294,7 @@ const (
 	SkipLowerBounds = "lower bounds" // both values are the same lower bound
 	SkipNoValgrind  = "no valgrind"  // instructions were not counted, because valgrind is not installed
 	SkipNoHeap      = "no heap"      // one side did not measure retained memory; listed once for all runs
+	SkipFewRuns     = "few runs"     // two files have too few runs for the default limits, so only thresholds were checked
 
 	SkipSavedSuite      = "saved suite"        // live faults were not run, because baselines judge the outages
 	SkipAfterRegression = "after a regression" // the check could no longer change the verdict

@@ -24,7 +24,7 @@ func TestGateOfTwoFiles(t *testing.T) {
 	expect(0, run+"-o a.json --loss 0.1%")
 	expect(0, run+"-o b.json --loss 0.1%")
 	expect(4, "gate a.json b.json --inconclusive warn", "TO REPEAT consbench run ", "--repeat 10", "-o b.json")
-	expect(0, "gate a.json b.json --threshold p50<=+10%", "only --threshold was checked")
+	expect(0, "gate a.json b.json --threshold p50<=+10%", "only your thresholds were checked")
 
 	expect(0, run+"-o light.json --clients 8")
 	expect(2, "gate old.json light.json", "have different loads: --clients (64 and 8)")

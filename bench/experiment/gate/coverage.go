@@ -19,6 +19,7 @@ func (g *ledger) cover(o *Options) {
 	for _, k := range g.checks {
 		protocol := k.run.protocol
 		switch {
+		case k.metric == missingRun:
 		case k.run.layer == result.LayerSource:
 			same = true
 		case k.run.layer == result.LayerExact:

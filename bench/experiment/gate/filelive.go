@@ -17,6 +17,11 @@ import (
 // Programs keep their limits, which are wide already.
 var buildDriftLimits = []string{"throughput>=-25%", "response.p50<=+25%", "response.p99<=+100%"}
 
+// noTailLimit says how to check the tail latency of a program. That takes a second gate, because a threshold replaces
+// all default limits.
+const noTailLimit = "the tail latency of a program or server has no default limit; " +
+	"to check it, run the gate again with --threshold 'p99<=+100%'"
+
 // driftLimits returns the default limits of live runs.
 func (p *filePair) driftLimits() []stat.Threshold {
 	c := p.configs[0]
@@ -39,6 +44,9 @@ func (p *filePair) judgeLive(g *ledger) {
 	if hasDefaults {
 		limits = layer.knownLimits(g, limits, p.measured(limits))
 		trial.floors = map[string]time.Duration{"lag.max": lagFloor, "read.p50": readFloor}
+		if p.configs[0].RunsProgram() {
+			g.Skipped = append(g.Skipped, p.newCheck(measure.Lookup("response.p99")).skip("", noTailLimit))
+		}
 	} else {
 		g.warnOnce(replacedLiveLimits(limits))
 		limits = p.Thresholds

@@ -48,9 +48,18 @@ func CheckFiles(o FileOptions) (*result.Gate, []error) {
 		return g.finish(), []error{err}
 	}
 	g.RunWarnings = g.runWarnings.Counts()
-	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds, g.checks)...)
+	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds, g.checksWithDefaults())...)
 	g.Coverage = o.coverage(g.checks)
 	return g.finish(), nil
+}
+
+// checksWithDefaults returns the checks of the protocols whose runs were enough for the default limits.
+func (g *ledger) checksWithDefaults() []*check {
+	return lists.Filter(g.checks, func(c *check) bool {
+		return !slices.ContainsFunc(g.Skipped, func(s result.GateSkip) bool {
+			return s.Reason == result.SkipFewRuns && s.Run == c.run.title
+		})
+	})
 }
 
 // judge adds the checks of all protocols to g.
@@ -120,7 +129,7 @@ func (o *FileOptions) idOf(s *Source, r *result.Run) runID {
 // coverage says what the checks have decided. Unlike the other modes, it lists no omissions, because the user
 // chose the runs.
 func (o *FileOptions) coverage(checks []*check) *result.GateCoverage {
-	decided := lists.Filter(checks, func(c *check) bool { return c.outcome != outcomeInconclusive })
+	decided := lists.Filter(checks, func(c *check) bool { return c.outcome != outcomeInconclusive && c.metric != missingRun })
 	if decided == nil {
 		return nil
 	}
@@ -213,7 +222,7 @@ func (p *filePair) judgeFewRuns(g *ledger) {
 	if len(p.Thresholds) > 0 {
 		p.checkThresholds(g)
 		why := fmt.Sprintf("only --threshold was checked, because the default limits need --repeat %d or more", stat.MinPairs)
-		g.Skipped = append(g.Skipped, result.GateSkip{Source: p.Old.Name, Run: p.id.title, Why: why})
+		g.Skipped = append(g.Skipped, result.GateSkip{Source: p.Old.Name, Run: p.id.title, Why: why, Reason: result.SkipFewRuns})
 		return
 	}
 	for _, name := range []string{"throughput", "response.p50"} {

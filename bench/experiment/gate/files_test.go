@@ -83,6 +83,14 @@ func TestFilesOfSimulations(t *testing.T) {
 		if slices.Contains(g.Repeat, "--repeat 10") != needsRuns || needsRuns && !g.HasUndecidedChange() {
 			t.Errorf("%s: the advice is %q, and an undecided change is %v", name, g.Repeat, g.HasUndecidedChange())
 		}
+		if test.thresholds == nil || test.want == result.GateMisused {
+			continue
+		}
+		onlyThresholds := slices.ContainsFunc(g.Skipped, func(s result.GateSkip) bool { return s.Reason == result.SkipFewRuns })
+		replacesOneLimit := strings.Contains(strings.Join(g.Warnings, " "), "replaces the default limit")
+		if onlyThresholds != (test.old == lossy) || replacesOneLimit == onlyThresholds {
+			t.Errorf("%s: the gate skipped %+v, and has the warnings %q", name, g.Skipped, g.Warnings)
+		}
 	}
 }
 
@@ -126,7 +134,10 @@ func TestFilesOfProgramsWithSampledLag(t *testing.T) {
 		return s
 	}
 	old := withLag("old", 1, time.Millisecond)
-	expectVerdict(t, "a short lag", gate.FileOptions{Old: old, New: withLag("new", 3, 2*time.Millisecond)}, result.GatePass)
+	g := expectVerdict(t, "a short lag", gate.FileOptions{Old: old, New: withLag("new", 3, 2*time.Millisecond)}, result.GatePass)
+	if !slices.ContainsFunc(g.Skipped, func(s result.GateSkip) bool { return s.Metric == "response.p99" }) {
+		t.Errorf("the tail latency is not listed as skipped: %+v", g.Skipped)
+	}
 	expectVerdict(t, "a rare long lag", gate.FileOptions{Old: old, New: withLag("new", 3, time.Second)}, result.GateInconclusive)
 	expectVerdict(t, "a long lag", gate.FileOptions{Old: old, New: withLag("new", 1, time.Second)}, result.GateFail)
 }
@@ -217,7 +228,10 @@ func TestFilesThatAreRefused(t *testing.T) {
 func TestFilesWithSeveralProtocols(t *testing.T) {
 	raft := simulatedFile(t)
 	both := simulatedFile(t, func(c *bench.Config) { c.Protocols = []string{"raft", "multipaxos"} })
-	expectVerdict(t, "a protocol is gone", gate.FileOptions{Old: both, New: raft}, result.GateFail)
+	gone := expectVerdict(t, "a protocol is gone", gate.FileOptions{Old: both, New: raft}, result.GateFail)
+	if !slices.Equal(gone.Coverage.Protocols, []string{"raft"}) {
+		t.Errorf("the gate claims to cover %q, but only raft ran", gone.Coverage.Protocols)
+	}
 	expectVerdict(t, "it is not selected", gate.FileOptions{Old: both, New: raft, Only: []string{"raft"}}, result.GatePass)
 	g := expectVerdict(t, "a protocol is new", gate.FileOptions{Old: raft, New: both}, result.GatePass)
 	if !slices.ContainsFunc(g.Skipped, func(s result.GateSkip) bool { return s.Run == "multipaxos" }) {

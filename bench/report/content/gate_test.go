@@ -154,7 +154,7 @@ func TestGateSkipped(t *testing.T) {
 	if err := term.Write(&out, gatereport.Gate(g, false), term.Options{Width: 80}); err != nil {
 		t.Fatal(err)
 	}
-	if strings.Count(out.String(), "SKIPPED") != 1 || !strings.Contains(out.String(), "response.p50, response.p90 in 2 runs: ") {
+	if strings.Count(out.String(), "SKIPPED") != 1 || !strings.Contains(out.String(), "response.p50, response.p90 in 2 comparisons: ") {
 		t.Errorf("%s", &out)
 	}
 }

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -80,6 +81,8 @@ type Side struct {
 	Saving, Cost *Change
 	// Doubt is the largest change without a verdict, if it is large.
 	Doubt *Change
+	// Unanimous is like Doubt, but among the changes on which all pairs agree and that lack only more pairs.
+	Unanimous *Change
 	// Widest is the line without a verdict that has ruled out the least. It is nil if such a line has no bound.
 	Widest *result.Line
 
@@ -432,6 +435,7 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 	s.Saving = f.largest(costs, stat.Better)
 	s.Cost = f.largest(costs, stat.Worse)
 	s.Doubt = f.largest(lists.Filter(outcomes, mayBeLarge), stat.CannotTell)
+	s.Unanimous = f.largest(lists.Filter(outcomes, lacksOnlyPairs), stat.CannotTell)
 	s.Widest = widest(s.Open)
 }
 
@@ -527,6 +531,17 @@ func mayBeLarge(l *result.Line) bool {
 		return false
 	}
 	return l.Ratio == nil || *l.Ratio > largeChange || *l.Ratio < 1/largeChange
+}
+
+// lacksOnlyPairs reports whether l is a large change in the same direction in all pairs, which are too few for a verdict.
+func lacksOnlyPairs(l *result.Line) bool {
+	if !mayBeLarge(l) || l.Method != "signed-rank" || l.P == nil {
+		return false
+	}
+	pairs := l.A.Count
+	allAgree := *l.P <= math.Exp2(float64(1-pairs)) // This is the lowest p-value that the test can give.
+	hasOtherReason := l.A.AtLeast || l.B.AtLeast || l.Lacks == result.LacksLowerBound || l.Lacks == result.LacksPrecision
+	return allAgree && pairs >= stat.MinPairs && pairs < l.Needed && !hasOtherReason
 }
 
 // keyTrialMetrics are the key metrics of a comparison of election trials.

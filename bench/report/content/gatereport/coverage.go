@@ -65,7 +65,7 @@ func otherVersions(g *result.Gate) string {
 
 // withOmissions adds to the first sentence what the gate has left out, although a reader would assume it. A pass says if
 // CPU time was not measured, because slower code passes every simulation. Every verdict says if the failover of a
-// program was not judged.
+// program was not judged, or if only the thresholds were checked.
 func (g *report) withOmissions(opening string) string {
 	c := g.Coverage
 	hasVerdict := slices.Contains([]string{result.GatePass, result.GateFail, result.GateInconclusive}, g.Verdict)
@@ -73,6 +73,9 @@ func (g *report) withOmissions(opening string) string {
 		return opening
 	}
 	var omissions []string
+	if text := g.onlyThresholds(); text != "" {
+		omissions = append(omissions, text)
+	}
 	if slices.ContainsFunc(c.OmittedFeatures, g.isFailoverOfProgram) {
 		omissions = append(omissions, "failover was not judged")
 	}

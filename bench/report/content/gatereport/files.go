@@ -2,6 +2,7 @@ package gatereport
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -24,6 +25,29 @@ func (g *report) filesTitle(first *result.GateRow) string {
 		return title + ": saved live runs"
 	}
 	return title + ": " + doc.Plural(first.Pairs, "pair") + " of saved live runs, which were not interleaved"
+}
+
+// onlyThresholds returns a clause about the runs that were too few for the default limits, or "" if there are none.
+func (g *report) onlyThresholds() string {
+	skipped := lists.Filter(g.Skipped, func(s result.GateSkip) bool { return s.Reason == result.SkipFewRuns })
+	if len(skipped) == 0 {
+		return ""
+	}
+	const text = "only your thresholds were checked"
+	runs := lists.Distinct(skipped, func(s result.GateSkip) string { return s.Run })
+	if slices.ContainsFunc(g.Rows, func(r result.GateRow) bool { return !slices.Contains(runs, r.Run) }) {
+		return text + " for " + doc.And(runs)
+	}
+	return text
+}
+
+// skippedIn says where a metric was skipped, given the name of each such run. One name can stand for many seeds or
+// pairs of live runs. In a gate of two files, the names are few and distinct.
+func (g *report) skippedIn(runs []string) string {
+	if g.comparesFiles() {
+		return "(" + doc.And(lists.Unique(runs)) + ")"
+	}
+	return "in " + doc.Plural(len(runs), "comparison")
 }
 
 // undecidedFiles returns the opening of an inconclusive gate of two files. r is its first undecided row.

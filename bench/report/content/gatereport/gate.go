@@ -140,7 +140,7 @@ func (g *report) countPassed() (others []source, count doc.Facts) {
 
 // allRemarks returns all code that a gate did not run, all that it skipped and its coverage.
 func (g *report) allRemarks() doc.Facts {
-	return slices.Concat(unjudged(g.Gate, true), notRunWarnings(g.Gate, math.MaxInt), gateSkipped(g.Skipped), coverage(g.Coverage))
+	return slices.Concat(unjudged(g.Gate, true), notRunWarnings(g.Gate, math.MaxInt), g.listSkipped(g.Skipped), coverage(g.Coverage))
 }
 
 // exactNote defines the label of simulated runs.
@@ -521,15 +521,13 @@ func selfTest(tests []result.GateTest) doc.Section {
 	return s
 }
 
-// gateSkipped lists what was not compared. Single metrics are grouped by reason and number of runs.
-func gateSkipped(skipped []result.GateSkip) (out doc.Facts) {
-	type reason struct {
-		why  string
-		runs int
-	}
-	runs := map[result.GateSkip]int{} // by metric and reason
+// listSkipped lists what was not compared. Single metrics are grouped by why and where they were skipped.
+func (g *report) listSkipped(skipped []result.GateSkip) (out doc.Facts) {
+	type reason struct{ why, where string }
+	runs := map[result.GateSkip][]string{} // by metric and reason
 	for _, s := range skipped {
-		runs[result.GateSkip{Metric: s.Metric, Why: s.Why}]++
+		key := result.GateSkip{Metric: s.Metric, Why: s.Why}
+		runs[key] = append(runs[key], s.Run)
 	}
 	var metrics lists.Groups[reason, string]
 	add := func(text string) { out = append(out, wording.Warning("Skipped", text)) }
@@ -541,14 +539,14 @@ func gateSkipped(skipped []result.GateSkip) (out doc.Facts) {
 		case s.Metric == "":
 			add(s.Source + ": " + s.Run + ": " + s.Why)
 		default:
-			metrics.Add(reason{s.Why, runs[result.GateSkip{Metric: s.Metric, Why: s.Why}]}, s.Metric)
+			metrics.Add(reason{s.Why, g.skippedIn(runs[result.GateSkip{Metric: s.Metric, Why: s.Why}])}, s.Metric)
 		}
 	}
 	if text := skippedChecks(skipped); text != "" {
 		add(text)
 	}
-	for _, g := range metrics {
-		add(strings.Join(lists.Unique(g.Values), ", ") + " in " + doc.Plural(g.Key.runs, "run") + ": " + g.Key.why)
+	for _, group := range metrics {
+		add(strings.Join(lists.Unique(group.Values), ", ") + " " + group.Key.where + ": " + group.Key.why)
 	}
 	return out
 }

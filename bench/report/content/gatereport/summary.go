@@ -31,7 +31,7 @@ func (g *report) summary() *doc.Document {
 	}
 	if g.Verdict == result.GatePass { // The opening names the greatest change, and no other needs the reader's attention.
 		mayHideChange := func(s result.GateSkip) bool { return s.Reason != result.SkipLowerBounds }
-		skipped := briefSkipped(lists.Filter(g.Skipped, mayHideChange))
+		skipped := g.briefSkipped(lists.Filter(g.Skipped, mayHideChange))
 		return g.document(body, slices.Concat(g.runCounts(), notRunWarnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage)))
 	}
 	if shown := g.greatestHarms(); len(shown) > 0 {
@@ -47,9 +47,9 @@ func (g *report) summary() *doc.Document {
 		runs.Add(exactNote)
 	}
 	runs.Add(doc.Note("this is a summary; --verbose lists every run and every metric"))
-	skipped := briefSkipped(g.Skipped)
+	skipped := g.briefSkipped(g.Skipped)
 	if len(g.Skipped) <= maxSkipped {
-		skipped = gateSkipped(g.Skipped)
+		skipped = g.listSkipped(g.Skipped)
 	}
 	remarks := slices.Concat(unjudged(g.Gate, false), notRunWarnings(g.Gate, maxNotRun), skipped, coverage(g.Coverage))
 	return g.document(append(body, runs), remarks)
@@ -236,11 +236,11 @@ func (g *report) shortRunName(r *result.GateRow) string {
 
 // briefSkipped counts what was not compared. Only a missing valgrind, missing figures of retained memory,
 // live faults and the checks after a regression keep their own lines, because they weaken the whole gate.
-func briefSkipped(skipped []result.GateSkip) doc.Facts {
+func (g *report) briefSkipped(skipped []result.GateSkip) doc.Facts {
 	affectsAll := func(s result.GateSkip) bool {
 		return slices.Contains([]string{result.SkipNoValgrind, result.SkipNoHeap, result.SkipSavedSuite, result.SkipAfterRegression}, s.Reason)
 	}
-	out := gateSkipped(lists.Filter(skipped, affectsAll))
+	out := g.listSkipped(lists.Filter(skipped, affectsAll))
 	skipped = slices.DeleteFunc(slices.Clone(skipped), affectsAll)
 	if len(skipped) > 0 {
 		out = append(out, doc.Fact{Label: "Skipped", Tone: doc.Doubt, Items: []string{countSkipped(skipped)}})

@@ -113,7 +113,7 @@ func withoutDifference(sides []finding.Side, scope string) string {
 	case !slices.ContainsFunc(sides, isRanked):
 		return "could not be ranked"
 	case slices.ContainsFunc(sides, isUndecided):
-		if change := largeDoubt(sides); change != "" {
+		if change := cmp.Or(largeDoubt(sides), unanimousChange(sides)); change != "" {
 			return "may differ: " + change
 		}
 		return "may differ, but " + cmp.Or(leastCertain(sides), "these runs cannot tell")
@@ -153,6 +153,24 @@ func largeDoubt(sides []finding.Side) string {
 		unit = "failovers"
 	}
 	return fmt.Sprintf("%s, but a verdict needs about %d %s", text, stat.TwoDigits(needed), unit)
+}
+
+// unanimousChange returns a clause with the largest [finding.Side.Unanimous], and with the pairs that a verdict needs.
+// It returns "" if there is no such change, or only a minor one.
+func unanimousChange(sides []finding.Side) string {
+	changed := lists.Filter(sides, func(s finding.Side) bool { return s.Unanimous != nil && !s.Unanimous.IsMinor() })
+	if len(changed) == 0 {
+		return ""
+	}
+	side := slices.MaxFunc(changed, func(a, b finding.Side) int {
+		return cmp.Compare(a.Unanimous.Factor(), b.Unanimous.Factor())
+	})
+	line := side.Unanimous.Line
+	text := fmt.Sprintf("all %d pairs agree on a change in %s", line.A.Count, changeInWords(side.Unanimous))
+	if len(sides) > 1 {
+		text += " for " + side.Name
+	}
+	return fmt.Sprintf("%s, but a verdict needs about %d pairs", text, stat.TwoDigits(line.Needed))
 }
 
 // leastCertain returns a clause with the widest bound among the figures without a verdict. It returns "" if there is no

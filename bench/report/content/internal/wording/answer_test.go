@@ -29,7 +29,18 @@ func TestFirstSentence(t *testing.T) {
 	unsampled := result.Line{Metric: "response.p99", Verdict: "cannot tell", Lacks: result.LacksSamples}
 	tenfold := line("response.p50", 2, 20, "cannot tell")
 	tenfold.Within, tenfold.Needed = new(9.7), 8
+	sixPairs := func(metric string, side, p float64) result.Line {
+		l := line(metric, 2, side, "cannot tell")
+		l.Method, l.P, l.Needed, l.Within = "signed-rank", &p, 9, new(0.9)
+		return l
+	}
 	for want, sides := range map[string][][]result.Line{
+		"b may differ: all 6 pairs agree on a change in median response time (+50%), but a verdict needs about 9 pairs.": {
+			{sixPairs("response.p50", 3, 1.0/32), sixPairs("response.p99", 3.5, 0.2)},
+		},
+		"b may differ, but even the least certain figure (median response time) is within 90%.": {
+			{sixPairs("response.p50", 3, 1.0/16)},
+		},
 		"b may differ: these runs show a large change in median response time (10× higher), but a verdict needs about 8 pairs.": {
 			{tenfold},
 		},
