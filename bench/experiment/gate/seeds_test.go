@@ -251,6 +251,7 @@ func TestInstructionsMayGrowWithTheSimulatedWork(t *testing.T) {
 func TestGatedMetricsDeclareTheirDirection(t *testing.T) {
 	none := strings.Fields(`offered read.offered write.offered groups.messages commands/sync records/sync bytes/sync commands/entry`)
 	none = append(none, "tcp.retransmitted", "tcp.limited") // Both also rise if a protocol makes better use of its links.
+	none = append(none, "end.leaders")                      // One is right, and both fewer and more are wrong.
 	for _, m := range measure.Metrics() {
 		judged := slices.Contains(judgedMetrics, m)
 		if m.Exact && m.Better == measure.Neither && (judged || !slices.Contains(none, m.Name)) {
