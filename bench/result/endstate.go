@@ -81,6 +81,12 @@ func (e *EndState) Has(conditions ...Condition) bool {
 	return slices.ContainsFunc(e.Nodes, func(n NodeState) bool { return slices.Contains(conditions, n.State) })
 }
 
+// Names returns what reports call the nodes that are in one of the conditions.
+func (e *EndState) Names(conditions ...Condition) []string {
+	nodes := lists.Filter(e.Nodes, func(n NodeState) bool { return slices.Contains(conditions, n.State) })
+	return lists.Map(nodes, NodeState.Name)
+}
+
 // Name returns what reports call the node, such as "n3 (monitor)".
 func (n NodeState) Name() string {
 	if n.Witness == "" {

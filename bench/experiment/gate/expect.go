@@ -32,6 +32,9 @@ func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
 		if x.Value == nil {
 			c.note += ", because " + finding.WhyMissing(run, x.Metric).Text()
 		}
+		if why := finding.WhyUnknown(run, &x); why != "" {
+			c.note += "; its value is unknown, because " + why
+		}
 		f := figures{new: found(&x)}
 		if i := indexOfRun(s.File, run); i >= 0 {
 			old := &s.File.Runs[i]

@@ -124,7 +124,7 @@ func briefExpectations(f *result.File) []doc.Block {
 // foundInAll returns the range of the values of some expectations, which must all have one.
 func foundInAll(all []*result.Expectation) string {
 	slices.SortFunc(all, func(a, b *result.Expectation) int { return cmp.Compare(*a.Value, *b.Value) })
-	return strings.Join(slices.Compact([]string{foundValue(all[0]), foundValue(all[len(all)-1])}), " to ")
+	return strings.Join(slices.Compact([]string{foundValue(nil, all[0]), foundValue(nil, all[len(all)-1])}), " to ")
 }
 
 // briefLatency is like [latency], but omits the quantiles for which there are too few samples.

@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -36,8 +37,8 @@ func endState(r *result.Run) []doc.Block {
 	if e.LeaderUnknown {
 		out = append(out, doc.Note("the status in the description does not tell whether a node leads"))
 	}
-	if e.Has(result.NodeNotLeading, result.NodeUnknown) && !e.Early {
-		out = append(out, doc.Note("without the key joined, the description does not tell whether a node is in the cluster"))
+	if why := finding.WhyMembershipIsUnknown(e); why != "" && !e.Early {
+		out = append(out, doc.Note(why))
 	}
 	if e.Early {
 		out = append(out, doc.Note("the run ended before the cluster had had its time to settle"))

@@ -51,7 +51,7 @@ func expectations(file *result.File) []doc.Block {
 			uncertain = append(uncertain, reasons...)
 			first = doc.Cell{Text: "met, but uncertain", Tone: doc.Doubt}
 		}
-		row := []doc.Cell{first, doc.Words(c.NameOf(x.Protocol)), doc.Words(x.Threshold), doc.Words(foundValue(x))}
+		row := []doc.Cell{first, doc.Words(c.NameOf(x.Protocol)), doc.Words(x.Threshold), doc.Words(foundValue(file.RunOf(x), x))}
 		if several {
 			row = append(row, doc.Words(strconv.FormatUint(x.Seed, 10)))
 		}
@@ -83,7 +83,7 @@ func expectations(file *result.File) []doc.Block {
 		f.Tone = max(f.Tone, doc.Doubt)
 		f.Items = append(f.Items, "uncertain, because "+doc.And(lists.Unique(uncertain)))
 	}
-	f.Items = slices.Concat(f.Items, countedGaps(&c, list, runs), unansweredCommands(&c, list, runs), missingValues(file), unchecked)
+	f.Items = slices.Concat(f.Items, countedGaps(&c, list, runs), unansweredCommands(&c, list, runs), missingValues(file), unknownValues(file), unchecked)
 	return []doc.Block{doc.Facts{f}, t}
 }
 
@@ -104,6 +104,17 @@ func missingValues(file *result.File) []string {
 	})
 }
 
+// unknownValues says why expectations were missed although their lower bounds do not show a miss.
+func unknownValues(file *result.File) (reasons []string) {
+	for _, x := range lists.Pointers(file.Expectations) {
+		if why := finding.WhyUnknown(file.RunOf(x), x); why != "" && !unjudged(file, x) {
+			reasons = append(reasons, x.Metric+" is unknown, because "+why)
+		}
+	}
+	reasons = lists.Unique(reasons)
+	return reasons[:min(len(reasons), wording.MaxNamed)]
+}
+
 // runOf returns the run that x refers to, or nil.
 func runOf(x *result.Expectation, runs []namedRun) *namedRun {
 	return lists.Find(runs, func(r namedRun) bool { return r.Protocol == x.Protocol && r.Seed == x.Seed })
@@ -118,18 +129,32 @@ func unjudged(file *result.File, x *result.Expectation) bool {
 // Found formats the measured value of an expectation of file, or explains why there is none.
 func Found(file *result.File, x *result.Expectation) string {
 	r := file.RunOf(x)
-	if x.Value != nil || r == nil {
-		return foundValue(x)
+	found, why := foundValue(r, x), finding.WhyUnknown(r, x)
+	switch {
+	case x.Value == nil && r != nil:
+		return noValue + ", because " + finding.WhyMissing(r, x.Metric).Text()
+	case why == "":
+		return found
+	case found == unknownValue:
+		return "that it is unknown, because " + why
 	}
-	return noValue + ", because " + finding.WhyMissing(r, x.Metric).Text()
+	return found + ", so the true value is unknown, because " + why
 }
 
-const noValue = "no value"
+const noValue, unknownValue = "no value", "unknown"
 
-// foundValue is like [Found], but gives no reason, so that it fits in a table.
-func foundValue(x *result.Expectation) string {
-	if x.Value == nil {
+// foundValue is like [Found], but gives no reason, so that it fits in a table. r may be nil.
+func foundValue(r *result.Run, x *result.Expectation) string {
+	countsNodes := strings.HasPrefix(x.Metric, "end.")
+	switch {
+	case x.Value == nil:
 		return noValue
+	case finding.WhyUnknown(r, x) != "" && (countsNodes || finding.IsPlaceholder(r, x.Metric)):
+		return unknownValue
+	case countsNodes && x.AtLeast: // The sign > would claim one more node.
+		return "at least " + doc.Count(uint64(*x.Value))
+	case countsNodes:
+		return doc.Count(uint64(*x.Value))
 	}
 	return doc.Bound(wording.Judged(x.Metric, x.Threshold, *x.Value, x.Met), x.AtLeast)
 }
