@@ -8,7 +8,7 @@ import (
 )
 
 // rejoining is the phase in which described servers get their time to settle after the faults.
-const rejoining Phase = "waiting for all nodes to rejoin under one leader"
+const rejoining Phase = "waiting for the nodes to rejoin and settle"
 
 // watchEnd waits until a system knows in which state the schedule has left its nodes. Election trials have no use for that.
 func (r *runner) watchEnd(ctx context.Context, end *ending) error {

@@ -139,6 +139,8 @@ const refusedLimit = 10 * smr.Time(time.Second)
 // elect waits for the first leader.
 func (r *runner) elect(ctx context.Context) error {
 	r.report.starter, _ = r.system.(cluster.Starter)
+	r.report.guesser, _ = r.system.(cluster.Guesser)
+	r.report.proof, _ = r.system.(cluster.ProofWatcher)
 	begin := r.patient.at(r.clients.Now())
 	waited := func() smr.Time { return r.patient.at(r.clients.Now()) - begin }
 	ready := false // A live cluster can change between two calls, so the answer that ends the wait counts.

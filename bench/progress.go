@@ -41,6 +41,8 @@ type Update struct {
 
 	// Answered is the number of requests of the phase Proving that have succeeded. Elapsed restarts with each of them.
 	Answered int
+	// Awaited says what the phase Proving waits for, such as "n2". It may be empty.
+	Awaited string
 
 	// Start has a few lines of text about how far the nodes have come in the phase Electing. Only described servers have it.
 	Start string
@@ -56,7 +58,10 @@ type reporter struct {
 	sent     time.Time // time of the last update
 	answered int       // see [Update.Answered]
 
-	starter cluster.Starter // nil unless the system can describe its start
+	// Each of these is nil unless the system implements it.
+	starter cluster.Starter
+	guesser cluster.Guesser
+	proof   cluster.ProofWatcher
 }
 
 // due reports whether it is time for an update.
@@ -75,7 +80,9 @@ func (r *reporter) measuring(elapsed, of smr.Time, acknowledged uint64, leader s
 		return
 	}
 	u := Update{Phase: Measuring, Elapsed: time.Duration(elapsed), Of: time.Duration(of), Acknowledged: acknowledged}
-	u.Leader = leader
+	if isGuess := r.guesser != nil && r.guesser.GuessesLeader(); !isGuess {
+		u.Leader = leader
+	}
 	if tail := series.Recent(); acknowledged > r.last.Acknowledged { // In an outage, earlier responses would mislead.
 		u.P99, u.Longest = time.Duration(tail.P99), time.Duration(tail.Max)
 	}
@@ -94,6 +101,9 @@ func (r *reporter) send(u Update) {
 	u.Answered = r.answered
 	if u.Phase == Electing && r.starter != nil {
 		u.Start = r.starter.StartProgress()
+	}
+	if u.Phase == Proving && r.proof != nil {
+		u.Awaited = r.proof.AwaitedByProof()
 	}
 	r.last, r.sent = u, time.Now()
 	r.progress(u)

@@ -191,6 +191,9 @@ func (p *progress) clear() {
 	p.shown, p.hasRows = false, false
 }
 
+// stalledProof is the time without an answer after which the progress says what the final reads wait for.
+const stalledProof = 2 * time.Second
+
 // describe formats an update, with a progress bar if bar is set and the length of the phase is
 // known.
 func describe(u bench.Update, bar bool) string {
@@ -205,6 +208,9 @@ func describe(u bench.Update, bar bool) string {
 	parts := []string{cmp.Or(u.Name, u.Protocol), phase}
 	if u.Phase == bench.Proving { // It lasts as long as answers arrive, so a time limit would mislead.
 		parts = append(parts, workload.Count(uint64(u.Answered))+" answered, the last "+round(u.Elapsed)+" ago")
+		if u.Awaited != "" && u.Elapsed >= stalledProof {
+			parts = append(parts, "waiting up to "+round(u.Of)+" for "+u.Awaited)
+		}
 	} else if u.Of > 0 {
 		elapsed := round(u.Elapsed) + " of " + round(u.Of)
 		if u.Phase == bench.Electing {

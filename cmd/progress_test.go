@@ -17,6 +17,13 @@ func TestFinalReadsShowTheirProgress(t *testing.T) {
 	}
 }
 
+func TestStalledProofNamesItsNode(t *testing.T) {
+	u := bench.Update{Name: "a.yaml", Phase: bench.Proving, Elapsed: 8 * time.Second, Of: time.Minute, Answered: 26, Awaited: "n2"}
+	if got, want := describe(u, true), "a.yaml  final reads  26 answered, the last 8s ago  waiting up to 1m for n2"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestStartShowsItsNodes(t *testing.T) {
 	u := bench.Update{
 		Name: "a.yaml", Phase: bench.Electing, Elapsed: 12 * time.Second, Of: time.Minute,

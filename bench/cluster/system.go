@@ -105,6 +105,18 @@ type Starter interface {
 	StartProgress() string
 }
 
+// Guesser is implemented by a system that may take a node for the leader only because its clients use that node.
+type Guesser interface {
+	// GuessesLeader reports whether nothing has shown which node leads.
+	GuessesLeader() bool
+}
+
+// ProofWatcher is implemented by a [Prover] that can tell what holds up the final proof.
+type ProofWatcher interface {
+	// AwaitedByProof returns a few words on what the proof waits for, or "".
+	AwaitedByProof() string
+}
+
 // Limiter is implemented by a system that may have time limits of its own.
 type Limiter interface {
 	// Limits returns those limits.

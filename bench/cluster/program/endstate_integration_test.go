@@ -171,6 +171,14 @@ func TestIntegrationWitness(t *testing.T) {
 	}
 }
 
+func TestIntegrationFailedStartNamesTheWitness(t *testing.T) {
+	t.Parallel()
+	const witness = "witnesses: {arbiter: {start: echo wrong group; sleep 600}}\ncommands:"
+	servers := describePrimary(t, "", "commands:", witness, "GET /joined", "GET /missing")
+	_, err := run(servers, "nodes=2")
+	wantText(t, err, "the cause may be n3 (arbiter)", "n3.log", "| wrong group")
+}
+
 func TestIntegrationOperatorsCommand(t *testing.T) {
 	t.Parallel()
 	r := runServers(t, describePrimary(t, ""), "CORRECT", "nodes=2", "duration=3s",

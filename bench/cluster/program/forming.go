@@ -108,6 +108,7 @@ func (c *Cluster) awaitWitnesses(witnesses []*node, p described.Patience) error 
 		if err := n.server.AwaitWitness(c.servers.lifetime, c.expectedVoters(), p); err != nil {
 			return err
 		}
+		n.isConfirmedWitness.Store(n.server.ChecksJoining())
 	}
 	return nil
 }
@@ -142,6 +143,10 @@ func (c *Cluster) explainStart(f *described.Failure) error {
 	text := c.exchange(f)
 	if f.Passing { // The server itself may explain the failure.
 		text += (&tail{text: []byte(c.nodes[f.Node-1].stderr.LastLines(tailLines))}).describe("output")
+	}
+	if suspects := c.suspectedWitnesses(f); len(suspects) > 0 {
+		f = blameWitnesses(f, suspects)
+		text += strings.Join(lists.Map(suspects, (*node).witnessOutput), "")
 	}
 	mayBeSlow := !f.Final && (f.Late || f.Starting)
 	if !c.servers.UsesDir && mayBeSlow {

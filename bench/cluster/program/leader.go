@@ -118,6 +118,18 @@ func (c *Cluster) elected(now smr.Time, n *node) {
 	}
 }
 
+// GuessesLeader implements [cluster.Guesser].
+func (c *Cluster) GuessesLeader() (guesses bool) {
+	c.do(func() {
+		if c.ending != nil {
+			guesses = !c.ending.knowsLeader()
+		} else {
+			guesses = !c.Uses(Status) && !c.inferred
+		}
+	})
+	return guesses
+}
+
 // Rivalry describes the first term that had two leaders, or returns "".
 func (c *Cluster) Rivalry() string { return c.rivalry }
 

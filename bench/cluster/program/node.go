@@ -46,6 +46,8 @@ type node struct {
 
 	mayStart atomic.Bool // the turn of a described server in the start of the cluster has come
 
+	isConfirmedWitness atomic.Bool // it is a witness, and its requests under joined have succeeded in the start
+
 	restarted bool // it has had an orderly shutdown
 	upgraded  bool // it runs the new version, or will from its next start
 	tenure

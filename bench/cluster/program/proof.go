@@ -236,6 +236,18 @@ func (c *Cluster) Proof() (p *cluster.Proof) {
 	return p
 }
 
+// AwaitedByProof implements [cluster.ProofWatcher].
+func (c *Cluster) AwaitedByProof() string {
+	switch p := c.Proof(); {
+	case p == nil:
+		return ""
+	case !p.Written:
+		return "a write"
+	default:
+		return cluster.NodeList(p.Failed)
+	}
+}
+
 // reportRefusals warns of the followers that used to serve reads, and refused those of the final proof.
 func (c *Cluster) reportRefusals(o *cluster.Outcome) {
 	if o.Proof == nil {

@@ -1,7 +1,12 @@
 package program
 
 import (
+	"fmt"
+	"slices"
+	"strings"
+
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -25,6 +30,40 @@ func (c *Cluster) dataNodes() []*node { return c.nodes[:len(c.nodes)-c.opts.witn
 func (c *Cluster) witnesses() []*node { return c.nodes[len(c.dataNodes()):] }
 
 func (n *node) isWitness() bool { return int(n.id) > len(n.cluster.dataNodes()) }
+
+// witnessName returns what messages call a witness, such as "n3 (arbiter)".
+func (n *node) witnessName() string {
+	return result.NodeState{Node: uint32(n.id), Witness: n.server.Witness.Name}.Name()
+}
+
+// witnessOutput returns the lines of an error that show the end of a witness's log.
+func (n *node) witnessOutput() string {
+	output := &tail{text: []byte(n.stderr.LastLines(tailLines))}
+	return fmt.Sprintf("\nThe log of %s is %v.log in the evidence.", n.witnessName(), n.id) + output.describe("output")
+}
+
+// suspectedWitnesses returns the witnesses that may explain a failed start. If no node with data passes joined, those
+// requests may be waiting for a witness that is not known to have joined.
+func (c *Cluster) suspectedWitnesses(f *described.Failure) []*node {
+	hasJoined := func(s *described.Server) bool { return s.Stage() == described.Joined }
+	if !strings.HasPrefix(f.Key(), "joined") || f.Final || slices.ContainsFunc(*c.servers.founders.Load(), hasJoined) {
+		return nil
+	}
+	return lists.Filter(c.witnesses(), func(n *node) bool { return !n.isConfirmedWitness.Load() })
+}
+
+// blameWitnesses returns a copy of f that names the suspected witnesses before its own advice.
+func blameWitnesses(f *described.Failure, suspects []*node) *described.Failure {
+	names := andList(lists.Map(suspects, (*node).witnessName))
+	_, advice, hasAdvice := strings.Cut(f.What, ";")
+	blamed := *f
+	blamed.What = fmt.Sprintf("does not pass joined, and neither does any other node with data; "+
+		"the cause may be %s, whose membership is unknown, so read that log below", names)
+	if hasAdvice {
+		blamed.What += "; otherwise" + advice
+	}
+	return &blamed
+}
 
 // Witnesses implements [cluster.Witnessed].
 func (c *Cluster) Witnesses() []smr.NodeID { return idsOf(c.witnesses()) }
