@@ -51,7 +51,14 @@ func (l *textLog) contents(chosen choice) (c *contents, mayBeTable bool, err err
 	if err != nil {
 		return nil, false, err
 	}
-	cells, without := l.Places[sampled.number-1].Times(l.Entries)
+	place := l.Places[sampled.number-1]
+	cells, without := place.Times(l.Entries)
+	untimed := without
+	if l.IsFiltered() && untimed != nil {
+		if cells, without = l.WithEarlierTimes(place, cells, untimed); len(cells) == 0 {
+			return nil, false, untimed[0].Errorf("the lines that --rate-match selects have no time, and follow no line with one")
+		}
+	}
 	c = &contents{file: l.File, separator: ',', times: &timeSource{column: timesColumn(cells), evident: true}}
 	if len(l.Places) > 1 && !l.Elapsed {
 		c.timesName = sampled.name
@@ -60,9 +67,10 @@ func (l *textLog) contents(chosen choice) (c *contents, mayBeTable bool, err err
 		c.warnings = []string{fmt.Sprintf("the lines have several times, and those such as %.40q were read; "+
 			"--rate-time %s uses others", cells[0].Text, sampled.rival)}
 	}
-	if without != nil {
-		c.warnings = append(c.warnings, fmt.Sprintf("lines without a time of the usual place and format were left out "+
-			"(%d, first at line %d)", len(without), without[0].Line))
+	c.warnings = append(c.warnings, l.untimedWarnings(untimed, without)...)
+	if len(without) < len(untimed) { // The sample may consist of lines that are not selected.
+		const sampledTimes = 200
+		sampled = (&timeSource{column: timesColumn(cells[:min(len(cells), sampledTimes)])}).measure(',')
 	}
 	if l.IsAccessLog {
 		c.log = &requestLog{times: c.times.column, writtenAtEnd: true}
@@ -71,10 +79,18 @@ func (l *textLog) contents(chosen choice) (c *contents, mayBeTable bool, err err
 	isPeriodic := sampled.isPeriodic()
 	if c.series = l.seriesOf(sampled.cells, isPeriodic); c.series != nil {
 		c.series = l.seriesOf(cells, isPeriodic)
+		if !isPeriodic && !l.Elapsed && chosen.column == "" { // A request may report its own speed.
+			return nil, false, c.askForSeries(c.series, true)
+		}
 		return c, false, nil
 	}
 	if l.Elapsed {
 		return nil, true, errNoColumns
+	}
+	marksSeconds := sampled.distinct == len(sampled.cells) && sampled.precision() >= time.Second
+	if marksSeconds && 2*len(without) > len(cells) { // The log may write a time only when it changes.
+		c.linesOfKinds = l.Entries
+		return c, false, nil
 	}
 	mayBeTable = isPeriodic && chosen.column != countRows
 	if mayBeTable {
@@ -82,6 +98,24 @@ func (l *textLog) contents(chosen choice) (c *contents, mayBeTable bool, err err
 			"if the lines report rates, "+tableAdvice)
 	}
 	return c, mayBeTable, nil
+}
+
+// untimedWarnings says what became of the lines without a time of their own, of which leftOut are the first.
+func (l *textLog) untimedWarnings(untimed, leftOut []sheet.Cell) (warnings []string) {
+	if leftOut != nil {
+		text := fmt.Sprintf("lines without a time of the usual place and format were left out (%d, first at line %d)",
+			len(leftOut), leftOut[0].Line)
+		if areMany := 10*len(leftOut) > len(l.Entries); areMany && !l.IsFiltered() && !l.Elapsed {
+			text += "; if some are requests, select all requests with --rate-match ('.' selects every line), " +
+				"which gives them the time of an earlier line"
+		}
+		warnings = append(warnings, text)
+	}
+	if others := untimed[len(leftOut):]; len(others) > 0 {
+		warnings = append(warnings, fmt.Sprintf("selected lines without a time were given that of the nearest earlier "+
+			"line with one (%d, first at line %d)", len(others), others[0].Line))
+	}
+	return warnings
 }
 
 func timesColumn(cells []sheet.Cell) column {
@@ -150,7 +184,10 @@ func (l *textLog) seriesOf(times []sheet.Cell, isPeriodic bool) []series {
 	if rates := lists.Filter(all, series.isCertainRate); rates != nil || !isPeriodic {
 		return rates
 	}
-	return lists.Filter(all, func(s series) bool { return s.amount >= plainAmount || s.isRequestRate() })
+	return lists.Filter(all, func(s series) bool {
+		isBareStatistic := statisticWord.ReplaceAllString(wordsOf(s.subject()), "") == "" // Avg is usually a latency.
+		return (s.amount >= plainAmount && !isBareStatistic) || s.isRequestRate()
+	})
 }
 
 // describeKinds lists the kinds of lines and the flags that select them. It recommends none, because only the user

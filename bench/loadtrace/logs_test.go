@@ -184,6 +184,8 @@ func TestRatesInLinesAndNames(t *testing.T) {
 		{lines("", `{"ts":"@","count":$}`, time.RFC3339, 0, 1, 2, 3), Selection{}, "every 1s: 211 248 285 232", ""},
 		{lines("", "@ INFO stats of web requests $", time.DateTime, 0, 5, 10), Selection{}, "every 5s: 211 248 285", countAdvice},
 		{lines("", "Period to @\nrequest_rate: .... $/sec", time.TimeOnly, evenly(5, 10)...), Selection{}, "every 10s: 211 248 285 232 269", "left out"},
+		{lines("", "@ [main] sum + 9 in 00:00:05 = $/s Avg: 12", time.DateTime, 0, 5, 10, 15), Selection{}, "every 5s: 211 248 285 232", ""},
+		{lines("", "@ [main] latency Avg: 12", time.DateTime, 0, 5, 10), Selection{Column: "Avg"}, "", "no rows of"},
 		{"[INFO] a took 5s\n[INFO] b took 7s\n[INFO] c took 8s", Selection{}, "", "no log with a time"},
 		{sysbench, Selection{Match: "("}, "", "--rate-match: error parsing regexp"},
 		{sysbench, Selection{Match: "^REQUEST"}, "", "no line matches --rate-match '^REQUEST'"},
@@ -201,6 +203,79 @@ func TestRatesInLinesAndNames(t *testing.T) {
 		}
 		if trace.String() != c.want || !strings.Contains(message, c.message) || (c.message == "" && message != "") {
 			t.Errorf("%q with %+v: got %q and %q, want %q and %q", c.file, c.s, trace, message, c.want, c.message)
+		}
+	}
+}
+
+func TestFormsOfTimes(t *testing.T) {
+	inTables := []string{
+		time.ANSIC, time.UnixDate, time.RFC1123, time.RFC1123Z, time.Stamp, "Mon Jan 02 15:04:05.000000 2006",
+		"02-Jan-2006 15:04:05.000", "20060102T150405", "20060102T150405.000Z", "060102 15:04:05", "2006/01/02 15:04:05",
+		"2006-01-02 15:04:05 MST", "2006-01-02 15:04:05.000 -0700 MST", "Jan 2, 2006 3:04:05 PM", "1/2/2006 3:04:05 pm",
+		"02 Jan 2006 15:04:05.000", "06/01/02 15:04:05", "06-01-02 15:04:05", "2006/Jan/02 15:04:05", "02/Jan/06 15:04:05",
+		"2006-01-02 15:04:05:999", "15:04:05:999",
+	}
+	onlyInLogs := []string{
+		"I0102 15:04:05.000000", "20060102-15:04:05.000", "2006-01-02:15:04:05", "2006/01/02T15:04:05", time.RFC850,
+	}
+	// The times pass midnight at the end of a month.
+	start := time.Date(2026, 3, 31, 23, 59, 58, 0, time.UTC)
+	for i, layout := range append(inTables, onlyInLogs...) {
+		log, table := "", "time;path\n"
+		for _, second := range uneven {
+			at := start.Add(time.Duration(second * float64(time.Second))).Format(layout)
+			log, table = log+at+" [web] served /a\n", table+at+";/a\n"
+		}
+		files := []string{log}
+		if i < len(inTables) {
+			files = append(files, table)
+		}
+		for _, file := range files {
+			trace, _, err := readPart(file, Selection{})
+			if err != nil || fmt.Sprint(requestsBySecond(trace)) != "[3 1 0 2]" {
+				t.Errorf("%.60q: got %q and %v", file, trace, err)
+			}
+		}
+	}
+}
+
+func TestMessagesLeadToTheLoad(t *testing.T) {
+	queries := lines("", "@ [db] began\n@ [db] read $ rows/sec.\n@ [db] finished", withMillis, irregular...)
+	sparse := lines("", "@\t7 Query\tSELECT a FROM b"+strings.Repeat("\n\t\t8 Query\tSELECT a\n FROM b", 99), "060102 15:04:05", evenly(6, 1)...)
+	records := lines("", "@\n\tUser = u#\n\tSeen = \"Mar 14 2026 08:00:00 UTC\"\n", time.ANSIC, irregular...)
+	const (
+		shifted = "kind     total ops, op/s, max, time\nall, 20, 20, 6.5, 1.0\nall, 50, 30, 6.5, 2.0\nall, 60, 10, 6.5, 3.0"
+		offsets = "8, 4855, 0\n850, 2949, 1\n850, 5562, 1\n2650, 848, 1\n2900, 575, 0"
+		broken  = "time,a,b,c,d,e,f,g\n1,1,1,1,1,1,1,1\n2,1,1,1,1,1,1,1\nsoon,1,1,1,1,1,1,1"
+	)
+	for _, c := range []struct {
+		file     string
+		s        Selection
+		requests float64 // 0 if it is refused
+		message  string  // a part of the error or the warnings; empty if there are none
+	}{
+		{queries, Selection{Match: "began"}, 10, ""},
+		{queries, Selection{Match: "read"}, 0, "count-rows gives 10 requests"},
+		{queries, Selection{Match: "read", Column: countRows}, 10, ""},
+		{sparse, Selection{}, 6, `'\bQuery\b' selects 600`},
+		{sparse, Selection{Match: "Query"}, 600, "nearest earlier line with one (594, first at line 2)"},
+		{"banner\n" + sparse, Selection{Match: "banner"}, 0, "follow no line with one"},
+		{records, Selection{}, 10, "left out (20, first at line 2)"},
+		{records, Selection{Match: "User"}, 10, "(10, first at line 2)"},
+		{shifted, Selection{Column: "op/s"}, 60, ""},
+		{broken, Selection{}, 0, `"soon" is not a time`},
+		{offsets, Selection{}, 0, "count-rows and name the times with their unit (s, ms, us or ns), as in --rate-time 1:ms"},
+		{offsets, Selection{Times: "1"}, 0, "the times were read as seconds"},
+		{offsets, Selection{Times: "1", Column: countRows}, 5, "the times were read as seconds"},
+		{offsets, Selection{Times: "1:ms"}, 0, "count-rows gives 5 requests in 3s"},
+	} {
+		_, reading, err := readPart(c.file, c.s)
+		message, requests := fmt.Sprint(err), 0.0
+		if err == nil {
+			message, requests = strings.Join(reading.Warnings, "\n"), reading.Requests
+		}
+		if requests != c.requests || !strings.Contains(message, c.message) || (c.message == "" && message != "") {
+			t.Errorf("%.60q with %+v: got %g and %q, want %g and %q", c.file, c.s, requests, message, c.requests, c.message)
 		}
 	}
 }

@@ -28,7 +28,8 @@ type reader func(choice) (*recording, error)
 type ambiguity struct {
 	question string
 	options  []option
-	omitted  int // the number of further series
+	omitted  []string // the names of further series
+	note     string   // what all options assume, if anything
 }
 
 // option is one answer to an [ambiguity].
@@ -66,14 +67,16 @@ func (a *ambiguity) explain(read reader, made choice) error {
 			text += fmt.Sprintf("; first value %.40q", option.first)
 		}
 	}
-	if text == "" && a.omitted == 0 {
+	if text == "" {
 		return failure
 	}
-	if a.omitted > 0 {
-		text += fmt.Sprintf("\n  or the name of one of the %d other series", a.omitted)
+	if a.omitted != nil {
+		text += "\n  or the name of another series: " + listNames(a.omitted)
 	}
-	if kinds != "" {
-		text += "\n  " + kinds
+	for _, remark := range []string{a.note, kinds} {
+		if remark != "" {
+			text += "\n  " + remark
+		}
 	}
 	return fileStart.Errorf("%s; choose a reading:%s", a.question, text)
 }
@@ -121,7 +124,7 @@ func (c *contents) askForSeries(some []series, mayBeLog bool) error {
 	some = slices.Clone(some)
 	if len(some) > mostListed+1 { // Omitting a single series would save no line. The likely ones must not be omitted.
 		slices.SortStableFunc(some, func(a, b series) int { return cmp.Compare(b.amount, a.amount) })
-		some, a.omitted = some[:mostListed], len(some)-mostListed
+		some, a.omitted = some[:mostListed], lists.Map(some[mostListed:], series.name)
 	}
 	for _, s := range some {
 		o := option{choice: choice{column: cmp.Or(s.name(), sum)}}
@@ -174,8 +177,9 @@ func (c *contents) asLog(name string) (*requestLog, error) {
 	}
 	if c.times.byPosition {
 		if name == countRows {
-			return nil, c.times.cells[0].Errorf("found no column with the times of the requests; write them as Unix times " +
-				"or as dates such as 2026-03-14 09:30:00, or name a column of offsets with --rate-time")
+			return nil, c.times.cells[0].Errorf("found no column with the times of the requests; write them as Unix times "+
+				"or as dates such as 2026-03-14 09:30:00, or name a column of offsets with --rate-time, as in %s",
+				c.times.flagWithUnit())
 		}
 		return nil, nil
 	}

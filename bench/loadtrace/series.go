@@ -47,6 +47,8 @@ type contents struct {
 	unordered bool     // the format does not keep the samples in order of time
 	warnings  []string // that the file itself has
 
+	linesOfKinds []sheet.Cell // those whose kinds are offered, if they are more than the lines that are counted
+
 	describesRequests bool  // a column has the methods, paths or status codes of requests
 	unusableRates     error // about a column without numbers that was meant to hold the rates, or nil
 }
@@ -165,8 +167,12 @@ func (c *contents) read(name string) (*recording, error) {
 	r.Warnings = slices.Concat(c.warnings, r.Warnings)
 	if log != nil && log.kinds.cells == nil && c.file != nil {
 		areRequests := c.log != nil || c.file.IsFiltered() // The format or the user says so.
-		if r.kinds = describeKinds(c.file.Kinds(log.times.cells, areRequests)); r.kinds != "" {
-			r.Warnings = append(r.Warnings, "each line was read as one request, but "+r.kinds)
+		lines, counted := log.times.cells, "each line"
+		if c.linesOfKinds != nil {
+			lines, counted = c.linesOfKinds, "each line with a time"
+		}
+		if r.kinds = describeKinds(c.file.Kinds(lines, areRequests)); r.kinds != "" {
+			r.Warnings = append(r.Warnings, counted+" was read as one request, but "+r.kinds)
 		}
 	}
 	return r, nil
@@ -255,7 +261,7 @@ func (c *contents) readSeries(s series, decimal string, r *recording) ([]sample,
 		if c.mayBeRequests() && !s.isCertainRate() {
 			err = fmt.Errorf("%w; %s", err, countAdvice)
 		} else if c.times != nil && c.times.byPosition {
-			err = fmt.Errorf("%w; if another column has the times, name it with --rate-time", err)
+			err = fmt.Errorf("%w; if another column has the times, name it with --rate-time; %s", err, c.times.countAdvice())
 		}
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package loadtrace
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -96,7 +97,20 @@ func (t *table) read(chosen choice) (*recording, error) {
 		c.unusableRates = t.unusableRates()
 	}
 	c.markLocust()
-	return c.read(chosen.column)
+	r, err := c.read(chosen.column)
+	if !times.assumesSeconds() {
+		return r, err
+	}
+	note := "the times were read as seconds; for another unit, add it as in " + times.flagWithUnit()
+	if a, isAmbiguous := errors.AsType[*ambiguity](err); isAmbiguous {
+		a.note = note
+		if times.byPosition && c.spacing().uneven {
+			a.note += "\n  " + times.countAdvice()
+		}
+	} else if err == nil && r.requests != nil && times.naming == namesNothing {
+		r.Warnings = append(r.Warnings, note)
+	}
+	return r, err
 }
 
 // unusableRates returns an error for a column without numbers that has the heading of a rate, or is empty and the only
@@ -156,9 +170,17 @@ func dataColumns(table *sheet.Table, file *logtext.File) (columns []column, titl
 	if len(data) == 0 {
 		return nil, ""
 	}
+	if header >= 0 {
+		rows[header] = withSplitHeading(rows[header], data[0])
+	}
 	for i, top := range data[0] {
 		c := column{heading: sheet.Cell{Line: top.Line, Column: top.Column}, number: i + 1}
 		c.cells = lists.Map(data, func(row []sheet.Cell) sheet.Cell { return row[i] })
+		if isValue(top) && logtext.PlainTime(top.Text) != top.Text {
+			for _, cell := range lists.Pointers(c.cells) {
+				cell.Text = logtext.PlainTime(cell.Text)
+			}
+		}
 		c.form = c.classify()
 		if header >= 0 {
 			c.heading = rows[header][i]
@@ -171,6 +193,19 @@ func dataColumns(table *sheet.Table, file *logtext.File) (columns []column, titl
 		columns = append(columns, c)
 	}
 	return columns, title
+}
+
+// withSplitHeading repairs a header that is one cell shorter than a row of data, because only the spaces that align it
+// separate two of its headings. All later headings would otherwise name the wrong column.
+func withSplitHeading(header, row []sheet.Cell) []sheet.Cell {
+	at := slices.IndexFunc(header, func(c sheet.Cell) bool { return strings.Contains(c.Text, "  ") })
+	if at < 0 || sheet.Filled(header) != sheet.Filled(row)-1 || header[len(header)-1].Text != "" {
+		return header
+	}
+	left, right, _ := strings.Cut(header[at].Text, "  ")
+	repaired := slices.Insert(slices.Clone(header), at, header[at])
+	repaired[at].Text, repaired[at+1].Text = left, strings.TrimSpace(right)
+	return repaired[:len(header)]
 }
 
 // isHeaderOf reports whether row names the time, or has a word above the first value of the next row. Its other

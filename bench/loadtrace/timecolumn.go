@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -313,7 +314,25 @@ func (t *table) chooseTimes(name string) (*timeSource, error) {
 	return nil, &ambiguity{question: "several columns could hold the times", options: options}
 }
 
-// namedTimes returns the column with a heading or a number, or two such columns that a plus sign joins.
+// assumesSeconds reports whether s holds offsets whose unit is stated nowhere.
+func (s *timeSource) assumesSeconds() bool {
+	if s.form != formNumber || s.hasUnixTimes() || statedUnits(s.heading.Text) != nil {
+		return false
+	}
+	unit, _ := unitOfNumbers(s.column, ".")
+	return unit == time.Second && !strings.ContainsFunc(s.cells[len(s.cells)-1].Text, unicode.IsLetter)
+}
+
+// flagWithUnit returns the flag that reads s as milliseconds.
+func (s *timeSource) flagWithUnit() string { return "--rate-time " + quoteArgument(s.name+":ms") }
+
+// countAdvice says how to count the rows of a table whose times are known only by their position.
+func (s *timeSource) countAdvice() string {
+	return countAdvice + " and name the times with their unit (s, ms, us or ns), as in " + s.flagWithUnit()
+}
+
+// namedTimes returns the column with a heading or a number, or two such columns that a plus sign joins. A colon and a
+// unit may follow the name of a column of numbers.
 func (t *table) namedTimes(name string) (*timeSource, error) {
 	find := func(name string) *column {
 		byName := lists.Find(t.columns, func(c column) bool { return strings.EqualFold(t.nameOf(c), name) })
@@ -321,6 +340,13 @@ func (t *table) namedTimes(name string) (*timeSource, error) {
 	}
 	if c := find(name); c != nil {
 		return t.source(*c), nil
+	}
+	if colon := strings.LastIndexByte(name, ':'); colon > 0 && timeUnit(name[colon+1:]) > 0 {
+		if c := find(name[:colon]); c != nil && c.form == formNumber {
+			s := t.source(*c)
+			s.name, s.heading.Text = name, strings.ToLower(name[colon+1:])
+			return s, nil
+		}
 	}
 	first, second, _ := strings.Cut(name, "+")
 	if date, clock := find(first), find(second); date != nil && clock != nil {

@@ -23,7 +23,7 @@ const (
 var (
 	hasClock   = regexp.MustCompile(`(^|[ T]|/\d{4}:)\d\d?:\d\d($|\D)`)
 	hasSeconds = regexp.MustCompile(`\d:\d\d:\d\d`)
-	namedMonth = regexp.MustCompile(`^\pL{3,9} \d\d?,? \d{4}`)
+	namedMonth = regexp.MustCompile(`^(\pL{3,9},? ){1,2} ?\d\d?,? (\d{4}|\d\d:\d\d|\pL{3} \d{4})`)
 	word       = regexp.MustCompile(`\p{Lu}?\p{Ll}+|\p{Lu}+`)
 	// notUnit matches the phrases of a heading in which a word is not the unit of the times.
 	notUnit = regexp.MustCompile(`(?i:of[ _]?(the )?(hour|day|week)|\bper .*)|US/`)
@@ -38,9 +38,10 @@ var (
 		"", "2006-1-2 ", "2006-1-2T", "2006/1/2 ", "2006.1.2 ", "2.1.2006 ", "2.1.06 ", "1/2/2006 ", "2/1/2006 ",
 		"1/2/06 ", "2/1/06 ", "1-2-2006 ", "2-1-2006 ", "2-Jan-2006 ", "2-Jan-06 ", "2 Jan 2006 ", "Jan 2 2006 ",
 		"2 January 2006 ", "January 2 2006 ", "2/Jan/2006:", "2/Jan/2006 ", "2006-Jan-2 ", "Jan 2 ",
+		"2006/Jan/2 ", "2/Jan/06 ", "06/1/2 ", "06-1-2 ", "2-1-06 ", "1-2-06 ", "06.1.2 ", "20060102 ", "060102 ", "0102 ",
 	}
 	clockLayouts = []string{"15:04:05", "15:04", "3:04:05 PM", "3:04 PM"}
-	zoneLayouts  = []string{"", "Z07:00", "Z0700", "Z07", " Z07:00", " Z0700", " MST", " Z0700 MST"}
+	zoneLayouts  = []string{"", "Z07:00", "Z0700", "Z07", " Z07:00", " Z0700", " MST", " Z0700 MST", " 2006", " MST 2006"}
 )
 
 // timeUnit returns the unit of time with the given name, or 0.
@@ -66,6 +67,12 @@ func timeUnit(name string) time.Duration {
 	return 0
 }
 
+// statedUnits returns the units of time that the heading of a column of times names.
+func statedUnits(heading string) []time.Duration {
+	names := word.FindAllString(notUnit.ReplaceAllString(heading, ""), -1)
+	return lists.Filter(lists.Distinct(names, timeUnit), func(unit time.Duration) bool { return unit > 0 })
+}
+
 func notTime(c sheet.Cell) error {
 	return c.Errorf("%.40q is not a time; write all times alike, as offsets such as 90 or 1m30s, as Unix times, "+
 		"or as dates such as 2026-03-14 09:30:00, or leave lines out with --rate-match", c.Text)
@@ -76,8 +83,7 @@ func readTimes(c column, decimal string) ([]time.Time, func(string) (time.Time, 
 	if c.hasDates() {
 		return readDates(c.cells, c.hasClocks())
 	}
-	names := word.FindAllString(notUnit.ReplaceAllString(c.heading.Text, ""), -1)
-	stated := lists.Filter(lists.Distinct(names, timeUnit), func(unit time.Duration) bool { return unit > 0 })
+	stated := statedUnits(c.heading.Text)
 	plainUnit, precision := unitOfNumbers(c, decimal)
 	if len(stated) > 1 {
 		return nil, nil, c.heading.Errorf("%.80q names several units of time; keep only that of the column", c.heading.Text)

@@ -3,6 +3,7 @@
 package logtext
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -58,26 +59,66 @@ func (f *File) entries() []sheet.Cell {
 type Log struct {
 	*File
 	Entries []sheet.Cell // the selected lines, of which some may have no time
-	Sample  []sheet.Cell // consecutive entries that have a time at all places
+	Sample  []sheet.Cell // some lines that have a time at all places
 	Places  []Place      // in the order in which the lines have them
 	Elapsed bool         // the times are seconds since a start, and could also be latencies
 
 	IsAccessLog bool // the only place has the times of the common log format, which are those of requests
 }
 
+const (
+	sampledLines = 200
+	sampledBytes = 2000 // of each line
+	enoughLines  = 5    // The title of a table may have a few times.
+)
+
 // Log returns f as a log, or nil if its lines have no times or are the rows of a table.
 func (f *File) Log() *Log {
-	const (
-		sampledLines = 200
-		sampledBytes = 2000 // of each line
-		enoughLines  = 5    // The title of a table may have a few times.
-	)
 	entries := f.entries()
 	start := max(0, len(entries)-sampledLines) / 2 // The middle is far from banners and summaries.
 	sample := slices.Clone(entries[start:min(len(entries), start+sampledLines)])
 	for _, line := range lists.Pointers(sample) {
 		line.Text = line.Text[:min(len(line.Text), sampledBytes)]
 	}
+	l := f.logWith(entries, sample, false)
+	if l != nil && (!f.IsFiltered() || 2*len(l.Sample) > len(sample)) {
+		return l
+	}
+	hasTime := func(line sheet.Cell) bool { return pointInTime.MatchString(line.Text) }
+	if mostHaveTimes := 4*lists.Count(sample, hasTime) > 3*len(sample); mostHaveTimes {
+		return l
+	}
+	if timed := f.firstTimedLines(); timed != nil { // Few lines have a time, or few selected ones.
+		return cmp.Or(f.logWith(entries, timed, true), l)
+	}
+	return l
+}
+
+// mayHaveTime reports whether a line has a point in time. Unless lines are selected, it spares long tables of numbers
+// the search, and ignores comments.
+func (f *File) mayHaveTime(line string) bool {
+	isCandidate := f.IsFiltered() || (strings.Contains(line, ":") && line[0] != '#')
+	return isCandidate && pointInTime.MatchString(line)
+}
+
+// firstTimedLines returns a sample of the lines that have a time, selected or not, or nil if only a title has any.
+func (f *File) firstTimedLines() (timed []sheet.Cell) {
+	linesToTry := min(len(f.lines), 50_000)
+	for i := 0; i < linesToTry && len(timed) < sampledLines; i++ {
+		text := f.lines[i][:min(len(f.lines[i]), sampledBytes)]
+		if f.mayHaveTime(text) {
+			timed = append(timed, sheet.Cell{Text: text, Line: i + 1, Column: 1})
+		}
+	}
+	if len(timed) < enoughLines || (len(timed) < sampledLines && 2*timed[len(timed)-1].Line < linesToTry) {
+		return nil
+	}
+	return timed
+}
+
+// logWith returns the log whose times are where some sampled lines have them, or nil. areFew says that most other
+// lines have no time, which is not so in a table.
+func (f *File) logWith(entries, sample []sheet.Cell, areFew bool) *Log {
 	for _, form := range []*regexp.Regexp{pointInTime, uptime, elapsedTime} {
 		l := &Log{File: f, Entries: entries, Sample: sample, Elapsed: form == elapsedTime}
 		for _, p := range placesOf(form, sample) {
@@ -97,7 +138,7 @@ func (f *File) Log() *Log {
 			l.Places, l.IsAccessLog = []Place{*access}, true
 		}
 		hasHeader := !l.Elapsed && l.hasHeader() // Such lines are a log only if they name a rate, whatever precedes them.
-		if hasHeader || (!l.IsAccessLog && l.mostly(isRowOfTable)) {
+		if hasHeader || (!l.IsAccessLog && !areFew && mostly(l.Sample, isRowOfTable)) {
 			return nil
 		}
 		return l
@@ -105,9 +146,9 @@ func (f *File) Log() *Log {
 	return nil
 }
 
-// mostly reports whether at least half of the lines in the sample match.
-func (l *Log) mostly(match func(line string) bool) bool {
-	return 2*lists.Count(l.Sample, func(line sheet.Cell) bool { return match(line.Text) }) >= len(l.Sample)
+// mostly reports whether at least half of some lines match.
+func mostly(lines []sheet.Cell, match func(line string) bool) bool {
+	return 2*lists.Count(lines, func(line sheet.Cell) bool { return match(line.Text) }) >= len(lines)
 }
 
 // withinCell matches text in which a comma is no separator: a quotation, or the milliseconds of Python and Log4j.
@@ -125,7 +166,7 @@ func (l *Log) hasHeader() bool {
 		}
 		for _, separator := range []string{",", ";", "\t", "|"} {
 			count := func(text string) int { return strings.Count(withinCell.ReplaceAllString(text, ""), separator) }
-			if n := count(line); n > 0 && l.mostly(func(row string) bool { return count(row) == n }) {
+			if n := count(line); n > 0 && mostly(l.Sample, func(row string) bool { return count(row) == n }) {
 				return true
 			}
 		}

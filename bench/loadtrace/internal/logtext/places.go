@@ -10,16 +10,18 @@ import (
 )
 
 const (
-	month = `[A-Z][a-z]{2}`
+	month = `[ADFJMNOS][aceopu][bcglnprtvy]` // A list of the names would slow down the search.
 	date  = `\d{1,4}[-/](?:\d\d?|[A-Za-z]{3})[-/]\d{1,4}|\d{2,4}\.\d\d\.\d{2,4}|` +
-		`\d\d? ` + month + ` \d{4}|` + month + ` +\d\d?(?:,? \d{4})?`
-	clock    = `\d\d?:\d\d:\d\d(?:[.,]\d+)?(?: [AP]M)?(?:Z| ?[+-]\d\d:?\d\d)?`
+		`\d\d? ` + month + ` \d{4}|` + month + ` +\d\d?(?:,? \d{4})?|` +
+		`(?:(?:20)?[1-3]\d|[IWEF])(?:0[1-9]|1[0-2])[0-3]\d` // as in 20260314, 260314 and klog's I0314
+	compact  = `20\d{6}T\d{6}(?:\.\d+)?(?:Z|[+-]\d{4})?`
+	clock    = `\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3}\b)?(?: (?:[AP]M|[ap]m)\b)?(?:Z| ?[+-]\d\d:?\d\d)?`
 	unixTime = `[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?\b`
 )
 
 var (
 	// The groups of these three forms are the time, and the text between its date and its time of day.
-	pointInTime = regexp.MustCompile(`\b((?:(?:` + date + `)([T:_,;@\s-]{1,3}))?` + clock + `|` + unixTime + `)`)
+	pointInTime = regexp.MustCompile(`\b((?:(?:` + date + `)([T:_,;@\s-]{1,3}))?` + clock + `|` + compact + `|` + unixTime + `)`)
 	uptime      = regexp.MustCompile(`\[ *(\d+\.\d{6})()\]`) // as Linux and systemd write it
 	elapsedTime = regexp.MustCompile(`\b(\d+(?:\.\d+)?() ?(?:s|secs?))\b`)
 
@@ -37,12 +39,13 @@ type Place struct {
 }
 
 // format tells apart the ways in which the parts of one program write their times.
-type format struct{ hasT, hasZone bool }
+type format struct{ hasDate, hasT, hasZone bool }
 
 // formatOf returns the format of a time that one of the three forms has matched in a line.
 func formatOf(line string, match []int) format {
 	_, afterHour, _ := strings.Cut(line[match[2]:match[3]], ":")
-	return format{hasT: match[4] < match[5] && line[match[4]] == 'T', hasZone: strings.ContainsAny(afterHour, "Z+-")}
+	hasDate := match[4] < match[5]
+	return format{hasDate: hasDate, hasT: hasDate && line[match[4]] == 'T', hasZone: strings.ContainsAny(afterHour, "Z+-")}
 }
 
 // placesOf returns the place at which most lines have a time of some form, and those that are nearly as common.
@@ -110,7 +113,7 @@ func (p Place) Times(lines []sheet.Cell) (times, without []sheet.Cell) {
 		}
 		start, end, dateEnd, clockStart := match[2], match[3], match[4], match[5]
 		text := line.Text[start:end]
-		if dateEnd < clockStart && !slices.Contains([]string{" ", "T", ":"}, line.Text[dateEnd:clockStart]) {
+		if dateEnd < clockStart && !isUsualJoin(line.Text[start:dateEnd], line.Text[dateEnd:clockStart]) {
 			text = line.Text[start:dateEnd] + " " + line.Text[clockStart:end]
 		}
 		if comma := strings.LastIndexByte(text, ','); comma > strings.LastIndexByte(text, ':') {
@@ -118,7 +121,36 @@ func (p Place) Times(lines []sheet.Cell) (times, without []sheet.Cell) {
 				text = text[:comma]
 			}
 		}
-		times = append(times, sheet.Cell{Text: text, Line: line.Line, Column: start + 1})
+		times = append(times, sheet.Cell{Text: PlainTime(text), Line: line.Line, Column: start + 1})
 	}
 	return times, without
+}
+
+// isUsualJoin reports whether the text after a date is a space, or that of ISO 8601 or the common log format.
+func isUsualJoin(date, join string) bool {
+	isISO := join == "T" && len(date) == len("2006-01-02") && date[4] == '-'
+	isOfAccessLog := join == ":" && len(date) == len("02/Jan/2006") && date[2] == '/'
+	return join == " " || isISO || isOfAccessLog
+}
+
+// WithEarlierTimes gives each line without a time that of the nearest earlier line with one at p, selected or not.
+// It returns all times in the order of their lines, and the lines that precede the first time.
+func (f *File) WithEarlierTimes(p Place, times, without []sheet.Cell) (all, left []sheet.Cell) {
+	latest, searched := "", 0
+	for _, line := range without {
+		for n := line.Line - 1; n > searched; n-- {
+			if found, _ := p.Times([]sheet.Cell{{Text: f.lines[n-1]}}); len(found) > 0 {
+				latest = found[0].Text
+				break
+			}
+		}
+		searched = line.Line
+		if latest == "" {
+			left = append(left, line)
+		} else {
+			times = append(times, sheet.Cell{Text: latest, Line: line.Line, Column: 1})
+		}
+	}
+	slices.SortFunc(times, func(a, b sheet.Cell) int { return a.Line - b.Line })
+	return times, left
 }

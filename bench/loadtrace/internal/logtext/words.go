@@ -11,10 +11,12 @@ import (
 
 const number = `(?P<value>\d(?:[\d.,]*\d)?[kKM]?(?:/[a-z]+)?)`
 
-// namedNumbers match "tps: 200" and "200 tps". The first has priority, because both match in "thds: 8 tps: 200".
+// namedNumbers match "tps: 200", "200 tps" and "1000 in 00:00:05 = 200/s". The first has priority, because the
+// second also matches in "thds: 8 tps: 200".
 var namedNumbers = []*regexp.Regexp{
 	regexp.MustCompile(`(?P<name>[A-Za-z][\w/.-]*)"? ?[:=] *(?:\.{2,} )?"?` + number),
 	regexp.MustCompile(number + ` (?:current )?(?P<name>[A-Za-z][\w/]*)(?:$|[,;.)\]"]| +\D)`),
+	regexp.MustCompile(`\d = +(?P<value>\d[\d.]*)(?P<name>/s)\b`),
 }
 
 // A Series holds the numbers that lines give one name, and the times of those lines.
@@ -23,8 +25,8 @@ type Series struct {
 	Times, Values []sheet.Cell
 }
 
-// Series returns the numbers that at least half of the lines of some times name. If most times are followed by lines
-// without one, those belong to the same report. Of the numbers with one name in a report, it takes the first.
+// Series returns the numbers that at least half of the lines of some times name. If most times are followed by selected
+// lines without one, those belong to the same report. Of a report's numbers with one name, it takes the first.
 func (l *Log) Series(times []sheet.Cell) []*Series {
 	const longestReport = 50 // lines
 	adjacent := 0
@@ -44,7 +46,7 @@ func (l *Log) Series(times []sheet.Cell) []*Series {
 		if i+1 < len(times) {
 			last = min(last, times[i+1].Line-1)
 		}
-		report := strings.Join(l.lines[at.Line-1:last], "\n")
+		report := strings.Join(lists.Filter(l.lines[at.Line-1:last], l.match.MatchString), "\n")
 		for _, pattern := range namedNumbers {
 			for _, match := range pattern.FindAllStringSubmatch(report, -1) {
 				name, value := match[pattern.SubexpIndex("name")], at
