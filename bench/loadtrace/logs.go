@@ -68,6 +68,9 @@ func (l *textLog) contents(chosen choice) (c *contents, mayBeTable bool, err err
 			"--rate-time %s uses others", cells[0].Text, sampled.rival)}
 	}
 	c.warnings = append(c.warnings, l.untimedWarnings(untimed, without)...)
+	if l.DateWarning != "" {
+		c.warnings = append(c.warnings, l.DateWarning)
+	}
 	if len(without) < len(untimed) { // The sample may consist of lines that are not selected.
 		const sampledTimes = 200
 		sampled = (&timeSource{column: timesColumn(cells[:min(len(cells), sampledTimes)])}).measure(',')
@@ -106,8 +109,11 @@ func (l *textLog) untimedWarnings(untimed, leftOut []sheet.Cell) (warnings []str
 		text := fmt.Sprintf("lines without a time of the usual place and format were left out (%d, first at line %d)",
 			len(leftOut), leftOut[0].Line)
 		if areMany := 10*len(leftOut) > len(l.Entries); areMany && !l.IsFiltered() && !l.Elapsed {
-			text += "; if some are requests, select all requests with --rate-match ('.' selects every line), " +
-				"which gives them the time of an earlier line"
+			text += "; if some are requests, select all requests with --rate-match"
+			if !l.FollowMostLines(leftOut) { // Otherwise they continue the entries.
+				text += " ('.' selects every line)"
+			}
+			text += ", which gives them the time of an earlier line"
 		}
 		warnings = append(warnings, text)
 	}

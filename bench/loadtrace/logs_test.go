@@ -279,3 +279,47 @@ func TestMessagesLeadToTheLoad(t *testing.T) {
 		}
 	}
 }
+
+func TestChoicesAndDoubtsAreShown(t *testing.T) {
+	const (
+		clocks  = "lap;since;calls;drops\n00:00:01;00:00:01;5;1\n00:00:02;00:00:03;6;0\n00:00:02;00:00:05;7;2"
+		header  = "_time__a__b\n"
+		reports = "#.0s 0 20 1 2 3 4 5 6"
+	)
+	status := "I260314 09:00:00.5 1 run.go:6 making the load generator now\n" + header +
+		lines("", reports, "", evenly(6, 1)...) + header + "7.0s 0 20 1 2 3 4 5 6\n_time__total\n7.0s 140 20\n"
+	queries := lines("", "@ [INFO] loading the zones", withMillis, 0) +
+		lines("", "@ [INFO] query answered", withMillis, evenly(30, 0.3)...) + lines("", "@ bye", withMillis, 9)
+	calls := func(ids ...string) (text string) {
+		for i, id := range ids {
+			text += lines("", id+" @ read(3, [a]) = 1", "15:04:05.000000", uneven[i])
+		}
+		return text
+	}
+	for _, c := range []struct {
+		file    string
+		s       Selection
+		length  time.Duration // 0 if it is refused
+		message string        // a part of the error or the warnings; empty if there are none
+	}{
+		{clocks, Selection{}, 0, `"calls", "drops"`},
+		{status, Selection{}, 0, `'series 8' gives a mean of 6/s for 7s; first value "6"`},
+		{status, Selection{Column: "series 2"}, 7 * time.Second, "below the table were left out (2, first at line 1)"},
+		{queries, Selection{}, 10 * time.Second, `each line is a request: --rate-match '\bquery\b' selects 30`},
+		{lines("", "[@] a: b\nHost: c", withMillis, uneven...), Selection{}, 4 * time.Second, "with --rate-match, which"},
+		{calls("260314", "260314", "260314", "260314", "260314") + "a\nb", Selection{}, 4 * time.Second, "'.' selects"},
+		{calls("260314", "260315", "260314", "260315", "260314"), Selection{}, 4 * time.Second, "only the times of day"},
+		{calls("260314", "260314", "260320", "260320", "260399"), Selection{}, 4 * time.Second, "only the times of day"},
+		{calls("260399", "260314", "260315", "260314", "260400"), Selection{}, 4 * time.Second, ""},
+		{calls("260314", "260314", "260314", "260315", "260315"), Selection{}, day + 4*time.Second, "were read as dates"},
+	} {
+		_, reading, err := readPart(c.file, c.s)
+		message, length := fmt.Sprint(err), time.Duration(0)
+		if err == nil {
+			message, length = strings.Join(reading.Warnings, "\n"), reading.Length
+		}
+		if length != c.length || !strings.Contains(message, c.message) || (c.message == "" && message != "") {
+			t.Errorf("%.60q with %+v: got %v and %q, want %v and %q", c.file, c.s, length, message, c.length, c.message)
+		}
+	}
+}

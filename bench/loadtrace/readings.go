@@ -40,22 +40,36 @@ type option struct {
 
 func (a *ambiguity) Error() string { return a.question }
 
+// columns returns the values of --rate-column that answer a.
+func (a *ambiguity) columns() []string {
+	return append(lists.Map(a.options, func(o option) string { return o.column }), a.omitted...)
+}
+
 // mostListed is the number of names that a message lists.
 const mostListed = 5
+
+// mostOffered replaces [mostListed] where the user would have no other way to tell what to choose.
+const mostOffered = 16
 
 // explain returns an error that shows the flag for each option that works, and the load that it gives together with
 // made. If none works, it returns the error of the first.
 func (a *ambiguity) explain(read reader, made choice) error {
 	var text, kinds string
 	var failure error
+	// Of the options that need a column, the one with the fewest series is shown. Wrong times split series by their labels.
+	var columns []string
+	var flagOfColumns string
 	for _, option := range a.options {
 		flag := "--rate-column " + quoteArgument(option.column)
 		if option.times != "" {
 			flag = "--rate-time " + quoteArgument(option.times)
 		}
 		r, err := read(choice{column: cmp.Or(option.column, made.column), times: cmp.Or(option.times, made.times)})
-		if _, isAmbiguous := errors.AsType[*ambiguity](err); isAmbiguous {
+		if next, isAmbiguous := errors.AsType[*ambiguity](err); isAmbiguous {
 			text += "\n  " + flag + " needs --rate-column too"
+			if names := next.columns(); columns == nil || len(names) < len(columns) {
+				columns, flagOfColumns = names, flag
+			}
 		} else if err != nil {
 			failure = cmp.Or(failure, err)
 			continue
@@ -69,6 +83,9 @@ func (a *ambiguity) explain(read reader, made choice) error {
 	}
 	if text == "" {
 		return failure
+	}
+	if columns != nil {
+		text += "\n  with " + flagOfColumns + ", --rate-column can be " + listFirst(columns, mostOffered)
 	}
 	if a.omitted != nil {
 		text += "\n  or the name of another series: " + listNames(a.omitted)
@@ -122,9 +139,13 @@ func (c *contents) askForSeries(some []series, mayBeLog bool) error {
 	}
 	offersSum := len(some) > 1 && len(some) == len(c.series) && c.haveOneUnit() && !mayBeLog
 	some = slices.Clone(some)
-	if len(some) > mostListed+1 { // Omitting a single series would save no line. The likely ones must not be omitted.
+	shown := mostListed
+	if slices.ContainsFunc(some, func(s series) bool { return strings.HasPrefix(s.name(), unnamedSeries) }) {
+		shown = mostOffered // Only their values tell them apart.
+	}
+	if len(some) > shown+1 { // Omitting a single series would save no line. The likely ones must not be omitted.
 		slices.SortStableFunc(some, func(a, b series) int { return cmp.Compare(b.amount, a.amount) })
-		some, a.omitted = some[:mostListed], lists.Map(some[mostListed:], series.name)
+		some, a.omitted = some[:shown], lists.Map(some[shown:], series.name)
 	}
 	for _, s := range some {
 		o := option{choice: choice{column: cmp.Or(s.name(), sum)}}

@@ -137,10 +137,12 @@ func (c *contents) choose(name string) ([]series, error) {
 func listSeries(all []series) string { return listNames(lists.Map(all, series.name)) }
 
 // listNames quotes the first few names, and says how many others there are.
-func listNames(all []string) string {
-	text := strings.Join(lists.Map(all[:min(len(all), mostListed)], func(name string) string { return fmt.Sprintf("%.200q", name) }), ", ")
-	if len(all) > mostListed {
-		text += fmt.Sprintf(" and %d more", len(all)-mostListed)
+func listNames(all []string) string { return listFirst(all, mostListed) }
+
+func listFirst(all []string, most int) string {
+	text := strings.Join(lists.Map(all[:min(len(all), most)], func(name string) string { return fmt.Sprintf("%.200q", name) }), ", ")
+	if len(all) > most {
+		text += fmt.Sprintf(" and %d more", len(all)-most)
 	}
 	return text
 }

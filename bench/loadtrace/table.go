@@ -18,6 +18,9 @@ import (
 
 const tableAdvice = "write the header time,rate and then one line for each time, such as 0,1500"
 
+// unnamedSeries precedes the number of a series that has no heading.
+const unnamedSeries = "series "
+
 var (
 	errNoColumns = fileStart.Errorf("found no columns of times and rates, and no log with a time in its lines; %s, "+
 		"or name the times with --rate-time", tableAdvice)
@@ -30,6 +33,7 @@ type table struct {
 	title     string // the text above the header
 	separator rune
 	file      *logtext.File
+	warnings  []string
 }
 
 // parseTable reads a table with a column of times. Its rows hold rates, or are requests.
@@ -47,12 +51,57 @@ func parseTable(data []byte, file *logtext.File) (reader, error) {
 	if err != nil {
 		return nil, err
 	}
+	var warnings []string
+	if cells.Separator == ' ' && !file.IsFiltered() {
+		cells.Rows, warnings = withoutOtherOutput(cells.Rows)
+	}
 	columns, title := dataColumns(cells, file)
 	if slices.ContainsFunc(columns, func(c column) bool { return c.form == formClock }) {
 		columns = lists.Map(columns, column.withDatesSpelledOut)
 	}
 	t := &table{columns: withoutIndex(columns), title: strings.TrimSpace(title), separator: cells.Separator, file: file}
+	t.warnings = warnings
 	return t.read, nil
+}
+
+// withoutOtherOutput removes what a program prints around a table of numbers: messages above it, repetitions of its
+// header, and a summary with other columns below it. It warns if a removed row has values.
+func withoutOtherOutput(rows [][]sheet.Cell) (kept [][]sheet.Cell, warnings []string) {
+	const fewestRows = 5
+	if len(rows) < fewestRows {
+		return rows, nil
+	}
+	hasNoValue := func(row []sheet.Cell) bool { return !slices.ContainsFunc(row, isValue) }
+	isData := func(row []sheet.Cell) bool { return 2*lists.Count(row, isValue) > sheet.Filled(row) }
+	middle := rows[len(rows)/2:][:2] // One of these may be a repeated header.
+	width := max(sheet.Filled(middle[0]), sheet.Filled(middle[1]))
+	isUsual := func(row []sheet.Cell) bool { return sheet.Filled(row) == width && isData(row) }
+	if !slices.ContainsFunc(middle, isUsual) {
+		return rows, nil
+	}
+	first, end := slices.IndexFunc(rows, isData), len(rows)
+	for i := end - 1; !isUsual(rows[i]); i-- {
+		if hasNoValue(rows[i]) {
+			end = i
+		}
+	}
+	var leftOut []int
+	kept = make([][]sheet.Cell, 0, len(rows))
+	for i, row := range rows {
+		mayBeHeader := i == first-1 && sheet.Filled(row) == width
+		isMessage := i < first && !mayBeHeader && lists.Count(row, isValue) >= 2 && !isDamagedData(row, rows[first])
+		repeatsHeader := first > 0 && i > first && row[0].Text == rows[first-1][0].Text && hasNoValue(row)
+		if !isMessage && !repeatsHeader && i < end {
+			kept = append(kept, row)
+		} else if !hasNoValue(row) {
+			leftOut = append(leftOut, row[0].Line)
+		}
+	}
+	if leftOut != nil {
+		warnings = []string{fmt.Sprintf("lines above or below the table were left out (%d, first at line %d)",
+			len(leftOut), leftOut[0])}
+	}
+	return kept, warnings
 }
 
 // withoutIndex removes the numbers of the rows that pandas and R write without a heading, unless they are the times.
@@ -73,6 +122,7 @@ func withoutIndex(columns []column) []column {
 // read is the [reader] of t.
 func (t *table) read(chosen choice) (*recording, error) {
 	c := &contents{title: t.title, separator: t.separator, file: t.file, log: logOfTool(t.columns)}
+	c.warnings = slices.Clone(t.warnings)
 	if c.log != nil && chosen.times == "" {
 		c.timesName = c.log.times.heading.Text
 		return c.read(chosen.column)
@@ -83,8 +133,8 @@ func (t *table) read(chosen choice) (*recording, error) {
 	}
 	c.times, c.series, c.timesName = times, t.findSeries(times), times.name
 	if times.rival != "" {
-		c.warnings = []string{fmt.Sprintf("the times were read from %.60q, but another column has different ones; "+
-			"--rate-time %s uses those", times.name, quoteArgument(times.rival))}
+		c.warnings = append(c.warnings, fmt.Sprintf("the times were read from %.60q, but another column has different ones; "+
+			"--rate-time %s uses those", times.name, quoteArgument(times.rival)))
 	}
 	if c.log != nil {
 		c.log.times = times.column
@@ -267,7 +317,7 @@ func (t *table) findSeries(times *timeSource) (found []series) {
 		names := sharedTexts(labels, group.Values)
 		for i, c := range numbers {
 			if c.heading.Text == "" && len(numbers) > 1 {
-				c.heading.Text = "series " + strconv.Itoa(i+1)
+				c.heading.Text = unnamedSeries + strconv.Itoa(i+1)
 			}
 			values := c.only(group.Values)
 			found = append(found, series{label: group.Key, names: names, times: ownTimes, values: values, amount: amounts[i]})

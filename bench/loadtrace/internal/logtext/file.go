@@ -64,6 +64,25 @@ type Log struct {
 	Elapsed bool         // the times are seconds since a start, and could also be latencies
 
 	IsAccessLog bool // the only place has the times of the common log format, which are those of requests
+
+	DateWarning string // says how numbers that may or may not be dates were read, if there are any
+}
+
+// FollowMostLines reports whether one of some entries, which are in order, follows nearly every other entry.
+func (l *Log) FollowMostLines(some []sheet.Cell) bool {
+	others, followed := len(l.Entries)-len(some), 0
+	followsOther := false
+	for _, entry := range l.Entries {
+		isOther := len(some) == 0 || some[0].Line != entry.Line
+		if !isOther {
+			some = some[1:]
+			if followsOther {
+				followed++
+			}
+		}
+		followsOther = isOther
+	}
+	return nearlyAll(followed, others)
 }
 
 const (
@@ -119,8 +138,9 @@ func (f *File) firstTimedLines() (timed []sheet.Cell) {
 // logWith returns the log whose times are where some sampled lines have them, or nil. areFew says that most other
 // lines have no time, which is not so in a table.
 func (f *File) logWith(entries, sample []sheet.Cell, areFew bool) *Log {
-	for _, form := range []*regexp.Regexp{pointInTime, uptime, elapsedTime} {
-		l := &Log{File: f, Entries: entries, Sample: sample, Elapsed: form == elapsedTime}
+	point, dateWarning := f.formOfPoints(sample)
+	for _, form := range []*regexp.Regexp{point, uptime, elapsedTime} {
+		l := &Log{File: f, Entries: entries, Sample: sample, Elapsed: form == elapsedTime, DateWarning: dateWarning}
 		for _, p := range placesOf(form, sample) {
 			timed := lists.Filter(l.Sample, func(line sheet.Cell) bool { return p.find(line.Text) != nil })
 			if l.Places == nil || nearlyAll(len(timed), len(l.Sample)) { // Otherwise it belongs to other lines.

@@ -25,6 +25,8 @@ type marker struct {
 	word  string
 	in    []bool // by line
 	count int
+
+	typical []int // those of its lines that consist mostly of common words, unlike banners and rare errors
 }
 
 // Kinds returns the kinds of the lines of some cells, starting with the most common one, or nil if the lines are alike.
@@ -59,6 +61,7 @@ func (f *File) Kinds(cells []sheet.Cell, onlySteps bool) (kinds []Kind) {
 			chosen = append(chosen, best)
 		}
 	}
+	chosen = lists.Map(lists.Unique(chosen), func(m *marker) *marker { return m.withoutRareLines(markers, words) })
 	for _, m := range lists.Unique(chosen) {
 		kind := m.kind(lines)
 		kind.Lines, kind.Estimated = kind.Lines*len(cells)/len(lines), len(lines) < len(cells)
@@ -75,17 +78,44 @@ func markersOf(lines [][]word) map[string]*marker {
 	for _, w := range slices.Concat(lines...) {
 		counts[w.text]++
 	}
+	isCommon := func(w word) bool { return counts[w.text] >= max(2, len(lines)/rarest) }
 	for i, line := range lines {
+		isTypical := 2*lists.Count(line, isCommon) > len(line)
 		for _, w := range line {
-			if n := counts[w.text]; n >= max(2, len(lines)/rarest) && n < len(lines) {
+			if n := counts[w.text]; isCommon(w) && n < len(lines) {
 				if markers[w.text] == nil {
-					markers[w.text] = &marker{w.text, make([]bool, len(lines)), n}
+					markers[w.text] = &marker{word: w.text, in: make([]bool, len(lines)), count: n}
 				}
-				markers[w.text].in[i] = true
+				m := markers[w.text]
+				m.in[i] = true
+				if isTypical {
+					m.typical = append(m.typical, i)
+				}
 			}
 		}
 	}
 	return markers
+}
+
+// withoutRareLines returns a marker that has just the typical lines of m, if those are nearly all. Otherwise it returns m.
+func (m *marker) withoutRareLines(markers map[string]*marker, lines [][]word) *marker {
+	if len(m.typical) == m.count || !nearlyAll(len(m.typical), m.count) {
+		return m
+	}
+	for _, w := range lines[m.example()] {
+		if other := markers[w.text]; other != nil && other.count == len(m.typical) && slices.Equal(other.typical, m.typical) {
+			return other
+		}
+	}
+	return m
+}
+
+// example returns the index of a line of m, which is the middle one of the typical lines if there are any.
+func (m *marker) example() int {
+	if m.typical == nil {
+		return slices.Index(m.in, true)
+	}
+	return m.typical[len(m.typical)/2]
 }
 
 // stepsOf returns the likely number of requests if the lines of some markers pair up with other lines, and otherwise 0.
@@ -160,7 +190,7 @@ func (m *marker) kind(lines []string) (k Kind) {
 			break
 		}
 	}
-	k.Example = lines[slices.Index(m.in, true)]
+	k.Example = lines[m.example()]
 	if at := regexp.MustCompile(delimited).FindStringIndex(k.Example); at != nil {
 		before := k.Example[max(0, at[0]-context):at[0]]
 		k.Example = k.Example[at[0]-len(before)+strings.IndexAny(before+" ", " \t,{"):]

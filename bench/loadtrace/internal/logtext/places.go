@@ -13,7 +13,10 @@ const (
 	month = `[ADFJMNOS][aceopu][bcglnprtvy]` // A list of the names would slow down the search.
 	date  = `\d{1,4}[-/](?:\d\d?|[A-Za-z]{3})[-/]\d{1,4}|\d{2,4}\.\d\d\.\d{2,4}|` +
 		`\d\d? ` + month + ` \d{4}|` + month + ` +\d\d?(?:,? \d{4})?|` +
-		`(?:(?:20)?[1-3]\d|[IWEF])(?:0[1-9]|1[0-2])[0-3]\d` // as in 20260314, 260314 and klog's I0314
+		`(?:20[1-3]\d|[IWEF])` + monthAndDay // as in 20260314 and klog's I0314
+	shortDate   = `[1-3]\d` + monthAndDay // as in 260314
+	monthAndDay = `(?:0[1-9]|1[0-2])[0-3]\d`
+
 	compact  = `20\d{6}T\d{6}(?:\.\d+)?(?:Z|[+-]\d{4})?`
 	clock    = `\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3}\b)?(?: (?:[AP]M|[ap]m)\b)?(?:Z| ?[+-]\d\d:?\d\d)?`
 	unixTime = `[12]\d{9}(?:\d{3}){0,3}(?:\.\d+)?\b`
@@ -21,15 +24,22 @@ const (
 
 var (
 	// The groups of these three forms are the time, and the text between its date and its time of day.
-	pointInTime = regexp.MustCompile(`\b((?:(?:` + date + `)([T:_,;@\s-]{1,3}))?` + clock + `|` + compact + `|` + unixTime + `)`)
+	pointInTime = pointWith(date + `|` + shortDate)
 	uptime      = regexp.MustCompile(`\[ *(\d+\.\d{6})()\]`) // as Linux and systemd write it
 	elapsedTime = regexp.MustCompile(`\b(\d+(?:\.\d+)?() ?(?:s|secs?))\b`)
+
+	pointWithoutShortDate = pointWith(date)
 
 	accessTime = regexp.MustCompile(`^\d\d/\pL{3}/\d{4}:`)
 
 	// lead matches the end of the text before a time: a key of JSON or logfmt, or else one character.
 	lead = regexp.MustCompile(`("[\w$@.-]+": ?"?|\w+="?|[[:ascii:]])$`)
 )
+
+// pointWith returns the form of the points in time that may begin with some dates.
+func pointWith(dates string) *regexp.Regexp {
+	return regexp.MustCompile(`\b((?:(?:` + dates + `)([T:_,;@\s-]{1,3}))?` + clock + `|` + compact + `|` + unixTime + `)`)
+}
 
 // A Place is where lines have a time, such as after the second tab that precedes one.
 type Place struct {
