@@ -50,15 +50,16 @@ func (r *Run) operations(run *result.Run, responses *measure.Responses) {
 	}
 }
 
-// planned reports whether a gap is the pause of a transfer or a handover, and of no fault. Such a gap
-// does not count towards the unavailability of an earlier fault.
+// planned reports whether a gap is the pause of a transfer, a handover or a named command, and of no fault. Such a
+// gap does not count towards the unavailability of an earlier fault.
 func (m *impact) planned(g measure.Gap) bool {
 	for i, op := range m.run.Operations {
 		if op.At == nil || smr.Time(*op.At)-g.From > m.ordinary || g.To <= smr.Time(*op.At) {
 			continue
 		}
 		movesLeader := op.Action == fault.Transfer.String() || op.Action == fault.Drain.String() || op.Restart != nil
-		if own, _ := m.handedOver(i, g); own || movesLeader && g.From < smr.Time(*op.Until) {
+		mayPause := movesLeader || op.Command != ""
+		if own, _ := m.handedOver(i, g); own || mayPause && g.From < smr.Time(*op.Until) {
 			since := min(int64(g.From-m.ordinary), *op.At)
 			return !slices.ContainsFunc(m.run.Faults, func(f result.Fault) bool { return f.Skipped == "" && since <= f.At && f.At < int64(g.To) })
 		}
