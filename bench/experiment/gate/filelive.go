@@ -13,7 +13,7 @@ import (
 )
 
 // buildDriftLimits replace [Defaults] for two files. Their runs were not interleaved, so the state of the machine
-// differs between them. docs/experiments/gate-files.md has the measured drift.
+// differs between them. results/gate.md has the measured drift.
 // Programs keep their limits, which are wide already.
 var buildDriftLimits = []string{"throughput>=-25%", "response.p50<=+25%", "response.p99<=+100%"}
 
