@@ -125,6 +125,9 @@ sed s/.advertised// proxied.yaml >direct.yaml; `+commitAll+"; echo '# A change.'
 				return
 			}
 			output, started := starts(t, binary, args)
+			if _, afterPlan, hasPlan := strings.Cut(output, "limits the whole gate."); hasPlan {
+				output = afterPlan
+			}
 			refusal := output[strings.Index(output, "consbench: ")+1:]
 			allowed := strings.ReplaceAll(c.command, " -d ", " --duration ")
 			for _, pattern := range c.suggestions {
