@@ -13,6 +13,10 @@ type Options struct {
 	// it is also called while the run is blocked, so it must be safe for concurrent use. It may be nil.
 	Notify func(text string)
 
+	// Waiting, if it is not nil, is told what the start of described servers has been waiting for since several seconds.
+	// It serves callers that do not show [Update.Start]. It may be called repeatedly, and from any goroutine.
+	Waiting func(text string)
+
 	// Events, if it is not nil, receives faults, operations and the ends of outages as they happen. It is called from
 	// the same goroutine as [Progress], whose updates then include recent response times.
 	Events func(Event)

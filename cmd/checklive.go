@@ -181,7 +181,7 @@ func (k *checking) runLive(ctx context.Context, s *live.Search, progress *progre
 		progress.note(text) // On a terminal, tell drops a text that directly follows another.
 	}
 	s.Estimate = func(text string) { progress.estimate(s.Name() + ": " + text) }
-	s.Notify = progress.notice
+	s.Notify, s.Waiting = progress.notice, progress.waiting
 	progress.note(s.Name() + "  starting the first cases in real time")
 	summary, err := s.Run(ctx)
 	progress.done()

@@ -254,6 +254,7 @@ func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settin
 		ChosenTimers: c.IsSet("election-timeout") || c.IsSet("heartbeat"),
 		Progress:     func(setting, done int) { ex.progress.setting(&settings[setting], done) },
 		Notify:       ex.progress.notice,
+		Waiting:      ex.progress.waiting,
 	})
 	if file == nil && k.needsRealTime(ctx, c) {
 		return k.runInRealTime(ctx, ex, c)

@@ -44,6 +44,8 @@ type progress struct {
 	eventsFrom time.Time     // when the run has lasted long enough to print events
 	held       []bench.Event // those that have not been printed
 
+	toldWaiting sync.Once
+
 	stderr  io.Writer  // for notices, which --quiet does not suppress
 	writing sync.Mutex // guards the output and shown, because notices come from any goroutine
 }
@@ -125,6 +127,13 @@ func (p *progress) tell(text string) {
 // notice prints a message that cannot wait for the report. It may have several lines.
 func (p *progress) notice(text string) {
 	p.printLine(p.stderr, strings.Split("warning: "+text, "\n")...)
+}
+
+// waiting prints what the first slow start of a command waits for, except with --quiet. It is safe for concurrent use.
+func (p *progress) waiting(text string) {
+	if p.w != nil {
+		p.toldWaiting.Do(func() { p.printLine(p.w, strings.Split(text, "\n")...) })
+	}
 }
 
 // estimate prints a permanent line about the time that an experiment will take, except with --quiet.

@@ -84,6 +84,8 @@ type Options struct {
 
 	// Notify is told what held up an interrupted start of described servers. It may be nil, and is called from any goroutine.
 	Notify func(text string)
+	// Waiting is told what a slow start of described servers waits for. It may be nil, and is called from any goroutine.
+	Waiting func(text string)
 
 	// The rest is optional, and applies only to simulations.
 	Journal *Journal

@@ -50,7 +50,7 @@ func (c *Cluster) formCluster() {
 	defer close(s.formed)
 	p := described.Patience{
 		Deadline: time.Now().Add(time.Duration(c.Limits().Start)), Mistake: described.MistakeLimit,
-		Attempt: described.AttemptLimit, Request: c.requestLimit(), Waiting: s.holdUp.Store,
+		Attempt: described.AttemptLimit, Request: c.requestLimit(), Waiting: c.noteHoldUp,
 	}
 	err := c.startServers(p)
 	if f, ok := errors.AsType[*described.Failure](err); ok && s.lifetime.Err() == nil {

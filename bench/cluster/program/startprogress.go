@@ -43,9 +43,21 @@ func (c *Cluster) StartProgress() string {
 	}
 	text := strings.Join(groups, "; ")
 	if f := c.servers.holdUp.Load(); f != nil {
-		text += fmt.Sprintf("\nwaiting: %s\nlast attempt (%s): %s", f.Observation(), f.Key(), c.quote(f.Reply))
+		text += "\n" + c.describeHoldUp(f)
 	}
 	return text
+}
+
+func (c *Cluster) describeHoldUp(f *described.Failure) string {
+	return fmt.Sprintf("waiting: %s\nlast attempt (%s): %s", f.Observation(), f.Key(), c.quote(f.Reply))
+}
+
+// noteHoldUp records the failure that the start is waiting for. f is nil if there is none any more.
+func (c *Cluster) noteHoldUp(f *described.Failure) {
+	c.servers.holdUp.Store(f)
+	if f != nil && c.opts.Waiting != nil {
+		c.opts.Waiting(c.describeHoldUp(f))
+	}
 }
 
 // warnOfHoldUp tells a user who has interrupted the start what it was waiting for.

@@ -18,6 +18,7 @@ type Options struct {
 	Raw       bool               // keep the samples
 	Progress  func(setting, done int)
 	Notify    func(text string) // see [bench.Options.Notify]
+	Waiting   func(text string) // see [bench.Options.Waiting]
 
 	ChosenTimers bool // the user has set the timeouts or the heartbeat, and is warned if they did not apply
 }
@@ -47,7 +48,7 @@ func All(ctx context.Context, settings []Config, o Options) (*result.Elections, 
 			err       error
 		)
 		if IsSeries(&c, protocol) {
-			failovers, err = runSeries(ctx, c, *protocol, progress, o.Notify)
+			failovers, err = runSeries(ctx, c, *protocol, progress, bench.Options{Notify: o.Notify, Waiting: o.Waiting})
 			samples = failovers.samples
 		} else {
 			samples, err = Run(ctx, c, *protocol, progress)

@@ -90,18 +90,17 @@ type series struct {
 	warnings []result.Warning
 }
 
-// runSeries is like [Run] for a setting for which [IsSeries] is true.
-func runSeries(ctx context.Context, c Config, p smr.Protocol, progress func(done int), notify func(string)) (*series, error) {
+// runSeries is like [Run] for a setting for which [IsSeries] is true. o says how its runs are observed.
+func runSeries(ctx context.Context, c Config, p smr.Protocol, progress func(done int), o bench.Options) (*series, error) {
 	s := &series{ElectionSeries: result.ElectionSeries{Rate: c.SeriesRate()}}
 	cfg := seriesConfig(&c, &p)
 	progress(0)
 	for fruitless := 0; len(s.samples) < c.Trials; cfg.Seed++ {
 		before, done := len(s.samples), 0
-		o := bench.Options{Failovers: &bench.Failovers{Count: c.Trials - before, GiveUp: c.GiveUp, Done: func() {
+		o.Failovers = &bench.Failovers{Count: c.Trials - before, GiveUp: c.GiveUp, Done: func() {
 			done++
 			progress(before + done)
-		}}}
-		o.Notify = notify
+		}}
 		file, err := o.Run(ctx, cfg, []smr.Protocol{p}, nil)
 		if file != nil && len(file.Runs) > 0 {
 			err = cmp.Or(err, s.add(&file.Runs[0], done, c.GiveUp))

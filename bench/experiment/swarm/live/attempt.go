@@ -36,7 +36,8 @@ type attempt struct {
 func (s *session) attempt(ctx context.Context, c *Case) *attempt {
 	a := &attempt{c: c, evidence: filepath.Join(s.dir, fmt.Sprint(s.attempts.Add(1)))}
 	began := time.Now()
-	o := bench.Options{EvidenceDir: a.evidence, Explore: &a.seen, EndWhenHealed: c.measuresFailover(), Notify: s.Notify}
+	o := bench.Options{EvidenceDir: a.evidence, Explore: &a.seen, EndWhenHealed: c.measuresFailover()}
+	o.Notify, o.Waiting = s.Notify, s.Waiting
 	a.run, a.err = s.execute(ctx, c, o)
 	a.took = time.Since(began)
 	a.judge()

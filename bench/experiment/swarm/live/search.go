@@ -68,6 +68,7 @@ type Search struct {
 	Phase    func(string)             // is told what the search does while no case finishes; may be nil
 	Estimate func(string)             // is told how long the search will take; may be nil
 	Notify   func(string)             // see [bench.Options.Notify]
+	Waiting  func(string)             // see [bench.Options.Waiting]
 }
 
 // Name returns what reports call the system.

@@ -48,7 +48,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		Simulated: c.Network == config.NetworkSim, Dir: c.Dir, First: c.FirstLeader(), Audit: auditEvery, Journal: journal, Tell: run.Evidence.Tell,
 		Maelstrom: c.Maelstrom, Disks: run.diskControl(), WantsProgress: true, Keep: c.Keep,
 	}
-	o.Record, o.Notify = run.Evidence.Record, run.Notify
+	o.Record, o.Notify, o.Waiting = run.Evidence.Record, run.Notify, run.Waiting
 	o.UpgradeTo = c.UpgradeTo
 	isDescribed := run.Protocol.IsDescribed()
 	if isDescribed {
