@@ -72,6 +72,9 @@ func (p program) gateCommand() command {
 			if k.comparesFiles(in.args) {
 				return config.RunSettings.Find(a.Name) != nil
 			}
+			if a.Name == "cases" { // A variable must not change the number that the baselines store.
+				return k.save != "" || k.options.Update
+			}
 			return !k.live() && len(in.args) == 0
 		},
 		prepare: func(c *invocation) (action, error) {

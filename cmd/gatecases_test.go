@@ -57,6 +57,17 @@ func TestLongGateSavesTheFailingCase(t *testing.T) {
 	withBug(t, exitIncorrect, replay)
 }
 
+func TestLongVariableSetsTheCasesButIsNotStored(t *testing.T) {
+	t.Chdir(t.TempDir())
+	withBug(t, exitGood, "run --rate 100/s -d 1s -o baseline.json")
+	t.Setenv("CONSBENCH_CASES", "3")
+	withBug(t, exitIncorrect, "gate --baseline baseline.json")
+	_, warnings := withBug(t, exitGood, "gate --baseline baseline.json --update")
+	if !strings.Contains(warnings, "CONSBENCH_CASES") {
+		t.Errorf("--update does not say that it ignores the variable:\n%s", warnings)
+	}
+}
+
 // TestIntegrationGateReadsTheViolationOfARevision keeps the message of check readable for the gates of later builds.
 func TestIntegrationGateReadsTheViolationOfARevision(t *testing.T) {
 	if runtime.GOOS == "windows" {
