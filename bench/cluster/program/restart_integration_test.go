@@ -21,8 +21,9 @@ func version(t *testing.T, traits string) (exec, path string) {
 	return exec, path
 }
 
-// The clients only write, so nothing but consbench's own reads can find a loss.
-var upgradeSettings = []string{"fault=restart all in turn at 300ms", "duration=6s", "read-ratio=0%"}
+// The clients only write, so nothing but consbench's own reads can find a loss. The restarts take under a second, but
+// up to six with the race detector on a busy machine.
+var upgradeSettings = []string{"fault=restart all in turn at 300ms", "duration=15s", "read-ratio=0%"}
 
 func TestIntegrationUpgrade(t *testing.T) {
 	old, _ := version(t, "")
