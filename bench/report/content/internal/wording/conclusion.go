@@ -104,7 +104,9 @@ func undecided(s finding.Side) string {
 
 // decisiveWinners says so if the latency of a side differs only where it elected a leader in another region.
 func decisiveWinners(s finding.Side) string {
-	isLatency := func(c *finding.Change) bool { return c != nil && c.Metric.Kind == measure.ClientLatency }
+	isLatency := func(c *finding.Change) bool {
+		return c != nil && (c.Metric.Kind == measure.ClientLatency || c.Metric.Kind == measure.ReplicaLatency)
+	}
 	if !s.Winners.Decisive || !isLatency(s.Gain) && !isLatency(s.Loss) {
 		return ""
 	}
