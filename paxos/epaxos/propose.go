@@ -42,7 +42,7 @@ type attempt struct {
 }
 
 // startAttempt replaces the attempt in an instance with one in ballot b.
-func (c *replica) startAttempt(in *instance, b roles.Ballot, s stage) *attempt {
+func (c *replica) startAttempt(in *instance, b roles.Ballot, s stage) {
 	c.endAttempt(in)
 	var a *attempt
 	if last := len(c.idleAttempts) - 1; last >= 0 {
@@ -58,7 +58,6 @@ func (c *replica) startAttempt(in *instance, b roles.Ballot, s stage) *attempt {
 	a.Prepare(b)
 	in.attempt = a
 	c.attempts = append(c.attempts, a)
-	return a
 }
 
 // endAttempt ends the attempt in an instance, if there is one. It reorders c.attempts.

@@ -169,7 +169,7 @@ func (c *replica) accept(q int, s uint64, b roles.Ballot, data []byte) {
 
 // overwrite stores a copy of data in slot s of lane q. A no-op gets an entry only if it replaces one,
 // so that the entries in the write-ahead log always show the latest vote in their slots.
-func (c *replica) overwrite(q int, s uint64, b roles.Ballot, data []byte) *slot {
+func (c *replica) overwrite(q int, s uint64, b roles.Ballot, data []byte) {
 	var e entry
 	if old := c.slots.peek(s); len(data) > 0 || old.exists() {
 		if old.size > 0 && len(data) == 0 {
@@ -177,7 +177,7 @@ func (c *replica) overwrite(q int, s uint64, b roles.Ballot, data []byte) *slot 
 		}
 		e = c.slots.encode(s, b, data)
 	}
-	return c.store(q, s, b, e)
+	c.store(q, s, b, e)
 }
 
 // store makes e the proposal that is accepted in slot s of lane q, and schedules it to be logged. It

@@ -303,15 +303,6 @@ func Summarize[T ~int64 | ~uint64 | ~float64](values []T) Summary {
 	return Summary{len(x), x[0], x[len(x)-1], at(.25), at(.5), at(.75)}
 }
 
-// Relative returns half the interquartile range divided by the median, or 0 if the median is 0. A
-// result of 0.02 means that half of the values are within about 2% of the median.
-func (s Summary) Relative() float64 {
-	if s.Median == 0 {
-		return 0
-	}
-	return (s.Q3 - s.Q1) / 2 / s.Median
-}
-
 // Means returns the means of consecutive groups of values. The last group may be smaller.
 func Means(values []float64, step int) []float64 {
 	return lists.Map(slices.Collect(slices.Chunk(values, step)), Mean)

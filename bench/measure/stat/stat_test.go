@@ -265,7 +265,7 @@ func TestBadSamples(t *testing.T) {
 
 func TestSummary(t *testing.T) {
 	s := Summarize([]float64{4, 1, 3, 2, 5})
-	if s != (Summary{5, 1, 5, 2, 3, 4}) || !near(s.Relative(), 1.0/3, 1e-12) {
+	if s != (Summary{5, 1, 5, 2, 3, 4}) {
 		t.Errorf("%+v", s)
 	}
 	if s := Summarize([]float64{1, 2}); s.Median != 1.5 || s.Q1 != 1.25 {
@@ -274,7 +274,7 @@ func TestSummary(t *testing.T) {
 	if s := Summarize([]time.Duration{8, 1, 4, 2}); s.Median != 3 {
 		t.Errorf("%+v", s)
 	}
-	if s := Summarize[float64](nil); s != (Summary{}) || s.Relative() != 0 {
+	if s := Summarize[float64](nil); s != (Summary{}) {
 		t.Errorf("%+v", s)
 	}
 }

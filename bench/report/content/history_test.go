@@ -46,7 +46,7 @@ func kept() []store.Entry {
 }
 
 // followed returns trend series with changes of each kind.
-func followed(t testing.TB) []trend.Series {
+func followed() []trend.Series {
 	var results []trend.Result
 	add := func(n int, simulated bool, of func(i int) map[string]float64) {
 		for i := range n {
@@ -94,7 +94,7 @@ func histories(t testing.TB) map[string]*doc.Document {
 	a, b := kept()[0], kept()[5]
 	a.Environment = result.Environment{Version: "v1", Go: "go1.26", CPU: "x", CPUs: 2, Arch: "amd64", OS: "linux"}
 	b.Environment = result.Environment{Version: "v2\x1b", Go: "go1.26", CPU: "y\x07", CPUs: 4, Arch: "amd64", OS: "linux"}
-	return map[string]*doc.Document{"history": historyreport.History(kept()), "origins": historyreport.WithOrigins(&a, &b, &doc.Document{}), "trends": historyreport.Trends(followed(t))}
+	return map[string]*doc.Document{"history": historyreport.History(kept()), "origins": historyreport.WithOrigins(&a, &b, &doc.Document{}), "trends": historyreport.Trends(followed())}
 }
 
 func TestGoldenHistory(t *testing.T) {

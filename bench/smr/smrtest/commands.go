@@ -21,22 +21,22 @@ var commands = map[string]func(*script, *testing.T, *datadriven.TestData){
 	"persist":     (*script).persist,
 	"deliver":     (*script).deliver,
 	"drop":        (*script).deliver,
-	"tick":        func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Tick(s.replica(t, d, 0)) },
+	"tick":        func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Tick(s.replica(t, d)) },
 	"settle":      (*script).settle,
 	"advance":     (*script).advance,
 	"run":         (*script).advance,
 	"crash":       (*script).crash,
-	"restart":     func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Restart(s.replica(t, d, 0)) },
-	"snapshot":    func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Snapshot(s.replica(t, d, 0)) },
+	"restart":     func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Restart(s.replica(t, d)) },
+	"snapshot":    func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Snapshot(s.replica(t, d)) },
 	"partition":   (*script).partition,
 	"cut":         (*script).cut,
 	"heal":        func(s *script, _ *testing.T, _ *datadriven.TestData) { s.w.Heal() },
 	"hold":        (*script).hold,
 	"release":     (*script).release,
-	"wipe":        func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Wipe(s.replica(t, d, 0)) },
-	"pause":       func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Pause(s.replica(t, d, 0)) },
-	"resume":      func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Resume(s.replica(t, d, 0)) },
-	"read":        func(s *script, t *testing.T, d *datadriven.TestData) { s.w.RequestRead(s.replica(t, d, 0)) },
+	"wipe":        func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Wipe(s.replica(t, d)) },
+	"pause":       func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Pause(s.replica(t, d)) },
+	"resume":      func(s *script, t *testing.T, d *datadriven.TestData) { s.w.Resume(s.replica(t, d)) },
+	"read":        func(s *script, t *testing.T, d *datadriven.TestData) { s.w.RequestRead(s.replica(t, d)) },
 	"reconfigure": (*script).reconfigure,
 	"transfer":    (*script).transfer,
 	"members":     (*script).members,
@@ -55,12 +55,12 @@ func (s *script) id(t *testing.T, d *datadriven.TestData, text string) int {
 	return id - 1
 }
 
-// replica is the position of the replica that argument k names.
-func (s *script) replica(t *testing.T, d *datadriven.TestData, k int) int {
-	if len(d.CmdArgs) <= k {
+// replica is the position of the replica that the first argument names.
+func (s *script) replica(t *testing.T, d *datadriven.TestData) int {
+	if len(d.CmdArgs) == 0 {
 		d.Fatalf(t, "%s needs a replica ID", d.Cmd)
 	}
-	return s.id(t, d, d.CmdArgs[k].Key)
+	return s.id(t, d, d.CmdArgs[0].Key)
 }
 
 // link is the pair of positions that the first argument names.
@@ -75,7 +75,7 @@ func (s *script) link(t *testing.T, d *datadriven.TestData) (from, to int) {
 }
 
 func (s *script) elect(t *testing.T, d *datadriven.TestData) {
-	i := s.replica(t, d, 0)
+	i := s.replica(t, d)
 	quiet := s.quiet
 	s.quiet = true
 	defer func() { s.quiet = quiet }()
@@ -95,7 +95,7 @@ func (s *script) elect(t *testing.T, d *datadriven.TestData) {
 }
 
 func (s *script) propose(t *testing.T, d *datadriven.TestData) {
-	i := s.replica(t, d, 0)
+	i := s.replica(t, d)
 	for _, arg := range d.CmdArgs[1:] {
 		if tag, err := s.w.replicas[i].offer([]byte(arg.String())); err != nil {
 			s.printf("%v\n", err)
@@ -107,7 +107,7 @@ func (s *script) propose(t *testing.T, d *datadriven.TestData) {
 }
 
 func (s *script) fill(t *testing.T, d *datadriven.TestData) {
-	i, n, size, refused := s.replica(t, d, 0), 100, 64, 0
+	i, n, size, refused := s.replica(t, d), 100, 64, 0
 	d.MaybeScanArgs(t, "n", &n)
 	d.MaybeScanArgs(t, "size", &size)
 	quiet := s.quiet
@@ -126,7 +126,7 @@ func (s *script) fill(t *testing.T, d *datadriven.TestData) {
 
 func (s *script) persist(t *testing.T, d *datadriven.TestData) {
 	for i := range s.w.replicas {
-		if len(d.CmdArgs) == 0 || s.replica(t, d, 0) == i {
+		if len(d.CmdArgs) == 0 || s.replica(t, d) == i {
 			s.w.Persist(i)
 		}
 	}
@@ -209,7 +209,7 @@ func (s *script) advance(t *testing.T, d *datadriven.TestData) {
 func (s *script) crash(t *testing.T, d *datadriven.TestData) {
 	keep := 0
 	d.MaybeScanArgs(t, "keep", &keep)
-	s.w.Crash(s.replica(t, d, 0), keep)
+	s.w.Crash(s.replica(t, d), keep)
 }
 
 func (s *script) partition(t *testing.T, d *datadriven.TestData) {

@@ -109,7 +109,7 @@ func (w *World) describeMembers(i int) string {
 }
 
 func (s *script) reconfigure(t *testing.T, d *datadriven.TestData) {
-	i := s.replica(t, d, 0)
+	i := s.replica(t, d)
 	var target smr.Membership
 	for _, arg := range d.CmdArgs[1:] {
 		set := map[string]*smr.Set{"voters": &target.Voters, "learners": &target.Learners}[arg.Key]

@@ -17,7 +17,7 @@ import (
 // and restarts the process, and stops it by closing its input.
 func TestIntegrationHost(t *testing.T) {
 	heard := make(chan string, 1)
-	c := Local(host(t, "echoes"), func(k Kind, body []byte) error {
+	c := Local(host("echoes"), func(k Kind, body []byte) error {
 		heard <- string(body)
 		return nil
 	})
@@ -55,7 +55,7 @@ func TestIntegrationHost(t *testing.T) {
 // receives its error output.
 func TestIntegrationUnexpectedExit(t *testing.T) {
 	heard := make(chan string, 1)
-	c := Local(host(t, "echoes"), func(k Kind, body []byte) error {
+	c := Local(host("echoes"), func(k Kind, body []byte) error {
 		if k == Exited {
 			heard <- string(body)
 		}
@@ -73,7 +73,7 @@ func TestIntegrationUnexpectedExit(t *testing.T) {
 
 // TestIntegrationNoMessages checks that a process with malformed output is stopped.
 func TestIntegrationNoMessages(t *testing.T) {
-	c := Local(host(t, "babbles"), ignore)
+	c := Local(host("babbles"), ignore)
 	defer c.Close()
 	if _, err := c.Call(Start, nil); err == nil || !strings.Contains(err.Error(), "was stopped: malformed control message") {
 		t.Errorf("%v", err)
@@ -82,7 +82,7 @@ func TestIntegrationNoMessages(t *testing.T) {
 
 // TestIntegrationHanging checks that a hung process can be killed even if its request queue is full.
 func TestIntegrationHanging(t *testing.T) {
-	c := Local(host(t, "hangs"), ignore)
+	c := Local(host("hangs"), ignore)
 	defer c.Close()
 	first := c.Ask(Start, nil)
 	for range maxQueuedRequests + 1000 {
@@ -100,7 +100,7 @@ func TestIntegrationHanging(t *testing.T) {
 // gives up on it.
 func TestIntegrationFrozenProcess(t *testing.T) {
 	t.Parallel()
-	h, ended, interrupted := host(t, "echoes"), make(chan *Exit, 1), make(chan struct{})
+	h, ended, interrupted := host("echoes"), make(chan *Exit, 1), make(chan struct{})
 	h.Ended = func(e *Exit) { ended <- e }
 	c := Local(h, ignore)
 	defer c.Close()
@@ -117,7 +117,7 @@ func TestIntegrationFrozenProcess(t *testing.T) {
 
 // TestIntegrationAt checks that a scheduled request does not run early or block other requests.
 func TestIntegrationAt(t *testing.T) {
-	c := Local(host(t, "echoes"), ignore)
+	c := Local(host("echoes"), ignore)
 	defer c.Close()
 	call(t, c, Start, "")
 	when := Now() + int64(20*time.Millisecond)
@@ -152,7 +152,7 @@ func serve(t *testing.T, s *Server) string {
 // versions, purposes and protocols with a reason.
 func TestIntegrationServer(t *testing.T) {
 	refused := make(chan error, 10)
-	h := host(t, "echoes")
+	h := host("echoes")
 	addr := serve(t, &Server{
 		Version: "1", Purpose: "replica", Welcome: Welcome{Advertise: "here"},
 		Session: func(_ Hello, stream io.ReadWriteCloser) { h.Serve(stream) },

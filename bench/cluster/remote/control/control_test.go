@@ -56,7 +56,7 @@ func echo() {
 	}
 }
 
-func host(t *testing.T, what string) *Host {
+func host(what string) *Host {
 	return &Host{Command: []string{os.Args[0]}, Env: []string{role + "=" + what}}
 }
 

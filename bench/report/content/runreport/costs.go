@@ -17,7 +17,7 @@ import (
 )
 
 // costs returns the cost per commit or per operation, the utilization of replicas, and storage statistics.
-func costs(c *config.Config, e *result.Environment, r *result.Run) doc.Facts {
+func costs(e *result.Environment, r *result.Run) doc.Facts {
 	switch {
 	case !r.Covers(result.AspectCommits):
 		return append(clientCPU(r.ClientCPU), doc.Fact{Label: "Setup", Items: r.Setup})

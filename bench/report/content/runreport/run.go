@@ -119,7 +119,7 @@ func run(named namedRun) doc.Section {
 	s.Add(doc.Labeled("Leader", leaderMoves(c, r)...))
 	s.Add(overTime(named))
 	s.Add(lagTables(r)...)
-	s.Add(lagChart(named), costs(c, e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(named)))
+	s.Add(lagChart(named), costs(e, r), machines(r), slices.Concat(verdict(c, r), health(r), warnings(named)))
 	return s
 }
 

@@ -256,6 +256,6 @@ func runDetails(r *namedRun) doc.Section {
 	s.Add(groupTables(r.Run)...)
 	s.Add(lagTables(r.Run)...)
 	s.Add(slices.Concat(doc.Only[doc.Facts](faults(c, r.Run))...))
-	s.Add(costs(c, &r.file.Environment, r.Run))
+	s.Add(costs(&r.file.Environment, r.Run))
 	return s
 }
