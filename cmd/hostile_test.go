@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/csv"
 	"encoding/json"
-	"reflect"
 	"regexp"
 	"strconv"
 	"strings"
@@ -22,49 +21,6 @@ import (
 	"github.com/consbench/consbench/bench/report/web/webtest"
 	"github.com/consbench/consbench/bench/result"
 )
-
-// fill sets every text below v to s, lists and maps to two elements, numbers and
-// pointers to something.
-func fill(v reflect.Value, s string, depth int) {
-	switch v.Kind() {
-	case reflect.String:
-		v.SetString(s)
-	case reflect.Bool:
-		v.SetBool(depth%2 == 0)
-	case reflect.Float64:
-		v.SetFloat(1.5 + float64(depth))
-	case reflect.Int, reflect.Int64:
-		v.SetInt(int64(1000 * (1 + depth)))
-	case reflect.Uint, reflect.Uint32, reflect.Uint64:
-		v.SetUint(uint64(1 + depth))
-	case reflect.Pointer:
-		v.Set(reflect.New(v.Type().Elem()))
-		fill(v.Elem(), s, depth+1)
-	case reflect.Slice:
-		if v.Type().Elem().Kind() == reflect.Uint8 {
-			return // raw JSON
-		}
-		if v.Type().Elem() == reflect.TypeFor[result.ScenarioRow]() {
-			return // a row holds another comparison, so filling it would not end
-		}
-		v.Set(reflect.MakeSlice(v.Type(), 2, 2))
-		for i := range 2 {
-			fill(v.Index(i), s, depth+1)
-		}
-	case reflect.Map:
-		v.Set(reflect.MakeMap(v.Type()))
-		e := reflect.New(v.Type().Elem()).Elem()
-		fill(e, s, depth+1)
-		v.SetMapIndex(reflect.ValueOf(s), e)
-	case reflect.Struct:
-		for i := range v.NumField() {
-			recursive := v.Field(i).Type() == reflect.PointerTo(v.Type())
-			if !recursive && v.Type().Field(i).IsExported() { // no file can set a hidden field
-				fill(v.Field(i), s, depth+1)
-			}
-		}
-	}
-}
 
 // encoded is some histogram.
 var encoded = sync.OnceValue(func() []byte {
@@ -86,7 +42,7 @@ func hostile(t testing.TB, s string) []*resultFile {
 	t.Helper()
 	hdr := encoded()
 	var cfg bench.Config
-	fill(reflect.ValueOf(&cfg).Elem(), s, 0)
+	webtest.Fill(&cfg, s)
 	cfg.RateTrace = nil // It holds no text, and an empty one cannot be read.
 	raw, err := json.Marshal(&cfg)
 	if err != nil {
@@ -94,7 +50,7 @@ func hostile(t testing.TB, s string) []*resultFile {
 	}
 	r, c, e, g, k := new(result.File), new(result.Comparison), new(result.Elections), new(result.Gate), new(result.Sweep)
 	for _, v := range []any{r, c, e, g, k} {
-		fill(reflect.ValueOf(v).Elem(), s, 0)
+		webtest.Fill(v, s)
 	}
 	r.Config = raw
 	for i := range r.Runs {

@@ -8,36 +8,20 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/clustertest"
 	"github.com/consbench/consbench/bench/cluster/local"
-	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/internal/node/replica"
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/wal"
-	"github.com/consbench/consbench/bench/workload"
 	"github.com/consbench/consbench/raft"
 )
 
 const ms = smr.Time(time.Millisecond)
 
 func options(p smr.Protocol) local.Options {
-	o := cluster.Options{
-		Nodes: 3, Measured: measure.NewPeriod(), Series: measure.NewSeries(1000*ms, 100*ms),
-		Replica: replica.Options{
-			Protocol: p, Sessions: 16, Batch: 8, BatchBytes: 4 << 10,
-			Core: smr.Config{
-				Peers: []smr.NodeID{1, 2, 3}, Seed: 5, ElectionMin: 50 * ms, ElectionMax: 100 * ms, Heartbeat: 10 * ms,
-				MaxFrame: 8 << 10, Inflight: 64 << 10, Retain: 16 << 10, PreVote: true, CheckQuorum: true,
-			},
-		},
-		Clients: client.Options{Workers: 1, Sessions: 16, Inflight: 2, Size: 64, Timeout: 1000 * ms, RetryAfter: 100 * ms, Routing: p.Routing()},
-		Client:  client.Parts{Payloads: payloads(64), Control: new(client.Control)},
-	}
-	o.Measured.Set(0, 1<<60)
-	return local.Options{Options: o, Hardware: cluster.Hardware{SyncLatency: ms / 10}, CrashPoints: true}
+	hardware := cluster.Hardware{SyncLatency: ms / 10}
+	return local.Options{Options: clustertest.Options(p), Hardware: hardware, CrashPoints: true}
 }
-
-func payloads(size int) *workload.Payloads { return workload.NewPayloads(size, 1) }
 
 func impair(t *testing.T, c *local.Cluster, id smr.NodeID, f wal.Fault) {
 	t.Helper()

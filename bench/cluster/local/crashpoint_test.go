@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/bench/wal"
+	"github.com/consbench/consbench/bench/workload"
 	"github.com/consbench/consbench/netsim"
 )
 
@@ -106,7 +107,7 @@ func newPowerLoss(t *testing.T, p smr.Protocol, seed uint64) *powerLoss {
 	o.Storage = cluster.Storage{Disk: l.rng.IntN(3) > 0, Policy: []wal.Policy{wal.Batch, wal.Batch, wal.Always}[l.rng.IntN(3)]}
 	o.Link = netsim.Link{Delay: netsim.Uniform(ms/4, ms/5), Loss: .01, Duplicate: .05, Reorder: .05}
 	o.Clients.Size, o.Clients.RetryAfter = 1024, 40*ms
-	o.Client.Payloads = payloads(1024)
+	o.Client.Payloads = workload.NewPayloads(1024, 1)
 	var err error
 	if l.c, err = local.NewSimulated(o, seed); err != nil {
 		t.Fatal(err)

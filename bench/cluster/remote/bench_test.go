@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/remote"
 	"github.com/consbench/consbench/bench/cluster/remote/control"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/workload"
 	"github.com/consbench/consbench/raft"
 )
 
@@ -23,7 +24,8 @@ func BenchmarkProcesses(b *testing.B) {
 		b.Run(place, func(b *testing.B) {
 			o := options(raft.Protocol)
 			o.SyncLatency, o.Replica.Batch, o.Replica.BatchBytes = 0, 1024, 64<<10
-			o.Replica.Sessions, o.Clients.Sessions, o.Clients.Inflight, o.Clients.Size, o.Client.Payloads = 1024, 1024, 1, 256, payloads(256)
+			o.Replica.Sessions, o.Clients.Sessions, o.Clients.Inflight, o.Clients.Size = 1024, 1024, 1, 256
+			o.Client.Payloads = workload.NewPayloads(256, 1)
 			o.Replica.Core.MaxFrame, o.Replica.Core.Inflight, o.Replica.Core.Retain = 64<<10+smr.Overhead, 8<<20, 16<<20
 			o.Replica.Core.ElectionMin, o.Replica.Core.ElectionMax, o.Replica.Core.Heartbeat = 150*ms, 300*ms, 50*ms
 			if place == "one" {

@@ -1,7 +1,6 @@
 package content_test
 
 import (
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,55 +19,12 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/report/web"
+	"github.com/consbench/consbench/bench/report/web/webtest"
 	"github.com/consbench/consbench/bench/result"
 )
 
 // foreign is a hostile string that a file from another source could contain.
 const foreign = "a\x1b[31m<script>alert(1)</script>\u202e|\n*x*"
-
-// populate fills v recursively. Strings become s, slices get two elements and maps one, and numbers
-// and pointers get nonzero values.
-func populate(v reflect.Value, s string, depth int) {
-	switch v.Kind() {
-	case reflect.String:
-		v.SetString(s)
-	case reflect.Bool:
-		v.SetBool(depth%2 == 0)
-	case reflect.Float64:
-		v.SetFloat(1.5 + float64(depth))
-	case reflect.Int, reflect.Int64:
-		v.SetInt(int64(1000 * (1 + depth)))
-	case reflect.Uint, reflect.Uint32, reflect.Uint64:
-		v.SetUint(uint64(1 + depth))
-	case reflect.Pointer:
-		v.Set(reflect.New(v.Type().Elem()))
-		populate(v.Elem(), s, depth+1)
-	case reflect.Slice:
-		if v.Type().Elem().Kind() == reflect.Uint8 {
-			return // raw JSON
-		}
-		if v.Type().Elem() == reflect.TypeFor[result.ScenarioRow]() {
-			return // a row holds another comparison, so filling it would not end
-		}
-		v.Set(reflect.MakeSlice(v.Type(), 2, 2))
-		for i := range 2 {
-			populate(v.Index(i), s, depth+1)
-		}
-	case reflect.Map:
-		v.Set(reflect.MakeMap(v.Type()))
-		e := reflect.New(v.Type().Elem()).Elem()
-		populate(e, s, depth+1)
-		v.SetMapIndex(reflect.ValueOf(s), e)
-	case reflect.Struct:
-		for i := range v.NumField() {
-			field := v.Type().Field(i)
-			recursive := field.Type == reflect.PointerTo(v.Type())
-			if !recursive && field.IsExported() && field.Tag.Get("json") != "-" { // no file can set a hidden field
-				populate(v.Field(i), s, depth+1)
-			}
-		}
-	}
-}
 
 // documents returns at least one document of each kind, by name. In those named "foreign", every
 // string is hostile.
@@ -82,7 +38,7 @@ func documents(t *testing.T) map[string]*doc.Document {
 	var s result.Sweep
 	var d result.SweepDiff
 	for _, v := range []any{&f, &c, &g, &e, &s, &d} {
-		populate(reflect.ValueOf(v).Elem(), foreign, 0)
+		webtest.Fill(v, foreign)
 	}
 	f.Runs[0].Error = ""
 	for i := range c.Against {
@@ -129,7 +85,7 @@ func documents(t *testing.T) map[string]*doc.Document {
 	}
 	all["sweep foreign"], all["sweeps foreign"] = swept, sweepreport.Diff(&d)
 	var model cost.File
-	populate(reflect.ValueOf(&model).Elem(), foreign, 0)
+	webtest.Fill(&model, foreign)
 	all["calibration"] = content.Calibration(&model, &f.Environment, contenttest.RerunWords)
 	all["check"] = content.Check(&result.Search{
 		Protocol: foreign, Seeds: 1000, Planned: 2000, TimedOut: true, First: 7, Elapsed: time.Second,
