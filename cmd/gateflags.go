@@ -290,7 +290,7 @@ add --network sim. By default they have --rate 200/s --delay 25ms --pairs 10, an
 further runs crash or isolate the leader. The gate drops the delay if it cannot
 carry the traffic of the nodes, and gives slow nodes longer runs and more time.
 The same applies to --server. The live limits cover the response time, messages,
-CPU time, memory, lag and the outage (see docs/your-system/programs.md). A --fault of your own
+CPU time, memory, lag and the outage (see docs/experiments/gate.md). A --fault of your own
 replaces the gate's, and --fault none leaves them out. The gate always fails if
 significantly more commands fail than an outage explains. If --baseline or
 --accept names a saved suite, that suite judges the outages, and the live faults

@@ -33,8 +33,9 @@ use the nearest replica, as in mencius and epaxos.
 In a run with faults, operations or phases, a metric can be restricted to a
 period, as in response.p50@after. The periods are before (until the first fault
 or operation), during (while a fault that later ends is in force), after (the
-last period), and phase1, phase2 and so on. This works for throughput, offered,
-acknowledged and the latencies response.*, read.*, write.* and commit.*.`
+last period), and phase1, phase2 and so on. An upgrade has the periods old,
+mixed and new. This works for throughput, offered, acknowledged, lag.*, at_risk
+and the latencies response.*, read.*, write.* and commit.*.`
 
 func (p program) metricsCommand() command {
 	return command{

@@ -102,8 +102,8 @@ Actions:
   crash TARGET                 stop the replica, which loses its unsynced writes
                                if it runs in this process; it restarts from its
                                log when the fault ends
-  power-loss TARGET            a crash that also makes the nodes of --exec and
-                               the servers of --start lose unsynced writes
+  power-loss TARGET            a crash that also makes the nodes of --exec,
+                               --server and --start lose unsynced writes
   pause TARGET                 suspend the replica; inbound messages queue up,
                                and are dropped when the queue is full
   isolate TARGET               cut the links between the replica and all others;

@@ -43,7 +43,7 @@ type Operation struct {
 
 	// The remaining fields say what the clients saw. They are nil if the operation never started, or if
 	// the run had no commands.
-	Pause        *int64  `json:"pause_ns,omitempty"`       // longest time in which clients were waiting but nothing was acknowledged
+	Pause        *int64  `json:"pause_ns,omitempty"`       // longest gap of any set of clients; see the metric operation.pause
 	PauseAtLeast bool    `json:"pause_at_least,omitempty"` // the operation or the pause had not ended
 	Before       *Window `json:"before,omitempty"`         // commands that were due and answered in the undisturbed time before it
 	During       *Window `json:"during,omitempty"`         // commands that were waiting at any time during it

@@ -123,7 +123,7 @@ func (c *Cluster) reportPresumedLeader(o *cluster.Outcome) {
 }
 
 // The router is taken for the limit of a run if it is busy for this share of the time, or causes this share
-// of the mean response time.
+// of the mean service time.
 const maxBusy, maxDelayShare = 0.7, 0.2
 
 // hops is how often a commit in one round trip passes the router: to the leader and back, which counts

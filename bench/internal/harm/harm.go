@@ -1,5 +1,5 @@
 // Package harm ranks changes of metrics by how much they affect the users of a cluster. The gate gives further seeds to
-// its runs in this order, and its report lists regressions in it. docs/contributing/reports.md describes the order.
+// its runs in this order, and its report lists regressions in it. [Harm.Compare] defines the order.
 //
 // A rank follows from the size of a change, from the fields of its metric in the registry, and from the decision of the
 // runs on which gaps are outages.
