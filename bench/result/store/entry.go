@@ -302,6 +302,5 @@ func Unlike(a, b *result.Environment) []string {
 	differ("GOMAXPROCS", a.GOMAXPROCS, b.GOMAXPROCS)
 	differ("system", a.OS+"/"+a.Arch, b.OS+"/"+b.Arch)
 	differ("memory", gib(a), gib(b))
-	differ("file system", a.FileSystem, b.FileSystem)
 	return out
 }
