@@ -72,7 +72,7 @@ func (c *replica) Propose(now smr.Time, tag smr.Tag, data []byte) error {
 		return smr.ErrFull
 	}
 	c.proposedAt = now
-	c.propose(c.used+1, seq)
+	c.propose(now, c.used+1, seq)
 	c.updateTimers(now)
 	return nil
 }
@@ -111,12 +111,12 @@ func (c *replica) requeue(now smr.Time) {
 			c.values.release(seq)
 			continue
 		}
-		c.propose(c.used+1, seq)
+		c.propose(now, c.used+1, seq)
 	}
 }
 
 // propose starts an attempt in a slot.
-func (c *replica) propose(slot, value uint64) {
+func (c *replica) propose(now smr.Time, slot, value uint64) {
 	var p *attempt
 	if n := len(c.spare); n > 0 {
 		p = c.spare[n-1]
@@ -142,12 +142,12 @@ func (c *replica) propose(slot, value uint64) {
 			p.Higher = roles.Next(max(p.Higher, in.Promised), c.cfg.ID)
 		}
 	}
-	c.prepare(p)
+	c.prepare(now, p)
 }
 
 // prepare is phase 1a. The local acceptor promises a new ballot first. Persisted queues the prepare
-// request once that promise is durable.
-func (c *replica) prepare(p *attempt) {
+// request once that promise is durable. Only the deliberate bug BasicBallotReused reads now.
+func (c *replica) prepare(now smr.Time, p *attempt) {
 	in := c.at(p.slot)
 	b := max(p.Restart(c.cfg.ID), roles.Next(in.Promised, c.cfg.ID))
 	p.Prepare(b)
@@ -449,7 +449,7 @@ func (c *replica) retry(now smr.Time, p *attempt) {
 	case p.Phase == roles.Idle && c.rivalDelayed(now, p):
 		c.schedule(p, now+c.cfg.Heartbeat)
 	case p.Phase == roles.Idle:
-		c.prepare(p)
+		c.prepare(now, p)
 	case c.mayReachQuorum(now, p):
 		c.schedule(p, now+c.cfg.Heartbeat)
 	default:

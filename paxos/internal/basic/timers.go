@@ -252,7 +252,7 @@ func (c *replica) fillGaps(now smr.Time) {
 		in := c.at(slot)
 		if !in.chosen && in.attempt == nil && c.abandoned(now, in) {
 			c.reached(probe.BasicHoleFilled)
-			c.propose(slot, 0)
+			c.propose(now, slot, 0)
 			filled++
 		}
 	}
