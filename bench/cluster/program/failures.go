@@ -63,7 +63,9 @@ const maxCodes = 8
 // countError counts an error in answer to r, and the command of r.
 func (c *Cluster) countError(r *request, a *answer) {
 	c.failed.add(r, a)
-	if _, clientWaits := c.sent[r.ticket]; clientWaits && c.opts.Measured.Has(r.Call) {
+	_, clientWaits := c.sent[r.ticket]
+	isMeasured := r.Call >= c.opts.Measured.From() // The commands that are sent in the cool-down were due before it.
+	if clientWaits && isMeasured {
 		c.failed.mark(r)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 func TestRejectedLoginsReplaceTheAdviceToAddConnections(t *testing.T) {
@@ -41,6 +42,23 @@ func TestUnusualErrorsComeFirst(t *testing.T) {
 	c.failed.add(r, &answer{code: codeIndefinite, text: []byte("too long")})
 	if _, rest, _ := strings.Cut(c.ErrorAnswers(), "too long"); !strings.Contains(rest, "read-only") {
 		t.Errorf("got %q, want the refusal last", c.ErrorAnswers())
+	}
+}
+
+// A command that is due in the measured period can wait at its client until the cool-down.
+func TestErrorsCountUnlessTheCommandIsFromTheWarmUp(t *testing.T) {
+	const from, to = 10, 20
+	for sentAt, want := range map[smr.Time]bool{from - 1: false, from: true, to: true, to + 5: true} {
+		r := &request{to: &node{id: 1}, ticket: ticket{id: 1}}
+		r.Call = sentAt
+		c := &Cluster{}
+		c.sent = map[ticket]uint64{r.ticket: 1}
+		c.opts.Measured = measure.NewPeriod()
+		c.opts.Measured.Set(from, to)
+		c.countError(r, &answer{code: codeIndefinite})
+		if got := c.failed.open[r.ticket]; got != want {
+			t.Errorf("the error of a command that was sent at %d counts: %t, want %t", sentAt, got, want)
+		}
 	}
 }
 
