@@ -368,7 +368,8 @@ func (r *recording) downtime() (least, most int64, atLeast bool) {
 	atLeast = r.endsInOutage(true, false)
 	for _, v := range r.verdicts() {
 		least, most = max(least, v.total()), max(most, v.total()+v.slack)
-		atLeast = atLeast || v.unfinished
+		// Only the result can tell whether a possible interruption was one.
+		atLeast = atLeast || v.unfinished || v.mayBeUnfinished && r.run.Downtime.AtLeast
 	}
 	return least, most, atLeast
 }

@@ -289,9 +289,10 @@ func (r *recording) finalLeader(won int, began int64, commits map[uint64]int64) 
 	return won
 }
 
-// leftService reports whether a leader was out of service at some time before it was lost.
+// leftService reports whether a leader was out of service at most one election timeout before it was lost.
 func (r *recording) leftService(leader step, lost int64) bool {
-	return slices.ContainsFunc(r.changes(leader.at, lost), func(t int64) bool { return !r.inService(leader.node, t) })
+	recently := max(lost-int64(r.cfg.ElectionMax), leader.at)
+	return slices.ContainsFunc(r.changes(recently, lost), func(t int64) bool { return !r.inService(leader.node, t) })
 }
 
 // neededHealing reports whether the faults at the end of the period could have held up a failover.

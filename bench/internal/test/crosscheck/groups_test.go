@@ -56,10 +56,11 @@ func TestGroupMeasurements(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}
-	const earlyOutage = 1102       // A group of a closed loop loses its leader before its first response.
-	const nestedGaps = 44519700035 // Gaps that lie within others decided where an outage ended.
-	const closeEnds = 35123400295  // The outages of two groups end within a millisecond, and the shorter one ends last.
-	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage, nestedGaps, closeEnds) {
+	const earlyOutage = 1102        // A group of a closed loop loses its leader before its first response.
+	const nestedGaps = 44519700035  // Gaps that lie within others decided where an outage ended.
+	const closeEnds = 35123400295   // The outages of two groups end within a millisecond, and the shorter one ends last.
+	const neverServed = 97251600212 // Some clients of a group that lost its leader get no response in the period.
+	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage, nestedGaps, closeEnds, neverServed) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			flags := drawGroups(seed)
 			cfg, err := configure(flags)
