@@ -31,6 +31,18 @@ var (
 	maxFailures = flag.Int64("crosscheck.failures", 10, "stop after this many configurations have failed")
 )
 
+// TestPinnedMeasurements repeats the random runs in which the reference once had a rare case wrong.
+func TestPinnedMeasurements(t *testing.T) {
+	const lostInCoolDown = 97251600302   // The leader was paused long before the healing makes it lose its office.
+	const lateAnnouncement = 97251600388 // An interface delivers an announcement just after a response.
+	for _, seed := range []uint64{lostInCoolDown, lateAnnouncement} {
+		flags := draw(seed)
+		if c := check(t, flags, false); len(c.problems) > 0 {
+			t.Errorf("%s\nThe run:\n  consbench run %s", strings.Join(c.problems, "\n"), commandLine(flags))
+		}
+	}
+}
+
 // TestMeasurements checks the figures of random runs against the reference.
 func TestMeasurements(t *testing.T) {
 	if testing.Short() {

@@ -220,8 +220,11 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 			if _, known := r.announcements[e.Term]; !known {
 				r.announcements[e.Term] = at
 			}
+			const announcementTime = 1000 // ns that a modelled interface may need for the announcement itself
 			for i := range r.commands {
-				if c := &r.commands[i]; c.answered == at && c.by == e.Replica && c.worker == e.Worker {
+				c := &r.commands[i]
+				isSameInstant := at-announcementTime <= c.answered && c.answered <= at
+				if isSameInstant && c.by == e.Replica && c.worker == e.Worker {
 					c.precedes = e.Term
 				}
 			}
