@@ -146,7 +146,7 @@ func (c *replica) propose(now smr.Time, slot, value uint64) {
 }
 
 // prepare is phase 1a. The local acceptor promises a new ballot first. Persisted queues the prepare
-// request once that promise is durable. Only the deliberate bug BasicBallotReused reads now.
+// request once that promise is durable. Only the deliberate bug BasicBallotReused uses the parameter now.
 func (c *replica) prepare(now smr.Time, p *attempt) {
 	in := c.at(p.slot)
 	b := max(p.Restart(c.cfg.ID), roles.Next(in.Promised, c.cfg.ID))

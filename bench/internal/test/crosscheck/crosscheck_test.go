@@ -31,8 +31,11 @@ var (
 	maxFailures = flag.Int64("crosscheck.failures", 10, "stop after this many configurations have failed")
 )
 
-// TestPinnedMeasurements repeats the random runs in which the reference once had a rare case wrong.
+// TestPinnedMeasurements checks random runs that reach rare situations.
 func TestPinnedMeasurements(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	const lostInCoolDown = 97251600302   // The leader was paused long before the healing makes it lose its office.
 	const lateAnnouncement = 97251600388 // An interface delivers an announcement just after a response.
 	for _, seed := range []uint64{lostInCoolDown, lateAnnouncement} {

@@ -220,10 +220,13 @@ func (r *recording) follow(events []client.Event, warmUp int, start int64) {
 			if _, known := r.announcements[e.Term]; !known {
 				r.announcements[e.Term] = at
 			}
-			const announcementTime = 1000 // ns that a modelled interface may need for the announcement itself
+			earliest := at
+			if r.cfg.Cost != "" {
+				earliest -= 1000 // A modelled interface needs up to a microsecond for the announcement itself.
+			}
 			for i := range r.commands {
 				c := &r.commands[i]
-				isSameInstant := at-announcementTime <= c.answered && c.answered <= at
+				isSameInstant := earliest <= c.answered && c.answered <= at
 				if isSameInstant && c.by == e.Replica && c.worker == e.Worker {
 					c.precedes = e.Term
 				}
