@@ -86,7 +86,7 @@ func (in *invocation) workloadOf(s *scenario.Scenario) (gate.Scenario, error) {
 	})
 	return gate.Scenario{
 		Name: s.Name, Workload: strings.Join(stems, scenario.Separator), Config: cfg,
-		Flags: in.RunFlags(), Overriding: overriding(in.RunFlags(), s),
+		Flags: in.RunFlags(), Overriding: overriding(in.RunFlags(), s), SetsThinkTime: in.IsSet("think-time"),
 		Expect: func(file *result.File) []result.Expectation { return evaluate(s.Expect, file) },
 	}, err
 }

@@ -100,6 +100,9 @@ func NamedIn(parts []string) (names []string) {
 func ExplicitArguments(c Config, named []string) []string {
 	args := Arguments(c)
 	have := NamedIn(args)
+	if c.clientsCompeteForSyncs() { // A program without this default would have a far lighter load.
+		named = append(slices.Clip(named), thinkSetting.Name)
+	}
 	for i := range RunSettings {
 		s := &RunSettings[i]
 		isApplied := SelectsTrace(s.Name) // The arguments hold the selected trace.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -18,9 +19,10 @@ var thinkSetting = Setting{
 	Name: "think-time", Group: "Workload", Key: "workload.think-time",
 	Help: "closed loop: pause of a client after each response, as a duration or a range. It is not part of the " +
 		"response time. Without it, clients that are answered together also send together",
-	Kind: "time|range", Example: "1ms-5ms", Default: "0s", DefaultHelp: "0s; " + IndependentClients + " with blocking syncs",
-	Field: func(c *Config) any { return &workload.Range{Min: &c.ThinkMin, Max: &c.ThinkMax} },
-	Needs: needsNothing,
+	Kind: "time|range", Example: "1ms-5ms", Default: "0s",
+	DefaultHelp: "0s; " + IndependentClients + " with blocking syncs or --fsync always",
+	Field:       func(c *Config) any { return &workload.Range{Min: &c.ThinkMin, Max: &c.ThinkMax} },
+	Needs:       needsNothing,
 	Derive: func(c *Config, _ IsSet) {
 		if c.PausesByDefault() {
 			c.ThinkMax = separatingPause
@@ -38,8 +40,37 @@ var thinkSetting = Setting{
 func (c *Config) closedLoop() bool { return c.Rate == 0 && c.RateTrace == nil && c.Clients > 0 }
 
 // PausesByDefault reports whether the default of --think-time is [IndependentClients]. With blocking syncs,
-// simultaneous clients would wait for one sync, whereas real ones wait for two or three.
-func (c *Config) PausesByDefault() bool { return c.BlockingSync && c.closedLoop() && c.SyncsTakeTime() }
+// simultaneous clients would wait for one sync, whereas real ones wait for two or three. With --fsync always, they
+// would share one entry and its sync, whereas real ones each need their own.
+func (c *Config) PausesByDefault() bool {
+	waitsForBlockingSyncs := c.BlockingSync && c.closedLoop() && c.SyncsTakeTime()
+	return waitsForBlockingSyncs || c.clientsCompeteForSyncs()
+}
+
+// clientsCompeteForSyncs reports whether a closed loop has several commands in flight, and each entry waits for a
+// sync of its own.
+func (c *Config) clientsCompeteForSyncs() bool {
+	syncsEachEntry := c.Storage == StorageDisk && c.Policy() == wal.Always
+	syncsTakeTime := c.Network != NetworkSim || c.SyncsTakeTime()
+	hasSeveralCommands := c.Clients > 1 || c.Inflight > 1
+	return syncsEachEntry && syncsTakeTime && c.closedLoop() && hasSeveralCommands
+}
+
+// SimultaneousWithFsyncAlways reports whether the clients send at the same instant, although --fsync always separates
+// them by default. Either the user asked for that, or the configuration was stored before it was the default.
+func (c *Config) SimultaneousWithFsyncAlways() bool {
+	return c.clientsCompeteForSyncs() && c.ThinkMax == 0
+}
+
+// OnlySeparatesClients reports whether the think time is [IndependentClients].
+func (c *Config) OnlySeparatesClients() bool { return c.ThinkMin == 0 && c.ThinkMax == separatingPause }
+
+// DifferInDefaultPause reports whether one configuration has the pauses that it gets by default, and the other has none.
+func DifferInDefaultPause(a, b *Config) bool {
+	hasDefaultPause := func(c *Config) bool { return c.PausesByDefault() && c.OnlySeparatesClients() }
+	isSimultaneous := func(c *Config) bool { return c.closedLoop() && c.ThinkMax == 0 }
+	return hasDefaultPause(a) && isSimultaneous(b) || hasDefaultPause(b) && isSimultaneous(a)
+}
 
 // MeanPause returns the mean of --think-time. It is 0 in an open loop.
 func (c *Config) MeanPause() time.Duration {
@@ -53,7 +84,7 @@ func (c *Config) MeanPause() time.Duration {
 func (c *Config) pausesLimitLoad() bool { return c.ThinkMax > separatingPause }
 
 // shareThinkTime makes the clients of all variants independent if that is the default of one of them. Otherwise a
-// comparison would attribute the effect of the pauses to the blocking syncs. stored is as in [ShareWorkload]; its
+// comparison would attribute the effect of the pauses to the way of syncing. stored is as in [ShareWorkload]; its
 // runs are not repeated, so a variant that differs from it is reported as another workload.
 func shareThinkTime(variants []*Input, stored *Config) {
 	configs := resolved(variants)

@@ -31,6 +31,9 @@ func (s *Source) followDefaults() error {
 		sc.Assign(in)
 		named = append(named, slices.DeleteFunc(config.RunSettings.Names(), func(name string) bool { return !in.IsSet(name) })...)
 	}
+	if s.Config.SimultaneousWithFsyncAlways() { // The default pauses would change the load, and not the code under test.
+		named = append(named, "think-time")
+	}
 	now, err := s.Config.WithDefaults(named)
 	if err != nil {
 		return fmt.Errorf("%s: config: %w", s.Name, err)

@@ -133,6 +133,8 @@ func (p *filePair) checkSameLoad(g *ledger) error {
 		fix := "save both with the same flags"
 		if p.runs[0][0].Capacity != nil || p.runs[1][0].Capacity != nil {
 			fix = "save both with a fixed number of clients instead of --clients max"
+		} else if len(refused) == 1 && config.DifferInDefaultPause(p.configs[0], p.configs[1]) {
+			fix = "one has the default pause between commands, so save it again with --think-time 0s"
 		}
 		return fmt.Errorf("%s and %s have different loads: %s; %s", p.Old.Name, p.New.Name, strings.Join(refused, ", "), fix)
 	}

@@ -23,6 +23,9 @@ type Scenario struct {
 	Expect   func(*result.File) []result.Expectation
 
 	Overriding []config.Flag // those of Flags for which its files have another value
+
+	SetsThinkTime     bool // in a file or in Flags
+	keepsSimultaneous bool // Config has the --think-time 0s of its baseline instead of the default
 }
 
 // command returns the command line that runs s with the given flags.
@@ -65,7 +68,11 @@ func asFile(path string) string {
 func (s *Source) readScenario(o *Options, name string) (Scenario, error) {
 	saved := s.Config
 	saved.Exec = o.Exec // A file must not choose what is started.
-	return o.ReadScenario(name, &saved, config.NamedIn(s.File.Rerun))
+	now, err := o.ReadScenario(name, &saved, config.NamedIn(s.File.Rerun))
+	if saved.SimultaneousWithFsyncAlways() && !now.SetsThinkTime && now.Config.PausesByDefault() {
+		now.Config.ThinkMax, now.keepsSimultaneous = 0, true // See followDefaults.
+	}
+	return now, err
 }
 
 // followScenario gives s the current settings and expectations of its scenario.
@@ -149,6 +156,10 @@ func sameLimit(a, b result.Expectation) bool {
 func (g *ledger) noteScenario(s *Source) {
 	if s.edits != nil {
 		g.Scenarios = append(g.Scenarios, *s.edits)
+	}
+	if s.scenario != nil && s.scenario.keepsSimultaneous {
+		g.Warnings = append(g.Warnings, fmt.Sprintf("%s keeps the --think-time 0s that it was saved with. "+
+			"To choose the think time, set workload.think-time in %s.", s.Name, s.scenario.Name))
 	}
 	if s.scenario != nil && len(s.scenario.Overriding) > 0 {
 		flags := strings.Join(lists.Map(s.scenario.Overriding, config.Flag.String), " ")

@@ -70,7 +70,7 @@ var featureWorkloads = []Workload{
 		Name:  "packet-longer-route",
 		flags: "--packets cubic --size 2KiB --rate 500/s --arrival constant --duration 3s --fault delay 60ms all at 100ms",
 	},
-	{Name: "no-batching", flags: "--batch 1 --fsync always --clients 16 --duration 1s" + onDisk},
+	{Name: "no-batching", flags: "--batch 1 --fsync always --clients 16 --think-time 0s --duration 1s" + onDisk},
 	{Name: "uneven-syncs", flags: "--sync-latency 100us-5ms --rate 2k/s --duration 1s"},
 	{Name: "like-etcd", flags: "--like etcd --sync-latency 1ms-10ms --client-delay 200us --rate 1k/s --duration 2s"},
 	{Name: "independent-clients", flags: "--like etcd --sync-latency 5ms --clients 16 --think-time 0s-1ms --duration 1s"},

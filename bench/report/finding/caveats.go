@@ -30,6 +30,8 @@ const (
 	DrawnSyncs                             // the latency of each sync is drawn independently
 	HiddenDisk                             // a fault slowed down the disk of a leader that does not wait for it
 	SimultaneousClients                    // the clients of a closed loop share their syncs, because they send together
+	SharedEntries                          // the same with --fsync always, whose cost they hide
+	DefaultPause                           // only some sides have the default pause, so their workloads differ
 	FreeWork                               // the sides differ in how much work they do, which takes no time
 	FreeGroupWork                          // the same with several groups, which rule out a cost model
 	FreeBandwidth                          // the sides differ in how many bytes they send, which takes no time
@@ -101,6 +103,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	verdict := func(v string) bool { return cell(func(l *result.Line) bool { return l.Verdict == v }) }
 	isFailover := func(l *result.Line) bool { return measure.Lookup(l.Metric).Kind == measure.PerFailover }
 	sampled := slices.ContainsFunc(c.Sides, func(s result.Side) bool { return len(s.Samples) > 0 })
+	hasSavedSide := slices.ContainsFunc(c.Sides, func(s result.Side) bool { return s.File != "" })
 
 	sides(NoCommonSeed, func(i int, s *result.Side) bool {
 		bothRan := s.Good > 0 && c.Sides[0].Good > 0
@@ -111,8 +114,12 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		out = append(out, modelLimits(configs, c.Sides)...)
 	} else {
 		add(DrawnSyncs, slices.ContainsFunc(configs, drawsSyncs))
-		out = append(out, LinkCaveats(configs...)...)
+		out = append(out, liveLimits(configs)...)
 	}
+	sides(DefaultPause, func(i int, _ *result.Side) bool {
+		differs := func(other config.Config) bool { return config.DifferInDefaultPause(&configs[i], &other) }
+		return configs[i].OnlySeparatesClients() && slices.ContainsFunc(configs, differs) && hasSavedSide
+	})
 	isFree := func(c Caveat) bool { return c.Kind == FreeSyncs || c.Kind == FreeWork || c.Kind == FreeGroupWork }
 	if !slices.ContainsFunc(out, isFree) { // Otherwise an open loop would not show the effect either.
 		out = append(out, hiddenByClosedLoop(configs, c.Sides)...)

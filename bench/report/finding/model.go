@@ -15,7 +15,7 @@ func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
 		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
-		EmptySnapshots, InstantRestarts, ConnectedClients,
+		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause,
 	}, k)
 }
 
@@ -38,12 +38,25 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 	add(DrawnSyncs, some(drawsSyncs))
 	hitLeader := slices.ContainsFunc(sides, func(s result.Side) bool { return leaderHitsOf(&s).Hits > 0 })
 	add(HiddenDisk, hitLeader && !some(waitsForDisk) && some(func(c config.Config) bool { return c.SlowsDisks() }))
-	add(SimultaneousClients, slices.ContainsFunc(sides, sideSharedSyncs))
+	add(SharedEntries, some(SharesEntries))
+	add(SimultaneousClients, !some(SharesEntries) && slices.ContainsFunc(sides, sideSharedSyncs))
 	add(InstantRestarts, some(func(c config.Config) bool { return restartWithoutDuration(&c) != nil }))
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
 	return append(out, LinkCaveats(configs...)...)
 }
+
+// liveLimits returns the caveats of [modelLimits] about the load and the links, which apply in real time too.
+func liveLimits(configs []config.Config) (out []Caveat) {
+	if slices.ContainsFunc(configs, SharesEntries) {
+		out = append(out, Caveat{Kind: SharedEntries})
+	}
+	return append(out, LinkCaveats(configs...)...)
+}
+
+// SharesEntries reports whether clients that send together hide the cost of --fsync always, because their commands
+// share an entry.
+func SharesEntries(c config.Config) bool { return c.SimultaneousWithFsyncAlways() && c.Batch > 1 }
 
 // waitsForDisk reports whether a leader's own disk delays its clients even if a quorum of followers is faster.
 func waitsForDisk(c config.Config) bool { return c.BlockingSync || c.DatabaseSync > 0 }

@@ -84,7 +84,7 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	if s.Exact {
 		f.Caveats = modelLimits(configs, sides)
 	} else {
-		f.Caveats = append(f.Caveats, LinkCaveats(configs...)...)
+		f.Caveats = append(f.Caveats, liveLimits(configs)...)
 	}
 	f.MissesCapacity = missesCapacity(configs, sides)
 	if haveOwnLoads(configs) {

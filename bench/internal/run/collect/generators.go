@@ -13,7 +13,7 @@ import (
 // generator is what the load generator of a worker has seen; the ledger is its own.
 func (r *Run) generator(worker int, record *client.Record, l *client.Ledger) result.Generator {
 	g := r.generators[worker]
-	r.late = append(r.late, r.lateness("load generator "+g.Address, l.Lateness))
+	r.late = append(r.late, r.lateness("load generator "+g.Address, l.Lateness, l.Response.Answered))
 	return result.Generator{
 		Address: g.Address, Machine: g.Machine, Clients: record.Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
 		Response: ranked(l.Response, r.unfinished.any()), Clock: int64(record.Unsure), Busy: g.Busy,
@@ -24,9 +24,13 @@ func (r *Run) generator(worker int, record *client.Record, l *client.Ledger) res
 const pauseTolerance = 0.1
 
 // lateness returns a warning if the named load generator did not keep its schedule, and otherwise "".
-func (r *Run) lateness(who string, late *measure.Histogram) string {
+func (r *Run) lateness(who string, late, response *measure.Histogram) string {
 	if pause := smr.Time(r.Config.MeanPause()); pause > 0 {
-		if late.Mean() <= pauseTolerance*float64(pause) {
+		tolerated := pauseTolerance * float64(pause)
+		if r.Config.OnlySeparatesClients() { // No timer is that precise, and the length of such a pause is not the point.
+			tolerated += float64(pauseTolerance * response.Mean())
+		}
+		if late.Mean() <= tolerated {
 			return ""
 		}
 		return fmt.Sprintf("%s could not keep --think-time: its pauses took %v on average instead of %v, "+

@@ -166,7 +166,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	if len(r.load) > 0 {
 		r.limits(run)
 	} else if live {
-		run.Warn(result.WarnLoadGenerator, r.lateness("the load generator", l.Lateness))
+		run.Warn(result.WarnLoadGenerator, r.lateness("the load generator", l.Lateness, l.Response.Answered))
 	}
 	if n := run.Commands.TimedOut; n > 0 {
 		warn(result.WarnUnsent, "%s commands were never sent to a replica: there were too few clients, or the offered rate exceeded the cluster's capacity", workload.Count(n))

@@ -186,8 +186,16 @@ func TestLatePauses(t *testing.T) {
 			"so the clients sent less often",
 	} {
 		r := Run{Config: &config.Config{Clients: 1, ThinkMin: pause, ThinkMax: pause}}
-		if got := r.lateness("it", late); got != want {
+		if got := r.lateness("it", late, measure.NewHistogram()); got != want {
 			t.Errorf("pauses of %v: got %q, want %q", pause, got, want)
+		}
+	}
+	separated := Run{Config: &config.Config{Clients: 2, ThinkMax: 10 * time.Microsecond}}
+	for responseTime, warns := range map[time.Duration]bool{time.Millisecond: false, 200 * time.Microsecond: true} {
+		response := measure.NewHistogram()
+		response.RecordN(smr.Time(responseTime), 100)
+		if got := separated.lateness("it", late, response); (got != "") != warns {
+			t.Errorf("separating pauses with responses of %v: got %q", responseTime, got)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func TestLongBurstOnAFreeLink(t *testing.T) {
 // TestLongPacingKeepsBatches uses one sync per entry, so small entries would limit the throughput.
 func TestLongPacingKeepsBatches(t *testing.T) {
 	r := runFlags(t, "protocol,multipaxos,groups,16,clients,2048,bandwidth,20Mbit/s,"+
-		"sync-latency,3ms,storage,disk,fsync,always,duration,2s")
+		"think-time,0s,sync-latency,3ms,storage,disk,fsync,always,duration,2s")
 	if r.Throughput < 24_000 {
 		t.Errorf("the throughput is %.0f/s, want about 26,000/s", r.Throughput)
 	}

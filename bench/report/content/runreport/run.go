@@ -171,7 +171,9 @@ func syncModel(c *config.Config, r *result.Run) doc.Facts {
 	if finding.HidLeadersDisk(c, r) {
 		limits = append(limits, wording.HiddenDisk)
 	}
-	if finding.SharedSyncs(c, r) {
+	if finding.SharesEntries(*c) {
+		limits = append(limits, wording.SharedEntries)
+	} else if finding.SharedSyncs(c, r) {
 		limits = append(limits, wording.SimultaneousClients)
 	}
 	if c.SyncDistribution != nil && r.Covers(result.AspectStorage) {

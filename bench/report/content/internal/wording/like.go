@@ -14,6 +14,11 @@ const HiddenDisk = "These replicas keep working while they sync, so a quorum can
 const SimultaneousClients = "These clients send at the same instant and so share one sync. " +
 	"Independent clients would wait longer; add --think-time " + config.IndependentClients + "."
 
+// SharedEntries is the note of every report for which [finding.SharesEntries] holds.
+const SharedEntries = "These clients send at the same instant and so share one entry and its sync, which hides the " +
+	"cost of --fsync always. The verdict can change with independent clients; use --think-time " +
+	config.IndependentClients + "."
+
 // Like lists the settings that --like has supplied, and says what it leaves out. It is empty without that flag.
 func Like(c *config.Config) doc.Facts {
 	if c.Like == "" {

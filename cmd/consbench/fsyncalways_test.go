@@ -1,0 +1,71 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// syncEachEntry has a disk that completes 100 syncs per second.
+const syncEachEntry = "--storage disk --sync-latency 10ms --fsync always "
+
+func TestFsyncAlwaysSeparatesClients(t *testing.T) {
+	const note = "The verdict can change with independent clients"
+	for _, flags := range []string{"", "-p multipaxos --size 1KiB-8KiB --seed 4", "-p multipaxos --size 1KiB-8KiB --seed 2"} {
+		run, report := runWithReport(t, syncEachEntry+"--clients max "+flags)
+		expectFigure(t, run, "throughput", 100, 0.03)
+		lacks(t, report, note)
+	}
+	run, _ := runWithReport(t, syncEachEntry+"-d 1s --think-time 0s", note)
+	expectFigure(t, run, "throughput", 64/0.012, 0.03)
+
+	const compare = "compare raft:fsync=batch raft:fsync=always --storage disk --sync-latency 10ms --pairs 6 -d 2s"
+	lacks(t, runLine(t, 0, compare, "all sides get --think-time", "x lower"), note)
+	runLine(t, 0, compare+" --think-time 0s", note)
+}
+
+// saveAsBefore removes the think time from the command in a file, as if that had been its default.
+func saveAsBefore(t *testing.T, path string) {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const flag = `"--think-time 0s",`
+	if !strings.Contains(string(data), flag) {
+		t.Fatalf("%s lacks %s", path, flag)
+	}
+	if err := os.WriteFile(path, []byte(strings.ReplaceAll(string(data), flag, "")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestOlderResultKeepsSimultaneousClients(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const run = "run -d 1s --clients 8 " + syncEachEntry
+	runLine(t, 0, run+"--think-time 0s -o old.json")
+	saveAsBefore(t, "old.json")
+	runLine(t, 0, "gate --baseline old.json")
+	runLine(t, 0, "report old.json", "--seed 42 --think-time 0s")
+
+	runLine(t, 0, run+"-o new.json")
+	runLine(t, 2, "gate old.json new.json", "save it again with --think-time 0s")
+	runLine(t, 0, "compare old.json new.json", "clients of new.json", "repeat those runs with --think-time 0s")
+}
+
+func TestOlderScenarioBaselineKeepsSimultaneousClients(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write := func(workload string) {
+		const storage = "storage: {kind: disk, fsync: always, sync-latency: 10ms}\n"
+		if err := os.WriteFile("own.yaml", []byte(storage+"workload: {clients: 8"+workload+"}\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("")
+	runLine(t, 0, "gate --save base own.yaml -p raft -d 1s --think-time 0s --seeds 6")
+	saveAsBefore(t, filepath.Join("base", "own.json"))
+	runLine(t, 0, "gate --baseline base", "keeps the --think-time 0s")
+	write(", think-time: 0s-10us")
+	runLine(t, 99, "gate --baseline base")
+}
