@@ -23,6 +23,9 @@ func (d *Decoder) Within(n *yaml.Node, pos int) (line, column int) {
 		}
 	}
 	r := d.reader
+	if n.Anchor != "" { // The position of a node is that of its anchor.
+		r.skipAnchor(n.Anchor)
+	}
 	step := r.next
 	switch {
 	case n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0:
@@ -76,6 +79,16 @@ func (r *reader) to(line, column int) bool {
 		r.next()
 	}
 	return len(r.rest) > 0 && r.line == line && r.column == column
+}
+
+// skipAnchor consumes an anchor and the white space after it.
+func (r *reader) skipAnchor(name string) {
+	for range "&" + name {
+		r.next()
+	}
+	for len(r.rest) > 0 && unicode.IsSpace(rune(r.rest[0])) {
+		r.next()
+	}
 }
 
 // next consumes and returns a character, or returns 0 at the end.

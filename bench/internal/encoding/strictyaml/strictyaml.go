@@ -1,5 +1,6 @@
-// Package strictyaml reads the YAML files that users write. Unknown keys, duplicate keys, anchors, aliases and tags
-// are errors. All errors are reported together, each with its line and column.
+// Package strictyaml reads the YAML files that users write. Unknown keys, duplicate keys, merge keys and tags are
+// errors, and so are anchors and aliases unless the format allows them. All errors are reported together, each with its
+// line and column.
 package strictyaml
 
 import (
@@ -42,11 +43,12 @@ func (e *Error) Error() string {
 	return s + e.Msg
 }
 
-// Format holds the words with which errors refer to one kind of file.
+// Format holds the rules of one kind of file, and the words with which errors refer to it.
 type Format struct {
 	Noun     string // such as "scenario"
 	FirstKey string // a line with which a file can begin
 	Pair     string // any key and its value
+	Aliases  bool   // the file may have anchors and aliases
 
 	// Hint returns the end of the error for an unknown key, or "". names are the valid keys at its place.
 	Hint func(key string, names []string) string
@@ -154,7 +156,7 @@ func (d *Decoder) Document() *yaml.Node {
 		d.syntax(err)
 	case root.Kind == 0 || root.Kind == yaml.ScalarNode && root.ShortTag() == "!!null":
 		d.At(root, "", "the %s is empty; it needs at least one key, such as %s", d.format.Noun, d.format.FirstKey)
-	default:
+	case !d.format.Aliases || d.resolveAliases(root):
 		return root
 	}
 	return nil
@@ -182,14 +184,14 @@ func (d *Decoder) syntax(err error) {
 	d.AtPosition(line, column, "", "invalid YAML: %s", msg)
 }
 
-// Plain reports whether n has the given kind and no anchor, alias or tag. Otherwise it records an
+// Plain reports whether n has the given kind, and no tag or forbidden anchor or alias. Otherwise it records an
 // error, which ends with example if the kind is wrong.
 func (d *Decoder) Plain(n *yaml.Node, kind yaml.Kind, path, example string) bool {
 	words := map[yaml.Kind]string{yaml.MappingNode: "a mapping of keys to values", yaml.SequenceNode: "a list", yaml.ScalarNode: "a single value"}
 	switch {
 	case n.Kind == yaml.AliasNode:
 		d.At(n, path, "*%s: aliases are not supported; write the value out", Clip(n.Value))
-	case n.Anchor != "":
+	case n.Anchor != "" && !d.format.Aliases:
 		d.At(n, path, "&%s: anchors and aliases are not supported", Clip(n.Anchor))
 	case n.Style&yaml.TaggedStyle != 0:
 		d.At(n, path, "%s: tags are not supported", Clip(n.Tag))
