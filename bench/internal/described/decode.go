@@ -23,6 +23,7 @@ import (
 
 var format = strictyaml.Format{
 	Noun: "description", FirstKey: "start: my-server --listen {client}", Pair: "http: GET /{key}", Hint: suggest.Hint,
+	Aliases: true,
 }
 
 // The keys of the file. examples/servers/server.schema.json has them too.
@@ -346,6 +347,9 @@ func (r *request) uses(operand string) bool {
 var (
 	requestLine = regexp.MustCompile(`^([A-Z]+) +(/\S*)$`)
 	headerName  = regexp.MustCompile(`^[\w-]+$`)
+
+	// controlCharacter matches what the value of a header cannot contain. A tab is allowed.
+	controlCharacter = regexp.MustCompile(`[\x00-\x08\x0a-\x1f\x7f]`)
 )
 
 // decodeMessage reads what a request sends, and where.
@@ -385,7 +389,7 @@ func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, section 
 			d.At(n, path, "expected a method and a path, such as GET /kv/{key}; consbench chooses the host and the port")
 			line = []string{"", "", n.Value}
 		}
-		r.method, r.header = line[1], d.header(keys["headers"], section+".headers")
+		r.method = line[1]
 		add(n, path, line[2], inURL)
 		add(keys["body"], section+".body", d.scalar(keys["body"], section+".body"), verbatim)
 	}
@@ -395,6 +399,22 @@ func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, section 
 	}
 	r.port = cmp.Or(port, clientPort)
 	r.pool = d.server.poolFor(r, d.layout.Listen(d.server.ID, r.port), d.loginWith(keys, section))
+	if isHTTP {
+		d.decodeHead(r, keys, section)
+	}
+}
+
+// decodeHead reads the headers of an HTTP request whose path and pool are known.
+func (d *decoder) decodeHead(r *request, keys map[string]*yaml.Node, section string) {
+	header := d.header(keys["headers"], section+".headers")
+	if r.method == "" { // The request line has caused an error.
+		return
+	}
+	var err error
+	r.head, err = newHTTPHead(r.method, r.pool.address, r.words[0], header, keys["body"] != nil)
+	if err != nil {
+		d.At(keys[byHTTP], section+"."+byHTTP, "cannot be sent: %v; correct the path, in which %% is written as %%25", err)
+	}
 }
 
 // decodeShellCommand reads what a request of the protocol [byCommand] runs.
@@ -413,7 +433,11 @@ func (d *decoder) header(n *yaml.Node, path string) http.Header {
 		if !headerName.MatchString(name) {
 			d.At(value, path, "is not the name of a header")
 		}
-		header.Set(name, d.fixed(value, path, verbatim))
+		text := strings.TrimSpace(d.fixed(value, path, verbatim))
+		if controlCharacter.MatchString(text) {
+			d.At(value, path, "contains a line break or another control character; write the value on one line")
+		}
+		header.Set(name, text)
 	})
 	return header
 }

@@ -6,7 +6,11 @@
 //	template.go     placeholders, and their escaping
 //	plainpath.go    a short path that needs no escaping
 //	selector.go     finding something in a reply
-//	connections.go  sending a request over HTTP, over the Redis protocol or as a command
+//	request.go      sending a request once, or running it as a command
+//	pool.go         the idle connections to a port
+//	socket.go       time limits, and connections that the server has closed
+//	http.go         requests over HTTP
+//	redis.go        requests over the Redis protocol
 //	sql.go          requests that are SQL statements, and their sessions
 //	sqlabandoned.go sessions that stay at a database after their clients have given up
 //	sharedmemory.go what a killed PostgreSQL leaves outside its directory

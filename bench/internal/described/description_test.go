@@ -74,6 +74,21 @@ witnesses:
 	mustServer(t, minimal+`lists: {voters: "{id}"}`, testLayout("/2"), 1) // Only witnesses reserve this name.
 }
 
+func TestAliasHasThePlaceholdersOfItsOwnNode(t *testing.T) {
+	const text = minimal + `
+witnesses:
+  s1: &sentinel {start: &command "sentinel {name}"}
+  s2: *sentinel
+restart: *command
+`
+	for _, id := range []smr.NodeID{1, 4, 5} {
+		_, s := mustServer(t, text, testLayout("/2"), id)
+		if want := []string{"sentinel " + id.String()}; !slices.Equal(s.Restart, want) {
+			t.Errorf("%v restarts with %q, want %q", id, s.Restart, want)
+		}
+	}
+}
+
 func TestMistakes(t *testing.T) {
 	replace := func(old, with string) string { return strings.Replace(minimal, old, with, 1) }
 	for _, c := range []struct{ text, want string }{
@@ -127,6 +142,13 @@ func TestMistakes(t *testing.T) {
 		{replace(`http: "GET /{key}"`, `redis: "GET '{key}'"`), "use a list of arguments"},
 		{replace(`"GET /{key}"`, `"GET /{key}", port: admin`), `"admin" is not one of client, peer`},
 		{replace(`"GET /{key}"`, `"GET /{key}", headers: {"a b": c}`), "is not the name of a header"},
+		{replace(`"GET /{key}"`, `"GET /{key}", headers: {a: "b\r\nc: d"}`), "read.headers.a: contains a line break"},
+		{replace("GET /{key}", "GET /%zz/{key}"), `read.http: cannot be sent: invalid URL escape "%zz"`},
+		{minimal + "join: &j s {frist.peer}", "s.yaml:4:12: join: {frist.peer}: unknown placeholder"},
+		{minimal + "joined: &j {http: GET /}\nstatus: {<<: *j, http: GET /}", "s.yaml:5:10: status: <<: merge keys are not supported"},
+		{minimal + "join: &j [*j]", "s.yaml:4:11: *j: an alias cannot be a part of the value that it names"},
+		{minimal + "join: [&a " + strings.Repeat("x", 5000) + ", &b [" + strings.Repeat("*a, ", 9) + "], [" + strings.Repeat("*b, ", 9) + "]]",
+			"*b: with its aliases written out, the file is larger than 256KiB"},
 	} {
 		if _, err := parse("s.yaml", []byte(c.text)); err == nil || strings.Count(err.Error(), c.want) != 1 {
 			t.Errorf("%s\ngot the error %v, want %q once", c.text, err, c.want)

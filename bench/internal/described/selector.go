@@ -134,6 +134,11 @@ func (all selectors) hasStatus() bool {
 	return slices.ContainsFunc(all, func(s selector) bool { return s.status != 0 })
 }
 
+// nameStatus reports whether one of the selectors is the given HTTP status.
+func (all selectors) nameStatus(status int) bool {
+	return status != 0 && slices.ContainsFunc(all, func(s selector) bool { return s.status == status })
+}
+
 // matching returns the place of the first selector that finds something, or "".
 func (all selectors) matching(r *reply) (origin string) {
 	for i := range all {

@@ -113,19 +113,38 @@ func (a *Answer) Text() string {
 
 // Do sends a write, a read or a compare-and-set once.
 func (s *Server) Do(ctx context.Context, op command.Op, o Operands) Answer {
+	return s.ask(ctx, s.requestFor(op), o)
+}
+
+func (s *Server) requestFor(op command.Op) *request {
 	switch op {
 	case command.Write:
-		return s.ask(ctx, s.write, o)
+		return s.write
 	case command.Read:
-		return s.ask(ctx, s.read, o)
+		return s.read
 	default:
-		return s.ask(ctx, s.cas, o)
+		return s.cas
 	}
+}
+
+// A Caller sends one request after another, and reuses its memory. The zero value is ready for use.
+type Caller struct{ call call }
+
+// Do is like [Server.Do], but also gives up at the deadline. It is cheapest if all calls have the same ctx. The answer is
+// valid until the next call.
+func (c *Caller) Do(ctx context.Context, deadline time.Time, s *Server, op command.Op, o Operands) Answer {
+	c.call = call{ctx: ctx, deadline: deadline, operands: o, body: Recycle(c.call.body)}
+	return s.answer(s.requestFor(op), &c.call)
 }
 
 // ask sends a request and classifies its reply.
 func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
-	a := r.send(ctx, o)
+	return s.answer(r, &call{ctx: ctx, operands: o})
+}
+
+// answer is [Server.ask] for a call that its caller provides.
+func (s *Server) answer(r *request, c *call) Answer {
+	a := r.send(c)
 	if errors.Is(a.err, errNotSent) {
 		a.Outcome = Refused
 	}
@@ -134,7 +153,9 @@ func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
 	}
 	value, succeeded := r.success(a.reply)
 	// Without a selector for success, any reply may look like one, so the other selectors come first.
-	isCertain := succeeded && !a.reply.empty && (r.finds["ok"] != nil || r.finds["value"] != nil)
+	// They also do for an HTTP error that ok admits.
+	hasSelector := r.finds["ok"] != nil || r.finds["value"] != nil
+	isCertain := succeeded && hasSelector && !a.reply.empty && !a.reply.failed
 	absentByDefault := r.section == "read" && r.finds["absent"] == nil && a.reply.empty
 	mismatchByDefault := r.section == "cas" && r.finds["mismatch"] == nil && a.reply.empty
 	mayBeRefusal := !r.isSQL() || a.reply.failed // The number of an error can also occur in a value.
@@ -157,7 +178,9 @@ func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
 
 // success reports whether a reply can be a success, and returns the value in it.
 func (r *request) success(answer *reply) (value []byte, ok bool) {
-	if ok := r.finds["ok"]; answer.failed || ok != nil && !ok.match(answer) {
+	selectors := r.finds["ok"]
+	isError := answer.failed && !selectors.nameStatus(answer.status)
+	if isError || selectors != nil && !selectors.match(answer) {
 		return nil, false
 	}
 	if r.isSQL() && r.section == "joined" && answer.empty {

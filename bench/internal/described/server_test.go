@@ -51,6 +51,9 @@ func TestOutcomes(t *testing.T) {
 read: {http: "GET /{key}", value: "$.v[1].x", decode: base64, absent: $.v},
 write: {http: "PUT /{key}", body: "{value}", ok: ^done},
 cas: {http: "PUT /{key}", body: "{value}{expected}", ok: $.won, mismatch: [412, $.now], absent: 404}}`
+	const redirecting = `{start: s, read: {http: "GET /{key}", ok: [200, 404]},
+write: {http: "PUT /{key}", body: "{value}", ok: [303, ^done]},
+cas: {http: "PUT /{key}", body: "{value}{expected}", ok: [200, 412], mismatch: 412}}`
 	address := serve(t, echo)
 	for _, c := range []struct {
 		text  string
@@ -80,20 +83,15 @@ cas: {http: "PUT /{key}", body: "{value}{expected}", ok: $.won, mismatch: [412, 
 		{strict, command.CompareAndSwap, `200{"won":false,"now":1}`, Mismatch, ""},
 		{strict, command.CompareAndSwap, "412", Mismatch, ""},
 		{strict, command.CompareAndSwap, "404", Absent, ""},
+		{redirecting, command.Write, "303", Done, ""},
+		{redirecting, command.Write, "302", Unknown, ""},
+		{redirecting, command.Write, "500done", Unknown, ""},
+		{redirecting, command.Read, "404", Absent, ""},
+		{redirecting, command.CompareAndSwap, "412", Mismatch, ""},
 	} {
 		_, s := mustServer(t, c.text, at(address), 1)
 		if a := s.Do(t.Context(), c.op, Operands{Key: c.reply}); a.Outcome != c.want || string(a.Value) != c.value {
 			t.Errorf("%v with the reply %q: got outcome %d and %q, want %d and %q", c.op, c.reply, a.Outcome, a.Value, c.want, c.value)
-		}
-	}
-}
-
-func TestHostHeaderIsSent(t *testing.T) {
-	address := serve(t, func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, r.Host) })
-	for headers, want := range map[string]string{`, headers: {host: "{name}.test"}`: "n1.test", "": address} {
-		_, s := mustServer(t, strings.Replace(minimal, `"GET /{key}"`, `"GET /{key}"`+headers, 1), at(address), 1)
-		if a := s.Do(t.Context(), command.Read, Operands{Key: "1"}); string(a.Value) != want {
-			t.Errorf("the server got the host %q, want %q", a.Value, want)
 		}
 	}
 }

@@ -2,7 +2,13 @@
 
 package described
 
-import "net"
+import (
+	"net"
+	"syscall"
+)
 
-// hasInput is never needed, because described servers run only on Unix.
-func hasInput(net.Conn) bool { return false }
+// Described servers run only on Unix, so no socket needs its descriptor here.
+
+func rawConnOf(net.Conn) syscall.RawConn { return nil }
+func canRead(uintptr) bool               { return false }
+func writeSome(uintptr, []byte) int      { return 0 }

@@ -6,11 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"go.yaml.in/yaml/v4"
 
@@ -155,11 +155,14 @@ func (s *Server) openConnections(ctx context.Context) {
 			if err != nil {
 				return
 			}
+			session := conn.(*sqlConnection)
+			session.socket.begin(&call{ctx: ctx})
 			for _, other := range statements {
 				if other.pool == r.pool {
-					_ = conn.(sqlConnection).Prepare(ctx, other.statement) // The statement's first use repeats this.
+					_ = session.Prepare(other.statement) // The statement's first use repeats this.
 				}
 			}
+			session.socket.wasIdle = true
 			r.pool.put(conn)
 		}
 	}
@@ -168,59 +171,63 @@ func (s *Server) openConnections(ctx context.Context) {
 // sqlConnection is a session of a database.
 type sqlConnection struct {
 	sqlclient.Conn
-	socket net.Conn
+	socket *socket
 }
 
-// Err looks at the socket for the same reason as [redisConnection.Err].
-func (c sqlConnection) Err() error {
-	if c.IsClosed() || hasInput(c.socket) {
-		return net.ErrClosed
+// Close tells the server that the session ends. The deadline of the last statement may have passed long ago.
+func (conn *sqlConnection) Close() error {
+	conn.socket.begin(&call{ctx: context.Background(), deadline: time.Now().Add(time.Second)})
+	return conn.Conn.Close()
+}
+
+func (conn *sqlConnection) exchange(c *call, r *request) (reusable bool, err error) {
+	if conn.socket.wasIdle && conn.IsClosed() || conn.socket.closedWhileIdle() {
+		return false, errClosedWhileIdle
 	}
-	return nil
-}
-
-func (c sqlConnection) exchange(ctx context.Context, r *request, o Operands) (*reply, bool, error) {
+	conn.socket.begin(c)
+	conn.socket.wasIdle = true
 	var result sqlclient.Result
-	var err error
-	parameters := r.parameters(o)
+	parameters := r.parameters(c.operands)
 	if len(parameters) > 0 {
-		err = c.Prepare(ctx, r.statement)
+		err = conn.Prepare(r.statement)
 	}
 	isSent := err == nil
 	if isSent {
-		result, err = c.Execute(ctx, r.statement, parameters)
+		result, err = conn.Execute(r.statement, parameters)
 	}
 	if e, ok := errors.AsType[*sqlclient.Error](err); ok {
-		return r.replyOfError(e), !c.IsClosed(), nil
+		c.reply = r.replyOfError(e)
+		return !conn.IsClosed(), nil
 	}
 	if !isSent {
-		return nil, false, fmt.Errorf("%w: %w", errNotSent, err)
+		return false, fmt.Errorf("%w: %w", errNotSent, cause(c, err))
 	}
 	if err != nil {
-		if ctx.Err() != nil {
+		if c.ended() != nil {
 			r.pool.abandoned.add()
 		}
-		return nil, false, err
+		return false, cause(c, err)
 	}
-	return r.replyOf(result), true, nil
+	c.reply = r.replyOf(result)
+	return true, nil
 }
 
 // replyOfError returns the reply of a statement that has failed.
-func (r *request) replyOfError(e *sqlclient.Error) *reply {
-	failure := &reply{failed: true, body: []byte(e.Error())}
-	failure.noEffect = e.HadNoEffect() && !r.finds["unknown"].match(failure)
+func (r *request) replyOfError(e *sqlclient.Error) reply {
+	failure := reply{failed: true, body: []byte(e.Error())}
+	failure.noEffect = e.HadNoEffect() && !r.finds["unknown"].match(&failure)
 	return failure
 }
 
 // replyOf returns the reply of a statement that has succeeded.
-func (r *request) replyOf(result sqlclient.Result) *reply {
+func (r *request) replyOf(result sqlclient.Result) reply {
 	hasRow := result.Matched
 	if r.section == "read" {
 		result.DecodeBytes()          // Other requests keep the text, because they may pass it on as a parameter.
 		hasRow = len(result.Rows) > 0 // A procedure may match rows that it does not return.
 	}
 	isNull := len(result.Rows) == 1 && len(result.Rows[0]) == 1 && result.Rows[0][0] == nil
-	return &reply{empty: !hasRow || isNull, body: rowsAsText(result.Rows)}
+	return reply{empty: !hasRow || isNull, body: rowsAsText(result.Rows)}
 }
 
 // rowsAsText returns one line for each row, with a vertical bar between its columns.

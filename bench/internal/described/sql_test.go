@@ -3,6 +3,7 @@ package described
 import (
 	"context"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -57,8 +58,6 @@ func TestMistakesInSQL(t *testing.T) {
 // openConnection is a connection that the server keeps open.
 type openConnection struct{ connection }
 
-func (openConnection) Err() error { return nil }
-
 func TestRequestAtTheLimitWaitsForAConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPool(byPostgres, "", sqlclient.Login{})
@@ -67,7 +66,7 @@ func TestRequestAtTheLimitWaitsForAConnection(t *testing.T) {
 		began := time.Now()
 		time.AfterFunc(time.Millisecond, func() { p.put(openConnection{}) })
 		var a Answer
-		_, err := p.acquire(t.Context(), &a)
+		_, err := p.acquire(&call{ctx: t.Context()}, &a)
 		if waited := time.Since(began); err != nil || waited != time.Millisecond || a.ConnectionLimit() == nil {
 			t.Errorf("got the error %v after %v, and the limit %v", err, waited, a.ConnectionLimit())
 		}
@@ -118,21 +117,28 @@ func TestImpossibleSettingEndsTheStartAtOnce(t *testing.T) {
 	}
 }
 
-// hangingSession is a session whose statements wait until their client gives up.
-type hangingSession struct{ sqlclient.Conn }
+// hangingSession is a session whose statements get no reply.
+type hangingSession struct {
+	sqlclient.Conn
+	socket net.Conn
+}
 
-func (hangingSession) Prepare(context.Context, string) error { return nil }
+func (hangingSession) Prepare(string) error { return nil }
 
-func (hangingSession) Execute(ctx context.Context, _ string, _ []string) (sqlclient.Result, error) {
-	<-ctx.Done()
-	return sqlclient.Result{}, ctx.Err()
+func (s hangingSession) Execute(string, []string) (sqlclient.Result, error) {
+	_, err := s.socket.Read(make([]byte, 1))
+	return sqlclient.Result{}, err
 }
 
 func TestAbandonedSessionsExplainOnlyALimitThatHadRoom(t *testing.T) {
 	_, s := mustServer(t, minimalSQL, at("127.0.0.1:1"), 1)
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	abandon := func() { sqlConnection{Conn: hangingSession{}}.exchange(ended, s.write, Operands{}) }
+	abandon := func() {
+		client, _ := net.Pipe()
+		conn := sqlConnection{hangingSession{socket: client}, newSocket(client)}
+		conn.exchange(&call{ctx: ended}, s.write)
+	}
 	expectBlamed := func(want int) {
 		t.Helper()
 		a := Answer{limit: s.write.pool.abandoned.explain(&sqlclient.Error{SQLState: "53300"})}

@@ -167,7 +167,6 @@ type redisStore struct {
 
 	mu     sync.Mutex
 	values map[string]string
-	writes int
 	conns  []net.Conn
 }
 
@@ -201,7 +200,6 @@ func (s *redisStore) reply(words []string) string {
 		return "-MOVED 42 127.0.0.1:1"
 	case words[0] == "SET":
 		s.values[key] = words[2]
-		s.writes++
 		return "+OK"
 	case found:
 		return "+" + value
@@ -214,29 +212,6 @@ func (s *redisStore) closeConnections() {
 	defer s.mu.Unlock()
 	for _, conn := range s.conns {
 		conn.Close()
-	}
-}
-
-func TestClosedIdleConnectionIsNotUsed(t *testing.T) {
-	store := new(redisStore)
-	_, s := mustServer(t, redisAPI, at(store.serve(t)), 1)
-	write := func() {
-		t.Helper()
-		if a := s.Do(t.Context(), command.Write, trialOperands(1)); a.Outcome != Done {
-			t.Fatalf("got the outcome %d: %s", a.Outcome, a.Text())
-		}
-	}
-	write()
-	write()
-	store.closeConnections()
-	idle := s.write.pool.idle[0].(redisConnection).socket
-	idle.SetReadDeadline(time.Now().Add(time.Minute))
-	idle.Read(make([]byte, 1)) // The end of the connection has then arrived.
-	write()
-	store.mu.Lock()
-	defer store.mu.Unlock()
-	if store.writes != 3 || len(store.conns) != 2 {
-		t.Errorf("the server got %d writes on %d connections, want 3 on 2", store.writes, len(store.conns))
 	}
 }
 

@@ -47,14 +47,17 @@ func (t *template) fill(o Operands) string {
 	if len(t.parts) == 0 {
 		return t.tail
 	}
+	return string(t.appendTo(nil, o))
+}
+
+// appendTo appends the text for one request.
+func (t *template) appendTo(text []byte, o Operands) []byte {
 	operands := o.all()
-	var text strings.Builder
 	for _, p := range t.parts {
-		text.WriteString(p.before)
-		text.WriteString(p.encode(operands[p.operand]))
+		text = append(text, p.before...)
+		text = append(text, p.encode(operands[p.operand])...)
 	}
-	text.WriteString(t.tail)
-	return text.String()
+	return append(text, t.tail...)
 }
 
 // An escape makes a value stand for itself in one kind of text. before is the text that precedes it.

@@ -89,11 +89,11 @@ func mysqlLiteral(value string) string {
 	return "'" + strings.NewReplacer(`'`, `''`, `\`, `\\`).Replace(value) + "'"
 }
 
-func (c *mysqlConn) Prepare(ctx context.Context, statement string) error {
+func (c *mysqlConn) Prepare(statement string) error {
 	if _, ok := c.prepared[statement]; ok {
 		return nil
 	}
-	prepared, err := c.PrepareContext(ctx, statement)
+	prepared, err := c.PrepareContext(context.Background(), statement)
 	if err != nil {
 		return mysqlError(err)
 	}
@@ -101,18 +101,8 @@ func (c *mysqlConn) Prepare(ctx context.Context, statement string) error {
 	return nil
 }
 
-// Execute watches ctx itself. The driver would pass it to another goroutine and back, which adds to each latency.
-func (c *mysqlConn) Execute(ctx context.Context, statement string, parameters []string) (Result, error) {
-	stop := context.AfterFunc(ctx, func() { c.socket.Close() })
-	result, err := c.execute(context.Background(), statement, parameters)
-	if hasEnded := !stop(); hasEnded {
-		c.Close()
-		return Result{}, ctx.Err()
-	}
-	return result, err
-}
-
-func (c *mysqlConn) execute(ctx context.Context, statement string, parameters []string) (Result, error) {
+func (c *mysqlConn) Execute(statement string, parameters []string) (Result, error) {
+	ctx := context.Background()
 	if len(parameters) == 0 { // Many administrative statements cannot be prepared.
 		return c.readRows(c.QueryContext(ctx, statement, nil))
 	}

@@ -50,12 +50,12 @@ func TestMySQLMatchesDoNotDependOnTheText(t *testing.T) {
 			go playMySQL(server, prepared, c.reply)
 			conn, err := Open(t.Context(), MySQL, client, &Login{})
 			if err == nil {
-				err = conn.Prepare(t.Context(), statement)
+				err = conn.Prepare(statement)
 			}
 			if err != nil {
 				t.Fatal(err)
 			}
-			got, err := conn.Execute(t.Context(), statement, []string{"a"})
+			got, err := conn.Execute(statement, []string{"a"})
 			if err != nil || got.Matched != c.matched || len(got.Rows) != c.rows {
 				t.Errorf("%q with %s: got %+v and the error %v", statement, c.name, got, err)
 			}

@@ -63,11 +63,11 @@ func (c *postgresConn) noticed(_ *pgconn.PgConn, n *pgconn.Notice) {
 	}
 }
 
-func (c *postgresConn) Prepare(ctx context.Context, statement string) error {
+func (c *postgresConn) Prepare(statement string) error {
 	if c.prepared[statement] != nil {
 		return nil
 	}
-	description, err := c.conn.Prepare(ctx, "consbench_"+strconv.Itoa(len(c.prepared)), statement, nil)
+	description, err := c.conn.Prepare(context.Background(), "consbench_"+strconv.Itoa(len(c.prepared)), statement, nil)
 	if err != nil {
 		return postgresError(err)
 	}
@@ -75,7 +75,8 @@ func (c *postgresConn) Prepare(ctx context.Context, statement string) error {
 	return nil
 }
 
-func (c *postgresConn) Execute(ctx context.Context, statement string, parameters []string) (Result, error) {
+func (c *postgresConn) Execute(statement string, parameters []string) (Result, error) {
+	ctx := context.Background()
 	c.unreplicated = nil
 	var reader *pgconn.ResultReader
 	if len(parameters) == 0 { // Unlike the simple protocol, this refuses several statements.

@@ -55,14 +55,15 @@ func (r *Result) DecodeBytes() {
 	}
 }
 
-// Conn is a session in which each statement commits by itself. It runs one statement at a time.
+// Conn is a session in which each statement commits by itself. It runs one statement at a time. Only the deadline of its
+// socket limits a wait, because the drivers would watch a context with another goroutine, which adds to each latency.
 type Conn interface {
 	// Prepare prepares a statement, unless the session already has. It has no effect on the data.
-	Prepare(ctx context.Context, statement string) error
+	Prepare(statement string) error
 
 	// Execute sends a statement once. One with parameters must have been prepared. If the error is not an [*Error], the
 	// outcome is unknown and the connection must be closed.
-	Execute(ctx context.Context, statement string, parameters []string) (Result, error)
+	Execute(statement string, parameters []string) (Result, error)
 
 	// IsClosed reports whether an error has ended the session.
 	IsClosed() bool

@@ -1,0 +1,176 @@
+package described
+
+import (
+	"context"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+)
+
+// A connection carries one request at a time. The pools of the client libraries are not used, because they repeat
+// requests, and a repeated write can look like a violation of linearizability.
+type connection interface {
+	// exchange sends a request, and stores its reply in the call. If an earlier request has used the connection and the
+	// server has closed it since, it sends nothing and returns [errClosedWhileIdle].
+	exchange(*call, *request) (reusable bool, err error)
+	Close() error
+}
+
+// pool keeps the idle connections to one port. It is safe for concurrent use.
+type pool struct {
+	protocol, address string
+	login             sqlclient.Login   // only for SQL
+	abandoned         abandonedSessions // only for SQL
+	opened            atomic.Int32      // the connections that are idle or in use
+	freed             chan struct{}     // wakes a request that waits for a connection
+
+	mu        sync.Mutex
+	idle      []connection
+	limit     error     // with which the server last rejected a login because of its limit on connections
+	nextLogin time.Time // when to try again after that
+}
+
+func newPool(protocol, address string, login sqlclient.Login) *pool {
+	return &pool{protocol: protocol, address: address, login: login, freed: make(chan struct{}, 1)}
+}
+
+// loginPause is how long a pool makes do with its connections after the server has refused a further one.
+const loginPause = time.Second
+
+// acquire returns an idle or a new connection, and notes in a what has delayed that. If the server grants no further
+// connection, it waits for one of those that are in use.
+func (p *pool) acquire(c *call, a *Answer) (connection, error) {
+	if err := c.ended(); err != nil {
+		return nil, err
+	}
+	if conn := p.take(); conn != nil {
+		return conn, nil
+	}
+	if c.deadline.IsZero() {
+		return p.await(c.ctx, a)
+	}
+	ctx, cancel := context.WithDeadline(c.ctx, c.deadline)
+	defer cancel()
+	return p.await(ctx, a)
+}
+
+// await is [pool.acquire] for a request that has found no idle connection.
+func (p *pool) await(ctx context.Context, a *Answer) (connection, error) {
+	for {
+		if conn := p.take(); conn != nil {
+			return conn, nil
+		}
+		p.mu.Lock()
+		limit, pause := p.limit, time.Until(p.nextLogin)
+		p.mu.Unlock()
+		if pause > 0 && p.opened.Load() > 0 {
+			a.limit = limit
+			select {
+			case <-p.freed:
+			case <-time.After(pause):
+			case <-ctx.Done():
+				return nil, limit
+			}
+			continue
+		}
+		began := time.Now()
+		conn, err := p.open(ctx)
+		if err == nil {
+			a.Opening = time.Since(began)
+		}
+		if !exceedsConnections(err) {
+			return conn, err
+		}
+		a.limit = err
+		if p.opened.Load() == 0 {
+			return nil, err
+		}
+	}
+}
+
+// wake tells a request that waits for a connection to look again.
+func (p *pool) wake() {
+	select {
+	case p.freed <- struct{}{}:
+	default:
+	}
+}
+
+// dial opens a TCP connection. Tests replace it in order to simulate time.
+var dial = new(net.Dialer).DialContext
+
+// open returns a new connection, which must be passed to put or discard.
+func (p *pool) open(ctx context.Context) (connection, error) {
+	conn, err := p.connect(ctx)
+	if err == nil {
+		p.opened.Add(1)
+	} else if exceedsConnections(err) {
+		err = p.abandoned.explain(err)
+		p.mu.Lock()
+		p.limit, p.nextLogin = err, time.Now().Add(loginPause)
+		p.mu.Unlock()
+	}
+	return conn, err
+}
+
+func (p *pool) connect(ctx context.Context) (connection, error) {
+	conn, err := dial(ctx, "tcp", p.address)
+	if err != nil {
+		return nil, err
+	}
+	switch p.protocol {
+	case byHTTP:
+		return newHTTPConnection(newSocket(conn)), nil
+	case byRedis:
+		return newRedisConnection(newSocket(conn)), nil
+	}
+	session, err := sqlclient.Open(ctx, sqlclient.Protocol(p.protocol), conn, &p.login)
+	if err != nil {
+		return nil, err
+	}
+	return &sqlConnection{session, newSocket(conn)}, nil
+}
+
+// knock returns an error unless the port accepts a connection. It closes that connection, because some servers wait
+// for the first bytes of one before they accept the next.
+func (p *pool) knock(ctx context.Context) error {
+	conn, err := dial(ctx, "tcp", p.address)
+	if err != nil {
+		return err
+	}
+	return conn.Close()
+}
+
+// take removes the idle connection that was used last, or returns nil.
+func (p *pool) take() (conn connection) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if last := len(p.idle) - 1; last >= 0 {
+		conn, p.idle = p.idle[last], p.idle[:last]
+	}
+	return conn
+}
+
+// close closes the idle connections.
+func (p *pool) close() {
+	for conn := p.take(); conn != nil; conn = p.take() {
+		p.discard(conn)
+	}
+}
+
+// discard closes a connection that is not idle.
+func (p *pool) discard(conn connection) {
+	conn.Close()
+	p.opened.Add(-1)
+	p.wake()
+}
+
+func (p *pool) put(conn connection) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.idle = append(p.idle, conn)
+	p.wake()
+}

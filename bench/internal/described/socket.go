@@ -1,0 +1,163 @@
+package described
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// errClosedWhileIdle says that a request was not sent, because the server has closed the connection since its last
+// reply, or has sent something that answers no request. Its outcome would have been unknown.
+var errClosedWhileIdle = errors.New("the server has closed an idle connection")
+
+// socket is a TCP connection on which one goroutine at a time sends a request and reads the reply. It needs no goroutine,
+// timer or context of its own for a request.
+type socket struct {
+	net.Conn
+	raw     syscall.RawConn // nil if the connection is simulated
+	wasIdle bool            // it has been in a pool, where nothing reads from it
+
+	mu      sync.Mutex
+	watched <-chan struct{} // closes when the context of the latest call ends
+	unwatch func() bool     // nil before the first call
+
+	// These belong to the current call of send.
+	unsent   []byte
+	hasBegun bool
+	isClosed bool
+	onReady  func(fd uintptr) bool // is [socket.sendOnce], which would otherwise be allocated for each request
+	restSent chan error            // nil unless a goroutine sends the rest of a large request
+}
+
+func newSocket(conn net.Conn) *socket {
+	s := &socket{Conn: conn, raw: rawConnOf(conn)}
+	s.onReady = s.sendOnce
+	return s
+}
+
+// longAgo is a deadline that interrupts all reads and writes.
+var longAgo = time.Unix(1, 0)
+
+// begin makes reads and writes fail when the call ends. Consecutive calls with the same context share one registration.
+func (s *socket) begin(c *call) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.SetDeadline(c.deadline)
+	if done := c.ctx.Done(); done != s.watched {
+		s.watch(c.ctx)
+	}
+	if c.ctx.Err() != nil { // Its interruption may have come before the new deadline.
+		s.SetDeadline(longAgo)
+	}
+}
+
+// watch replaces the context whose end interrupts the socket. The caller holds the lock.
+func (s *socket) watch(ctx context.Context) {
+	if s.unwatch != nil {
+		s.unwatch()
+	}
+	s.watched = ctx.Done()
+	s.unwatch = context.AfterFunc(ctx, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if s.watched == ctx.Done() {
+			s.SetDeadline(longAgo)
+		}
+	})
+}
+
+// Close closes the connection, and stops watching its last context.
+func (s *socket) Close() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.unwatch != nil {
+		s.unwatch()
+	}
+	return s.Conn.Close()
+}
+
+// cause returns the error to report for a call whose connection has failed with err. The libraries describe an
+// interruption in different ways.
+func cause(c *call, err error) error { return cmp.Or(c.ended(), err) }
+
+// send writes a request, and waits until the reply begins to arrive.
+//
+// A read right after a write would find nothing yet, and waste a system call. send spends that call before the write
+// instead, to find out whether the server has closed the connection.
+func (s *socket) send(request []byte) error {
+	if s.raw == nil {
+		_, err := s.Write(request)
+		return err
+	}
+	s.unsent, s.hasBegun = request, false
+	err := s.raw.Read(s.onReady)
+	rest := s.unsent
+	s.unsent = nil
+	if s.isClosed {
+		return errClosedWhileIdle
+	}
+	if err == nil && len(rest) > 0 { // The server may reply before it has read everything.
+		sent := make(chan error, 1)
+		s.restSent = sent
+		go func() {
+			_, err := s.Write(rest)
+			sent <- err
+		}()
+	}
+	return err
+}
+
+// sendOnce is called at once, and again when the socket has input. It reports whether the wait for input is over.
+func (s *socket) sendOnce(fd uintptr) (done bool) {
+	if s.hasBegun {
+		return true
+	}
+	s.hasBegun = true
+	isReadable := canRead(fd)
+	if s.isClosed = isReadable && s.wasIdle; s.isClosed {
+		return true
+	}
+	s.unsent = s.unsent[writeSome(fd, s.unsent):]
+	return isReadable || len(s.unsent) > 0
+}
+
+// hasSentAll is called after a reply. It reports whether the whole request was written, as the next one requires.
+func (s *socket) hasSentAll() bool {
+	s.wasIdle = true
+	sent := s.restSent
+	if sent == nil {
+		return true
+	}
+	s.restSent = nil
+	const grace = 50 * time.Millisecond // The reply can overtake the goroutine that has written the last byte.
+	select {
+	case err := <-sent:
+		return err == nil
+	case <-time.After(grace):
+		return false
+	}
+}
+
+// closedWhileIdle is the check of [socket.send] for a library that writes its own requests.
+func (s *socket) closedWhileIdle() bool {
+	if !s.wasIdle || s.raw == nil {
+		return false
+	}
+	var isReadable bool
+	err := s.raw.Control(func(fd uintptr) { isReadable = canRead(fd) })
+	return err != nil || isReadable
+}
+
+// Recycle returns a buffer for the next request. It drops a large one, which each of a thousand idle connections would
+// otherwise keep.
+func Recycle(buffer []byte) []byte {
+	const largest = 256 << 10
+	if cap(buffer) > largest {
+		return nil
+	}
+	return buffer[:0]
+}
