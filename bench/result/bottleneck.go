@@ -71,6 +71,9 @@ type Bottleneck struct {
 	Busiest Resource `json:"busiest,omitempty"`  // if the limit is the load or unknown, the resource with the highest utilization
 	FreeCPU bool     `json:"free_cpu,omitempty"` // the run was simulated, and work took no time
 
+	// Users is set if the CPUs of this machine were saturated, and it is known who used them. Otherwise it is nil.
+	Users *CPUUsers `json:"cpu_users,omitempty"`
+
 	// OfGroup is set if the resource is the state machine of the busiest of several groups.
 	OfGroup bool `json:"of_group,omitempty"`
 
@@ -94,6 +97,16 @@ type Bottleneck struct {
 	// AtOtherTimes is the limit of the most harmful period with another problem, if b is a resource. It may be nil.
 	AtOtherTimes *Bottleneck `json:"at_other_times,omitempty"`
 }
+
+// CPUUsers divides the CPUs of this machine in a live run. Each field is a share of all of them in the measured period.
+type CPUUsers struct {
+	Own     float64 `json:"consbench"` // this program, with any replicas that it runs itself
+	Servers float64 `json:"servers"`   // the programs or servers that it has started
+	Others  float64 `json:"others"`    // unrelated programs
+}
+
+// CrowdedOut reports whether unrelated programs used more of the CPUs than the whole run did. u may be nil.
+func (u *CPUUsers) CrowdedOut() bool { return u != nil && u.Others >= u.Own+u.Servers }
 
 // WhileServing returns what limited the cluster outside outages, or b itself if that is not known. b may be nil.
 func (b *Bottleneck) WhileServing() *Bottleneck {

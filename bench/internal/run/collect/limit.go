@@ -122,6 +122,7 @@ func (d *diagnosis) complete(b result.Bottleneck) *result.Bottleneck {
 	b.FreeCPU = d.Config.Network == config.NetworkSim && d.Config.Cost == ""
 	b.Batches = !b.Is(result.ResourceUnknown) && d.batches(cmp.Or(b.Busiest, b.Resource))
 	b.SyncBound = b.Resource.IsLoad() && d.isSyncBound()
+	b.Users = d.usersBehind(&b)
 	return &b
 }
 

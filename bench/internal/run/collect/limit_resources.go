@@ -188,24 +188,62 @@ func (d *diagnosis) eventLoops() (all []result.Bottleneck) {
 }
 
 // machine returns the utilization of all CPUs of this machine, if it runs the replicas or is only a load generator.
-// Unrelated programs count only if the run has used more CPU time than they have.
+// Unrelated programs count only if the run has used more CPU time than they have. If consbench has used more than the
+// servers that it measures, it is the limit and they are not.
 func (d *diagnosis) machine() result.Bottleneck {
 	if d.Wall <= 0 || len(d.run.Machines) > 0 {
 		return result.Bottleneck{}
 	}
-	own, processors := d.utilization()
-	if d.spins {
-		own = min(own, lists.SumOf(d.eventLoops(), func(b result.Bottleneck) float64 { return b.Busy })/processors)
-	}
+	own, _ := d.ownUtilization()
 	generator := result.Bottleneck{Resource: result.ResourceGenerator, Busy: d.stretched(own)}
 	if onlySendsLoad(d.run) && (d.Config.Start == "" || generator.Busy >= exhausted) {
 		return generator
 	}
-	used := own*processors/d.Processors.Usable() + d.startedPrograms()
-	if unrelated := d.foreign() - d.startedPrograms(); unrelated < used {
-		used += max(unrelated, 0)
+	users := d.usersOfCPUs()
+	used := users.Own + users.Servers
+	if !users.CrowdedOut() {
+		used += users.Others
 	}
-	return result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: d.stretched(max(own, used))}
+	b := result.Bottleneck{Resource: result.ResourceSharedCPUs, Busy: d.stretched(max(own, used))}
+	if _, isMeasured := d.measuredPrograms(); isMeasured && b.Busy >= dominant && users.Own > users.Servers {
+		b.Resource = result.ResourceGenerator
+	}
+	return b
+}
+
+// ownUtilization is like [Run.utilization], but leaves out the CPU time in which event loops wait for their timers.
+func (d *diagnosis) ownUtilization() (share, processors float64) {
+	share, processors = d.utilization()
+	if d.spins {
+		share = min(share, lists.SumOf(d.eventLoops(), func(b result.Bottleneck) float64 { return b.Busy })/processors)
+	}
+	return share, processors
+}
+
+// usersOfCPUs divides the CPUs of a live run on this machine.
+func (d *diagnosis) usersOfCPUs() result.CPUUsers {
+	own, processors := d.ownUtilization()
+	servers := d.startedPrograms()
+	return result.CPUUsers{Own: own * processors / d.Processors.Usable(), Servers: servers, Others: max(d.foreign()-servers, 0)}
+}
+
+// usersBehind returns [result.Bottleneck.Users] for b.
+func (d *diagnosis) usersBehind(b *result.Bottleneck) *result.CPUUsers {
+	isLocal := d.Config.Network != config.NetworkSim && len(d.run.Machines) == 0 && d.Wall > 0
+	if !isLocal || d.hasSingleCommand() {
+		return nil
+	}
+	users := d.usersOfCPUs()
+	if users.CrowdedOut() && d.shortOfProcessors() {
+		return &users
+	}
+	_, isMeasured := d.measuredPrograms()
+	machine := d.machine()
+	namesMachine := b.Resource == machine.Resource && b.Busy == machine.Busy
+	if isMeasured && namesMachine && users.Own+users.Servers+users.Others >= dominant {
+		return &users
+	}
+	return nil
 }
 
 // spinsForTimers reports whether the event loops need precise timers. They use CPU time while they wait for those.
@@ -217,14 +255,22 @@ func (r *Run) spinsForTimers() bool {
 // startedPrograms returns the share of the CPUs that replicas in other programs used. Unless the operating system
 // reports that, it assumes that they caused all foreign load.
 func (d *diagnosis) startedPrograms() float64 {
-	before := cmp.Or(d.Before.Nodes, d.Before.Servers)
-	switch {
-	case d.run.Covers(result.AspectProcesses):
+	if d.run.Covers(result.AspectProcesses) {
 		return 0
-	case before != nil && d.NodesAtEnd != nil:
-		return float64(d.NodesAtEnd.CPU-before.CPU) / float64(d.Wall) / d.Processors.Usable()
+	}
+	if share, isMeasured := d.measuredPrograms(); isMeasured {
+		return share
 	}
 	return d.foreign()
+}
+
+// measuredPrograms returns the share of the CPUs that the operating system reports for replicas in other programs.
+func (d *diagnosis) measuredPrograms() (share float64, isMeasured bool) {
+	before := cmp.Or(d.Before.Nodes, d.Before.Servers)
+	if before == nil || d.NodesAtEnd == nil {
+		return 0, false
+	}
+	return float64(d.NodesAtEnd.CPU-before.CPU) / float64(d.Wall) / d.Processors.Usable(), true
 }
 
 // shortOfProcessors reports whether other programs took so much of the CPUs that commands may have waited for one.

@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
@@ -11,6 +12,14 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
+
+// inPercent returns the shares of consbench, the servers and other programs, or nil.
+func inPercent(u *result.CPUUsers) []int {
+	if u == nil {
+		return nil
+	}
+	return []int{int(100*u.Own + 0.5), int(100*u.Servers + 0.5), int(100*u.Others + 0.5)}
+}
 
 // TestLimitOfLiveClosedLoop checks that the clients are blamed only if the measurements rule out everything else.
 func TestLimitOfLiveClosedLoop(t *testing.T) {
@@ -30,6 +39,10 @@ func TestLimitOfLiveClosedLoop(t *testing.T) {
 			r.Before.Servers, r.NodesAtEnd = new(cluster.NodeUsage), &cluster.NodeUsage{CPU: cpu}
 		}
 	}
+	users := map[string][]int{
+		"other programs": {10, 0, 90}, "busy servers": {10, 85, 5}, "idle servers": {10, 10, 80},
+		"a client that outweighs the servers": {60, 40, 0},
+	}
 	for name, test := range map[string]struct {
 		change func(*Run)
 		want   result.Resource
@@ -46,6 +59,14 @@ func TestLimitOfLiveClosedLoop(t *testing.T) {
 
 		"busy servers": {serversOnFullMachine(second * 17 / 10), result.ResourceSharedCPUs},
 		"idle servers": {serversOnFullMachine(second / 5), result.ResourceUnknown},
+		"a client that outweighs the servers": {func(r *Run) {
+			serversOnFullMachine(second * 8 / 10)(r)
+			r.CPU = second * 12 / 10
+		}, result.ResourceGenerator},
+		"a client that outweighs idle servers": {func(r *Run) {
+			serversOnFullMachine(second / 10)(r)
+			r.Load.Busy = time.Second / 2
+		}, result.ResourceUnknown},
 		"a busy packet device": {func(r *Run) {
 			waitsFor(measure.TCPCongestion, "cubic")(r)
 			r.Outcome.DeviceBusy = 0.85
@@ -71,8 +92,12 @@ func TestLimitOfLiveClosedLoop(t *testing.T) {
 		run := &result.Run{Measured: int64(second), Throughput: 1000, Commands: result.Commands{Offered: 1000}}
 		run.Hide(r.Hidden)
 		run.TCP = r.tcpFigures(run)
-		if got := r.limit(run, nil); got.Resource != test.want {
+		got := r.limit(run, nil)
+		if got.Resource != test.want {
 			t.Errorf("%s: got %+v, want %s", name, *got, test.want)
+		}
+		if want := users[name]; !reflect.DeepEqual(inPercent(got.Users), want) {
+			t.Errorf("%s: the users of the CPUs are %v, want %v", name, inPercent(got.Users), want)
 		}
 	}
 }

@@ -49,7 +49,11 @@ func WhatEndedSearch(b *result.Bottleneck) string {
 const seemsFull = 0.5
 
 // busiest names the resource that came closest to being the limit, or returns "" if none was measurably busy.
+// If unrelated programs took the CPUs, it says that instead.
 func busiest(b *result.Bottleneck) string {
+	if b.Users.CrowdedOut() {
+		return fmt.Sprintf(" (other programs used %.0f%% of the CPUs)", 100*b.Users.Others)
+	}
 	noun := resourceNouns[b.Busiest]
 	if noun == "" || b.Busy < 0.005 {
 		return ""
@@ -95,12 +99,33 @@ func Cause(b *result.Bottleneck) string {
 	case b.SyncBound:
 		return loadName(b) + busiest(b) + syncs(b)
 	case !b.Resource.IsLoad(), b.Until > 0:
-		return doc.And(lists.Map(b.Candidates(), (*result.Bottleneck).String)) + when(b) + busiest(b) + atOtherTimes(b)
+		return doc.And(lists.Map(b.Candidates(), withEvidence)) + when(b) + busiest(b) + atOtherTimes(b)
 	case b.NearlyFull():
 		return loadName(b) + ", with little or no room for more" + busiest(b)
 	}
 	return loadName(b) + busiest(b)
 }
+
+// withEvidence names one candidate. For the CPUs of this machine, it says who used them.
+func withEvidence(b *result.Bottleneck) string {
+	u := b.Users
+	if u == nil || u.CrowdedOut() {
+		return b.String()
+	}
+	name := b.Name()
+	if b.Is(result.ResourceGenerator) {
+		name = "consbench itself"
+	}
+	shares := fmt.Sprintf("consbench used %.0f%% of the CPUs, and the servers %.0f%%", 100*u.Own, 100*u.Servers)
+	if u.Others >= notableShare {
+		shares = fmt.Sprintf("consbench used %.0f%% of the CPUs, the servers %.0f%%, and other programs %.0f%%",
+			100*u.Own, 100*u.Servers, 100*u.Others)
+	}
+	return name + " (" + shares + ")"
+}
+
+// notableShare is the share of the CPUs from which other programs are named beside consbench and the servers.
+const notableShare = 0.05
 
 // outages names the outages that limited a run. Other lines give their times.
 func outages(b *result.Bottleneck) string {
@@ -211,6 +236,10 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 	switch {
 	case b.Resource.IsLoad():
 		return loadRemedy(c, b)
+	case b.Users.CrowdedOut():
+		return "repeat the run on a quiet machine"
+	case b.Users != nil && b.Is(result.ResourceGenerator):
+		return "the servers may be able to do more, so use more or faster CPUs"
 	case b.Is(result.ResourceUnknown) && simulated && c.Exec == "":
 		return "no measured resource was exhausted; " + useDiagnose
 	case b.Is(result.ResourceUnknown) && c.RealPackets() && (c.Exec != "" || c.Start != ""):
