@@ -148,6 +148,9 @@ func readerOf(data []byte, match *regexp.Regexp) (reader, error) {
 	if !file.SelectsAny() {
 		return nil, fmt.Errorf("no line matches --rate-match %s", quoteArgument(match.String()))
 	}
+	if file.SelectsOnlyBlanks() {
+		return nil, fmt.Errorf("no request matches --rate-match %s, which selects only blank lines", quoteArgument(match.String()))
+	}
 	if log := file.Log(); log != nil {
 		return (&textLog{log, data}).read, nil
 	}

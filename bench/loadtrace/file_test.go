@@ -187,15 +187,18 @@ func TestDayOfRows(t *testing.T) {
 	}
 }
 
-// checkParse checks that a file is refused, or gives a trace that survives being stored.
-func checkParse(t *testing.T, data []byte) {
+// checkParse checks that a file is refused, or gives a trace that survives being stored. No pattern may cause a panic.
+func checkParse(t *testing.T, data []byte, pattern string) {
 	defer func() {
 		if p := recover(); p != nil {
-			t.Errorf("%q: panic: %v", data, p)
+			t.Errorf("%q with the pattern %q: panic: %v", data, pattern, p)
 		}
 	}()
+	if pattern != "" {
+		_, _, _ = readPart(string(data), Selection{Match: pattern})
+	}
 	for _, from := range []string{Peak, "09:31", "90s"} {
-		_, _, _ = readPart(string(data), Selection{Column: sum, From: from, Length: time.Minute})
+		_, _, _ = readPart(string(data), Selection{Match: pattern, Column: sum, From: from, Length: time.Minute})
 	}
 	if trace, err := readAll(data); err == nil {
 		if again, err := Parse(trace.String()); again.String() != trace.String() {
@@ -229,14 +232,33 @@ func TestDamagedFiles(t *testing.T) {
 			for range rng.IntN(4) {
 				data[rng.IntN(len(data))] = alphabet[rng.IntN(len(alphabet))]
 			}
-			checkParse(t, data)
+			checkParse(t, data, "")
+		}
+	}
+}
+
+// examplePatterns select all lines, some, the blank ones or the comments.
+var examplePatterns = []string{"", ".", "GET", "5$", "^$", `^\s*#`}
+
+// timedComments is a file whose only times are in indented comments.
+var timedComments = logOf(func(at time.Time) string { return "  # checked at " + at.Format(time.DateTime) })
+
+func TestFilesWithoutRequests(t *testing.T) {
+	for _, text := range []string{timedComments, timedComments + "done\n"} {
+		if _, err := readAll([]byte(text)); err == nil {
+			t.Errorf("the comments were read as requests:\n%s", text)
+		}
+	}
+	for _, text := range append(exampleFiles(t), timedComments) {
+		for _, pattern := range examplePatterns {
+			checkParse(t, []byte(text), pattern)
 		}
 	}
 }
 
 func FuzzParseFile(f *testing.F) {
-	for _, text := range exampleFiles(f) {
-		f.Add([]byte(text))
+	for i, text := range append(exampleFiles(f), timedComments) {
+		f.Add([]byte(text), examplePatterns[i%len(examplePatterns)])
 	}
 	f.Fuzz(checkParse)
 }

@@ -59,6 +59,9 @@ func (l *textLog) contents(chosen choice) (c *contents, mayBeTable bool, err err
 			return nil, false, untimed[0].Errorf("the lines that --rate-match selects have no time, and follow no line with one")
 		}
 	}
+	if len(cells) == 0 { // The place was found in the starts of some lines, and need not fit any whole line.
+		return nil, false, fileStart.Errorf("no request has a time; %s", tableAdvice)
+	}
 	c = &contents{file: l.File, separator: ',', times: &timeSource{column: timesColumn(cells), evident: true}}
 	if len(l.Places) > 1 && !l.Elapsed {
 		c.timesName = sampled.name

@@ -188,6 +188,7 @@ func TestRatesInLinesAndNames(t *testing.T) {
 		{lines("", "@ [main] latency Avg: 12", time.DateTime, 0, 5, 10), Selection{Column: "Avg"}, "", "no rows of"},
 		{"[INFO] a took 5s\n[INFO] b took 7s\n[INFO] c took 8s", Selection{}, "", "no log with a time"},
 		{sysbench, Selection{Match: "("}, "", "--rate-match: error parsing regexp"},
+		{sysbench + "\n \n", Selection{Match: `^\s*$`}, "", "no request matches --rate-match"},
 		{sysbench, Selection{Match: "^REQUEST"}, "", "no line matches --rate-match '^REQUEST'"},
 
 		{"Series;Time;Value\nrequests per minute;0;600\nrequests per minute;60;1200", Selection{}, "every 1m: 10 20", ""},

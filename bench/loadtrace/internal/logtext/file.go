@@ -43,12 +43,23 @@ func (f *File) Selects(line int) bool { return !f.IsFiltered() || f.match.MatchS
 // SelectsAny reports whether f has a selected line.
 func (f *File) SelectsAny() bool { return slices.ContainsFunc(f.lines, f.match.MatchString) }
 
-// entries returns the selected lines that are not blank. A comment counts only if a pattern has selected it.
+// SelectsOnlyBlanks reports whether a pattern selects no line with any text.
+func (f *File) SelectsOnlyBlanks() bool {
+	isSelectedText := func(line string) bool { return f.mayBeEntry(line) && f.match.MatchString(line) }
+	return f.IsFiltered() && !slices.ContainsFunc(f.lines, isSelectedText)
+}
+
+// mayBeEntry reports whether a line has text. A comment counts only if a pattern can select it.
+func (f *File) mayBeEntry(line string) bool {
+	text := strings.TrimSpace(line)
+	return text != "" && (text[0] != '#' || f.IsFiltered())
+}
+
+// entries returns the selected lines that may be entries.
 func (f *File) entries() []sheet.Cell {
 	entries := make([]sheet.Cell, 0, len(f.lines))
 	for i, line := range f.lines {
-		text := strings.TrimSpace(line)
-		if text != "" && f.Selects(i+1) && (text[0] != '#' || f.IsFiltered()) {
+		if f.mayBeEntry(line) && f.Selects(i+1) {
 			entries = append(entries, sheet.Cell{Text: line, Line: i + 1, Column: 1})
 		}
 	}
@@ -116,8 +127,8 @@ func (f *File) Log() *Log {
 // mayHaveTime reports whether a line has a point in time. Unless lines are selected, it spares long tables of numbers
 // the search, and ignores comments.
 func (f *File) mayHaveTime(line string) bool {
-	isCandidate := f.IsFiltered() || (strings.Contains(line, ":") && line[0] != '#')
-	return isCandidate && pointInTime.MatchString(line)
+	isCandidate := f.IsFiltered() || strings.Contains(line, ":")
+	return isCandidate && f.mayBeEntry(line) && pointInTime.MatchString(line)
 }
 
 // firstTimedLines returns a sample of the lines that have a time, selected or not, or nil if only a title has any.
