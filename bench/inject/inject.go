@@ -52,6 +52,7 @@ type Applied struct {
 	Until  smr.Time     // when it ended, relative to the start of the measured period; Never if it lasted to the end
 
 	untimely bool // it was skipped because it had no target when it was due, or the period was over
+	covered  bool // it counts as skipped because earlier faults kept its targets out of service
 }
 
 // Options configure an [Injector].
@@ -200,10 +201,14 @@ func (j *Injector) Step() {
 	for _, id := range effect.Nodes {
 		f.Record.Nodes = append(f.Record.Nodes, uint32(id))
 	}
-	leader := j.Leader()
-	f.Record.HitLeader = new(effect.Hits(a.Fault, leader, j.Voters()))
-	if slices.Contains(effect.Out(a.Fault.Verb, j.Voters()), leader) {
-		f.Leader = leader
+	if why := j.whyCovered(f); why != "" { // It is applied anyway, so that its end needs no special case.
+		f.Record.Skipped, f.covered = why, true
+	} else {
+		leader := j.Leader()
+		f.Record.HitLeader = new(effect.Hits(a.Fault, leader, j.Voters()))
+		if slices.Contains(effect.Out(a.Fault.Verb, j.Voters()), leader) {
+			f.Leader = leader
+		}
 	}
 	if a.Fault.Verb.Instant() {
 		f.Record.Until = new(f.Record.At)
@@ -216,10 +221,10 @@ func (j *Injector) Step() {
 	j.endHold(a.ID)
 }
 
-// Excused reports whether f is a skipped occurrence that a repeating fault must expect: other
-// occurrences were injected, but this one found no target or no time before the end of the period.
+// Excused reports whether f was skipped for a reason that the schedule must expect. Either an earlier fault kept its
+// targets out of service, or it repeats, and only this occurrence found no target or no time before the end of the period.
 func (j *Injector) Excused(f *Applied) bool {
-	return f.untimely && slices.ContainsFunc(j.all, func(other *Applied) bool {
+	return f.covered || f.untimely && slices.ContainsFunc(j.all, func(other *Applied) bool {
 		return other.Action.Fault == f.Action.Fault && other.Record.Skipped == ""
 	})
 }

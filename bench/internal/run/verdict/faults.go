@@ -35,7 +35,7 @@ func (r *Run) checkFaults() result.Check {
 		return undecided(name, "%s", strings.Join(problems, "; "))
 	}
 	if r.Excused > 0 {
-		return passed(name, "%d of %d faults were injected and ended; the others were repetitions that found no target or no time", len(r.Faults), len(r.Faults)+r.Excused)
+		return passed(name, "%d of %d faults were injected and ended; the others found no running target or no time", len(r.Faults), len(r.Faults)+r.Excused)
 	}
 	return passed(name, "every fault was injected and ended")
 }
