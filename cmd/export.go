@@ -86,7 +86,7 @@ func listFormats(width int) string {
 
 const exportEnding = `
 The csv, jsonl, junit and markdown formats include the verdict of each run. The
-hlog and gobench formats omit runs that are not CORRECT, with a warning.
+hlog, hgrm and gobench formats omit runs that are not CORRECT, with a warning.
 Exit status: 0 success, 1 a file cannot be read or written, 2 usage error.
 `
 

@@ -3,6 +3,7 @@
 //	csv       one row per run and metric, for spreadsheets and data frames
 //	jsonl     the same rows as JSON lines
 //	hlog      HdrHistogram log, with one histogram per run and kind of latency
+//	hgrm      HdrHistogram's table of percentiles of the response time
 //	gobench   Go benchmark format, for benchstat
 //	junit     JUnit XML, for CI systems
 //	markdown  tables for a pull request or a job summary
@@ -15,7 +16,7 @@
 // files in the export.
 //
 // Runs that are not correct must not be compared by accident. The formats that feed comparison tools
-// (hlog and gobench) omit them and return a note. The other formats include each run's status.
+// (hlog, hgrm and gobench) omit them and return a note. The other formats include each run's status.
 //
 // Names in a file are untrusted. Each format escapes them, so that a name cannot end a cell, line or
 // element, be interpreted as a formula, markup or CI command, or control a terminal.

@@ -51,6 +51,8 @@ var formats = []format{
 		[]Kind{Result, Comparison, Verdict, Elections, Sweep}, true, false, writeJSONL},
 	{"hlog", "HdrHistogram log of latencies in ns. Each histogram has a tag, such as raft.response. If settings differ from the defaults, they are appended, as in raft.response/network=tcp/nodes=3/batch=8. To read the log, run HistogramLogProcessor with -listtags, then with -tag TAG -i FILE",
 		[]Kind{Result}, false, false, writeHlog},
+	{"hgrm", "HdrHistogram's table of percentiles for the response time in ms, as wrk2 prints it and HdrHistogram's plotter reads it. Repeated runs are pooled, and each configuration has its own table",
+		[]Kind{Result}, false, false, writeHgrm},
 	{"gobench", "Go benchmark format for benchstat; for a comparison, use benchstat -col /side",
 		[]Kind{Result, Comparison, Elections}, false, false, writeGobench},
 	{"junit", "JUnit XML with the checks and expectations of each run, or the metrics of a gate",

@@ -309,6 +309,11 @@ var inert = map[string]func(t *testing.T, name, text string, d Document){
 			t.Errorf("%s: time is faked:\n%s", name, text)
 		}
 	},
+	"hgrm": func(t *testing.T, name, text string, _ Document) {
+		if rows, others := readHgrm(text); len(rows) == 0 || len(others) > 0 {
+			t.Errorf("%s: %d rows, and the lines %q", name, len(rows), others)
+		}
+	},
 	"gobench": func(t *testing.T, name, text string, _ Document) {
 		benchmarks := 0
 		for l := range strings.Lines(text) {

@@ -28,7 +28,7 @@ type interval struct {
 func writeHlog(o *output, docs []Document, _ Options) error {
 	var all []interval
 	for i := range docs {
-		some, err := intervals(o, &docs[i])
+		some, err := intervals(o, &docs[i], distributions)
 		if err != nil {
 			return fmt.Errorf("%s: %w", docs[i].Name, err)
 		}
@@ -103,8 +103,8 @@ func distributions(r *result.Run) (all []distribution) {
 	return all
 }
 
-// intervals decodes the histograms of a file.
-func intervals(o *output, d *Document) ([]interval, error) {
+// intervals decodes the selected histograms of each run of a file.
+func intervals(o *output, d *Document, selected func(*result.Run) []distribution) ([]interval, error) {
 	started, err := time.Parse(time.RFC3339, d.Result.Started)
 	if err != nil {
 		return nil, err
@@ -118,7 +118,7 @@ func intervals(o *output, d *Document) ([]interval, error) {
 		if !o.comparable(d.Name, r) {
 			continue
 		}
-		for _, l := range distributions(r) {
+		for _, l := range selected(r) {
 			if l.latency == nil || l.latency.Count == 0 {
 				continue
 			}

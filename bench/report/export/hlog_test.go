@@ -30,7 +30,7 @@ func runOfOneCommand(t *testing.T) result.Run {
 func TestRunsFollowEachOtherInHistogramLogs(t *testing.T) {
 	run := runOfOneCommand(t)
 	d := Document{Name: "r.json", Result: &result.File{Started: "2025-01-02T03:04:05Z", Runs: []result.Run{run, run}}}
-	all, err := intervals(&output{}, &d)
+	all, err := intervals(&output{}, &d, distributions)
 	if err != nil || len(all) != 2 {
 		t.Fatalf("%d intervals, error %v", len(all), err)
 	}

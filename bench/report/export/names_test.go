@@ -15,6 +15,7 @@ var namePatterns = map[string]*regexp.Regexp{
 	"csv":      regexp.MustCompile(`(?:elections/)?protocol=\S+`),
 	"jsonl":    regexp.MustCompile(`"(?:base_|side_)?name":"[^"]+"`),
 	"hlog":     regexp.MustCompile(`Tag=[^,]*\.response(?:/[^,]*)?,`),
+	"hgrm":     regexp.MustCompile(`# \S*\.response\S*`),
 	"gobench":  regexp.MustCompile(`BenchmarkConsbench/(?:protocol=|network=|elections/)\S+`),
 	"junit":    regexp.MustCompile(`classname="[^"]*/sim[^"]*"`),
 	"markdown": regexp.MustCompile(`protocol=\S+`),
