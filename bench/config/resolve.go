@@ -19,11 +19,12 @@ func (in *Input) Resolve() (Config, []error) {
 	var errs []error
 	for _, a := range in.assigned {
 		err := a.err
-		if s := in.Settings.Find(a.Name); s.Var == nil {
+		s := in.Settings.Find(a.Name)
+		if s.Var == nil {
 			err = a.apply(s.Value(&c))
 		}
 		for _, one := range Flatten(err) {
-			errs = append(errs, &FieldError{Flag: a.Name, Msg: one.Error(), unread: true})
+			errs = append(errs, &FieldError{Flag: a.Name, Msg: one.Error() + s.otherFlagHint(a.Value), unread: true})
 		}
 	}
 	if err := in.selectTrace(&c); err != nil {

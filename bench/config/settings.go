@@ -195,11 +195,12 @@ func Canonical(setting, value string) string {
 // value of a list, of exec or of fault goes on until the name of another setting, as in
 // client-regions=paris=3,oslo=1,batch=1. That of size goes on while sizes follow.
 func SplitSettings(text string) (settings []string) {
-	inList, inSizes := false, false
+	inList, inSizes, ownsLetters := false, false, false
 	for part := range strings.SplitSeq(text, ",") {
 		name, _, valued := CutSetting(part)
 		s := RunSettings.Find(name)
-		startsSetting := s != nil && (valued || s.IsSwitch())
+		isLetter := s != nil && !strings.HasPrefix(bareName(part), s.Name)
+		startsSetting := s != nil && (valued || s.IsSwitch()) && !(isLetter && ownsLetters)
 		isSize := strings.IndexAny(strings.TrimSpace(part), ".0123456789") == 0
 		if (inList && !startsSetting) || (inSizes && isSize) {
 			settings[len(settings)-1] += "," + part
@@ -209,12 +210,18 @@ func SplitSettings(text string) (settings []string) {
 		allowsCommas := s != nil && (s.Value(new(Config)).Type() == "list" || name == "exec" || name == "fault")
 		inList = valued && allowsCommas
 		inSizes = valued && name == "size"
+		ownsLetters = name == "client-regions" || name == "exec" // d=2 may be the weight of a region, or an argument.
 	}
 	return settings
 }
 
-// CutSetting splits a setting of a side, such as batch=1, into its name and value.
+// CutSetting splits a setting of a side, such as batch=1, into its name and value. It replaces a one-letter name, as
+// in n=3, with the full one.
 func CutSetting(setting string) (name, value string, valued bool) {
 	name, value, valued = strings.Cut(setting, "=")
-	return bareName(name), value, valued
+	name = bareName(name)
+	if s := lists.Find(RunSettings, func(s Setting) bool { return s.Short != "" && s.Short == name }); s != nil {
+		name = s.Name
+	}
+	return name, value, valued
 }

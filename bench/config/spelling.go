@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
+	"github.com/consbench/consbench/bench/synctime"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -44,6 +46,21 @@ var equivalents = map[[2]string]string{
 	{"fsync", "true"}:             "batch and always both make the log durable",
 	{"fsync", "on"}:               "batch and always both make the log durable",
 	{"network", "local"}:          "tcp uses loopback sockets on this machine",
+}
+
+// highestRates are the words with which users ask --rate for as much load as possible.
+var highestRates = []string{"max", "maximum", "unlimited", "inf", "infinite", "peak"}
+
+// otherFlagHint returns advice to append to an error about a value that belongs to another flag, or "".
+func (s *Setting) otherFlagHint(value string) string {
+	_, notLatency := synctime.Parse(value)
+	switch {
+	case s.Name == "rate" && slices.Contains(highestRates, fold(value)):
+		return "; to find the highest throughput, use --clients max"
+	case s.Name == "fsync" && notLatency == nil && value != "0":
+		return "; to set how long a sync takes, use --sync-latency " + Quote(value)
+	}
+	return ""
 }
 
 var separators = strings.NewReplacer("-", "", "_", "", " ", "")
@@ -164,5 +181,5 @@ func (s *Setting) ChoiceHint(value string) string {
 	if advice := equivalents[[2]string{s.Name, fold(value)}]; advice != "" {
 		return "; " + advice
 	}
-	return suggest.Hint(s.Spelling(value), s.Choices)
+	return cmp.Or(s.otherFlagHint(value), suggest.Hint(s.Spelling(value), s.Choices))
 }

@@ -57,6 +57,14 @@ func TestShareWorkloadOfSavedResult(t *testing.T) {
 	}
 }
 
+func TestLettersAfterAList(t *testing.T) {
+	for text, want := range map[string]int{"replica-regions=a,b,c,n=3": 2, "client-regions=c=1,d=2": 1} {
+		if got := SplitSettings(text); len(got) != want {
+			t.Errorf("%s has the settings %q, want %d", text, got, want)
+		}
+	}
+}
+
 func TestSplitSettings(t *testing.T) {
 	for text, want := range map[string]string{
 		"batch=1,pre-vote":                         "batch=1|pre-vote",

@@ -76,7 +76,7 @@ func TestFormatPrintsTheExportOfTheSavedResult(t *testing.T) {
 	output := func(line string) string { return outputOf(t, strings.Fields(line)...) }
 	output("run -d 50ms --clients 2 -o base.json")
 	for command, formats := range map[string]string{
-		"run -d 50ms --clients 2":                          "csv jsonl hlog gobench junit",
+		"run -d 50ms --clients 2":                          "csv jsonl hlog hgrm gobench junit",
 		"compare raft paxos -d 50ms --clients 2 --pairs 2": "csv jsonl gobench",
 		"elections --trials 5":                             "csv jsonl gobench",
 		"sweep --over clients=1,2 -d 50ms --repeat 1":      "csv jsonl",
@@ -139,4 +139,15 @@ func TestLowerCaseBandwidthIsBytesWithAWarning(t *testing.T) {
 func TestTheHintForAnErrorRateGivesAThresholdThatWorks(t *testing.T) {
 	runLine(t, 2, "run --threshold 'errors<1%'", "with --rate, as in 'availability>=99%'")
 	runLine(t, 0, "run --rate 100/s -d 1s --threshold 'availability>=99%'", "met availability>=99%")
+}
+
+func TestOneLetterSettings(t *testing.T) {
+	runLine(t, 0, "compare raft:n=3 raft:n=5,d=20ms -d 20ms --clients 2 --pairs 2", "1 for raft:n=3; 2 for raft:n=5")
+	runLine(t, 2, "compare raft raft:n=3,nodes=5", "nodes is given twice")
+	runLine(t, 0, "sweep --over n=3,5 -d 20ms --clients 2 --repeat 1", "nodes")
+}
+
+func TestValuesOfOtherFlags(t *testing.T) {
+	runLine(t, 2, "run --rate max", "use --clients max")
+	runLine(t, 2, "run --fsync 2ms", "use --sync-latency 2ms")
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -75,7 +76,7 @@ const MaxValues = 64
 // for counts and sizes that are already whole. A rate without a time unit is per second. kind
 // returns the type of a setting's values, or an error if the setting cannot be swept.
 func ParseAxis(s string, kind func(setting string) (Kind, error)) (Axis, error) {
-	setting, rest, found := strings.Cut(s, "=")
+	setting, rest, found := config.CutSetting(s)
 	setting = strings.TrimSpace(strings.TrimLeft(setting, "-"))
 	if !found || setting == "" {
 		return Axis{}, fmt.Errorf("%q is not SETTING=VALUES, such as rate=%s or clients=1,2,4,8", s, Rate.example())
