@@ -34,7 +34,7 @@ help:
 # A busy machine can keep a live run from finishing its checks in time. Any other failure fails the target.
 run: ## simulate a leader crash in Raft and Multi-Paxos; find their peaks
 	$(GO) build -o bin/consbench ./cmd/consbench
-	bin/consbench run -p raft,multipaxos --fault 'crash leader at 2s for 1s'
+	bin/consbench run -p raft,multipaxos --rate 1k/s --fault 'crash leader at 2s for 1s'
 	bin/consbench run -p raft,multipaxos --network tcp --clients max -d 200ms 2>bin/run.log || .ci/busy $$? bin/run.log
 
 build: ## build bin/consbench and the simulator for its HTML pages
