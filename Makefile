@@ -73,7 +73,7 @@ tagged = $(GO) test -vet=off -tags long -timeout 1h -run '^$(1)' $(call skip,$(2
 
 long: ## ci: run the long simulations
 	$(call tagged,TestLong)
-	$(GO) test -vet=off -run TestMeasurements ./bench/internal/test/crosscheck -crosscheck.configs $(if $(strip $(ALL)),1000,300)
+	$(GO) test -vet=off -run TestMeasurements ./bench/internal/test/crosscheck -sample.seeds $(if $(strip $(ALL)),1000,300)
 
 # Go's cache does not know which files another process reads, so these tests always run.
 integration: ## ci: run the tests that use real time, the compiler or other processes

@@ -28,9 +28,8 @@ const (
 	swarmTests  = "bench/experiment/swarm"
 	peersTests  = "cmd/consbench-peers"
 
-	sampleFlags     = "-sample.shard -sample.first {first} -sample.seeds {seeds}"
-	smrtestFlags    = "-smrtest.first {first} -smrtest.seeds {seeds}"
-	crosscheckFlags = "-crosscheck.seed {first} -crosscheck.configs {seeds}"
+	sampleFlags  = "-sample.shard -sample.first {first} -sample.seeds {seeds}"
+	smrtestFlags = "-smrtest.first {first} -smrtest.seeds {seeds}"
 )
 
 // allParts returns the parts of the default or the long soak, in the order of the summary.
@@ -101,7 +100,7 @@ func allRows() []row {
 		// These two tests share a shard, because each needs up to 6 GiB of memory.
 		{"storage/gibibyte", systemTests, "TestGibibyte(Snapshot|CatchUp)", "-values.large -catchup.large", 1, 1, 1},
 
-		{"measurements/random", "bench/internal/test/crosscheck", "TestMeasurements", crosscheckFlags, 1500, 20_000, 800},
+		{"measurements/random", "bench/internal/test/crosscheck", "TestMeasurements", sampleFlags, 1500, 20_000, 800},
 		{"measurements/groups", "bench/internal/test/crosscheck", "TestGroupMeasurements", sampleFlags, 600, 5000, 1000},
 		{"measurements/bottleneck", systemTests, "TestBottleneckByIntervention", sampleFlags, 100, 1000, 100},
 		{"measurements/risk", systemTests, "TestRiskPredictsTheOutage", sampleFlags, 400, 2000, 1000},

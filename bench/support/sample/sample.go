@@ -41,6 +41,13 @@ func Seeds(n int) []uint64 {
 // requirement on all seeds together to [Judge] or [Unreached].
 func InShard() bool { return *inShard }
 
+// Large reports whether the sample is large enough for a strict share. That is so in the soak, and for the test's own
+// seeds with the tag long.
+func Large() bool { return *inShard || longBuild && OwnSeeds() }
+
+// OwnSeeds reports whether [Seeds] returns the seeds that the test asks for, because no flag selects others.
+func OwnSeeds() bool { return !*inShard && *firstSeed == 1 && *seedCount == 0 }
+
 // Report is one message from a test to the soak. Exactly one of its fields is set.
 type Report struct {
 	Share    *Share    `json:"share,omitempty"`
@@ -74,6 +81,21 @@ func Unreached(t testing.TB, paths []string) {
 	t.Helper()
 	if *inShard {
 		send(t, Report{Coverage: &Coverage{Unreached: paths}})
+	}
+}
+
+// Cover is like [Unreached], but the test's own seeds must also reach every path, so it fails the test if they did not.
+// Seeds that flags select may be few, as in a replay, so outside the soak their gaps are only logged.
+func Cover(t testing.TB, unreached []string) {
+	t.Helper()
+	Unreached(t, unreached)
+	missing := strings.Join(unreached, ", ")
+	switch {
+	case len(unreached) == 0 || *inShard:
+	case OwnSeeds():
+		t.Error("no case reached " + missing + "; pin a seed that does")
+	default:
+		t.Log("the selected seeds did not reach " + missing)
 	}
 }
 

@@ -62,6 +62,25 @@ func TestShardLeavesTheVerdictToTheSoak(t *testing.T) {
 	}
 }
 
+func TestOwnSeedsMustCoverEverything(t *testing.T) {
+	covers := func(unreached ...string) *recorder {
+		r := &recorder{TB: t}
+		Cover(r, unreached)
+		return r
+	}
+	if covers().failed || !covers("snapshot").failed {
+		t.Error("the test's own seeds must fail exactly if a path is unreached")
+	}
+	set(t, seedCount, 1)
+	if covers("snapshot").failed {
+		t.Error("the replay of one seed failed")
+	}
+	set(t, inShard, true)
+	if reports, err := Reports(covers("snapshot").output); err != nil || len(reports) != 1 {
+		t.Errorf("a shard sent the reports %v with the error %v, want one", reports, err)
+	}
+}
+
 func TestFlagsSelectSeeds(t *testing.T) {
 	set(t, firstSeed, 41)
 	set(t, seedCount, 2)

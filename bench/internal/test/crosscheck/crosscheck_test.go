@@ -23,13 +23,27 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	seeds "github.com/consbench/consbench/bench/support/sample"
 )
 
-var (
-	configs     = flag.Int("crosscheck.configs", 40, "number of random configurations")
-	firstSeed   = flag.Uint64("crosscheck.seed", 1, "seed of the first configuration")
-	maxFailures = flag.Int64("crosscheck.failures", 10, "stop after this many configurations have failed")
-)
+var maxFailures = flag.Int64("crosscheck.failures", 10, "stop after this many configurations have failed")
+
+// usualConfigs is the number of random configurations, unless -sample.seeds sets it.
+const usualConfigs = 40
+
+// coveringSeeds reach the situations that the usual configurations lack.
+var coveringSeeds = []uint64{
+	43,  // needlessElection
+	44,  // neverExecuted
+	59,  // undecided
+	72,  // unsentCommands
+	219, // noResult
+	258, // readOnlyFailover
+}
+
+// rareSituations occur in about one of a thousand configurations, so the seeds of a soak may miss them by chance. The
+// test's own seeds must still reach them.
+var rareSituations = []string{noResult, unsentCommands, unansweredReads}
 
 // TestPinnedMeasurements checks random runs that reach rare situations.
 func TestPinnedMeasurements(t *testing.T) {
@@ -51,7 +65,11 @@ func TestMeasurements(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}
-	n := *configs
+	drawn := seeds.Seeds(usualConfigs)
+	if seeds.OwnSeeds() {
+		drawn = append(drawn, coveringSeeds...)
+	}
+	n := len(drawn)
 	// Each run starts with a garbage collection. This unused memory prevents further ones.
 	defer runtime.KeepAlive(make([]byte, 128<<20))
 	var next, failures atomic.Int64
@@ -61,12 +79,12 @@ func TestMeasurements(t *testing.T) {
 	for range 2 * runtime.GOMAXPROCS(0) { // a worker is idle while it waits for a garbage collection
 		workers.Go(func() {
 			for i := next.Add(1) - 1; i < int64(n) && failures.Load() < *maxFailures; i = next.Add(1) - 1 {
-				seed := *firstSeed + uint64(i)
+				seed := drawn[i]
 				flags := draw(seed)
 				c := check(t, flags, seed%commandsEvery == 0)
 				if len(c.problems) > 0 {
 					failures.Add(1)
-					t.Errorf("seed %d:\n  %s\nThe run:\n  consbench run %s\nTo replay the check:\n  go test ./bench/internal/test/crosscheck -run TestMeasurements -crosscheck.seed %d -crosscheck.configs 1",
+					t.Errorf("seed %d:\n  %s\nThe run:\n  consbench run %s\nTo replay the check:\n  go test ./bench/internal/test/crosscheck -run TestMeasurements -sample.first %d -sample.seeds 1",
 						seed, strings.Join(c.problems, "\n  "), commandLine(flags), seed)
 				}
 				mu.Lock()
@@ -78,12 +96,15 @@ func TestMeasurements(t *testing.T) {
 		})
 	}
 	workers.Wait()
+	var unreached []string
 	for _, situation := range situations {
 		t.Logf("%6d of %d runs had %s", seen[situation], n, situation)
-		if seen[situation] == 0 && n >= 1000 && !t.Failed() {
-			t.Errorf("no run had %s, so the checks for it were not exercised", situation)
+		isLeftToOwnSeeds := !seeds.OwnSeeds() && slices.Contains(rareSituations, situation)
+		if seen[situation] == 0 && !isLeftToOwnSeeds {
+			unreached = append(unreached, situation)
 		}
 	}
+	seeds.Cover(t, unreached)
 	if seen[noResult] > 5+n/10 {
 		t.Errorf("%d of %d runs had no result to check", seen[noResult], n)
 	}

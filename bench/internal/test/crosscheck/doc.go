@@ -13,5 +13,5 @@
 //
 // A failure prints the command that replays it. To check more configurations:
 //
-//	go test ./bench/internal/test/crosscheck -crosscheck.configs 20000
+//	go test ./bench/internal/test/crosscheck -sample.seeds 20000
 package crosscheck

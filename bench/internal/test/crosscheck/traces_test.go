@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	seeds "github.com/consbench/consbench/bench/support/sample"
 )
 
 // overloadPeriod is the situation that [TestOverloadedTraces] must reach.
@@ -51,7 +53,7 @@ func TestOverloadedTraces(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}
-	overloaded, runs := 0, max(*configs/5, 8)
+	overloaded, runs := 0, max(len(seeds.Seeds(usualConfigs))/5, 8)
 	for seed := range uint64(runs) {
 		d := &drawer{Rand: rand.New(rand.NewPCG(seed, 1)), nodes: 3, scale: 150 * time.Millisecond}
 		spikes := 1 + d.IntN(7)

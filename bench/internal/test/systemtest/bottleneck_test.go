@@ -315,6 +315,10 @@ func TestBacklogOutlastsLeaders(t *testing.T) {
 	}
 }
 
+// pinnedLimitSeeds are the cases of Raft for the bottlenecks that the first two seeds lack: the disks, a CPU, the
+// shared CPUs and the window.
+var pinnedLimitSeeds = []uint64{4, 6, 8, 22}
+
 // TestBottleneckByIntervention draws one case for each seed and protocol.
 func TestBottleneckByIntervention(t *testing.T) {
 	if testing.Short() {
@@ -322,12 +326,16 @@ func TestBottleneckByIntervention(t *testing.T) {
 	}
 	seeds := sample.Seeds(sample.Size(2, 20))
 	// A smaller sample is allowed more misses by chance. The soak judges all of its shards together.
-	large := len(seeds) >= 2*len(candidates) || sample.InShard()
+	large := sample.Large()
 	weak := sample.Share{Name: "doubling the bottleneck gains 10%", Limit: diagnosisMissing, Strict: large}
 	unknown := sample.Share{Name: "the bottleneck is known", Limit: diagnosisMissing, Strict: large}
 	named := map[result.Resource]int{}
 	for i, p := range protocols {
-		for _, seed := range seeds {
+		own := seeds
+		if p.Name == "raft" && sample.OwnSeeds() {
+			own = lists.Unique(slices.Concat(seeds, pinnedLimitSeeds))
+		}
+		for _, seed := range own {
 			t.Run(fmt.Sprintf("%s/%d", p.Name, seed), func(t *testing.T) {
 				cfg, scarce := nthLimitCase(t, i, seed)
 				before := runTimed(t, cfg)
@@ -357,8 +365,5 @@ func TestBottleneckByIntervention(t *testing.T) {
 			unreached = append(unreached, fmt.Sprintf("the bottleneck %s", candidate))
 		}
 	}
-	sample.Unreached(t, unreached)
-	if large && !sample.InShard() && len(unreached) > 0 {
-		t.Errorf("no run had %s", strings.Join(unreached, ", "))
-	}
+	sample.Cover(t, unreached)
 }
