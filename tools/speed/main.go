@@ -1,6 +1,6 @@
 // Command speed checks that the working tree has at least 95% of the fault-free live throughput of a revision, for
-// every built-in protocol and for many groups, in process and over TCP. It also compares the CPU time of four simulated
-// commands.
+// every built-in protocol and for many groups, in process and over TCP, and for the client of described servers. It also
+// compares the CPU time of four simulated commands.
 //
 //	make speed                                   # against the release that the budget refers to
 //	make speed AGAINST=main SPEED='-only raft/tcp -budget 5m'
@@ -92,13 +92,18 @@ func run(ctx context.Context, against string, selected selection, budget time.Du
 	if len(selected.live) == 0 || ctx.Err() != nil {
 		return slower
 	}
+	if last := &selected.live[len(selected.live)-1]; last.IsDescribed() {
+		if last.Exec, err = describeLightServer(ctx, now); err != nil {
+			return errors.Join(slower, err)
+		}
+	}
 	named := []string{"protocol", "network", "duration", "warmup"}
 	trial := gate.Trial{Source: against, Old: old.Program(named...), New: now.Program(named...), Now: time.Now}
 	return errors.Join(slower, measure(ctx, os.Stdout, trial, selected.live, budget))
 }
 
-// workloads returns the load of the gate's live runs for each network and protocol, and then many groups of Raft
-// with one client each.
+// workloads returns the load of the gate's live runs for each network and protocol, then many groups of Raft
+// with one client each, and last the client of described servers.
 func workloads() []bench.Config {
 	var all []bench.Config
 	for _, network := range networks {
@@ -120,7 +125,7 @@ func workloads() []bench.Config {
 		cfg.Warmup = 1500 * time.Millisecond
 		all = append(all, cfg)
 	}
-	return all
+	return append(all, clientWorkload())
 }
 
 // selection is what the command measures.
@@ -137,6 +142,8 @@ func selectWorkloads(text string) (selection, error) {
 		name := cfg.Protocols[0] + "/" + cfg.Network
 		if cfg.Groups > 1 {
 			name = "groups/" + cfg.Network
+		} else if cfg.IsDescribed() {
+			name = clientRow
 		}
 		names = append(names, name)
 		if strings.Contains(name, text) {
@@ -186,6 +193,8 @@ func measure(ctx context.Context, out io.Writer, trial gate.Trial, all []bench.C
 		for _, row := range rows {
 			if cfg.Groups > 1 {
 				row.Run = fmt.Sprintf("%d groups/%s", cfg.Groups, cfg.Network)
+			} else if cfg.IsDescribed() {
+				row.Run = clientRow
 			}
 			printRow(out, row)
 			outcomes[row.Outcome]++

@@ -20,8 +20,8 @@ func TestMeasure(t *testing.T) {
 		row, problem  string
 	}{
 		{0.98, 0.005, `0\.98 .* pass`, ""},
-		{0.90, 0.005, `0\.90 .* fail`, "1 of 12 rows missed the limit"},
-		{1.00, 0.900, `inconclusive`, "1 of 12 rows are inconclusive"},
+		{0.90, 0.005, `0\.90 .* fail`, "1 of 13 rows missed the limit"},
+		{1.00, 0.900, `inconclusive`, "1 of 13 rows are inconclusive"},
 	} {
 		var now time.Time
 		rng := rand.New(rand.NewPCG(1, 2))
@@ -43,7 +43,7 @@ func TestMeasure(t *testing.T) {
 		if (err == nil) != (c.problem == "") || err != nil && !strings.Contains(err.Error(), c.problem) {
 			t.Errorf("factor %v: got the error %v, want %q", c.factor, err, c.problem)
 		}
-		want := regexp.MustCompile(`\npaxos/3/tcp .*` + c.row + `\n(?s:.*)epaxos/3/tcp .* pass\n4096 groups/inproc .* pass`)
+		want := regexp.MustCompile(`\npaxos/3/tcp .*` + c.row + `\n(?s:.*)epaxos/3/tcp .* pass\n4096 groups/inproc .* pass\n.*\nclient/http .* pass`)
 		if !want.MatchString(out.String()) {
 			t.Errorf("factor %v: the output does not match %s:\n%s", c.factor, want, &out)
 		}
@@ -51,7 +51,7 @@ func TestMeasure(t *testing.T) {
 }
 
 func TestSelectWorkloads(t *testing.T) {
-	for text, want := range map[string]int{"": 16, "cpu": 4, "cpu/gate": 1, "raft/tcp": 1, "groups": 2, "inproc": 6, "zab": 0} {
+	for text, want := range map[string]int{"": 17, "client": 1, "cpu": 4, "cpu/gate": 1, "raft/tcp": 1, "groups": 2, "inproc": 6, "zab": 0} {
 		selected, err := selectWorkloads(text)
 		count := len(selected.live) + len(selected.simulated)
 		if count != want || (err != nil) != (want == 0) {
