@@ -7,7 +7,7 @@
 //	local    actors in this process, in simulated or real time
 //	remote   one process per replica, on this machine or on others
 //	library  a third-party library in this process
-//	program  one process per replica, in any language (--exec)
+//	program  programs in any language (--exec), and described servers (--server)
 //	service  the servers of an external cluster
 //
 // Package internal/disks gives the last two slow disks and power losses.

@@ -1,13 +1,12 @@
 package program
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/internal/processes"
+	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
@@ -16,12 +15,15 @@ import (
 // Stop implements [cluster.System].
 func (c *Cluster) Stop() *cluster.Outcome {
 	o := &cluster.Outcome{Proof: c.Proof(), ViolatedAt: map[string]smr.Time{}}
-	c.ending.cutShort()
+	if c.servers != nil {
+		c.servers.CutShort()
+	}
 	c.end()
-	c.checkDepartures()
-	o.Errors = slices.Concat(c.errorLog.writes, c.errorLog.reads)
-	c.forget(0)
-	for _, e := range c.extensions {
+	if c.servers != nil {
+		c.servers.CheckDepartures()
+	}
+	c.AbandonRequests(o)
+	for _, e := range c.Extensions {
 		o.Extensions = append(o.Extensions, string(e))
 	}
 	sound := result.Check{Name: "nodes sound", OK: true, Detail: "no node exited, hung or printed an invalid message"}
@@ -33,42 +35,46 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	}
 	o.Checks = append(o.Checks, sound)
 	o.Skip("logs, sessions and recovery", "the nodes do not expose their logs")
-	if j := c.opts.Journal; j != nil && sound.OK {
-		o.Checks = append(o.Checks, result.Check{Name: "deterministic", OK: true, Detail: "two runs printed the same " + workload.Count(uint64(j.lines)) + " messages"})
+	if j := c.Opts.Journal; j != nil && sound.OK {
+		o.Checks = append(o.Checks, result.Check{Name: "deterministic", OK: true, Detail: "two runs printed the same " + workload.Count(uint64(j.Messages())) + " messages"})
 	}
-	if !c.opts.Simulated {
+	if !c.Opts.Simulated {
 		processes.ReportFallback(o)
 	}
-	c.reportServers(o)
-	c.reportRestarts(o)
-	c.reportEntries(o)
+	if c.servers != nil {
+		c.servers.Report(o)
+	}
+	c.ReportRestarts(o)
+	if c.servers != nil {
+		c.servers.ReportEntries(o)
+	}
 	c.reportLeaders(o)
-	c.reportErrors(o)
-	c.reportSwaps(o)
-	c.reportStale(o)
-	c.reportValues(o)
-	c.reportRefusals(o)
+	c.ReportErrors(o)
+	c.ReportSwaps(o)
+	c.ReportStale(o)
+	c.ReportValues(o)
+	c.ReportRefusals(o)
 	if text := c.PartialExtensions(); text != "" {
 		o.Warn(result.WarnOther, text)
 	}
-	if c.opts.Maelstrom {
+	if c.Opts.Maelstrom {
 		o.Setup = append(o.Setup, "the nodes count from n0, so n1 in this report has the node_id n0")
 	}
-	if !c.Uses(Timers) {
+	if !c.Uses(extension.Timers) {
 		o.Hidden, o.Setup = append(o.Hidden, result.AspectTimers), append(o.Setup, "the nodes use their own timeouts")
 	}
-	c.reportTransport(o)
-	if c.opts.SyncLatency > 0 && c.totals.Fsyncs == 0 && c.disks.Syncs() == 0 {
+	c.ReportTransport(o)
+	if c.Opts.SyncLatency > 0 && c.Totals.Fsyncs == 0 && c.Disks.Syncs() == 0 {
 		text := "--sync-latency had no effect, because the nodes reported no sync"
-		if c.disks != nil && !c.opts.Storage.Disk && c.servers == nil {
+		if c.Disks != nil && !c.Opts.Storage.Disk && c.servers == nil {
 			text += " and called none; --storage disk tells them to sync"
 		}
 		o.Warn(result.WarnNotDurable, text)
 	}
-	if c.opts.Storage.Disk && !c.Uses(DataDir) {
+	if c.Opts.Storage.Disk && !c.Uses(extension.DataDir) {
 		o.Warn(result.WarnNotDurable, "--storage disk had no effect, because the nodes do not use their data directories")
 	}
-	o.Evidence = c.disks.Evidence()
+	o.Evidence = c.Disks.Evidence()
 	o.AddFacts = func(run *result.Run) { c.addFacts(o, run) }
 	return o
 }
@@ -76,32 +82,21 @@ func (c *Cluster) Stop() *cluster.Outcome {
 // reportLeaders adds what is known about the leaders to o.
 func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	const name = "one leader per term"
-	if first := c.opts.First; first != smr.None && c.first != smr.None && c.first != first {
-		o.Warn(result.WarnWrongLeader, fmt.Sprintf("%v led when the measured period began, although --leader gave %v a head start", c.first, first))
+	if first := c.Opts.First; first != smr.None && c.FirstLeader != smr.None && c.FirstLeader != first {
+		o.Warn(result.WarnWrongLeader, fmt.Sprintf("%v led when the measured period began, although --leader gave %v a head start", c.FirstLeader, first))
 	}
-	if !c.Uses(Status) {
+	if !c.Uses(extension.Status) {
 		o.Skip(name, "the nodes do not report their status")
 		o.Hidden = append(o.Hidden, result.AspectElections)
 		c.reportPresumedLeader(o)
 		return
 	}
-	if c.termless {
+	if c.Termless {
 		o.Skip(name, "the nodes do not report each of their terms")
 		o.Hidden = append(o.Hidden, result.AspectElections)
 		return
 	}
-	detail := cmp.Or(c.rivalry, "terms with a leader in the status messages: "+workload.Count(uint64(len(c.winners))))
-	o.Checks = append(o.Checks, result.Check{Name: name, OK: c.rivalry == "", Detail: detail})
-	if c.rivalry != "" {
-		o.ContradictedAt = map[string]smr.Time{name: c.rivalAt[0]}
-		o.ViolatedAt[name] = c.rivalAt[1]
-	}
-	for _, n := range c.nodes {
-		o.Elections = append(o.Elections, &n.events)
-		if n.terms.fell != "" {
-			o.Warn(result.WarnTermFell, n.terms.fell)
-		}
-	}
+	c.programs.ReportTerms(o, name) // Servers have no terms.
 }
 
 // reportPresumedLeader says how the leader of nodes without a status was chosen.
@@ -110,13 +105,13 @@ func (c *Cluster) reportPresumedLeader(o *cluster.Outcome) {
 	switch {
 	case c.guessed:
 		o.Warn(result.WarnGuessedLeader, "the faults may have hit the wrong nodes, because the leader was only a guess; "+advice)
-	case c.inferred:
+	case c.Inferred:
 		o.Setup = append(o.Setup, "the leader was inferred from the traffic")
-	case len(c.dataNodes()) == 1:
+	case len(c.DataNodes()) == 1:
 	case c.servers != nil:
 		o.PresumedLeader = true
 		o.Warn(result.WarnOther, "the clients used the first server that answered, which may forward their requests; "+
-			c.servers.leaderAdvice()+" in "+c.servers.Path)
+			c.servers.LeaderAdvice()+" in "+c.Opts.Description.Path)
 	default:
 		o.Warn(result.WarnOther, "the traffic showed no leader, so clients and faults took the first node that answered for it; "+advice)
 	}
@@ -132,26 +127,20 @@ const hops = 3
 
 // addFacts adds the retries and the load of the router to the result, and its warning to o.
 func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
-	c.disks.Report(o, run)
-	c.reportReplication(o, run)
+	c.Disks.Report(o, run)
+	c.ReportReplication(o, run, c.UsesCarrier() || !o.Opaque)
 	if c.servers != nil {
-		addNewLeaders(run, c.servers.successions, c.opts.Measured.From(), c.opts.Replica.Core.ElectionMax)
+		c.servers.AddFacts(run)
 	}
 	run.DataDir = c.KeptDir()
-	run.Commands.Retried = c.retries // The clients also count the copies that no node got.
-	run.Commands.Errors = min(c.failed.givenUp+uint64(len(c.failed.open)), run.Commands.Offered-run.Commands.Acknowledged)
-	if c.proof != nil {
-		run.Totals.Events = c.proof.events
-	} else if c.opts.Simulated {
-		run.Totals.Events = c.Simulated()
-	}
-	if c.opts.Simulated || run.Measured == 0 {
+	c.AddCounts(run)
+	if c.Opts.Simulated || run.Measured == 0 {
 		return
 	}
 	r := &result.Router{
-		Messages: float64(c.reading.lines.Load()) / time.Duration(run.Measured).Seconds(),
-		Delay:    c.reading.mean() + c.writing.mean(), Busy: float64(c.busy) / float64(run.Measured),
-		Proxied: c.proxied(),
+		Messages: float64(c.Reading.Count()) / time.Duration(run.Measured).Seconds(),
+		Delay:    c.Reading.Mean() + c.Writing.Mean(), Busy: float64(c.Busy) / float64(run.Measured),
+		Proxied: c.Proxied(),
 	}
 	load := fmt.Sprintf("%.0f%% busy, and delayed a message by %.3gms on average", 100*r.Busy, r.Delay/1e6)
 	part, passes := "router", float64(hops)

@@ -1,0 +1,126 @@
+package program
+
+import (
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/watch"
+)
+
+// Supports implements [cluster.System].
+func (c *Cluster) Supports(kind cluster.FaultKind) bool {
+	clock := kind == cluster.ClockDrift || kind == cluster.ClockJump
+	basic := kind == cluster.ReplicaCrash || kind == cluster.ReplicaPause || kind == cluster.LinkFailure
+	return basic || clock && c.Opts.Simulated || c.Disks.Supports(kind)
+}
+
+// SyncHold implements [cluster.SyncHolder].
+func (c *Cluster) SyncHold() smr.Time { return c.Disks.Hold() }
+
+// ExpectStall implements [cluster.SyncHolder].
+func (c *Cluster) ExpectStall(id smr.NodeID) { c.Disks.ExpectStall(id) }
+
+// HoldSyncs implements [cluster.SyncHolder].
+func (c *Cluster) HoldSyncs(id smr.NodeID) { c.Disks.HoldSyncs(id) }
+
+// injectDisk starts a disk fault. A stall may copy the node's files, so it must not block the event loop.
+func (c *Cluster) injectDisk(f cluster.Fault) error {
+	var paused bool
+	c.Do(func() {
+		c.kind.BeforeFault(f)
+		paused = c.Nodes[f.Node-1].Paused
+	})
+	err := c.Disks.Inject(f, paused)
+	c.Do(c.RequestMarker)
+	return err
+}
+
+// Inject implements [cluster.System].
+func (c *Cluster) Inject(f cluster.Fault) error {
+	if !c.Supports(f.Kind) {
+		return cluster.ErrUnsupported
+	}
+	c.HadFault.Store(true)
+	c.Do(func() {
+		c.guessed = c.guessed || c.Opts.NeedsLeader && !c.Uses(extension.Status) && !c.Inferred && len(c.Nodes) > 1
+	})
+	if f.Kind == cluster.DiskFailure {
+		return c.injectDisk(f)
+	}
+	c.Do(func() {
+		n := c.Nodes[f.Node-1]
+		c.kind.BeforeFault(f)
+		c.RequestMarker()
+		switch f.Kind {
+		case cluster.ReplicaCrash:
+			n.HasCrashFault = true
+			n.Tell(watch.Event{Kind: watch.Crashed})
+			c.Runners[f.Node-1].RecordUsage()
+			c.Disks.Crashing(f, c.Now())
+			n.Crash()
+		case cluster.ReplicaPause:
+			n.HasPauseFault = true
+			n.Suspect()
+			n.SetPaused(true)
+		case cluster.LinkFailure:
+			c.LinkFaults++
+			c.Nodes[f.To-1].Suspect()
+			c.Impair(f.Node, f.To, f.Link)
+		default:
+			n.Clock.Inject(c.Now(), f)
+			n.Waker.Wake()
+		}
+		c.kind.FaultBegan(f)
+	})
+	return nil
+}
+
+// Heal implements [cluster.System]. A node without a data directory stays down.
+func (c *Cluster) Heal(f cluster.Fault) error {
+	c.Do(func() {
+		switch n := c.Nodes[f.Node-1]; f.Kind {
+		case cluster.ReplicaCrash:
+			n.HasCrashFault = false
+			if !n.Up && c.Uses(extension.DataDir) && !n.Absent {
+				n.Open()
+				n.Tell(watch.Event{Kind: watch.Started, Text: "from its data directory"})
+				n.Start()
+			}
+		case cluster.ReplicaPause:
+			n.HasPauseFault = false
+			n.Returned(c.Now())
+			n.SetPaused(false)
+		case cluster.LinkFailure:
+			c.LinkFaults--
+			c.Nodes[f.To-1].Suspect()
+			c.Repair(f.Node, f.To, f.Link)
+		case cluster.DiskFailure:
+			c.Disks.Heal(f)
+		case cluster.ClockDrift, cluster.ClockJump:
+			n.Clock.Heal(c.Now(), f)
+			n.Waker.Wake()
+		}
+		c.kind.FaultEnded(f)
+	})
+	return nil
+}
+
+// Terminate implements [cluster.Terminator]. The node keeps getting requests, as it would from real clients.
+func (c *Cluster) Terminate(id smr.NodeID) {
+	c.HadFault.Store(true)
+	c.Do(func() {
+		n := c.Nodes[id-1]
+		n.Restarted = true
+		if !n.Up {
+			return
+		}
+		c.Record("%v gets SIGTERM", id)
+		n.Adapter.Terminate()
+	})
+}
+
+// Terminating implements [cluster.Terminator].
+func (c *Cluster) Terminating(id smr.NodeID) (terminating bool) {
+	c.Do(func() { terminating = c.Nodes[id-1].Adapter.Terminating() && !c.Nodes[id-1].ShutDown })
+	return terminating
+}

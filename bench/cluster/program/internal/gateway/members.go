@@ -1,0 +1,24 @@
+package gateway
+
+import "github.com/consbench/consbench/bench/internal/encoding/command"
+
+// Votes reports whether the node is a voter.
+func (n *Node) Votes() bool { return n.cluster.Members.Votes(n.ID) }
+
+// AnnounceMembers tells the clients which nodes they can use, if that can change.
+func (c *Gateway) AnnounceMembers() {
+	if !c.Opts.Replica.Core.Reconfigures {
+		return
+	}
+	c.notices++
+	c.answer = command.AppendMembers(c.answer[:0], uint32(c.CurrentLeader.ID), c.notices, c.Members.Membership)
+	for _, to := range c.CurrentLeader.clients {
+		to.Send(c.answer)
+	}
+}
+
+// Leave ends a node for good, and excuses it from the final proof.
+func (n *Node) Leave() {
+	n.Crash()
+	n.Absent, n.Entering, n.final = true, false, nil
+}

@@ -1,0 +1,47 @@
+package servers
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/cluster/program/internal/endstate"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// rivalClaims notices a status that does not tell the leader from the followers, such as a readiness endpoint. The start
+// misses that mistake if the followers are not ready yet.
+type rivalClaims struct {
+	since    smr.Time // when a poll first showed the present claims of several nodes; 0 if there are none
+	excused  bool     // a fault or an operation has begun, after which a deposed leader may keep its claim
+	rivalled string   // the nodes whose claims lasted
+}
+
+// compareClaims is called after a poll has set the role of its node.
+func (c *Cluster) compareClaims() {
+	r := &c.claims
+	r.excused = r.excused || c.HadFault.Load() || c.order != nil
+	if r.excused {
+		return
+	}
+	claimants := lists.Filter(c.nodes, func(n *node) bool { return n.Status.Role == smr.Leader })
+	isUnconfirmed := func(n *node) bool { return n.ReportedAt < r.since+endstate.RivalLimit }
+	switch {
+	case len(claimants) < 2:
+		r.since = 0
+	case r.since == 0:
+		r.since = c.Now()
+	case !slices.ContainsFunc(claimants, isUnconfirmed):
+		r.rivalled = strings.Join(lists.Map(claimants, func(n *node) string { return n.ID.String() }), ", ")
+	}
+}
+
+// warning returns what to say about the claims, or "". path is that of the description.
+func (r *rivalClaims) warning(path string) string {
+	if r.rivalled == "" {
+		return ""
+	}
+	return fmt.Sprintf("several nodes (%s) claimed to lead at once before any fault, so the clients and the faults "+
+		"may have gone to a follower; correct the key leads or leader in %s", r.rivalled, path)
+}

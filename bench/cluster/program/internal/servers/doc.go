@@ -1,0 +1,5 @@
+// Package servers runs the servers that a file describes (--server). They do not speak the node protocol. The
+// description takes the place of init, requests go through package described, and the status is polled.
+//
+// The package also forms the cluster, changes its membership, and lets package endstate look at the servers.
+package servers

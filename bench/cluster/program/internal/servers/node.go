@@ -1,0 +1,132 @@
+package servers
+
+import (
+	"sync/atomic"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
+	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
+	"github.com/consbench/consbench/bench/cluster/program/internal/host"
+	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// node is the state of a server across its incarnations. It implements [gateway.Adapter].
+type node struct {
+	*gateway.Node
+	*host.Runner
+	cluster *Cluster
+	server  *described.Server
+
+	mayStart atomic.Bool // its turn in the start of the cluster has come
+
+	isConfirmedWitness atomic.Bool // it is a witness, and its requests under joined have succeeded in the start
+
+	starts, lastStart string // see [node.recordStart]
+	endSilence        func() // see [node.expectSilence]; nil before the first fault
+
+	tenure
+	incarnation
+}
+
+// incarnation is the state of a server that a crash discards.
+type incarnation struct {
+	session    *session // nil while it is down
+	followedAt smr.Time // when it was last asked for a status in which it did not lead
+	polledTerm uint64   // that it has last reported
+}
+
+// Greet implements [gateway.Adapter]. The server's commands and files take the place of init.
+func (n *node) Greet() {}
+
+// HasRoom implements [gateway.Adapter]. Requests wait for a connection in the session.
+func (n *node) HasRoom() bool { return true }
+
+// formsCluster reports whether the incarnation is one of those that the cluster starts with.
+func (n *node) formsCluster() bool { return n.Life == 1 && !n.layout.Adds }
+
+// Iterate implements [gateway.Adapter]. Every request has a time limit, so it needs no watchdog.
+func (n *node) Iterate(began smr.Time) (wake smr.Time, err error) {
+	c := n.cluster
+	if n.Life == 0 && n.mayStart.Load() && c.lifetime.Err() == nil {
+		n.Open()
+	}
+	if n.Entering && !n.Up && !n.HasCrashFault && !n.HasPauseFault {
+		if began < n.entersAt {
+			return n.entersAt, nil
+		}
+		n.Open()
+	}
+	if n.session == nil {
+		return smr.Never, nil
+	}
+	var closed error
+	n.session.taken, closed = n.session.inbox.take(n.session.taken)
+	now := c.Now() // No answer may appear to precede the moment at which it was read.
+	if err := n.settleArrivals(now); err != nil {
+		return smr.Never, err
+	}
+	if closed != nil {
+		return smr.Never, n.exited(closed)
+	}
+	wake = n.follow(now)
+	if n.IsWitness() {
+		return wake, nil
+	}
+	listens := n.formsCluster() && c.tried.Load() || n.session.listens.Load()
+	if listens && !n.Initialized {
+		c.Record("%v takes requests", n.ID)
+		n.Begin(now)
+	}
+	if !n.Initialized || n.Paused {
+		return wake, nil
+	}
+	wake = min(wake, n.pollStatus(now), n.Serve(now))
+	n.administer(now)
+	if c.Opts.Measured.Has(now) {
+		c.Busy += c.Now() - now
+	}
+	return wake, nil
+}
+
+// exited handles the end of the server. It returns why if that end is a failure.
+func (n *node) exited(why error) error {
+	switch {
+	case n.Terminating():
+		n.ShutDown = true
+	case n.leaving:
+		n.earlyExit = why.Error() + n.Process.Stderr.Describe("output")
+		n.retire()
+	case n.Entering && n.mayEnterAgain():
+		n.enterAgain(why)
+	default:
+		return why
+	}
+	return nil
+}
+
+// answers reports whether a node that is up has finished its start. A learner may be unable to serve requests.
+func (n *node) answers() bool {
+	if n.IsWitness() {
+		return n.session.joined.Load()
+	}
+	awaitsPoll := n.cluster.Uses(extension.Progress) && n.ReportedAt == 0
+	return n.Initialized && !n.Entering && !awaitsPoll && (n.session.joined.Load() || !n.Votes())
+}
+
+// contact says whether a described server that runs still tells its status.
+func (n *node) contact() cluster.Contact {
+	if n.session != nil && !n.Paused && n.cluster.Now() > n.session.freshUntil {
+		return cluster.Silent
+	}
+	return cluster.Reporting
+}
+
+// CompleteStatus adds to the status of all nodes what the gateway does not know.
+func (c *Cluster) CompleteStatus(all []cluster.ReplicaStatus) {
+	for i, n := range c.nodes {
+		all[i].Starting = n.Up && !n.answers()
+		all[i].Contact = n.contact()
+	}
+	c.describeWitnesses(all)
+}

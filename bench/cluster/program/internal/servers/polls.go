@@ -1,0 +1,102 @@
+package servers
+
+import (
+	"context"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
+	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// poll is the result of asking a server for its status.
+type poll struct {
+	described.Status
+	failed bool
+}
+
+// pollGrace is how late the status of a busy server may be before the previous one counts as old.
+const pollGrace = smr.Time(500 * time.Millisecond)
+
+// pollIntervals returns the usual time between two polls of a server, and that while the clients wait for a leader.
+// The second limits what polling adds to an outage.
+func (c *Cluster) pollIntervals() (usual, urgent smr.Time) {
+	if c.description.PollsCommand && c.Opts.Replica.Operations { // A round of catch-up must fit into an election timeout.
+		return smr.Time(200 * time.Millisecond), smr.Time(100 * time.Millisecond)
+	}
+	if c.description.PollsCommand {
+		return smr.Time(time.Second), smr.Time(100 * time.Millisecond)
+	}
+	return smr.Time(50 * time.Millisecond), smr.Time(10 * time.Millisecond)
+}
+
+// pollStatus takes the result of the last poll, and starts the next one if it is due. It returns when to look again.
+// All nodes are polled at the same moments, so that their progress can be compared.
+func (n *node) pollStatus(now smr.Time) smr.Time {
+	c, s := n.cluster, n.session
+	if !c.Uses(extension.Status) && !c.Uses(extension.Progress) {
+		return smr.Never
+	}
+	select {
+	case p := <-s.polled:
+		s.polling = false
+		n.polled(p)
+	default:
+	}
+	interval, urgent := c.pollIntervals()
+	if c.Uses(extension.Status) && c.awaitsLeader(now) {
+		interval = urgent
+	}
+	if !s.polling && now/interval > s.polledAt/interval {
+		s.polling, s.polledAt = true, now
+		s.running.Go(func() {
+			ctx, cancel := context.WithTimeout(s.ctx, c.findings.PollLimit)
+			defer cancel()
+			status, err := n.server.Status(ctx)
+			s.polled <- poll{status, err != nil}
+			n.Waker.Wake()
+		})
+	}
+	return (now/urgent + 1) * urgent
+}
+
+// awaitsLeader reports whether the leader is gone or leaving, or has served nothing for so long that it may soon be replaced.
+func (c *Cluster) awaitsLeader(now smr.Time) bool {
+	isGone := c.CurrentLeader == nil || c.CurrentLeader.Status.Role != smr.Leader || c.CurrentLeader.Paused
+	isLeaving := !isGone && (c.CurrentLeader.Adapter.Terminating() || c.order != nil && c.order.step == described.Transfer)
+	return isGone || isLeaving || c.WaitedSinceProgress(now) > c.Opts.Replica.Core.ElectionMin/4
+}
+
+// polled applies the result of a poll. The parts of a reply need not be from one instant, so terms only order the claims
+// to lead, and a run is never judged by them.
+func (n *node) polled(p poll) {
+	c := n.cluster
+	if p.failed && !c.Faulty() { // A busy leader is still the leader.
+		return
+	}
+	if !p.failed {
+		n.ReportedAt, n.polledTerm = n.session.polledAt, p.Term
+		n.SetApplied(p.Applied)
+		interval, _ := c.pollIntervals()
+		took := c.Now() - n.ReportedAt
+		n.session.freshUntil = c.Now() + 2*(interval+took) + pollGrace
+		n.Entering = false
+	}
+	if !p.failed && !p.Leads {
+		n.followedAt = n.session.polledAt
+	}
+	isOutdated := c.CurrentLeader != nil && c.CurrentLeader != n.Node && c.CurrentLeader.Status.Role == smr.Leader &&
+		p.Term < c.nodes[c.CurrentLeader.ID-1].polledTerm
+	role := smr.Follower
+	if p.Leads && !p.failed && !isOutdated {
+		role = smr.Leader
+	}
+	if c.Uses(extension.Status) {
+		former := c.CurrentLeader
+		n.SetRole(role, smr.None)
+		if former != n.Node && c.CurrentLeader == n.Node {
+			n.recordSuccession()
+		}
+		c.compareClaims()
+	}
+}

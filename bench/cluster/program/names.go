@@ -1,0 +1,54 @@
+package program
+
+import (
+	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
+	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
+	"github.com/consbench/consbench/bench/cluster/program/internal/host"
+	"github.com/consbench/consbench/bench/cluster/program/internal/journal"
+	"github.com/consbench/consbench/bench/cluster/program/internal/options"
+	"github.com/consbench/consbench/bench/cluster/program/internal/process"
+)
+
+type (
+	// Options configure a cluster.
+	Options = options.Options
+	// Extension is an optional part of the node protocol.
+	Extension = extension.Extension
+	// Journal checks that nodes are deterministic.
+	Journal = journal.Journal
+	// Pool keeps the idle processes of one command that has the extension [Reuse].
+	Pool = process.Pool
+	// NodeError reports a node that exited, hung or broke the node protocol.
+	NodeError = host.NodeError
+	// LinksError reports that consbench cannot apply the links of a run to the traffic between its nodes.
+	LinksError = host.LinksError
+)
+
+// The extensions; see docs/your-system/node-protocol.md.
+const (
+	DataDir     = extension.DataDir
+	Status      = extension.Status
+	Timers      = extension.Timers
+	Transport   = extension.Transport
+	Proxy       = extension.Proxy
+	Simulation  = extension.Simulation
+	Reuse       = extension.Reuse
+	SizedValues = extension.SizedValues
+	Progress    = extension.Progress
+)
+
+// SettleElections is the time, in maximum election timeouts, for which a node may still return old values after it
+// has returned the final write.
+const SettleElections = gateway.SettleElections
+
+// ErrNoSizedValues is the error of a run whose values are not integers, if its nodes support only those.
+var ErrNoSizedValues = gateway.ErrNoSizedValues
+
+// NewJournal returns an empty journal in dir, or in the system's temporary directory if dir is empty.
+func NewJournal(dir string) (*Journal, error) { return journal.New(dir) }
+
+// Twice calls simulate to record a journal, and then again to compare with it.
+func Twice(simulate func(*Journal) error) error { return journal.Twice(simulate) }
+
+// NewPool returns an empty pool.
+func NewPool() Pool { return process.NewPool() }
