@@ -38,6 +38,7 @@ const (
 	NeedVariation NeedCause = "variation" // a variation that was measured, whatever its cause is
 	NeedSeeds     NeedCause = "seeds"     // a difference between seeds that longer runs do not remove
 
+	NeedCongestion   NeedCause = "congestion"   // the slow changes of TCP's congestion windows
 	NeedConfirmation NeedCause = "confirmation" // whatever kept a much longer run from confirming the result
 )
 

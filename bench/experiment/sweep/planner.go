@@ -75,13 +75,15 @@ type effort struct {
 	lengthens bool    // its runs may become longer
 	// retries lets it continue once without longer runs. An answer close to the limit can fail by chance.
 	retries bool
+
+	shortest time.Duration // the least duration of the long run, and of the duration to try
 }
 
 // confirm tests the answers of s until one holds or the work runs out. In that case, it returns a duration to try, and
 // otherwise 0.
 func (p *planner) confirm(ctx context.Context, s confirmable, e effort) (time.Duration, error) {
 	limit := max(mostCost*float64(p.spent.Load()), e.reserve)
-	var long time.Duration
+	long := e.shortest
 	for mayRetry := e.retries; ; mayRetry = false {
 		duration, perRun := s.answer()
 		if duration == 0 {
@@ -101,7 +103,7 @@ func (p *planner) confirm(ctx context.Context, s confirmable, e effort) (time.Du
 		case e.lengthens && lengthening >= leastLengthening && duration < longestSimulated:
 			duration = min(times(lengthening), long, longestSimulated)
 		case !mayRetry:
-			return min(long, times(suggestedFactor)), nil
+			return max(min(long, times(suggestedFactor)), e.shortest), nil
 		}
 		if err := s.searchAgain(ctx, duration); err != nil {
 			return 0, err

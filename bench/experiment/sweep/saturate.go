@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/wal"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -92,7 +93,7 @@ type capacitySearch struct {
 
 	found    *result.Capacity
 	previous [2]float64  // the throughputs of the final and of the long run in the last test that failed
-	lucky    *result.Run // the last long run, if it shows that the chosen probe was close to the best one only by luck
+	long     *result.Run // the last long run
 }
 
 // findCapacity searches for the clients that saturate cfg. A probe that fails only ends the search, because the run
@@ -211,7 +212,16 @@ func (s *capacitySearch) maySendInStep(p result.CapacityProbe) bool {
 	cfg := &s.config
 	perBatch := max(1, min(cfg.Batch, cfg.BatchBytes/max(int(cfg.MeanSize()), 1)))
 	isLate := time.Duration(p.Response) > cfg.Timeout // A gain that needs still longer queues is of no use.
-	return !s.exhaustsLimit(p) && !isLate && p.Clients*cfg.Inflight < pipelineBatches*perBatch
+	hasRoom := !s.exhaustsLimit(p) || s.mayFillSyncs(p)
+	return hasRoom && !isLate && p.Clients*cfg.Inflight < pipelineBatches*perBatch
+}
+
+// mayFillSyncs reports whether a probe was limited by a disk that syncs each entry, and whose entries could hold more
+// commands. Such a disk is busy even if they are half empty. Clients that pause do not fill them, which a live search
+// has no time to show.
+func (s *capacitySearch) mayFillSyncs(p result.CapacityProbe) bool {
+	limitedBySyncs := p.Limit == result.ResourceDisk && s.config.Policy() == wal.Always
+	return limitedBySyncs && (s.virtual || s.config.MeanPause() == 0)
 }
 
 // exhaustsLimit reports whether a probe kept a resource of the cluster busy. A simulation measures the idle time exactly.

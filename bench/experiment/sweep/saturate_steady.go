@@ -18,11 +18,17 @@ const (
 	mostNoise        = 0.04 // the standard error of the final run
 	// seedEffect is a difference between two seeds that a standard error of mostNoise rarely explains.
 	seedEffect = 0.08
+	// mostOverstatement is the share by which the chosen probe may exceed a long run of its clients.
+	mostOverstatement = 0.1
 	// contending is the share of the peak from which a short probe might be the best one in a longer run.
 	contending = 0.75
 
 	// peakRuns is the usual cost of searching again, in final runs: about six probes, the final run and the long one.
 	peakRuns = 12
+
+	// congestionSpan is the least duration of the long run with --packets. The congestion windows of full links can
+	// grow for tens of seconds before the throughput drops, and every seed can have the same course.
+	congestionSpan = time.Minute
 )
 
 // needAt returns the duration that runs like p need, and the longest one that fits into the given work.
@@ -62,9 +68,17 @@ func (s *capacitySearch) planFinalRun(ctx context.Context) error {
 		return nil
 	}
 	allowed := effort{runs: peakRuns, reserve: s.budget(), lengthens: true}
+	if s.config.Packets != "" {
+		allowed.shortest = congestionSpan
+	}
+	if !s.affords(allowed.shortest) {
+		s.found.Need = result.Need{Duration: allowed.shortest, Cause: result.NeedCongestion}
+		return nil
+	}
 	toTry, err := s.planner.confirm(ctx, s, allowed)
-	if err == nil && toTry == 0 && s.lucky != nil {
-		if err = s.replaceLuckyProbe(ctx); err == nil {
+	if err == nil && toTry == 0 {
+		var changed bool
+		if changed, err = s.correctProbes(ctx); changed && err == nil {
 			toTry, err = s.planner.confirm(ctx, s, allowed)
 		}
 	}
@@ -75,6 +89,28 @@ func (s *capacitySearch) planFinalRun(ctx context.Context) error {
 		s.found.Need = result.Need{Duration: toTry, Cause: result.NeedConfirmation}
 	}
 	return err
+}
+
+// affords reports whether the budget allows a long run of the given duration. The shortest long run is always made.
+func (s *capacitySearch) affords(long time.Duration) bool {
+	duration, work := s.answer()
+	factor := float64(long) / float64(duration)
+	return factor <= leastFactor || factor*work <= max(s.budget(), confirmShare*float64(s.planner.spent.Load()))
+}
+
+// correctProbes chooses the clients again if the long run that has confirmed them contradicts the probes.
+func (s *capacitySearch) correctProbes(ctx context.Context) (changed bool, err error) {
+	chosen, duration := s.chosen(), s.finalRun().Duration
+	isOverstated := chosen.Throughput > (1+mostOverstatement)*s.long.Throughput
+	canLengthen := duration/finalFactor >= leastLengthening*time.Duration(chosen.Measured)
+	s.previous = [2]float64{}
+	switch {
+	case isOverstated && canLengthen: // Probes of this length cannot show that more clients add nothing.
+		return true, s.searchAgain(ctx, duration)
+	case s.fallsShort(s.long):
+		return true, s.replaceLuckyProbe(ctx)
+	}
+	return false, nil
 }
 
 // fallsShort reports whether a long run of the chosen clients is further below the best probe than noise explains.
@@ -88,10 +124,9 @@ func (s *capacitySearch) fallsShort(long *result.Run) bool {
 
 // replaceLuckyProbe puts the long run in the place of the chosen probe, and chooses the clients again.
 func (s *capacitySearch) replaceLuckyProbe(ctx context.Context) error {
-	s.probes[slices.Index(s.probes, s.chosen())] = probeOf(s.found.Clients, s.lucky)
+	s.probes[slices.Index(s.probes, s.chosen())] = probeOf(s.found.Clients, s.long)
 	err := s.refine(ctx)
 	s.found.Probes, s.found.Clients = s.probes, s.chosen().Clients
-	s.previous = [2]float64{}
 	return err
 }
 
@@ -121,10 +156,7 @@ func (s *capacitySearch) holdsFor(ctx context.Context, duration time.Duration) (
 	if err != nil {
 		return false, err
 	}
-	s.lucky = nil
-	if s.fallsShort(long) {
-		s.lucky = long
-	}
+	s.long = long
 	isSmooth := throughputNoise(long)*math.Sqrt(factor) <= mostNoise
 	difference := disagreement(final.Throughput, long.Throughput)
 	if isSmooth && difference <= mostDisagreement {

@@ -37,12 +37,13 @@ func (p Peak) isUncertain() bool { return p.isMeasured() && p.Search.Need.IsUnme
 
 // needCauses completes the clause "the measurement was too short".
 var needCauses = map[result.NeedCause]string{
-	result.NeedSizes:     " to include enough large commands",
-	result.NeedSnapshots: " to include enough snapshots",
-	result.NeedDatabase:  " to include enough commits of the database",
-	result.NeedSyncs:     " to include enough slow syncs",
-	result.NeedRounds:    " for each client to get enough responses",
-	result.NeedVariation: " for a throughput that varies so much",
+	result.NeedSizes:      " to include enough large commands",
+	result.NeedSnapshots:  " to include enough snapshots",
+	result.NeedDatabase:   " to include enough commits of the database",
+	result.NeedSyncs:      " to include enough slow syncs",
+	result.NeedRounds:     " for each client to get enough responses",
+	result.NeedCongestion: " for TCP's congestion control to settle",
+	result.NeedVariation:  " for a throughput that varies so much",
 }
 
 // WhyUncertain returns a clause that says why a throughput is uncertain, and which flags measure it better.
