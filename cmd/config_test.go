@@ -163,7 +163,7 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 		"packets": {"none", "cubic"}, "think-time": {"0", "1ms", "0s-2ms"},
 		"like": {"etcd"}, "blocking-sync": {"true", "false"}, "db-sync-interval": {"0", "1s"}, "disk-bandwidth": {"0", "1MB/s"}, "client-delay": {"0", "1ms"},
 		"single-vote-request": {"true", "false"}, "advance-first-timeout": {"true", "false"}, "hold-during-cuts": {"true", "false"},
-		"cost": {"none", "example"}, "cores": {"0", "2"}, "out-of-order": {"false"},
+		"cost": {"none", "example"}, "cores": {"0", "2"}, "interface": {"0", "1Gbit/s"}, "out-of-order": {"false"},
 		"topology": {"wan5", "wan9"}, "replica-regions": {"us-east-1", "eu-west-1,us-east-1,us-west-2"}, "client-regions": {"us-east-1", "us-east-1,eu-west-1"}, "leader": {"2", "us-east-1"}, "repeat": {"1", "3"},
 		"propose": {"red at 0s", "red at 0s; blue to node 2 at 0s"}, "payload": {"random", "name"}, "cold-start": {"true", "false"},
 		"mix": {"ycsb-b", "ycsb-c", "ycsb-f"}, "read-mode": {"log", "index", "lease", "stale"}, "read-ratio": {"0", "7%", "0.95", "100%"},

@@ -116,7 +116,7 @@ func (c *Config) validateClients(v *validation) {
 		v.refuse(true, "clients", "max would saturate the cluster of --endpoints, which may serve other users; "+
 			"give a number, or use --start for a cluster of your own")
 	case !c.hasCapacity():
-		limits := "--cost epyc, --bandwidth or --apply-latency"
+		limits := "--cost epyc, --bandwidth, --interface or --apply-latency"
 		if c.Exec != "" {
 			limits = "--bandwidth"
 		} else if c.Groups > 1 {
@@ -126,7 +126,7 @@ func (c *Config) validateClients(v *validation) {
 			Flag: "clients",
 			Msg: "max would find no capacity, because only the window can limit this simulation; add " + limits +
 				", or use --network tcp",
-			After: []string{"network", "cost", "bandwidth", "apply-latency"},
+			After: []string{"network", "cost", "interface", "bandwidth", "apply-latency"},
 		})
 	}
 	if len(c.ClientsByProtocol) == 0 {

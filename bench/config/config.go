@@ -176,6 +176,10 @@ type Config struct {
 	CostModel *cost.Model `json:"cost_model,omitempty"` // the parsed model, if Cost names a file
 	Cores     int         `json:"cores,omitempty"`      // CPUs shared by replicas and clients; with 0, each replica has its own and clients cost nothing
 
+	// Interface is the rate of each replica's network interface in simulation, per direction. 0 means unlimited, and
+	// nil leaves it to the cost model.
+	Interface *int64 `json:"interface_bytes_per_s,omitempty"`
+
 	Faults []string `json:"faults"` // canonical form
 
 	// Exec is the shell command that starts one node of the protocol "exec"; see [Config.Protocol].

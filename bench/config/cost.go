@@ -10,8 +10,23 @@ import (
 // maxCores is the maximum number of CPUs that replicas and clients can share.
 const maxCores = 1024
 
-// Work returns the cost model of the run, or nil if work takes no time.
+// Work returns the cost model of the run with the rate of --interface, or nil if work takes no time. Without --cost,
+// only the interface of that model takes time.
 func (c *Config) Work() *cost.Model {
+	model := c.namedModel()
+	if c.Interface == nil || model == nil && *c.Interface == 0 {
+		return model
+	}
+	var changed cost.Model
+	if model != nil {
+		changed = *model
+	}
+	changed.Bandwidth = *c.Interface
+	return &changed
+}
+
+// namedModel returns the model of --cost, or nil if there is none.
+func (c *Config) namedModel() *cost.Model {
 	if c.CostModel != nil {
 		return c.CostModel
 	}
@@ -38,18 +53,19 @@ func (c *Config) LinkCapacity() int64 {
 // RanksThroughput reports whether the throughput of the run reflects the capacity of the protocol.
 // It does not in a simulation that has neither a cost model nor a bandwidth limit.
 func (c *Config) RanksThroughput() bool {
-	return c.Network != NetworkSim || c.Cost != "" || c.Bandwidth > 0
+	return c.Network != NetworkSim || c.Cost != "" || c.Bandwidth > 0 || c.InterfaceRate() > 0
 }
 
 func (c *Config) validateCost(v *validation) {
 	names := cost.Names()
 	if c.Cost != "" {
-		v.refuse(c.Work() == nil, "cost", "%q is not none, %s or a file%s", c.Cost, strings.Join(names, ", "), suggest.Hint(c.Cost, append(names, "none")))
+		v.refuse(c.namedModel() == nil, "cost", "%q is not none, %s or a file%s", c.Cost, strings.Join(names, ", "), suggest.Hint(c.Cost, append(names, "none")))
 		if c.CostModel != nil {
 			err := c.CostModel.Validate()
 			v.refuse(err != nil, "cost", "%v", err)
 		}
 	}
+	c.validateInterface(v)
 	v.refuse(c.Cores < 0 || c.Cores > maxCores, "cores", "%d is out of range: use 0 (one CPU per replica) to %d", c.Cores, maxCores)
 	v.refuse(c.Cores != 0 && c.Cost == "", "cores", "shared CPUs need a cost model; add --cost, such as --cost %s", cost.Recommended)
 }

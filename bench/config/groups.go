@@ -105,6 +105,7 @@ func (c *Config) validateGroups(v *validation) {
 	}
 	exclude(c.Layout().Changes, "a membership change in --fault")
 	exclude(c.Cost != "" || c.Meter, "--cost, because cost models are calibrated for one group")
+	exclude(c.Cost == "" && c.InterfaceRate() > 0, "--interface, which is modelled only for one group")
 	exclude(c.Conflicts != nil, "--conflicts")
 	exclude(len(c.Propose) > 0, "--propose")
 	exclude(c.Cold, "--cold-start")

@@ -48,7 +48,7 @@ func (c *Config) fewestVoters() int {
 	if !layout.Changes {
 		return layout.FewestVoters
 	}
-	poorNetwork := c.Loss > 0 || c.Bandwidth > 0 || c.Trip() >= c.ElectionMin
+	poorNetwork := c.Loss > 0 || c.Bandwidth > 0 || c.Interface != nil || c.Trip() >= c.ElectionMin
 	if c.hasFaults() || poorNetwork {
 		return min(layout.FewestVoters, fault.FewestWithoutPromotions(all, c.Nodes))
 	}

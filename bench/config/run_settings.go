@@ -383,6 +383,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Needs:  needs(capability.CostModels),
 		Except: except(simpleTrials),
 	},
+	interfaceSetting,
 	{
 		Name: "cores", Group: "Network", Key: "network.cores",
 		Help: "simulate one machine with this many CPUs, which all replicas and clients share; needs --cost. If the number is 0, each replica has a CPU to itself, and the clients use no CPU time",

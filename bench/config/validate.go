@@ -205,7 +205,8 @@ func (c *Config) simulatedClosedLoop() bool {
 // instant reports whether the run is a simulated closed loop in which nothing takes time, so that
 // simulated time would never advance. flag names the responsible setting, and why describes it.
 func (c *Config) instant() (flag, why string, is bool) {
-	timeless := c.simulatedClosedLoop() && c.SyncLatency == 0 && c.Cost == "" && c.DiskBandwidth == 0 && c.LocalTrip() == 0
+	workIsFree := c.Cost == "" && c.InterfaceRate() == 0
+	timeless := c.simulatedClosedLoop() && c.SyncLatency == 0 && workIsFree && c.DiskBandwidth == 0 && c.LocalTrip() == 0
 	_, q2 := c.Quorums()
 	switch {
 	case !timeless || c.pausesLimitLoad():
@@ -231,7 +232,7 @@ func (c *Config) validateInstant(v *validation) {
 		Flag: flag,
 		Msg:  fmt.Sprintf("simulated time would never advance, because nothing in this closed loop takes any time (%s); add --sync-latency or --cost, or use --rate or another --network", why),
 		After: afterLoad("delay", "topology", "think-time", "network", "cost", "sync-latency", "disk-bandwidth",
-			"apply-latency", "q1", "q2", "nodes"),
+			"interface", "apply-latency", "q1", "q2", "nodes"),
 	})
 }
 

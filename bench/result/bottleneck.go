@@ -202,6 +202,8 @@ func (b *Bottleneck) String() string {
 		return fmt.Sprintf("no CPU or interface of the quorum is saturated (at most %.0f%%)", max(1, 100*b.Utilization()))
 	case !b.Saturated:
 		return fmt.Sprintf("no CPU or interface is saturated (at most %.0f%%)", max(1, 100*b.Utilization()))
+	case b.isModelled() && b.Resource == ResourceInterface && b.CPU == 0: // CPU time is not modelled.
+		return fmt.Sprintf("%s (%.0f%% busy)", b.Name(), 100*b.Interface)
 	case b.isModelled() && b.Resource == ResourceInterface:
 		return fmt.Sprintf("%s (%.0f%%; CPU %.0f%%)", b.Name(), 100*b.Interface, 100*b.CPU)
 	case b.isModelled():

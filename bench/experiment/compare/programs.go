@@ -71,6 +71,9 @@ func changesToRankResponses(cfg *config.Config, simulated bool) (changes []strin
 	if cfg.Cost != "" {
 		changes = append(changes, "remove --cost")
 	}
+	if cfg.Interface != nil {
+		changes = append(changes, "remove --interface")
+	}
 	return changes
 }
 

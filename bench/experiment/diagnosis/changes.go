@@ -60,9 +60,11 @@ var changes = []change{
 		divide(factor, &m.Turn, &m.Receive, &m.ReceiveByte, &m.Send, &m.SendByte)
 		divide(factor, &m.Propose, &m.ProposeByte, &m.Entry, &m.Apply, &m.ApplyByte)
 	})},
-	{limit: "interface", resource: result.ResourceInterface, apply: inModel(func(m *cost.Model, factor int) {
-		m.Bandwidth *= int64(factor)
-	})},
+	{limit: "interface", resource: result.ResourceInterface, apply: func(c *config.Config, factor int) {
+		if rate := c.InterfaceRate(); rate > 0 {
+			c.Interface = new(rate * int64(factor))
+		}
+	}},
 	{
 		limit: "client CPU", resource: result.ResourceGenerator,
 		apply:    inModel(func(m *cost.Model, factor int) { divide(factor, &m.Client) }),

@@ -121,7 +121,8 @@ func notes(o *Options) (out []string) {
 	if g := o.Base.MatrixNote(); g != "" {
 		out = append(out, g+".")
 	}
-	if !o.Base.RanksThroughput() && !slices.ContainsFunc(o.Over, func(a Axis) bool { return a.Setting == "cost" || a.Setting == "bandwidth" }) && slices.Contains(Load, o.Over[0].Setting) {
+	setsCapacity := func(a Axis) bool { return slices.Contains([]string{"cost", "bandwidth", "interface"}, a.Setting) }
+	if !o.Base.RanksThroughput() && !slices.ContainsFunc(o.Over, setsCapacity) && slices.Contains(Load, o.Over[0].Setting) {
 		out = append(out, result.NoteNoCostModel)
 	}
 	openLoop := o.Base.Rate > 0 || o.Over[0].Setting == "rate"

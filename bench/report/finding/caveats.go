@@ -35,6 +35,7 @@ const (
 	FreeWork                               // the sides differ in how much work they do, which takes no time
 	FreeGroupWork                          // the same with several groups, which rule out a cost model
 	FreeBandwidth                          // the sides differ in how many bytes they send, which takes no time
+	SeparateLinks                          // the sides differ in how many links a node fills, and each has its own bandwidth
 	MessageLoss                            // the links lose whole messages instead of packets
 	OnlyCubic                              // the links lose packets, and the simulation has no other congestion control
 	ConnectedClients                       // a fault on the links between regions spares those of the clients

@@ -52,7 +52,7 @@ func freeCosts(configs []config.Config, sides []result.Side) (out []Caveat) {
 
 	// A cost model limits the interfaces, but not the links between regions. If the bytes differ only as the
 	// messages do, the caveat about CPU time covers them.
-	timesBytes := some(func(c config.Config) bool { return c.Bandwidth > 0 || c.Cost != "" && c.Topology == "" })
+	timesBytes := some(func(c config.Config) bool { return c.Bandwidth > 0 || c.InterfaceRate() > 0 && c.Topology == "" })
 	if bytes := spread(sides, perCommand("wire_bytes")); !timesBytes && bytes >= costsDiffer*messages {
 		out = append(out, Caveat{Kind: FreeBandwidth})
 	}
@@ -101,7 +101,9 @@ func spread(sides []result.Side, of func(values map[string]float64) float64) flo
 }
 
 // capacitySettings are the settings that change how much a cluster can do, but little else.
-var capacitySettings = []string{"fsync", "group-log", "window", "batch", "bandwidth", "disk-bandwidth", "cores", "loops"}
+var capacitySettings = []string{
+	"fsync", "group-log", "window", "batch", "bandwidth", "interface", "disk-bandwidth", "cores", "loops",
+}
 
 // hiddenByClosedLoop returns a caveat if the sides differ in a setting for capacity, but all have about the same
 // throughput, because their clients limit it.

@@ -15,7 +15,7 @@ func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
 		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
-		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause,
+		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause, SeparateLinks,
 	}, k)
 }
 
@@ -41,6 +41,7 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 	add(SharedEntries, some(SharesEntries))
 	add(SimultaneousClients, !some(SharesEntries) && slices.ContainsFunc(sides, sideSharedSyncs))
 	add(InstantRestarts, some(func(c config.Config) bool { return restartWithoutDuration(&c) != nil }))
+	add(SeparateLinks, RestsOnSeparateLinks(configs, lists.Map(lists.Pointers(sides), (*result.Side).Limit)))
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
 	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
 	return append(out, LinkCaveats(configs...)...)
@@ -57,6 +58,22 @@ func liveLimits(configs []config.Config) (out []Caveat) {
 // SharesEntries reports whether clients that send together hide the cost of --fsync always, because their commands
 // share an entry.
 func SharesEntries(c config.Config) bool { return c.SimultaneousWithFsyncAlways() && c.Batch > 1 }
+
+// RestsOnSeparateLinks reports whether --bandwidth limited simulations that differ in their nodes or protocols, and
+// that could use --interface instead. A node then sends more for each further peer, which a real server cannot.
+// limits are the bottlenecks of their runs, and may be nil.
+func RestsOnSeparateLinks(configs []config.Config, limits []*result.Bottleneck) bool {
+	isExempt := func(c config.Config) bool {
+		return c.Network != config.NetworkSim || c.Interface != nil || c.Groups > 1 || c.Exec != ""
+	}
+	isBandwidth := func(b *result.Bottleneck) bool {
+		b = b.WhileServing()
+		return b.Is(result.ResourceLink) && b.Amount > 0 // Otherwise a fault has set the bandwidth.
+	}
+	protocols := lists.Unique(lists.FlatMap(configs, func(c config.Config) []string { return c.Protocols }))
+	clustersDiffer := differIn(configs, "nodes") || len(protocols) > 1
+	return clustersDiffer && !slices.ContainsFunc(configs, isExempt) && slices.ContainsFunc(limits, isBandwidth)
+}
 
 // waitsForDisk reports whether a leader's own disk delays its clients even if a quorum of followers is faster.
 func waitsForDisk(c config.Config) bool { return c.BlockingSync || c.DatabaseSync > 0 }

@@ -83,7 +83,7 @@ func (r *Run) onlyLeader() smr.NodeID {
 // the limit of the cluster, because commands that wait share messages, and then cost less.
 func (r *Run) saturation(run *result.Run) string {
 	b := run.Bottleneck()
-	if b == nil || !b.Saturated || time.Duration(run.Measured) < time.Millisecond {
+	if b == nil || !b.Saturated || r.Config.Cost == "" || time.Duration(run.Measured) < time.Millisecond {
 		return ""
 	}
 	if limit := run.Limit.WhileServing(); limit.Is(result.ResourceRate) && limit.Batches {

@@ -142,7 +142,8 @@ func (d *diagnosis) busiestModelled() *result.Bottleneck {
 		}
 	}
 	c := &result.Cost{Replicas: lists.Map(d.counts.Hosts, work), Clients: lists.Map(d.counts.Clients, work)}
-	return d.bottleneck(c, d.serving, d.leader, func(i int) bool { return c.Replicas[i].Busy > 0 })
+	tookPart := func(i int) bool { return c.Replicas[i].Busy > 0 || d.Config.Cost == "" && c.Replicas[i].Sending > 0 }
+	return d.bottleneck(c, d.serving, d.leader, tookPart)
 }
 
 // batches reports whether a resource is a CPU that would do less work per command under more load, because more commands

@@ -32,10 +32,7 @@ func transmission(n int, rate int64) time.Duration {
 // onInterface returns the time that the leader's network interface needs to send n bytes to every
 // follower.
 func (p route) onInterface(n int) time.Duration {
-	if m := p.c.Work(); m != nil {
-		return time.Duration(p.c.Nodes-1) * transmission(n, m.Bandwidth)
-	}
-	return 0
+	return time.Duration(p.c.Nodes-1) * transmission(n, p.c.InterfaceRate())
 }
 
 // commandTime returns the time to transmit one command to all followers.
@@ -85,6 +82,9 @@ func (p route) explain(slowest route) string {
 	switch {
 	case p.onInterface(size) > transmission(size, p.link):
 		where = "to all followers through the network interface of --cost " + c.Cost
+		if c.Interface != nil {
+			where = fmt.Sprintf("to all followers at --interface %v", workload.Bandwidth(*c.Interface))
+		}
 	case p.fault:
 		where = "during a slow fault"
 	default:

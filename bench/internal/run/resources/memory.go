@@ -141,7 +141,7 @@ func logMemory(c plan.Plan) int64 {
 	switch {
 	case c.Network != config.NetworkSim:
 		return liveReplicaMemory
-	case c.Storage != config.StorageMemory || c.Loss > 0 || c.Cost != "" || c.Proposers == "all" || c.Groups > 1: // the throughput of a group is unknown
+	case c.Storage != config.StorageMemory || c.Loss > 0 || c.Work() != nil || c.Proposers == "all" || c.Groups > 1: // the throughput of a group is unknown
 		return 0
 	case c.Packets != "": // TCP may allow far less than the window.
 		return 0

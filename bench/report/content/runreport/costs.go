@@ -147,7 +147,9 @@ func busy(r *result.Run) (items []string) {
 			break
 		}
 		item := fmt.Sprintf("n%d %s", k+1, share(r.Cost.Replicas[k].Busy))
-		if network(k) > 0 {
+		if r.Cost.Replicas[k].Busy == 0 && network(k) > 0 { // CPU time is not modelled.
+			item = fmt.Sprintf("n%d network %s", k+1, share(network(k)))
+		} else if network(k) > 0 {
 			item += " (network " + share(network(k)) + ")"
 		}
 		items = append(items, item)

@@ -164,6 +164,10 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 			model = own
 		}
 	}
+	configs := lists.Map(valid, func(r namedRun) config.Config { return r.file.config })
+	if finding.RestsOnSeparateLinks(configs, lists.Map(valid, func(r namedRun) *result.Bottleneck { return r.Limit })) {
+		model = append(model, wording.LabeledLines("Model", doc.Doubt, []string{wording.SeparateLinks})...)
+	}
 	s.Add(model)
 	if len(groupByFamily(valid)) > 1 {
 		s.Add(doc.Text(useCompare))

@@ -276,7 +276,7 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 	case result.ResourceApply:
 		return "lower --apply-latency"
 	case result.ResourceInterface:
-		return "lower --size, or use a faster interface in --cost"
+		return "raise --interface, or lower --size"
 	case result.ResourceDevice:
 		return "the cluster could do more, so set --bandwidth or remove --packets"
 	case result.ResourceGenerator:

@@ -142,7 +142,7 @@ func (all Peaks) Caveats() doc.Facts {
 		names := doc.And(lists.Map(g.Values, func(p Peak) string { return p.Name }))
 		bounds = append(bounds, "The capacity of "+names+" may be higher, because "+OneLine(g.Key)+".")
 	}
-	simulated := lists.Filter(all, func(p Peak) bool { return p.Config.Work() != nil })
+	simulated := lists.Filter(all, func(p Peak) bool { return p.Config.Cost != "" })
 	for _, g := range lists.GroupBy(simulated, func(p Peak) string { return p.Config.Cost }) {
 		models = append(models, whoseCapacity(g.Values))
 	}
@@ -153,19 +153,23 @@ func (all Peaks) Caveats() doc.Facts {
 		LabeledLines("Unsteady", doc.Doubt, unsteady), LabeledLines("Model", doc.Doubt, models))
 }
 
-// needsCostModel reports whether simulated TCP allowed so many commands that CPU time could be the real limit.
+// needsCostModel reports whether simulated TCP or interfaces allowed so many commands that CPU time could be the real
+// limit.
 func (p Peak) needsCostModel() bool {
 	const manyPerSecond = 10_000 // A command may then take only 100 µs of one CPU.
 	simulatesTCP := p.Config.Packets != "" && !p.Config.RealPackets()
-	return simulatesTCP && p.Config.Work() == nil && p.isMeasured() && slices.Max(p.Throughputs) >= manyPerSecond
+	modelsNetwork := simulatesTCP || p.Config.InterfaceRate() > 0
+	return modelsNetwork && p.Config.Cost == "" && p.isMeasured() && slices.Max(p.Throughputs) >= manyPerSecond
 }
 
 // whoseCapacity says what the cost model that the peaks share describes.
 func whoseCapacity(peaks []Peak) string {
 	c := peaks[0].Config
 	network := "an assumed network interface"
-	if slices.ContainsFunc(peaks, func(p Peak) bool { return p.Limit.WhileServing().Is(result.ResourceInterface) }) {
-		network += fmt.Sprintf(" of %v", workload.Bandwidth(c.Work().Bandwidth))
+	if slices.ContainsFunc(peaks, func(p Peak) bool { return p.Config.Interface != nil }) {
+		network = "the network of --interface"
+	} else if slices.ContainsFunc(peaks, func(p Peak) bool { return p.Limit.WhileServing().Is(result.ResourceInterface) }) {
+		network += fmt.Sprintf(" of %v", workload.Bandwidth(c.InterfaceRate()))
 	}
 	if c.CostModel != nil || c.Cost != cost.Recommended {
 		return "This is the capacity of the costs in " + c.Cost + " with " + network + ", and not a measurement of a service."

@@ -19,6 +19,10 @@ const NotThrifty = "With 3 replicas, a conflict can cost our EPaxos a second rou
 // FreeSyncs is the note of every report whose simulated disks take no time.
 const FreeSyncs = "Simulated disk writes and syncs take no time here, so their cost is missing. Set --sync-latency, or use --network tcp."
 
+// SeparateLinks is the note of every report for which [finding.RestsOnSeparateLinks] holds.
+const SeparateLinks = "--bandwidth gives each pair of nodes its own link, so sending to more peers costs nothing. " +
+	"A server has one network interface for all of them, which can change the result; use --interface."
+
 // addCPUTime is the advice for a simulation that lacks CPU time.
 var (
 	waysToSpendCPUTime = doc.Keep("--network tcp") + " or " + doc.Keep("--cost epyc") + " (a simulated AMD EPYC CPU)"
@@ -46,6 +50,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.FreeWork:             "CPU time is not simulated here, so the cost of more messages or entries is missing. " + addCPUTime,
 	finding.FreeGroupWork:        "CPU time is not simulated for groups, so the cost of more messages and the gain from more CPUs are missing. Use --network tcp.",
 	finding.FreeBandwidth:        "Bandwidth is unlimited here, so the cost of sending more bytes is missing. Set --bandwidth.",
+	finding.SeparateLinks:        SeparateLinks,
 	finding.MessageLoss:          "Whole messages are lost here. Packet loss can cost TCP far more; add --packets cubic.",
 	finding.OnlyCubic:            "This models Linux's default TCP, CUBIC. BBR suffers much less from random loss; measure it with run --network tcp --packets bbr.",
 	finding.ConnectedClients:     "Faults affect only the links between replicas. The clients of an affected region still reach all other regions, so a real network failure can be much worse for them.",

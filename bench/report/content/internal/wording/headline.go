@@ -69,6 +69,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if c.Bandwidth > 0 {
 		add(aboutOther, workload.Bandwidth(c.Bandwidth).String()+" links")
 	}
+	if c.Interface != nil {
+		add(aboutOther, interfacesOf(c))
+	}
 	if c.Storage != "" && r.Covers(result.AspectStorage) && !isDescribed {
 		storage := c.Storage + " storage"
 		if c.Fsync != "" {
@@ -203,6 +206,14 @@ func Texts(conditions []Condition, omit ...Topic) (out []string) {
 		}
 	}
 	return out
+}
+
+// interfacesOf describes the network interfaces of a simulated run.
+func interfacesOf(c *config.Config) string {
+	if c.InterfaceRate() == 0 {
+		return "unlimited interfaces"
+	}
+	return workload.Bandwidth(c.InterfaceRate()).String() + " interfaces"
 }
 
 // costOf names the cost model of a simulated run.

@@ -15,7 +15,7 @@ import (
 var wordedSettings = []string{
 	"protocol", "nodes", "groups", "active-groups", "sleep", "loops", "group-log", "q1", "q2", "out-of-order",
 	"network", "processes", "topology", "delay", "jitter", "loss", "bandwidth", "packets", "cost", "cores",
-	"storage", "fsync", "sync-latency", "phase", "rate", "rate-file", "arrival", "propose", "cold-start", "size",
+	"interface", "storage", "fsync", "sync-latency", "phase", "rate", "rate-file", "arrival", "propose", "cold-start", "size",
 	"keys", "conflicts", "key-distribution", "mix", "read-ratio", "read-mode", "max-clock-drift", "apply-latency", "read",
 	"seed", "repeat", "duration", "fault", "rate-column", "rate-time", "rate-match", "rate-from", "rate-scale",
 }
