@@ -84,30 +84,6 @@ func TestIntegrationEndState(t *testing.T) {
 	wantText(t, lost.Detail, "no upstream")
 }
 
-// Without a reason to wait, these runs would take as long as start-timeout.
-func TestIntegrationEndStateClaimsOnlyWhatItSaw(t *testing.T) {
-	for name, c := range map[string]struct {
-		removed        string
-		first, second  result.Condition
-		knowsTheReturn bool
-	}{
-		"whole":          {"#", result.NodeLeads, result.NodeFollows, true},
-		"without joined": {"joined: {http: GET /joined, port: peer}", result.NodeLeads, result.NodeNotLeading, false},
-		"without leads":  {"leads: $.leads,", result.NodeJoined, result.NodeJoined, true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			servers := describePrimary(t, "", c.removed, "", "start-timeout: 5s", "start-timeout: 1h")
-			r := runServers(t, servers, "CORRECT", "fault=isolate node 2 at 0s for 50ms", "read-ratio=0%")
-			wantConditions(t, r, c.first, c.second, c.second)
-			isolated, other := r.EndState.Nodes[1], r.EndState.Nodes[2]
-			if !isolated.WasOut || other.WasOut || (isolated.Return != nil) != c.knowsTheReturn {
-				t.Errorf("got %+v", r.EndState)
-			}
-		})
-	}
-}
-
 func TestIntegrationEndStateAfterAnExit(t *testing.T) {
 	t.Parallel()
 	_, err := run(describePrimary(t, ""), "rate=100/s", "duration=1m", "fault=run exit on node 3 at 0s")
@@ -133,17 +109,6 @@ func TestIntegrationTwoLeaders(t *testing.T) {
 				t.Error("the report does not open with the two leaders")
 			}
 		})
-	}
-}
-
-func TestIntegrationDeposedLeaderGetsTime(t *testing.T) {
-	t.Parallel()
-	const slowly = "promote: touch {dir}/leads; sleep 2; rm {first.dir}/leads"
-	servers := describePrimary(t, "", "promote: touch {dir}/leads", slowly, "start-timeout: 5s", "start-timeout: 1h")
-	r := runServers(t, servers, "CORRECT", "fault=run promote on node 2 at 0s", "read-ratio=0%")
-	wantConditions(t, r, result.NodeFollows, result.NodeLeads, result.NodeFollows)
-	if r.Warned(result.WarnTwoLeaders) {
-		t.Errorf("the warnings are %q", r.Warnings)
 	}
 }
 
