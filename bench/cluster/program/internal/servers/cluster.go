@@ -44,8 +44,6 @@ type Cluster struct {
 	claims      rivalClaims
 	successions []succession
 	connections connectionCounts
-
-	body []byte // a buffer
 }
 
 // New gives each node of the gateway the adapter of a server, by the description in the options.

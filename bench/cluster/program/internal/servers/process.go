@@ -48,6 +48,7 @@ func (n *node) watchProcess() {
 // Halt implements [gateway.Adapter].
 func (n *node) Halt() {
 	n.StopProcess(func() {
+		n.session.workers.dismiss()
 		n.session.running.Wait()
 		n.server.Disconnect()
 		described.RemoveSharedMemory(n.Dir)

@@ -3,7 +3,6 @@ package servers
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -11,17 +10,17 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program/internal/endstate"
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/internal/described"
-	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// session carries the requests to one incarnation of a described server. Each request has a goroutine, which leaves
+// session carries the requests to one incarnation of a described server. Each request has a [worker], which leaves
 // its answer in the inbox.
 type session struct {
 	ctx         context.Context // ends with the incarnation
 	cancel      context.CancelFunc
 	connections chan struct{}  // has an item for each request in progress
 	running     sync.WaitGroup // for all its goroutines
+	workers     workers
 	inbox       inbox
 	taken       []arrival // a buffer
 
@@ -54,6 +53,7 @@ type arrival struct {
 	answer gateway.Answer
 	id     uint64 // of its request
 	at     smr.Time
+	worker *worker
 }
 
 func (b *inbox) add(a arrival) {
@@ -82,6 +82,7 @@ func (n *node) openSession() {
 	s := &session{
 		ctx: ctx, cancel: cancel, connections: make(chan struct{}, n.cluster.description.Connections),
 		polled: make(chan poll, 1), looked: make(chan endstate.Sighting, 1), finished: make(chan func(), 2),
+		workers: workers{all: map[*worker]struct{}{}},
 	}
 	n.session = s
 	if n.formsCluster() {
@@ -115,60 +116,11 @@ func (n *node) settleArrivals(now smr.Time) error {
 				return fmt.Errorf("gave %w", err)
 			}
 		}
+		n.session.release(a.worker)
 		n.Asked = !n.Initialized
 	}
 	n.ReportRejections()
 	return nil
-}
-
-// Send implements [gateway.Adapter]. expectedSize is the size of the value that a compare-and-set expects.
-func (n *node) Send(_ smr.Time, r gateway.Request, expectedSize int) {
-	c, s := n.cluster, n.session
-	id, op, due := r.ID, r.Op, r.Call
-	isMeasured := r.IsFromClient() && c.Opts.Measured.Has(due)
-	operands := described.Operands{Key: strconv.FormatUint(uint64(r.Key), 10)}
-	if op != command.Read {
-		c.body = c.Sized.AppendText(c.body[:0], id, r.Size)
-		operands.Value = string(c.body)
-	}
-	if op == command.CompareAndSwap {
-		c.body = c.Sized.AppendText(c.body[:0], r.Expect, expectedSize)
-		operands.Expected = string(c.body)
-	}
-	s.running.Go(func() {
-		ctx, cancel := context.WithTimeout(s.ctx, c.requestLimit())
-		defer cancel()
-		result := noConnection
-		if c.acquire(ctx, s, due) {
-			a := n.server.Do(ctx, op, operands)
-			<-s.connections
-			result = answerOf(a)
-			if a.Opening > 0 && isMeasured {
-				c.connections.openings.add(a.Opening)
-			}
-			if err := a.ConnectionLimit(); err != nil && isMeasured {
-				c.connections.rejectedLogins.add(n.ID, err, a.AbandonedSessions())
-			}
-		}
-		s.inbox.add(arrival{answer: result, id: id, at: c.Now()})
-		n.Waker.Wake()
-	})
-}
-
-// acquire takes one of the connections of a session for a request that was due at the given time.
-func (c *Cluster) acquire(ctx context.Context, s *session, due smr.Time) bool {
-	measured := c.Opts.Measured.Has(due)
-	if len(s.connections) == cap(s.connections) && measured && !c.HadFault.Load() { // Under a fault, the server is the limit.
-		c.connections.queued.Add(1)
-	} else if measured {
-		c.Writing.Add(1, max(c.Now()-due, 0))
-	}
-	select {
-	case s.connections <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // errorCodes has the code of the node protocol for each outcome other than success.

@@ -1,0 +1,143 @@
+package servers
+
+import (
+	"strconv"
+	"time"
+	"unsafe"
+
+	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
+	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+// worker is a goroutine that sends one request after another, so that a request needs no new stack, timer or buffer.
+// It belongs to a request from [node.Send] until the event loop has settled the answer, which refers to its memory.
+type worker struct {
+	jobs   chan job // has room for one
+	caller described.Caller
+
+	key, value, expected []byte // hold the operands of the job
+}
+
+// job is a request for a worker.
+type job struct {
+	id       uint64
+	op       command.Op
+	operands described.Operands
+	due      smr.Time
+	isClient bool // it carries the command of a client
+}
+
+// workers are the workers of a session. Only the event loop uses them.
+type workers struct {
+	all  map[*worker]struct{}
+	idle []*worker // the last one has run most recently
+}
+
+// idleWorker returns a worker without a request, and starts one if there is none.
+func (n *node) idleWorker() *worker {
+	s := n.session
+	if last := len(s.workers.idle) - 1; last >= 0 {
+		w := s.workers.idle[last]
+		s.workers.idle = s.workers.idle[:last]
+		return w
+	}
+	w := &worker{jobs: make(chan job, 1)}
+	s.workers.all[w] = struct{}{}
+	s.running.Go(func() {
+		for j := range w.jobs {
+			answer := n.perform(s, w, &j)
+			s.inbox.add(arrival{answer: answer, id: j.id, at: n.cluster.Now(), worker: w})
+			n.Waker.Wake()
+		}
+	})
+	return w
+}
+
+// release takes back a worker whose answer has been settled. An outage can need far more workers than there are
+// connections, and those end here.
+func (s *session) release(w *worker) {
+	if len(s.workers.idle) < cap(s.connections) {
+		s.workers.idle = append(s.workers.idle, w)
+		return
+	}
+	close(w.jobs)
+	delete(s.workers.all, w)
+}
+
+// dismiss lets each worker end after its current request.
+func (ws *workers) dismiss() {
+	for w := range ws.all {
+		close(w.jobs)
+	}
+	*ws = workers{}
+}
+
+// Send implements [gateway.Adapter]. expectedSize is the size of the value that a compare-and-set expects.
+func (n *node) Send(_ smr.Time, r gateway.Request, expectedSize int) {
+	values, w := n.cluster.Sized, n.idleWorker()
+	j := job{id: r.ID, op: r.Op, due: r.Call, isClient: r.IsFromClient()}
+	w.key = strconv.AppendUint(w.key[:0], uint64(r.Key), 10)
+	j.operands.Key = borrowed(w.key)
+	if r.Op != command.Read {
+		w.value = values.AppendText(described.Recycle(w.value), r.ID, r.Size)
+		j.operands.Value = borrowed(w.value)
+	}
+	if r.Op == command.CompareAndSwap {
+		w.expected = values.AppendText(described.Recycle(w.expected), r.Expect, expectedSize)
+		j.operands.Expected = borrowed(w.expected)
+	}
+	w.jobs <- j
+}
+
+// borrowed returns a worker's buffer as a string without copying it. The string is valid until the worker's next job.
+func borrowed(buffer []byte) string { return unsafe.String(unsafe.SliceData(buffer), len(buffer)) }
+
+// perform sends a request, and returns its answer. It runs in the worker's goroutine.
+func (n *node) perform(s *session, w *worker, j *job) gateway.Answer {
+	c := n.cluster
+	deadline := time.Now().Add(c.requestLimit())
+	if !c.acquire(s, j.due, deadline) {
+		return noConnection
+	}
+	a := w.caller.Do(s.ctx, deadline, n.server, j.op, j.operands)
+	<-s.connections
+	if j.isClient && c.Opts.Measured.Has(j.due) {
+		if a.Opening > 0 {
+			c.connections.openings.add(a.Opening)
+		}
+		if err := a.ConnectionLimit(); err != nil {
+			c.connections.rejectedLogins.add(n.ID, err, a.AbandonedSessions())
+		}
+	}
+	return answerOf(a)
+}
+
+// acquire takes one of the connections of a session for a request that was due at the given time.
+func (c *Cluster) acquire(s *session, due smr.Time, deadline time.Time) bool {
+	isMeasured := c.Opts.Measured.Has(due)
+	select {
+	case s.connections <- struct{}{}:
+		if isMeasured {
+			c.Writing.Add(1, max(c.Now()-due, 0))
+		}
+		return true
+	default:
+	}
+	if isMeasured && !c.HadFault.Load() { // Under a fault, the server is the limit.
+		c.connections.queued.Add(1)
+	} else if isMeasured {
+		c.Writing.Add(1, max(c.Now()-due, 0))
+	}
+	limit := time.NewTimer(time.Until(deadline))
+	defer limit.Stop()
+	select {
+	case s.connections <- struct{}{}:
+		return true
+	case <-limit.C:
+		return false
+	case <-s.ctx.Done():
+		return false
+	}
+}
