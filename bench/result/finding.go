@@ -10,11 +10,13 @@ import (
 // of a run. Each code needs a row in findingSeverities, and docs/reports/sections-and-warnings.md lists them too.
 const (
 	FindingNoCommands        WarningCode = "no_commands"        // the load was too light to send a command
+	FindingUntestedFault     WarningCode = "untested_fault"     // no command was sent or waiting during a fault
 	FindingSmallPart         WarningCode = "small_part"         // the run replayed only the start of a recorded load
 	FindingUnrecovered       WarningCode = "unrecovered"        // the run ended in an outage or a failover
 	FindingLivelock          WarningCode = "livelock"           // see [Livelock]
 	FindingShortTimeout      WarningCode = "short_timeout"      // a fault's delay was too long for the election timeout
 	FindingOverloaded        WarningCode = "overloaded"         // the cluster fell behind its load
+	FindingOverCapacity      WarningCode = "over_capacity"      // the run kept up, but the requested rate exceeds the capacity
 	FindingErrors            WarningCode = "errors"             // the nodes answered many commands with errors
 	FindingFellBehind        WarningCode = "fell_behind"        // the cluster fell behind a part of a varying load
 	FindingLaggingReplica    WarningCode = "lagging_replica"    // a voter keeps falling behind the others
@@ -33,6 +35,8 @@ const (
 // findingSeverities has a row for each code of a finding.
 var findingSeverities = map[WarningCode]Severity{
 	FindingNoCommands:        SeverityQualifies,
+	FindingUntestedFault:     SeverityQualifies,
+	FindingOverCapacity:      SeverityQualifies,
 	FindingUnrecovered:       SeverityQualifies,
 	FindingLivelock:          SeverityQualifies,
 	FindingShortTimeout:      SeverityQualifies,

@@ -11,6 +11,8 @@ import (
 
 const livelocked = "--leader 1 --rate 100/s -d 6s --fault 'crash node 1 at 1s; delay 100ms-140ms node 2 <-> node 3 at 900ms'"
 
+const untestedCrash = "--phase 'steady 500/s for 200ms; pause for 1s' --fault 'crash all at 300ms for 500ms'"
+
 // seriousFindings has a run for each serious finding, and words that every output about that run must have.
 var seriousFindings = []struct {
 	code         result.WarningCode
@@ -18,11 +20,13 @@ var seriousFindings = []struct {
 	inVerdicts   string // replaces words in compare and sweep, where the finding also withdraws verdicts
 }{
 	{result.FindingNoCommands, "--rate 0.1/s -d 1s", "command was sent, because the rate is too low", ""},
+	{result.FindingUntestedFault, untestedCrash, "effect on clients was not tested", ""},
 	{result.FindingUnrecovered, "--rate 200/s -d 1s --fault 'crash leader at 900ms'", "an outage had not ended", ""},
 	{result.FindingUnrecovered, "--rate 200/s -d 1s --fault 'crash majority at 200ms'", "had not recovered", "in an outage"},
 	{result.FindingLivelock, livelocked, "were in a livelock", ""},
 	{result.FindingShortTimeout, livelocked, "election timeout is too short", ""},
 	{result.FindingOverloaded, "--apply-latency 2ms --rate 1k/s -d 1s", "did not keep up", " grow"},
+	{result.FindingOverCapacity, "--apply-latency 1.03ms --rate 1k/s -d 5s", "cannot sustain 1,000/s", ""},
 	{result.FindingFellBehind, "--apply-latency 2ms --rate-file 'every 500ms: 100 900 100 100'", "fell behind the recorded", ""},
 	{result.FindingLaggingReplica, "--leader 1 --rate 200/s -d 2s --fault 'slow 20kB/s node 1 -> node 3 at 0s'", "n3 keeps falling behind", ""},
 	{result.FindingSlowRecovery, "--apply-latency 2ms --rate 400/s -d 3s --fault 'pause all at 500ms for 1s'", "backlog was shrinking", ""},

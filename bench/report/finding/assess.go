@@ -116,6 +116,10 @@ func (f Finding) Doubts(m measure.Metric) string {
 	switch {
 	case f.Code == result.FindingNoCommands:
 		return nothingSent
+	case f.Code == result.FindingUntestedFault && (dependsOnOutages || m.Kind == measure.ClientLatency):
+		return nothingSent + " during a fault"
+	case f.Code == result.FindingOverCapacity && (isRate || m.Kind == measure.ClientLatency):
+		return "the requested rate exceeds the capacity"
 	case f.Code == result.WarnDiskMeasurement && dependsOnDisk:
 		return unreliableDisk
 	case f.Code == result.WarnTooShort && dependsOnDisk:

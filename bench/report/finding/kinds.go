@@ -30,6 +30,7 @@ const (
 var kinds = []kind{
 	{result.WarnTwoLeaders, promoted(result.WarnTwoLeaders), detail},
 	{result.FindingNoCommands, noCommands, func(f Finding) string { return nothingSent + ", because " + f.Detail }},
+	{result.FindingUntestedFault, untestedFaults, untestedFaultText},
 	{result.WarnSameVersion, promoted(result.WarnSameVersion), detail},
 	{result.WarnUnreplicated, promoted(result.WarnUnreplicated), detail},
 	{result.WarnGuessedLeader, promoted(result.WarnGuessedLeader), detail},
@@ -49,6 +50,7 @@ var kinds = []kind{
 	{result.FindingOverloaded, overloaded, func(Finding) string {
 		return "the cluster did not keep up with the load, so its latencies grow with the length of the run"
 	}},
+	{result.FindingOverCapacity, overCapacity, overCapacityText},
 	{result.FindingFellBehind, fellBehind, func(f Finding) string {
 		return fmt.Sprintf("the cluster fell behind %s %s, and the response time rose to %s", f.Detail, f.Subject, timeText(f.Value))
 	}},

@@ -6,6 +6,8 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
+	"github.com/consbench/consbench/bench/result/values"
 )
 
 // noCommands finds that the load was too light to send a command in the measured period. The throughput of 0 then says
@@ -30,6 +32,27 @@ func noCommands(c *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	return []Finding{{Metrics: []string{"offered"}, Evidence: Evidence{Detail: reason}}}
+}
+
+// overCapacity finds a run that seems to keep up, although a resource is too slow for the requested rate. Its value is
+// the capacity.
+func overCapacity(c *config.Config, r *result.Run) []Finding {
+	busy := overload.BusyAtRate(r, c)
+	if busy <= 1 || r.Interrupted {
+		return nil
+	}
+	f := Finding{Metrics: []string{"throughput"}}
+	f.Value, f.Before = values.Figure{Value: c.Rate / busy}, values.Figure{Value: c.Rate}
+	f.Detail = "this run was too short to show that"
+	if offered := overload.OfferedRate(r); offered < f.Value.Value {
+		f.Detail = "the random arrivals of this run offered only " + doc.Number(offered) + "/s"
+	}
+	return []Finding{f}
+}
+
+func overCapacityText(f Finding) string {
+	return fmt.Sprintf("the cluster cannot sustain %s/s, because its capacity is at most about %s/s; %s",
+		doc.Number(f.Before.Value), doc.Number(f.Value.Value), f.Detail)
 }
 
 // smallPart finds a replay that has few of its file's requests, unless the user chose where it starts.

@@ -50,7 +50,8 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 // hadOutage reports whether a run had an outage or a failover after the start of a fault.
 func hadOutage(r *result.Run, first *result.Fault) bool {
 	followsFault := func(g result.Gap) bool { return g.Until > first.At && g.From < r.Measured }
-	return slices.ContainsFunc(outage.Of(r), followsFault) || len(r.Failovers()) > 0 || endsInOutage(r)
+	metFailover := len(r.Failovers()) > 0 && !failedOverUnnoticed(r)
+	return slices.ContainsFunc(outage.Of(r), followsFault) || metFailover || endsInOutage(r)
 }
 
 // worstOutage finds the fault with the longest outage.

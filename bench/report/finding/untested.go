@@ -1,0 +1,59 @@
+package finding
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// untestedFaults finds the faults that no command met, and names the first.
+func untestedFaults(_ *config.Config, r *result.Run) []Finding {
+	untested := lists.Filter(r.Faults, func(f result.Fault) bool { return isUntested(r, &f) })
+	if len(untested) == 0 || r.Commands.Offered == 0 || r.Interrupted {
+		return nil
+	}
+	first := &untested[0]
+	f := Finding{Metrics: []string{"unavailable"}, From: first.At, Until: endOf(r, first)}
+	f.Count, f.Subject = len(untested), FaultAt(first)
+	return []Finding{f}
+}
+
+func untestedFaultText(f Finding) string {
+	if f.Count > 1 {
+		return fmt.Sprintf("%s during %d faults (the first was %s), so their effect on clients was not tested",
+			nothingSent, f.Count, f.Subject)
+	}
+	return fmt.Sprintf("%s during the fault (%s), so its effect on clients was not tested", nothingSent, f.Subject)
+}
+
+// isUntested reports whether no command was due during a fault, and none waited for it. Clients can also meet a short
+// fault through the longer outage that follows it.
+func isUntested(r *result.Run, f *result.Fault) bool {
+	until := endOf(r, f)
+	if !wasInjected(*f) || f.Unavailable >= until-f.At {
+		return false
+	}
+	periods := lists.Filter(r.Periods, func(p result.Period) bool { return p.From < until && f.At < p.Until })
+	hadCommands := slices.ContainsFunc(periods, func(p result.Period) bool { return p.Offered > 0 })
+	clientsWaited := slices.ContainsFunc(outage.Of(r), func(g result.Gap) bool { return g.From < until && f.At < g.Until })
+	return len(periods) > 0 && !hadCommands && !clientsWaited
+}
+
+// endOf returns when a fault ended, or else the end of the measured period.
+func endOf(r *result.Run, f *result.Fault) int64 {
+	if f.Until == nil {
+		return r.Measured
+	}
+	return min(*f.Until, r.Measured)
+}
+
+// failedOverUnnoticed reports whether the failovers of a run caused no outage because no command met their faults.
+func failedOverUnnoticed(r *result.Run) bool {
+	hitLeader := lists.Filter(r.Faults, func(f result.Fault) bool { return f.HitLeader != nil && *f.HitLeader })
+	someTested := slices.ContainsFunc(hitLeader, func(f result.Fault) bool { return !isUntested(r, &f) })
+	return len(hitLeader) > 0 && !someTested
+}
