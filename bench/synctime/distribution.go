@@ -109,6 +109,20 @@ func (d *Distribution) Mean() time.Duration {
 	return time.Duration(math.Round(mean))
 }
 
+// GeometricSpreadMean returns the mean that the latencies would have if those between two percentiles were spread evenly
+// on a logarithmic scale. That is closer to the tail of a real disk, and shows how much the mean depends on the spread.
+func (d *Distribution) GeometricSpreadMean() time.Duration {
+	mean, _ := d.moments()
+	for i := 1; i < len(d.points); i++ {
+		lo, hi := float64(d.points[i-1].latency), float64(d.points[i].latency)
+		if 0 < lo && lo < hi {
+			share := (d.points[i].percent - d.points[i-1].percent) / 100
+			mean -= float64(share * (float64((lo+hi)/2) - (hi-lo)/math.Log(hi/lo)))
+		}
+	}
+	return time.Duration(math.Round(mean))
+}
+
 // TimeWeightedMean returns the mean latency of the sync that a busy disk is executing at a random moment.
 // Rare long syncs raise it far more than they raise the mean.
 func (d *Distribution) TimeWeightedMean() time.Duration {

@@ -53,6 +53,6 @@ func TestLongBriefRunReport(t *testing.T) {
 	checkBriefReport(t, "--rate 300/s --mix ycsb-a --read-mode stale"+crash, "STALENESS")
 	checkBriefReport(t, "--rate 100/s -d 10s --fault 'crash leader every 1s for 500ms'", " elected")
 	checkBriefReport(t, "--rate 300/s --fault 'transfer to follower at 1s; replace node 2 at 3s'", "PERIODS")
-	checkBriefReport(t, "--rate 300/s -p "+strings.Join(names, ",")+crash, "SIDE BY SIDE", "COMMIT")
-	checkBriefReport(t, "-p raft,multipaxos --fault 'crash leader at 2s for 1s'", " election.elected", "COMMIT")
+	checkBriefReport(t, "--rate 300/s -p "+strings.Join(names, ",")+crash, "SIDE BY SIDE", "RESPONSE")
+	checkBriefReport(t, "-p raft,multipaxos --rate 1k/s --fault 'crash leader at 2s for 1s'", " election.elected", "RESPONSE")
 }

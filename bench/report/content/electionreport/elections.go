@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -31,6 +32,9 @@ func Elections(e *result.Elections, rerun []string) *doc.Document {
 		top.Add(slices.Concat(conditions, unlikeRun(all)), wording.LinkModel(*all[0].Config.Place()))
 		if all[0].Config.Place().SyncDistribution != nil {
 			top.Add(doc.Note(wording.DrawnSyncs))
+		}
+		if finding.SpreadDecides(*all[0].Config.Place()) {
+			top.Add(doc.Note(wording.SpreadSyncs))
 		}
 	}
 	s.Add(publishedFigure(all), sizeFigure(all))

@@ -100,7 +100,9 @@ func missingValues(file *result.File) []string {
 		return reason{x.Metric, finding.WhyMissing(file.RunOf(x), x.Metric).Cause}
 	}
 	return lists.Map(lists.GroupBy(missing, reasonOf), func(g lists.Group[reason, *result.Expectation]) string {
-		return g.Key.metric + " has " + Found(file, g.Values[0])
+		// One run must not suggest that the samples of all were within their limits.
+		exceeding := lists.Filter(g.Values, func(x *result.Expectation) bool { return !finding.AllSamplesMeet(file.RunOf(x), x) })
+		return g.Key.metric + " has " + Found(file, append(exceeding, g.Values...)[0])
 	})
 }
 
@@ -132,7 +134,8 @@ func Found(file *result.File, x *result.Expectation) string {
 	found, why := foundValue(r, x), finding.WhyUnknown(r, x)
 	switch {
 	case x.Value == nil && r != nil:
-		return noValue + ", because " + finding.WhyMissing(r, x.Metric).Text()
+		c, _ := config.Read(file.Config) // A damaged one only makes the advice less specific.
+		return noValue + ", because " + finding.WhyNoValue(&c, r, x)
 	case why == "":
 		return found
 	case found == unknownValue:

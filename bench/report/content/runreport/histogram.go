@@ -39,12 +39,17 @@ func measuresCommits(r *result.Run) bool {
 // are equal, one table stands for both.
 func histograms(runs ...namedRun) []doc.Block {
 	blocks := []doc.Block{histogram(commitLatency, runs), histogram(responseTime, runs)}
-	tables := doc.Only[*doc.Table](blocks)
-	if len(tables) == 2 && reflect.DeepEqual(tables[0].Rows, tables[1].Rows) {
-		tables[0].Title = "Commit and response"
+	if areEqual(blocks[0], blocks[1]) {
+		blocks[0].(*doc.Table).Title = "Commit and response"
 		return blocks[:1]
 	}
 	return blocks
+}
+
+// areEqual reports whether both histograms exist, and have the same rows.
+func areEqual(a, b doc.Block) bool {
+	tables := doc.Only[*doc.Table]([]doc.Block{a, b})
+	return len(tables) == 2 && reflect.DeepEqual(tables[0].Rows, tables[1].Rows)
 }
 
 // briefHistograms returns both histograms of a run side by side.
@@ -70,19 +75,18 @@ func briefHistograms(r namedRun) []doc.Block {
 	return []doc.Block{both}
 }
 
-// overviewHistogram returns the histogram of the commit latencies of several runs. If one of them has only
-// response times, it returns the histogram of those.
+// overviewHistogram returns the histogram of the main latency of several runs.
 func overviewHistogram(runs []namedRun) doc.Block {
 	return histogram(mainLatency(runs), runs)
 }
 
-// mainLatency returns the commit latency, or the response time if one of the runs has only that.
+// mainLatency returns the response time, which alone includes outages and queues. If the commit latency has the same
+// histogram, it returns that.
 func mainLatency(runs []namedRun) histogramKind {
-	lacksCommits := func(r namedRun) bool { return commitLatency.of(r.Run).Count == 0 && r.Commands.Acknowledged > 0 }
-	if slices.ContainsFunc(runs, lacksCommits) {
-		return responseTime
+	if areEqual(histogram(commitLatency, runs), histogram(responseTime, runs)) {
+		return commitLatency
 	}
-	return commitLatency
+	return responseTime
 }
 
 // pooledLatencies returns a latency of the runs that represent a family.

@@ -136,18 +136,40 @@ func recoveryNotes(r *result.Run, verbose bool) (notes []doc.Block) {
 		among = fmt.Sprintf(" (the longest of %d recoveries)", len(all))
 	}
 	for _, recovery := range shown {
-		state := "was up to date"
-		if recovery.AtLeast {
-			state = "was still behind"
-		}
-		text := fmt.Sprintf("%v %s %s after %s at %s%s", smr.NodeID(recovery.Node), state, timeToRecover(r, recovery),
-			recoveryEvents[recovery.Cause], doc.Seconds(recovery.At), among)
+		text := describeRecovery(r, recovery) + among
 		if recovery.Stateless && !recovery.AtLeast && recovery.Cause != result.AfterJoining { // The opening has that case.
 			text, qualifier = text+qualifier, ""
 		}
 		notes = append(notes, doc.Note(text))
 	}
 	return notes
+}
+
+// describeRecovery says how long a replica took to be current. One that lost its log never counts as current, however
+// soon it has caught up.
+func describeRecovery(r *result.Run, recovery result.LagRecovery) string {
+	node := smr.NodeID(recovery.Node)
+	event := "after " + recoveryEvents[recovery.Cause] + " at " + doc.Seconds(recovery.At)
+	restarts := lists.Filter(r.Totals.Recoveries, func(restart result.Recovery) bool {
+		return restart.Node == recovery.Node && restart.At <= recovery.At
+	})
+	lostLog := slices.ContainsFunc(restarts, func(restart result.Recovery) bool { return restart.Lost })
+	switch {
+	case !recovery.AtLeast:
+		return fmt.Sprintf("%v was up to date %s %s", node, timeToRecover(r, recovery), event)
+	case !lostLog:
+		return fmt.Sprintf("%v was still behind %s %s", node, timeToRecover(r, recovery), event)
+	}
+	const mayNotVote = "may not vote, because it lost its log"
+	restart := restarts[len(restarts)-1]
+	if recovery.Cause != result.AfterRestart || restart.CatchUp == 0 {
+		return fmt.Sprintf("%v ran %s, but %s", node, event, mayNotVote)
+	}
+	took := doc.Duration(float64(restart.CatchUp))
+	if restart.CatchUpAtLeast {
+		return fmt.Sprintf("%v was still behind %s %s, and %s", node, took, event, mayNotVote)
+	}
+	return fmt.Sprintf("%v caught up %s %s, but %s", node, took, event, mayNotVote)
 }
 
 // repeatsOperation reports whether an operation already shows the length of a recovery as its catch-up. The two are

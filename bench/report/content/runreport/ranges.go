@@ -20,7 +20,7 @@ func rangesOfRuns(runs []namedRun) string {
 		return ""
 	}
 	if text := peakSentence(runs); text != "" {
-		return text
+		return wording.Sentences(text, mostlyLate(runs))
 	}
 	perSecond := func(f values.Figure) string { return rate(runs[0].Run, f.Value) }
 	noun := "run"
@@ -32,7 +32,7 @@ func rangesOfRuns(runs []namedRun) string {
 	if median := rangeOf(runs, "response.p50", wording.Time); median != "" {
 		text += ", and the median response time was " + median
 	}
-	text = wording.Sentences(text+".", limitedByLoad(runs))
+	text = wording.Sentences(text+".", mostlyLate(runs), limitedByLoad(runs))
 	allHadFaults := !slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run) == 0 })
 	someHadOutage := slices.ContainsFunc(runs, namedRun.hadOutage)
 	if !allHadFaults || !someHadOutage {

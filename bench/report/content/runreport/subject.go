@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -57,7 +58,7 @@ func whatWasAnswered(named namedRun) string {
 	}
 	if c.Rate == 0 {
 		clients := c.WithClientsOf(r.Protocol).Clients
-		text := subject + " answered " + throughput + " commands per second for " + doc.Plural(clients, "client")
+		text := subject + " answered " + throughput + " commands per second for " + doc.Plural(clients, "client") + lateShare(c, r)
 		if limitedByLoad([]namedRun{named}) != "" {
 			return text + ". Clients wait for each response, so that is not the cluster's capacity."
 		}
@@ -74,7 +75,7 @@ func whatWasAnswered(named namedRun) string {
 	if r.Availability != nil {
 		inTime := uint64(math.Round(*r.Availability * float64(k.Offered)))
 		if inTime < answered {
-			text += ", " + doc.Count(answered-inTime) + " of them after the timeout of " + doc.Short(int64(c.Timeout))
+			text += ", " + doc.Count(answered-inTime) + " of them " + afterTimeout(c)
 		}
 	}
 	const keptUp = 0.98 // The ends of the period explain a smaller difference.
@@ -82,6 +83,34 @@ func whatWasAnswered(named namedRun) string {
 		text += ", but only " + throughput + " per second during the run"
 	}
 	return text + "."
+}
+
+// lateShare returns a further clause with the share of the responses that came after the timeout, or "" if none did.
+func lateShare(c *config.Config, r *result.Run) string {
+	switch k := &r.Commands; k.Late {
+	case 0:
+		return ""
+	case k.Acknowledged:
+		return ", all of them " + afterTimeout(c)
+	default:
+		return ", " + doc.Count(k.Late) + " of " + doc.Count(k.Acknowledged) + " " + afterTimeout(c)
+	}
+}
+
+func afterTimeout(c *config.Config) string {
+	return "after the timeout of " + doc.Short(int64(c.Timeout))
+}
+
+// mostlyLate returns a sentence if most responses of some runs came after the timeout, and otherwise "".
+func mostlyLate(runs []namedRun) string {
+	late := lists.Filter(runs, func(r namedRun) bool { return 2*r.Commands.Late > r.Commands.Acknowledged })
+	switch {
+	case len(late) == 0:
+		return ""
+	case len(runs) == 1:
+		return "Most commands were answered " + afterTimeout(&late[0].file.config) + "."
+	}
+	return "With " + someOf(late, runs) + ", most commands were answered after their timeout."
 }
 
 // arrivals describes the load of an open loop.

@@ -10,6 +10,10 @@ import (
 // DrawnSyncs is the note of every report whose sync latency varies.
 const DrawnSyncs = "Syncs are drawn independently, which is optimistic if replicas share storage or slow syncs come in bursts."
 
+// SpreadSyncs is the note of a report for which [finding.SpreadDecides] holds.
+const SpreadSyncs = "Sync latencies are spread evenly between percentiles that are far apart, which decides much of this result. " +
+	"A real disk is usually faster there, so give more percentiles."
+
 // Syncs summarizes a sync latency, as in "2ms", "1ms-5ms" or "p50 3.40ms p99 14.7ms max >8.19s".
 func Syncs(d *synctime.Distribution) string {
 	switch {

@@ -1,0 +1,58 @@
+package finding
+
+import (
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+)
+
+// WhyNoValue is like [WhyMissing] for an expectation of a run of c, as a clause that can follow "because". If a
+// percentile has too few samples, it also says what they show, and how to get enough.
+func WhyNoValue(c *config.Config, r *result.Run, x *result.Expectation) string {
+	missing := WhyMissing(r, x.Metric)
+	if missing.Cause != TooFewSamples {
+		return missing.Text()
+	}
+	text := fmt.Sprintf("there were too few samples (%s of %s); ", doc.Count(missing.Count), doc.Count(missing.Needed))
+	if AllSamplesMeet(r, x) {
+		subject := "sample"
+		if measure.Lookup(x.Metric).Kind == measure.ClientLatency {
+			subject = "command"
+		}
+		text += "no " + subject + " exceeded the limit, but so few can miss rare stalls; "
+	}
+	_, scope := measure.SplitRegion(x.Metric)
+	switch {
+	case measure.IsPeriod(scope):
+		return text + "lengthen that period, or raise the load"
+	case c.LoadVaries():
+		return text + "use a longer or higher load"
+	}
+	return text + fmt.Sprintf("use -d %.0fs", durationForSamples(time.Duration(r.Measured), missing).Seconds())
+}
+
+// AllSamplesMeet reports whether even the longest sample of r is within the upper limit that x sets for a percentile.
+func AllSamplesMeet(r *result.Run, x *result.Expectation) bool {
+	name, scope := measure.SplitRegion(x.Metric)
+	family, _, _ := strings.Cut(name, ".")
+	longest, known := values.Of(r, measure.InRegion(family+".max", scope))
+	limit, err := stat.ParseLimit(x.Threshold)
+	return err == nil && known && !limit.AtLeast && !longest.AtLeast && longest.Meets(limit)
+}
+
+// durationForSamples returns the whole seconds in which a run gets the samples that it needs. It allows for chance in
+// the counts of both runs.
+func durationForSamples(measured time.Duration, v MissingValue) time.Duration {
+	const deviations = 3
+	count, needed := float64(v.Count), float64(v.Needed)
+	margin := 1 + deviations*math.Sqrt(1/count+1/needed)
+	return time.Duration(math.Ceil(measured.Seconds()*needed/count*margin)) * time.Second
+}

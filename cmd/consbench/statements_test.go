@@ -1,0 +1,72 @@
+package main
+
+import (
+	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/result"
+)
+
+// These tests check statements of a report that would be false or misleading in a special case.
+
+func TestFaultWithoutCommandsWasNotTested(t *testing.T) {
+	report := runLine(t, 0, "run --threshold unavailable<=50ms "+untestedCrash, "was not tested", "met, but uncertain")
+	lacks(t, report, "no command was acknowledged for")
+
+	for flags, isUntested := range map[string]bool{
+		"--phase 'steady 500/s for 200ms; pause for 1s; steady 500/s for 200ms' --fault 'crash leader at 300ms for 500ms'": true,
+		"--phase 'steady 500/s for 400ms; pause for 1s' --fault 'crash all at 300ms for 500ms'":                            false,
+		"--clients 1 -d 1s --fault 'crash all at 300ms for 200ms'":                                                         false,
+		"--rate 20/s --arrival constant -d 1s --fault 'crash leader at 310ms for 10ms'":                                    false,
+	} {
+		if r, _ := runWithReport(t, flags); hasFinding(r, result.FindingUntestedFault) != isUntested {
+			t.Errorf("%s: the findings are %v, want an untested fault: %v", flags, r.Findings, isUntested)
+		}
+	}
+}
+
+func hasFinding(r *result.Run, code result.WarningCode) bool {
+	return (&result.Sample{Findings: r.Findings}).Found(code)
+}
+
+func TestReplicaWithoutItsLogIsNotBehind(t *testing.T) {
+	report := runLine(t, 0, "run --rate 100/s -d 1s --fault 'disk lose follower at 200ms for 200ms'", "caught up", "may not vote")
+	lacks(t, report, "still behind")
+}
+
+func TestLateResponsesOfAClosedLoop(t *testing.T) {
+	const command = "run --clients 8 --delay 100ms -d 1s --election-timeout 1s-2s "
+	runLine(t, 0, command+"--timeout 100ms", "8 clients, all of them after the timeout of 100ms")
+	runLine(t, 0, command+"--timeout 100ms -p raft,multipaxos", "most commands were answered after their timeout")
+	lacks(t, runLine(t, 0, command+"--timeout 300ms"), "after the timeout")
+}
+
+func TestTooFewSamplesForAThreshold(t *testing.T) {
+	const command = "run --rate 200/s -d 1s --threshold "
+	report := runLine(t, 99, command+"p99<20ms", "no command exceeded the limit")
+	duration := advisedIn(t, report, `use -d (\d+s)`)
+	if d, err := time.ParseDuration(duration); err != nil || d > 8*time.Second {
+		t.Errorf("the advice is -d %s, but the rate gives enough samples in about 5s", duration)
+	}
+	runLine(t, 0, command+"p99<20ms --repeat 3 -d "+duration)
+	lacks(t, runLine(t, 99, command+"p99<2ms"), "exceeded the limit")
+	lacks(t, runLine(t, 99, "run --phase 'steady 200/s for 1s' --threshold p99<20ms"), "use -d")
+}
+
+func TestHistogramOfSeveralRunsHasTheOutage(t *testing.T) {
+	const command = "run --rate 200/s -d 1s "
+	for _, several := range []string{"--repeat 2", "-p raft,multipaxos"} {
+		lacks(t, runLine(t, 0, command+several+" --fault 'crash leader at 200ms'", "RESPONSE raft"), "COMMIT raft")
+	}
+	runLine(t, 0, command+"--repeat 2", "COMMIT raft")
+}
+
+func TestSpreadBetweenFewPercentiles(t *testing.T) {
+	const command, note = "run --rate 100/s -d 200ms --sync-latency ", "spread evenly between percentiles"
+	const longTail = "'p0=500us p50=2ms p70=3ms p80=4ms p90=8ms p95=20ms p99=200ms p99.5=400ms p99.9=1.5s p100=3s'"
+	runLine(t, 0, command+"'p50=2ms p99=20ms'", note, "mean is 6.59ms")
+	runLine(t, 0, command+longTail, note)
+	for _, syncs := range []string{"2ms-20ms", "'p0=1ms p50=2ms p90=4ms p99=8ms p100=16ms'", "'p50=2us p99=20us'"} {
+		lacks(t, runLine(t, 0, command+syncs), note)
+	}
+}
