@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/suggest"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -31,6 +32,7 @@ var (
 	topKeys = []string{
 		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql", "witnesses", "commands",
+		"tls", "redis", "http",
 	}
 	allProtocols = []string{byHTTP, byRedis, byPostgres, byMySQL, byCommand}
 	listKeys     = []string{"each", "of", "separator"}
@@ -65,6 +67,19 @@ type decoder struct {
 	sqlUnknown    selectors       // of that section
 	hasStatements bool            // some request is an SQL statement
 
+	tls          tlsSection
+	portLogins   map[string]portLogin // of the sections redis and http
+	token        *token               // nil unless HTTP requests need one
+	loginValues  map[string]string    // the placeholders that only the request http.login has
+	writeRequest *yaml.Node           // the value of write, or nil
+	flagErr      error                // a mistake in a file that a flag names
+
+	keepsVariables bool        // {env.NAME} stands for itself
+	variablesUsed  int         // how often it has occurred
+	secrets        []string    // see [decoder.addSecret]
+	hidden         *secret.Set // has those secrets
+	allRequests    []*request
+
 	lists    map[string]list
 	reported map[string]bool // see [decoder.misplaced]
 }
@@ -75,6 +90,7 @@ func newDecoder(path string, text []byte, l *Layout, id smr.NodeID) *decoder {
 		Description: Description{Path: path, Ports: []string{clientPort}, PeerPorts: []string{peerPort}, text: text},
 		layout:      l,
 		server:      Server{ID: id, pools: map[poolKey]*pool{}},
+		hidden:      new(secret.Set),
 		lists:       map[string]list{},
 		reported:    map[string]bool{},
 	}
@@ -144,7 +160,7 @@ func (d *decoder) decode() {
 		operations = d.fields(n, "operations", operationKeys)
 	}
 	d.decodeCommands(top, operations["start"])
-	d.decodeSQL(top["sql"])
+	d.decodeAccess(top)
 	d.decodeRequests(top)
 	d.decodeOperations(top["operations"], operations)
 	d.decodeNamedCommands(top["commands"])
@@ -303,6 +319,7 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 	names := slices.Concat(requestKeys, furtherKeys[section])
 	keys := d.fields(n, path, names)
 	r := &request{origin: fmt.Sprintf("%s:%d:%d: %s", d.Path, n.Line, n.Column, path), finds: map[string]selectors{}}
+	d.allRequests = append(d.allRequests, r)
 	protocols := lists.Filter(allProtocols, func(p string) bool { return slices.Contains(names, p) })
 	given := lists.Filter(protocols, func(p string) bool { return keys[p] != nil })
 	if len(given) != 1 {
@@ -327,6 +344,10 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 	r.base64 = d.choice(keys["decode"], path+".decode", "base64") != ""
 	if section == "status" && (keys["leader"] == nil) != (keys["id"] == nil) {
 		d.At(n, path, "leader and id need each other, because a node leads if the two are equal; or use leads")
+	}
+	if section == "cas" && keys["mismatch"] == nil && r.hidesMatches() {
+		d.At(n, path, "with TLS, MySQL's driver does not tell whether this statement has matched a row; "+
+			"use UPDATE or SELECT, or return a row and add the key mismatch")
 	}
 	if section == "cas" && keys["mismatch"] == nil && !r.isSQL() {
 		d.At(n, path, "the key mismatch is missing; it recognizes the reply if the key has another value")
@@ -358,11 +379,11 @@ func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, section 
 	add := func(n *yaml.Node, path, text string, escape escape) {
 		r.words = append(r.words, d.expand(n, path, text, escape, operands))
 	}
+	r.secrets = d.hidden
+	variablesBefore := d.variablesUsed
 	isHTTP := r.protocol == byHTTP
 	applies := map[string]bool{"body": isHTTP, "headers": isHTTP, "port": r.protocol != byCommand}
-	for _, key := range loginKeys {
-		applies[key] = r.isSQL()
-	}
+	applies["user"], applies["password"], applies["database"] = applies["port"], applies["port"], r.isSQL()
 	for _, key := range slices.Sorted(maps.Keys(applies)) {
 		if keys[key] != nil && !applies[key] {
 			d.At(keys[key], section+"."+key, "cannot be combined with %s", r.protocol)
@@ -398,10 +419,11 @@ func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, section 
 		port = cmp.Or(port, d.sqlPort)
 	}
 	r.port = cmp.Or(port, clientPort)
-	r.pool = d.server.poolFor(r, d.layout.Listen(d.server.ID, r.port), d.loginWith(keys, section))
+	r.pool = d.server.poolFor(r, d.layout.Listen(d.server.ID, r.port), d.loginOf(r, keys, section))
 	if isHTTP {
 		d.decodeHead(r, keys, section)
 	}
+	d.noteUnencrypted(r, d.variablesUsed > variablesBefore)
 }
 
 // decodeHead reads the headers of an HTTP request whose path and pool are known.
@@ -410,6 +432,7 @@ func (d *decoder) decodeHead(r *request, keys map[string]*yaml.Node, section str
 	if r.method == "" { // The request line has caused an error.
 		return
 	}
+	d.authorize(r, header)
 	var err error
 	r.head, err = newHTTPHead(r.method, r.pool.address, r.words[0], header, keys["body"] != nil)
 	if err != nil {
@@ -450,7 +473,7 @@ func (d *decoder) selectors(n *yaml.Node, path string) (all selectors) {
 		}
 		s, err := parseSelector(d.fixed(n, path, escape))
 		if err != nil {
-			d.At(n, path, "%v", err)
+			d.At(n, path, "%v", d.hidden.Error(err))
 		}
 		s.origin = fmt.Sprintf("%s:%d", d.Path, n.Line)
 		all = append(all, s)

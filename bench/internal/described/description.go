@@ -4,11 +4,16 @@
 //	description.go  the file as a whole, and the addresses and placeholders of a cluster
 //	decode.go       the keys of the file
 //	template.go     placeholders, and their escaping
+//	variables.go    {env.NAME}, and keeping its value secret
+//	access.go       logins, and the flags that override the file
+//	token.go        HTTP logins that return a token
+//	tls.go          the section tls and its files
 //	plainpath.go    a short path that needs no escaping
 //	selector.go     finding something in a reply
 //	request.go      sending a request once, or running it as a command
 //	pool.go         the idle connections to a port
 //	socket.go       time limits, and connections that the server has closed
+//	socket_tls.go   the same with TLS
 //	http.go         requests over HTTP
 //	redis.go        requests over the Redis protocol
 //	sql.go          requests that are SQL statements, and their sessions
@@ -29,6 +34,8 @@
 package described
 
 import (
+	"crypto/tls"
+	"errors"
 	"fmt"
 	"maps"
 	"net"
@@ -77,26 +84,42 @@ type Description struct {
 	commands   []string        // the names in the section of that name
 	unset      []string        // patterns for the names of variables
 	text       []byte
+
+	access       *Access     // nil for servers that consbench starts
+	certificates *tls.Config // nil without TLS
 }
 
 // Load reads a description. Its error joins one [strictyaml.Error] per mistake.
-func Load(path string) (*Description, error) {
+func Load(path string) (*Description, error) { return LoadWith(path, nil) }
+
+// LoadWith is like [Load], but lets the flags for a running cluster override the file. With an access that is not nil,
+// the advice in errors names those flags too.
+func LoadWith(path string, access *Access) (*Description, error) {
 	text, err := textfile.Read(path, strictyaml.MaxSize, "a description of a server")
 	if err != nil {
 		return nil, err
 	}
-	return parse(path, text)
+	return parseWith(path, text, access)
 }
 
-// parse validates a description by decoding it for a cluster that does not exist.
-func parse(path string, text []byte) (*Description, error) {
+// sampleLayout returns a cluster that does not exist.
+func sampleLayout() *Layout {
 	const anyAddress = "127.0.0.1:1"
 	sample := &Layout{Members: []smr.NodeID{1, 2, 3}, First: 1}
 	sample.Dirs = slices.Repeat([]string{"dir"}, len(sample.Members)+maxWitnesses)
 	sample.Listen = func(smr.NodeID, string) string { return anyAddress }
 	sample.Advertised = sample.Listen
-	d := newDecoder(path, text, sample, 1)
+	return sample
+}
+
+// parseWith validates a description by decoding it for [sampleLayout].
+func parseWith(path string, text []byte, access *Access) (*Description, error) {
+	d := newDecoder(path, text, sampleLayout(), 1)
+	d.access = access
 	d.decode()
+	if d.flagErr != nil {
+		return nil, errors.Join(d.Err(), d.flagErr)
+	}
 	if err := d.Err(); err != nil {
 		return nil, err
 	}
@@ -167,10 +190,20 @@ type Layout struct {
 
 // Server returns the commands and the requests of one node.
 func (d *Description) Server(l *Layout, id smr.NodeID) (*Server, error) {
-	decoder := newDecoder(d.Path, d.text, l, id)
+	decoder := d.decoderFor(l, id)
 	decoder.decode()
-	decoder.server.Description = d
+	if decoder.variablesUsed > 0 {
+		decoder.showUnexpanded(d.decoderFor(l, id))
+	}
 	return &decoder.server, decoder.Err()
+}
+
+// decoderFor returns a decoder that reads the file again, for one node.
+func (d *Description) decoderFor(l *Layout, id smr.NodeID) *decoder {
+	decoder := newDecoder(d.Path, d.text, l, id)
+	decoder.access, decoder.certificates = d.access, d.certificates
+	decoder.server.Description = d
+	return decoder
 }
 
 // placeholders returns the values of the placeholders that are fixed for a node.

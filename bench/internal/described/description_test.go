@@ -227,12 +227,19 @@ func TestSchema(t *testing.T) {
 	compare("the file", schema, topKeys)
 	compare("operations", schema.Defs["operations"], operationKeys)
 	compare("sql", schema.Defs["sql"], sqlKeys)
+	compare("tls", schema.Defs["tls"], tlsKeys)
+	compare("the section redis", schema.Defs["redis-section"], redisKeys)
+	compare("the section http", schema.Defs["http-section"], httpKeys)
+	compare("http.login", schema.Defs["login"], tokenKeys)
 	compare("a witness", schema.Defs["witness"], witnessKeys)
 	compare("a list", schema.Defs["list"], listKeys)
 	for section, keys := range furtherKeys {
 		compare(section, schema.Defs[section], slices.Concat(requestKeys, keys))
 	}
 }
+
+// parse validates the description of servers that consbench starts.
+func parse(path string, text []byte) (*Description, error) { return parseWith(path, text, nil) }
 
 // FuzzParse requires that a file is either valid for every node, or has errors with positions.
 func FuzzParse(f *testing.F) {

@@ -92,21 +92,27 @@ func newHTTPConnection(s *socket) *httpConnection {
 
 func (conn *httpConnection) exchange(c *call, r *request) (reusable bool, err error) {
 	conn.begin(c)
-	if err := conn.send(conn.encode(r, c.operands)); err != nil {
-		return false, cause(c, err)
+	if err := conn.send(conn.encode(r, c)); err != nil {
+		return false, conn.failed(c, err)
 	}
 	status, staysOpen, err := conn.receive(c, r)
 	if err != nil {
-		return false, cause(c, err)
+		return false, conn.failed(c, err)
 	}
 	c.reply = reply{status: status, failed: status/100 != 2, empty: status == http.StatusNotFound, body: bytes.TrimSpace(c.body)}
+	if r.token != nil {
+		r.token.check(c.token, &c.reply)
+	}
 	hasSurplus := conn.in.Buffered() > 0
 	return staysOpen && !hasSurplus && !r.head.sample.Close && conn.hasSentAll(), nil
 }
 
 // encode returns the bytes of a request. They are valid until the next call.
-func (conn *httpConnection) encode(r *request, o Operands) []byte {
-	request, body := r.head.appendTo(conn.request, o), r.words[1].appendTo(conn.body, o)
+func (conn *httpConnection) encode(r *request, c *call) []byte {
+	request, body := r.head.appendTo(conn.request, c.operands), r.words[1].appendTo(conn.body, c.operands)
+	if r.token != nil {
+		request = append(request, *c.token...)
+	}
 	if r.head.hasBody {
 		request = append(request, "Content-Length: "...)
 		request = strconv.AppendInt(request, int64(len(body)), 10)

@@ -131,7 +131,7 @@ func TestBytesOfRequests(t *testing.T) {
 			"PUT /k HTTP/1.1\r\nHost: n1.test\r\nUser-Agent: u\r\nX: y\r\nContent-Length: 5\r\n\r\na\r\nb/",
 	} {
 		_, s := mustServer(t, `{start: s, read: {http: "GET /{key}"}, write: {`+write+`}}`, at("127.0.0.1:1"), 1)
-		if got := new(httpConnection).encode(s.write, Operands{Key: "k", Value: "a\r\nb/"}); string(got) != want {
+		if got := new(httpConnection).encode(s.write, &call{operands: Operands{Key: "k", Value: "a\r\nb/"}}); string(got) != want {
 			t.Errorf("%s:\n got %q\nwant %q", write, got, want)
 		}
 	}

@@ -22,7 +22,7 @@ type connection interface {
 // pool keeps the idle connections to one port. It is safe for concurrent use.
 type pool struct {
 	protocol, address string
-	login             sqlclient.Login   // only for SQL
+	login             sqlclient.Login   // HTTP and Redis use only its user, password and TLS
 	abandoned         abandonedSessions // only for SQL
 	opened            atomic.Int32      // the connections that are idle or in use
 	freed             chan struct{}     // wakes a request that waits for a connection
@@ -121,17 +121,38 @@ func (p *pool) connect(ctx context.Context) (connection, error) {
 	if err != nil {
 		return nil, err
 	}
-	switch p.protocol {
-	case byHTTP:
-		return newHTTPConnection(newSocket(conn)), nil
-	case byRedis:
-		return newRedisConnection(newSocket(conn)), nil
+	if p.protocol == byHTTP || p.protocol == byRedis {
+		s := newSocket(conn)
+		opened, err := p.begin(ctx, s)
+		if err != nil {
+			s.Close()
+		}
+		return opened, err
 	}
 	session, err := sqlclient.Open(ctx, sqlclient.Protocol(p.protocol), conn, &p.login)
 	if err != nil {
 		return nil, err
 	}
 	return &sqlConnection{session, newSocket(conn)}, nil
+}
+
+// begin prepares a new socket for HTTP or for Redis.
+func (p *pool) begin(ctx context.Context, s *socket) (connection, error) {
+	if p.login.TLS != nil {
+		if err := s.encrypt(ctx, p.login.TLS); err != nil {
+			return nil, err
+		}
+	}
+	if p.protocol == byHTTP {
+		return newHTTPConnection(s), nil
+	}
+	conn := newRedisConnection(s)
+	if hasCredentials(p.login) {
+		if err := conn.authenticate(ctx, p.login.User, p.login.Password); err != nil {
+			return nil, err
+		}
+	}
+	return conn, nil
 }
 
 // knock returns an error unless the port accepts a connection. It closes that connection, because some servers wait

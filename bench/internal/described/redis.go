@@ -2,9 +2,11 @@ package described
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"strconv"
 	"time"
 
@@ -30,7 +32,7 @@ func (keepsDeadline) SetReadDeadline(time.Time) error { return nil }
 func (conn *redisConnection) exchange(c *call, r *request) (reusable bool, err error) {
 	conn.begin(c)
 	if err := conn.send(conn.encode(r, c.operands)); err != nil {
-		return false, cause(c, err)
+		return false, conn.failed(c, err)
 	}
 	value, err := conn.replies.Receive()
 	if refusal, ok := errors.AsType[redis.Error](err); ok {
@@ -38,11 +40,31 @@ func (conn *redisConnection) exchange(c *call, r *request) (reusable bool, err e
 		return conn.hasSentAll(), nil
 	}
 	if err != nil {
-		return false, cause(c, err)
+		return false, conn.failed(c, err)
 	}
 	c.body = appendLines(c.body[:0], value)
 	c.reply = reply{empty: value == nil, body: bytes.TrimSpace(c.body)}
 	return conn.hasSentAll(), nil
+}
+
+// redisRejection matches the replies to AUTH that point to a wrong login, also in the words of Redis 5.
+var redisRejection = regexp.MustCompile(`^(?:WRONGPASS|ERR AUTH |ERR Client sent AUTH|ERR invalid password|ERR wrong number)`)
+
+// authenticate sends AUTH. Without a user, the password is that of the default user.
+func (conn *redisConnection) authenticate(ctx context.Context, user, password string) error {
+	auth := &request{words: []template{{tail: "AUTH"}, {tail: user}, {tail: password}}}
+	if user == "" {
+		auth.words = []template{{tail: "AUTH"}, {tail: password}}
+	}
+	c := &call{ctx: ctx}
+	if _, err := conn.exchange(c, auth); err != nil {
+		return err
+	}
+	if c.reply.failed {
+		return &loginError{reply: string(c.reply.body), isRejection: redisRejection.Match(c.reply.body)}
+	}
+	conn.wasIdle = false // A server that closes each connection after AUTH must not cause an endless series of logins.
+	return nil
 }
 
 // encode returns a command as an array of bulk strings. It is valid until the next call.

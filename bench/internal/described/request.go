@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/described/sqlclient"
 	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 // The protocols of requests, as keys of the file.
@@ -29,6 +30,10 @@ type request struct {
 	section  string               // its key in the file, or step
 	base64   bool                 // the value that it reads is encoded
 
+	unexpanded *request    // the same with {env.NAME} for its value; nil if the description has none
+	secrets    *secret.Set // those that its replies may repeat
+
+	token     *token   // nil unless it is an HTTP request that needs one
 	pool      *pool    // nil for a command
 	port      string   // the name of the pool's port
 	method    string   // only for HTTP
@@ -41,11 +46,20 @@ type request struct {
 // errNotSent is wrapped by the error of a request that cannot have reached the server.
 var errNotSent = errors.New("cannot connect")
 
+// notSent returns the error of a request that err has prevented.
+func notSent(err error) error {
+	if errors.Is(err, errNotSent) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", errNotSent, err)
+}
+
 // call is one use of a request. It has the memory for the reply, so that the next call can reuse it.
 type call struct {
 	ctx      context.Context
 	deadline time.Time // zero if only ctx limits the call
 	operands Operands
+	token    *string // the header with the token, or nil
 	reply    reply
 	body     []byte // holds the body of the reply
 }
@@ -68,10 +82,17 @@ func (r *request) send(c *call) Answer {
 		a.reply, a.err = r.run(c.ctx, c.operands)
 		return a
 	}
+	if r.token != nil {
+		var err error
+		if c.token, err = r.token.get(c); err != nil {
+			a.err = notSent(err)
+			return a
+		}
+	}
 	for {
 		conn, err := r.pool.acquire(c, &a)
 		if err != nil {
-			a.err = fmt.Errorf("%w: %w", errNotSent, err)
+			a.err = notSent(err)
 			return a
 		}
 		reusable, err := conn.exchange(c, r)
@@ -92,10 +113,16 @@ func (r *request) send(c *call) Answer {
 
 // describe returns what the request sends, for an error message.
 func (r *request) describe(o Operands) string {
+	if r.unexpanded != nil {
+		return r.unexpanded.describe(o)
+	}
 	if r.isSQL() {
 		return r.describeStatement(o)
 	}
 	text := strings.Join(lists.Map(r.words, func(t template) string { return t.fill(o) }), " ")
+	if r.protocol == byHTTP && r.pool.login.TLS != nil {
+		return r.method + " https://" + r.pool.address + text
+	}
 	if r.protocol == byHTTP {
 		return r.method + " http://" + r.pool.address + text
 	}

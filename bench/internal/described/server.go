@@ -31,6 +31,10 @@ type Server struct {
 	pools                 map[poolKey]*pool
 	stage                 atomic.Int32 // see [Server.Stage]
 	addresses             []string     // of all ports of a witness
+
+	unexpanded  *Server  // nil unless the description has {env.NAME}
+	unencrypted []string // see [Server.UnencryptedSecrets]
+	offersLogin bool     // the description has http.login
 }
 
 // poolKey says which requests share their connections.
@@ -40,16 +44,18 @@ type poolKey struct {
 	// The status keeps a connection of its own, because a server whose requests block may accept no new one.
 	ofStatus bool
 
-	// The rest applies only to SQL. The clients have sessions of their own, because a statement can change its session.
 	user, password, database string
-	ofClients                bool
+	isEncrypted              bool
+
+	// With SQL, the clients have sessions of their own, because a statement can change its session.
+	ofClients bool
 }
 
 // poolFor returns the pool of a request to the given address.
 func (s *Server) poolFor(r *request, address string, login sqlclient.Login) *pool {
 	key := poolKey{protocol: r.protocol, address: address, ofStatus: r.section == "status"}
+	key.user, key.password, key.database, key.isEncrypted = login.User, login.Password, login.Database, login.TLS != nil
 	if r.isSQL() {
-		key.user, key.password, key.database = login.User, login.Password, login.Database
 		key.ofClients = r.section == "write" || r.section == "read" || r.section == "cas"
 	}
 	if s.pools[key] == nil {
@@ -93,8 +99,10 @@ type Answer struct {
 	err      error
 }
 
-// Text returns the reply, or the reason why there is none.
-func (a *Answer) Text() string {
+// Text returns the reply, or the reason why there is none, without the values of {env.NAME}.
+func (a *Answer) Text() string { return a.request.secrets.RedactKnown(a.rawText()) }
+
+func (a *Answer) rawText() string {
 	switch r := a.reply; {
 	case a.err != nil:
 		return "no reply: " + a.err.Error()

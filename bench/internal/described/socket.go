@@ -19,6 +19,7 @@ var errClosedWhileIdle = errors.New("the server has closed an idle connection")
 type socket struct {
 	net.Conn
 	raw     syscall.RawConn // nil if the connection is simulated
+	records *recordStream   // nil unless Conn is a TLS connection
 	wasIdle bool            // it has been in a pool, where nothing reads from it
 
 	mu      sync.Mutex
@@ -77,6 +78,9 @@ func (s *socket) Close() error {
 	if s.unwatch != nil {
 		s.unwatch()
 	}
+	if s.records != nil {
+		s.records.isClosing.Store(true)
+	}
 	return s.Conn.Close()
 }
 
@@ -89,6 +93,9 @@ func cause(c *call, err error) error { return cmp.Or(c.ended(), err) }
 // A read right after a write would find nothing yet, and waste a system call. send spends that call before the write
 // instead, to find out whether the server has closed the connection.
 func (s *socket) send(request []byte) error {
+	if s.records != nil {
+		return s.sendEncrypted(request)
+	}
 	if s.raw == nil {
 		_, err := s.Write(request)
 		return err
@@ -100,15 +107,20 @@ func (s *socket) send(request []byte) error {
 	if s.isClosed {
 		return errClosedWhileIdle
 	}
-	if err == nil && len(rest) > 0 { // The server may reply before it has read everything.
-		sent := make(chan error, 1)
-		s.restSent = sent
-		go func() {
-			_, err := s.Write(rest)
-			sent <- err
-		}()
+	if err == nil && len(rest) > 0 {
+		s.sendInBackground(rest)
 	}
 	return err
+}
+
+// sendInBackground writes the rest of a large request, because the server may reply before it has read everything.
+func (s *socket) sendInBackground(rest []byte) {
+	sent := make(chan error, 1)
+	s.restSent = sent
+	go func() {
+		_, err := s.Write(rest)
+		sent <- err
+	}()
 }
 
 // sendOnce is called at once, and again when the socket has input. It reports whether the wait for input is over.

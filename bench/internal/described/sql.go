@@ -40,13 +40,18 @@ const (
 // isSQL reports whether the request is an SQL statement.
 func (r *request) isSQL() bool { return r.protocol == byPostgres || r.protocol == byMySQL }
 
+// hidesMatches reports whether the reply to a statement may fail to show that it has matched a row.
+func (r *request) hidesMatches() bool {
+	return r.protocol == byMySQL && r.pool.login.TLS != nil && !sqlclient.ShowsMatchesWithTLS(r.statement)
+}
+
 // decodeSQL reads the section sql. n is nil if it is missing.
 func (d *decoder) decodeSQL(n *yaml.Node) {
-	if n == nil {
-		return
+	var keys map[string]*yaml.Node
+	if n != nil {
+		keys = d.fields(n, "sql", sqlKeys)
 	}
-	keys := d.fields(n, "sql", sqlKeys)
-	d.login = d.loginWith(keys, "sql")
+	d.login = d.sectionLogin(keys, "sql", byPostgres, byMySQL)
 	d.sqlPort = d.choice(keys["port"], "sql.port", slices.Concat(d.Ports, d.PeerPorts)...)
 	if settings := keys["settings"]; settings != nil {
 		d.Fields(settings, "sql.settings", nil, d.addSetting)
@@ -68,18 +73,6 @@ func (d *decoder) addSetting(name string, n *yaml.Node, path string) {
 		d.At(n, path, "each statement must commit by itself; remove this setting")
 	}
 	d.login.Settings = append(d.login.Settings, sqlclient.Setting{Name: name, Value: d.fixed(n, path, verbatim)})
-}
-
-// loginWith returns the login of the section sql, changed by the given keys. A password belongs to its user.
-func (d *decoder) loginWith(keys map[string]*yaml.Node, path string) sqlclient.Login {
-	value := func(key string) string { return d.fixed(keys[key], path+"."+key, verbatim) }
-	login := d.login
-	if user := value("user"); user != "" {
-		login.User, login.Password = user, ""
-	}
-	login.Password = cmp.Or(value("password"), login.Password)
-	login.Database = cmp.Or(value("database"), login.Database)
-	return login
 }
 
 // limitConnections is called when the requests of the clients have been read. section is the value of sql, or nil.
@@ -236,8 +229,11 @@ func rowsAsText(rows [][][]byte) []byte {
 	return bytes.TrimSpace(bytes.Join(lines, []byte("\n")))
 }
 
-// rejectsLogin reports whether a database has refused the user, the password, the database or a setting.
+// rejectsLogin reports whether a server has refused the user, the password, the database or a setting.
 func rejectsLogin(err error) bool {
+	if e, ok := errors.AsType[*loginError](err); ok {
+		return e.isRejection
+	}
 	e, ok := errors.AsType[*sqlclient.Error](err)
 	return ok && e.RejectsLogin()
 }

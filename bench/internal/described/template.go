@@ -74,7 +74,8 @@ var (
 )
 
 // inShell quotes a value. Within the user's own quotes, it closes them first and opens them again. It does not
-// understand the rest of the shell's grammar, so all values are plain words except for the quotes of the encoding json.
+// understand the rest of the shell's grammar, so all values are plain words except for {env.NAME} and the quotes of
+// the encoding json.
 func inShell(before, value string) string {
 	if plainWord.MatchString(value) {
 		return value
@@ -140,6 +141,10 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 		text = text[at[1]:]
 		value, isFixed := values[name]
 		l, isList := lists[name]
+		if !isFixed && !isList { // The description's own names come first.
+			value, isFixed = d.loginValues[name]
+		}
+		variable := variablePlaceholder.FindStringSubmatch(name)
 		switch operand := slices.Index(operandNames, name); {
 		case name == "":
 			e.tail += cmp.Or(literal, whole)
@@ -150,6 +155,8 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 			d.Advertises = d.Advertises || strings.Contains(name, advertised)
 			d.UsesDir = d.UsesDir || name == "dir"
 			d.UsesTimers = d.UsesTimers || strings.HasPrefix(name, "election_")
+		case variable != nil:
+			d.appendVariable(e, n, path, whole, variable[1], encode)
 		case slices.Contains(e.operands, name):
 			escape := e.escape
 			e.parts = append(e.parts, part{e.tail, operand, func(value string) string { return escape("", encode(value)) }})

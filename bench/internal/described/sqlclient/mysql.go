@@ -11,6 +11,7 @@ import (
 	"net"
 	"regexp"
 	"strings"
+	"sync/atomic"
 
 	"github.com/go-sql-driver/mysql"
 )
@@ -25,8 +26,44 @@ type mysqlSession interface {
 
 type mysqlConn struct {
 	mysqlSession
-	socket   *mysqlSocket
-	prepared map[string]driver.StmtQueryContext
+	socket   *mysqlSocket // nil with TLS
+	prepared map[string]mysqlStatement
+}
+
+// mysqlStatement is a prepared statement.
+type mysqlStatement struct {
+	driver.StmtQueryContext
+	counter driver.StmtExecContext // nil unless the driver must count its rows; see [onlyCounts]
+}
+
+var (
+	mysqlComment = regexp.MustCompile(`(?s)/\*.*?\*/|(?:--\s|#)[^\n]*`)
+	changesRows  = regexp.MustCompile(`(?i)^\s*(?:UPDATE|INSERT|REPLACE|DELETE)\b`)
+	returnsRows  = regexp.MustCompile(`(?i)^\s*SELECT\b|\bRETURNING\b`)
+)
+
+// onlyCounts reports whether a statement certainly returns a number of rows, and not the rows themselves. With TLS,
+// [mysqlSocket] would see only encrypted bytes, so the driver is asked for that number.
+func onlyCounts(statement string) bool {
+	statement = mysqlComment.ReplaceAllString(statement, " ")
+	return changesRows.MatchString(statement) && !returnsRows.MatchString(statement)
+}
+
+// ShowsMatchesWithTLS reports whether [Result.Matched] is reliable for a statement of MySQL that has parameters, if the
+// session has TLS. For any other statement, such as CALL, it then shows only whether a row was returned.
+func ShowsMatchesWithTLS(statement string) bool {
+	return onlyCounts(statement) || returnsRows.MatchString(mysqlComment.ReplaceAllString(statement, " "))
+}
+
+// firstError is a logger that keeps the first error. The driver only logs why a connection has become invalid.
+type firstError struct{ atomic.Pointer[error] }
+
+func (f *firstError) Print(values ...any) {
+	for _, value := range values {
+		if err, ok := value.(error); ok {
+			f.CompareAndSwap(nil, &err)
+		}
+	}
 }
 
 // mysqlSocket keeps the first bytes of the latest reply. The driver returns either the rows of a statement or the
@@ -63,7 +100,8 @@ func openMySQL(ctx context.Context, tcp net.Conn, login *Login) (Conn, error) {
 	config := mysql.NewConfig()
 	config.User, config.Passwd, config.DBName = cmp.Or(login.User, "root"), login.Password, login.Database
 	config.Net, config.Addr, config.DialFunc = "tcp", socket.RemoteAddr().String(), dialOnce(socket)
-	config.Logger = &mysql.NopLogger{}
+	logged := new(firstError)
+	config.Logger, config.TLS = logged, login.TLS
 	config.ClientFoundRows = true // Otherwise an update to the same value would seem to have matched no row.
 	config.Params = map[string]string{}
 	for _, s := range login.Settings {
@@ -75,10 +113,17 @@ func openMySQL(ctx context.Context, tcp net.Conn, login *Login) (Conn, error) {
 		return nil, err
 	}
 	conn, err := connector.Connect(ctx)
-	if err != nil {
+	switch cause := logged.Load(); {
+	case errors.Is(err, mysql.ErrNoTLS):
+		return nil, ErrNoTLS
+	case errors.Is(err, mysql.ErrInvalidConn) && cause != nil:
+		return nil, fmt.Errorf("%w: %w", err, *cause)
+	case err != nil:
 		return nil, mysqlError(err)
+	case login.TLS != nil:
+		socket = nil
 	}
-	return &mysqlConn{mysqlSession: conn.(mysqlSession), socket: socket, prepared: map[string]driver.StmtQueryContext{}}, nil
+	return &mysqlConn{mysqlSession: conn.(mysqlSession), socket: socket, prepared: map[string]mysqlStatement{}}, nil
 }
 
 // mysqlLiteral returns the value of a variable for SET, which accepts no string for a number.
@@ -97,7 +142,11 @@ func (c *mysqlConn) Prepare(statement string) error {
 	if err != nil {
 		return mysqlError(err)
 	}
-	c.prepared[statement] = prepared.(driver.StmtQueryContext)
+	s := mysqlStatement{StmtQueryContext: prepared.(driver.StmtQueryContext)}
+	if c.socket == nil && onlyCounts(statement) {
+		s.counter = prepared.(driver.StmtExecContext)
+	}
+	c.prepared[statement] = s
 	return nil
 }
 
@@ -111,7 +160,16 @@ func (c *mysqlConn) Execute(statement string, parameters []string) (Result, erro
 	for i, p := range parameters {
 		arguments[i] = driver.NamedValue{Ordinal: i + 1, Value: p}
 	}
-	return c.readRows(c.prepared[statement].QueryContext(ctx, arguments))
+	prepared := c.prepared[statement]
+	if prepared.counter == nil {
+		return c.readRows(prepared.QueryContext(ctx, arguments))
+	}
+	counted, err := prepared.counter.ExecContext(ctx, arguments)
+	if err != nil {
+		return Result{}, mysqlError(err)
+	}
+	matched, err := counted.RowsAffected()
+	return Result{Matched: matched > 0}, err
 }
 
 // readRows reads the result of a query to its end, where the server may still report an error.
@@ -134,7 +192,7 @@ func (c *mysqlConn) readRows(rows driver.Rows, err error) (Result, error) {
 	if err == io.EOF {
 		err = nil
 	}
-	result.Matched = len(result.Rows) > 0 || c.socket.hasMatched()
+	result.Matched = len(result.Rows) > 0 || c.socket != nil && c.socket.hasMatched()
 	return result, mysqlError(cmp.Or(err, rows.Close()))
 }
 

@@ -48,11 +48,15 @@ func openPostgres(ctx context.Context, socket net.Conn, login *Login) (Conn, err
 	config.User, config.Password, config.Database = cmp.Or(login.User, "postgres"), login.Password, login.Database
 	config.Port = uint16(socket.RemoteAddr().(*net.TCPAddr).Port) // Only the text of an error uses it.
 	config.DialFunc, config.OnNotice = dialOnce(socket), c.noticed
+	config.TLSConfig, config.Fallbacks = login.TLS, nil
 	for _, s := range login.Settings {
 		config.RuntimeParams[s.Name] = s.Value
 	}
 	var err error
 	c.conn, err = pgconn.ConnectConfig(ctx, config)
+	if err != nil && strings.HasSuffix(err.Error(), "server refused TLS connection") { // pgx does not export this error.
+		return nil, ErrNoTLS
+	}
 	return c, postgresError(err)
 }
 

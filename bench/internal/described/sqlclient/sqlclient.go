@@ -8,6 +8,7 @@ package sqlclient
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/hex"
 	"errors"
 	"net"
@@ -29,6 +30,7 @@ type Login struct {
 	Password string
 	Database string // by default the server's choice
 	Settings []Setting
+	TLS      *tls.Config // nil for plain text; otherwise the server must accept TLS
 }
 
 // Setting is the value of a session variable.
@@ -70,6 +72,9 @@ type Conn interface {
 	// Close ends the session and closes its socket.
 	Close() error
 }
+
+// ErrNoTLS is the error of [Open] if the login has TLS, and the server says that it has none.
+var ErrNoTLS = errors.New("the server does not offer TLS")
 
 // Open begins a session on a TCP socket. If that fails, it closes the socket.
 func Open(ctx context.Context, p Protocol, socket net.Conn, login *Login) (Conn, error) {

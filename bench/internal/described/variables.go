@@ -1,0 +1,80 @@
+package described
+
+import (
+	"os"
+	"regexp"
+	"slices"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
+	"github.com/consbench/consbench/bench/support/secret"
+	"github.com/consbench/consbench/bench/support/textfile"
+)
+
+// variablePlaceholder matches the name in {env.NAME}. Its group is the name of the environment variable.
+var variablePlaceholder = regexp.MustCompile(`^env\.(\w+)$`)
+
+// appendVariable adds the value of an environment variable to e. placeholder is its text in n.
+func (d *decoder) appendVariable(e *expansion, n *yaml.Node, path, placeholder, name string, encode func(string) string) {
+	d.variablesUsed++
+	if d.keepsVariables {
+		e.tail += placeholder
+		return
+	}
+	value, isSet := os.LookupEnv(name)
+	if !isSet {
+		d.misplaced(n, path, placeholder, "the environment variable "+name+" is not set; export it before the run")
+		return
+	}
+	escaped := e.escape(e.tail, encode(value))
+	e.tail += escaped
+	if value != "" {
+		quoted := encodings["json"](value)
+		d.addSecret(value, quoted[1:len(quoted)-1], encode(value), escaped)
+	}
+}
+
+// addSecret records the forms in which a server may repeat a secret.
+func (d *decoder) addSecret(forms ...string) {
+	for _, form := range forms {
+		if form != "" && !slices.Contains(d.secrets, form) {
+			d.secrets = append(d.secrets, form)
+			d.hidden.Add(form)
+		}
+	}
+}
+
+// AddSecrets adds to set the values of {env.NAME} in the description at path, in all forms in which it passes them on.
+// It ignores mistakes, which [Load] reports.
+func AddSecrets(set *secret.Set, path string) {
+	text, err := textfile.Read(path, strictyaml.MaxSize, "a description of a server")
+	if err != nil {
+		return
+	}
+	d := newDecoder(path, text, sampleLayout(), 1)
+	d.decode()
+	for _, form := range d.secrets {
+		set.Add(form)
+	}
+}
+
+// showUnexpanded gives a server that has been decoded a twin in which {env.NAME} stands for itself. Messages and
+// evidence quote the commands and the requests of that twin.
+func (d *decoder) showUnexpanded(twin *decoder) {
+	twin.keepsVariables = true
+	twin.decode()
+	d.server.unexpanded = &twin.server
+	for i, r := range d.allRequests[:min(len(d.allRequests), len(twin.allRequests))] {
+		r.unexpanded = twin.allRequests[i]
+	}
+}
+
+// Unexpanded returns a server whose Start, Restart and Files may be shown, because they have {env.NAME} in place of its
+// value. It must not be used for requests.
+func (s *Server) Unexpanded() *Server {
+	if s.unexpanded == nil {
+		return s
+	}
+	return s.unexpanded
+}
