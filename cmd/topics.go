@@ -96,7 +96,7 @@ func newFaultsTopic() *cobra.Command {
 		Long: `A fault consists of an action, a target and a time. To inject several faults,
 repeat --fault or separate them with semicolons. Every protocol in a run gets the
 same fault schedule. The schedule can also hold planned operations, which
-transfer the leadership or change the membership.
+transfer the leadership, prefer a leader or change the membership.
 
 Actions:
   crash TARGET                 stop the replica, which loses its unsynced writes
@@ -168,6 +168,9 @@ Disk faults (corrupt needs --storage disk; the others work with any storage):
 Operations (they run one at a time, and take "at" and "jitter"):
   transfer to node 2 at 3s      hand over the leadership; also "to follower" or
                                 "to region eu-west-1"; can repeat with "every"
+  prefer node 1 every 5s        check at that interval, and transfer to node 1
+                                if another node leads and node 1 is running and
+                                up to date; also "prefer region eu-west-1"
   drain node 2 at 3s            hand over whatever the node leads to the other
                                 nodes; also "drain leader"; can repeat too
   add node 4 at 2s              join as a learner, catch up and become a voter

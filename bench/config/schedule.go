@@ -82,6 +82,8 @@ func (c *Config) missingFor(verb fault.Verb) string {
 		return "Windows cannot ask the servers of --start to shut down; use a crash instead"
 	case needs == capability.CostModels && c.Cost == "":
 		return "slowing a CPU needs a cost model; use --network sim with --cost, such as --cost " + cost.Recommended
+	case verb == fault.Prefer && c.Groups > 1:
+		return "a preference needs a single group; remove --groups, or use transfer with \"every\""
 	case verb == fault.DiskCorrupt && c.Storage != StorageDisk:
 		return "logs in memory have no checksums to detect corruption; add --storage disk"
 	case interceptsSyncs && runtime.GOOS != "linux":

@@ -32,6 +32,7 @@
 //	          | "clock" "jump" [ "-" ] Time Target
 //	          | "cpu" "slow" Factor Target .
 //	Operation = "transfer" "to" ( "node" Number | "follower" | "region" Name )
+//	          | "prefer" ( "node" Number | "region" Name )
 //	          | "add" ( "node" | "learner" ) Number [ "in" Name ]
 //	          | "drain" ( "node" Number | "{" Number { "," Number } "}" | "leader" | "region" Name )
 //	          | "promote" "node" Number
@@ -88,6 +89,8 @@
 // operations take, it is carried out even if it depends on unresponsive replicas.
 //
 //   - transfer: The leader hands over to another voter.
+//   - prefer: Each occurrence is a check. If a replica outside the target leads, it hands over to a voter of the
+//     target that is running and up to date. A schedule can prefer only one target, and cannot force it.
 //   - add node: The replica joins as a learner, catches up and becomes a voter.
 //   - add learner: The replica joins and receives the log, but has no vote until it is promoted.
 //   - promote: The learner catches up and becomes a voter.

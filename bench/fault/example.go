@@ -18,7 +18,7 @@ var synonyms = map[string]string{
 	"replica": "node", "server": "node", "join": "add", "leave": "remove", "delete": "remove", "decommission": "remove",
 	"demote": "remove", "swap": "replace", "upgrade": "restart",
 	"move": "transfer", "move-leader": "transfer", "handover": "transfer", "stepdown": "transfer",
-	"arbiter": "witness", "monitor": "witness",
+	"arbiter": "witness", "monitor": "witness", "priority": "prefer", "pin": "prefer",
 }
 
 var usualAmounts = map[amountKind]string{
@@ -29,6 +29,7 @@ var usualAmounts = map[amountKind]string{
 var usualTargets = map[Verb]string{
 	Cut: "leader -> follower", Loss: "all", Delay: "all", Duplicate: "all", Reorder: "all",
 	Transfer: "to follower", Add: "node 4", AddLearner: "4", Promote: "node 4", Run: "failover on node 2",
+	Prefer: "node 1",
 }
 
 // separators are the marks with which people join the words of a fault.

@@ -197,13 +197,34 @@ func validateOperations(faults []Fault, l Limits) (errs []error) {
 		history = append(history, m)
 	}
 	for i := range faults {
-		if f := &faults[i]; f.Verb.MovesLeader() {
-			if why := wrongTransfer(change{f, i}, changes, history, l); why != "" {
-				errs = append(errs, fmt.Errorf("%s: %s", f, why))
-			}
+		f, why := &faults[i], ""
+		switch {
+		case f.Verb == Prefer:
+			why = wrongPreference(f, faults[:i], history, l)
+		case f.Verb.MovesLeader():
+			why = wrongTransfer(change{f, i}, changes, history, l)
+		}
+		if why != "" {
+			errs = append(errs, fmt.Errorf("%s: %s", f, why))
 		}
 	}
 	return errs
+}
+
+// wrongPreference checks a preference against the earlier entries of the schedule and against all memberships. Its
+// target need not always have a voter, because a check then does nothing.
+func wrongPreference(f *Fault, earlier []Fault, history []members, l Limits) string {
+	for _, other := range earlier {
+		if other.Verb == Prefer && other.Target.String() != f.Target.String() {
+			return fmt.Sprintf("the schedule already prefers %s, and can have only one preference; "+
+				"use transfer to move the leader elsewhere", other.Target)
+		}
+	}
+	hasVoter := func(m members) bool { return m.refusesTransfer(f, l.Regions) == "" }
+	if !slices.ContainsFunc(history, hasVoter) {
+		return fmt.Sprintf("%s never has a vote, so it cannot lead", f.Target)
+	}
+	return ""
 }
 
 // precedes reports whether c starts, with any jitter, before an operation that starts at the given

@@ -28,6 +28,7 @@ var operands = map[Verb]struct {
 	Replace:    {[]Role{Node, Leader, Follower}, "node 2, leader or follower", "with in at jitter force"},
 	Restart:    {[]Role{Node, Leader, Follower, Any, All, Nodes, Witness}, "node 2, leader, follower or all in turn", "at every for jitter force"},
 	Run:        {[]Role{Node, Leader, Follower, Witness}, "node 2, leader, follower or witness", "at every jitter"},
+	Prefer:     {[]Role{Node, Region}, "node 2 or region eu-west-1", "at every jitter"},
 }
 
 // otherWords maps the names that other systems have for operations to advice.
@@ -98,6 +99,11 @@ func (t Target) node() smr.NodeID {
 		return smr.None
 	}
 	return t.Nodes[0]
+}
+
+// Names reports whether t names a replica by its number or by its region, which is "" if it has none.
+func (t Target) Names(id smr.NodeID, region string) bool {
+	return slices.Contains(t.Nodes, id) || t.Role == Region && t.Name == region
 }
 
 // lead returns the words of an operation before its target.
@@ -194,7 +200,7 @@ func (p *parser) operation(f *Fault) (err error) {
 		return nil
 	}
 	t.end = p.tokens[p.i-1].end
-	if f.Verb != Transfer && (f.Target.Role == Nodes || f.Target.Role == Region) {
+	if f.Verb != Transfer && f.Verb != Prefer && (f.Target.Role == Nodes || f.Target.Role == Region) {
 		return p.errorAt(t, "expected %s; write one operation for each replica", expected)
 	}
 	return p.errorAt(t, "expected %s", expected)

@@ -40,6 +40,10 @@ func TestOperationSpellings(t *testing.T) {
 
 func TestOperationSyntaxErrors(t *testing.T) {
 	for text, want := range map[string]string{
+		"prefer leader every 1s":              "node 2 or region eu-west-1",
+		"prefer node 1":                       "the interval of the checks",
+		"prefer node 1 every 2s for 1s":       "lasts for the whole run",
+		"prefer node 1 every 1s force":        "only when that is safe",
 		"restart all at 1s":                   `expected "in turn"`,
 		"restart leader in turn at 1s":        "follows a target of several nodes",
 		"restart leader at 1s until healed":   `use "for" and a time`,
@@ -118,8 +122,11 @@ func TestValidateFollowsTheMembership(t *testing.T) {
 		"replace follower at 1s; remove node 2 at 2s; remove node 4 at 3s": "",
 		"add node 4 at 1s jitter 1s; remove node 4 at 2s":                  "",
 		"transfer to node 2 every 1s jitter 500ms; remove node 3 at 2.2s":  "",
+		"prefer node 4 every 1s; add node 4 at 5s; prefer node 4 at 5.5s":  "",
 		"add node 4 at 1s; transfer to node 4 at 1s":                       "",
 
+		"prefer node 1 every 1s; prefer region b every 1s": "already prefers node 1",
+		"prefer node 4 every 1s; add learner 4 at 5s":      "node 4 never has a vote",
 		"add node 3 at 1s":                                                "already a member: the cluster starts with nodes 1 to 3",
 		"add node 4 at 1s; add learner 4 at 2s":                           "already a member at that time",
 		"add learner 4 at 1s; add node 4 at 2s":                           "use promote node 4",
@@ -170,6 +177,14 @@ func (changing) Live(id smr.NodeID) bool     { return id != 5 }
 func (c changing) Leader() smr.NodeID        { return c.leader }
 func (changing) Region(id smr.NodeID) string { return roundRobin(id) }
 
+func TestTransferToTheRegionOfTheLeader(t *testing.T) {
+	a := Expand(mustParse(t, "transfer to region b at 1s"), 2*s, 1)[0]
+	_, err := a.Resolve(changing{leader: 2})
+	if !errors.Is(err, ErrNobody) || !strings.Contains(err.Error(), "n2 already leads") {
+		t.Errorf("got %v, want an error that names the leader", err)
+	}
+}
+
 func TestRolesChooseAmongVoters(t *testing.T) {
 	for text, want := range map[string]string{
 		"crash any":                 "n1, n2, n4",
@@ -182,7 +197,7 @@ func TestRolesChooseAmongVoters(t *testing.T) {
 		"add node 6":                "n6",
 		"transfer to region a":      "n4",
 		"transfer to region b":      "n2",
-		"transfer to region c":      ErrNobody.Error(),
+		"transfer to region c":      "no voter is running in region c",
 		"partition {1,2,4} | {3,5}": "{n1 n2 n4} | {n3 n5}",
 	} {
 		var got []string

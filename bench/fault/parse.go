@@ -480,8 +480,14 @@ func (p *parser) consistent(f *Fault, given map[string]token) error {
 	switch {
 	case f.Verb.Restarts() && hasUntil:
 		return p.errorAt(until, `to keep a node down, use "for" and a time, as in restart node 2 at 2s for 5s`)
+	case f.Verb == Prefer && (hasFor || hasUntil):
+		return p.errorAt(later(length, until), "a preference lasts for the whole run, so it cannot have a duration")
+	case f.Verb == Prefer && !hasAt && !hasEvery:
+		return p.errorAt(p.peek(), `expected the interval of the checks: "every" with a time, such as every 5s`)
 	case f.Verb.Operation() && !f.Verb.Restarts() && (hasFor || hasUntil):
 		return p.errorAt(later(length, until), "%s takes as long as the cluster needs and is never undone, so it cannot have a duration", f.Verb)
+	case f.Force && f.Verb == Prefer:
+		return p.errorAt(given["force"], `prefer transfers only when that is safe; use transfer with "force" instead`)
 	case f.Force && !f.Verb.Operation():
 		return p.errorAt(given["force"], `"force" applies only to operations, as in remove node 2 at 2s force`)
 	case f.Verb.ChangesMembers() && hasEvery:

@@ -97,10 +97,10 @@ expected a time after "at", such as 2s
 expected a target, such as leader, follower, any, minority, node 3 or {1,2}: did you mean leader?
   crash leeder at 2s
         ^^^^^^`, `
-expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, run, disk, clock or cpu): did you mean crash?
+expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, run, prefer, disk, clock or cpu): did you mean crash?
   crsh leader at 2s
   ^^^^`, `
-expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, run, disk, clock or cpu)
+expected an action (crash, pause, isolate, partition, cut, delay, loss, duplicate, reorder, slow, transfer, add, promote, remove, replace, drain, power-loss, restart, run, prefer, disk, clock or cpu)
   explode leader at 2s
   ^^^^^^^`, `
 expected at, every, for, until or jitter: did you mean for?
@@ -328,7 +328,7 @@ func random(r *rand.Rand) Fault {
 	case f.Verb.Operation():
 		for f.Target = target(); !slices.Contains(operands[f.Verb].roles, f.Target.Role); f.Target = target() {
 		}
-		f.Force = r.IntN(2) == 0
+		f.Force = r.IntN(2) == 0 && f.Verb != Prefer
 		if f.Verb.RunsCommand() {
 			f.Command = []string{"failover", "promote", "at", "step-2"}[r.IntN(4)]
 		}

@@ -37,6 +37,12 @@ var (
 	errSameEnds = errors.New("both ends of the link are the same replica")
 )
 
+// noTarget is an [ErrNobody] with a more precise message.
+type noTarget string
+
+func (e noTarget) Error() string { return string(e) }
+func (noTarget) Unwrap() error   { return ErrNobody }
+
 // Link is one direction between two replicas.
 type Link struct{ From, To smr.NodeID }
 
@@ -141,11 +147,20 @@ func (c *chooser) operand(t Target) ([]smr.NodeID, error) {
 	if t.Role != Follower && t.Role != Region {
 		return c.choose(t, nil)
 	}
-	if c.view.Leader() == smr.None { // any choice could be the next leader
+	leader := c.view.Leader()
+	if leader == smr.None { // any choice could be the next leader
 		return nil, ErrNoLeader
 	}
 	elsewhere := lists.Filter(c.view.Members(), func(id smr.NodeID) bool { return t.Role == Region && c.view.Region(id) != t.Name })
-	return c.choose(Target{Role: Follower}, elsewhere)
+	chosen, err := c.choose(Target{Role: Follower}, elsewhere)
+	switch {
+	case t.Role != Region || !errors.Is(err, ErrNobody):
+		return chosen, err
+	case c.view.Region(leader) == t.Name:
+		return nil, noTarget(fmt.Sprintf("%v already leads, and no other voter is running in %s; "+
+			"to keep the leader there, use prefer %[2]s", leader, t))
+	}
+	return nil, noTarget(fmt.Sprintf("no voter is running in %s", t))
 }
 
 // choose returns the replicas that t names, ascending and at least one, none of

@@ -40,6 +40,7 @@ const (
 	PowerLoss
 	Restart
 	Run
+	Prefer
 
 	numVerbs
 )
@@ -142,6 +143,7 @@ var verbs = [numVerbs]verbInfo{
 	Drain:       {name: "drain", on: OnLeadership, impact: Harmless, needs: capability.Transfers, instant: true},
 	Restart:     {name: "restart", on: OnLifecycle, impact: Harmless, needs: capability.Restarts, instant: true},
 	Run:         {name: "run", on: OnDescription, impact: Harmless, needs: capability.NamedCommands, instant: true},
+	Prefer:      {name: "prefer", on: OnLeadership, impact: Harmless, needs: capability.Transfers, instant: true},
 }
 
 // Verbs returns all verbs.

@@ -11,7 +11,9 @@ var keys = []string{
 }
 
 // operationKeys are key metrics too. Only runs with operations have them.
-var operationKeys = []string{"operation.not_done", "operation.duration", "operation.catch_up", "operation.pause", "operation.p99_during"}
+var operationKeys = []string{
+	"operation.not_done", "operation.duration", "operation.catch_up", "operation.pause", "operation.p99_during", "leader.away",
+}
 
 // recoveryKeys are key metrics too. Only runs whose groups or whose quorum had to recover have them.
 var recoveryKeys = []string{"groups.recovery.last", "quorum.recovery"}
@@ -58,7 +60,7 @@ var sideBySide = []string{
 	"execution.p50", "execution.p99", "fast_path",
 	"unavailable", "election.detected", "election.elected", "election.first_commit", "messages/commit", "wire_bytes/commit",
 	"read.p50", "read.p99", "write.p50", "write.p99", "read.unavailable", "write.unavailable", "stale_reads", "staleness.max", "messages/op",
-	"operation.not_done", "operation.duration", "operation.pause", "operation.p99_during",
+	"operation.not_done", "operation.duration", "operation.pause", "operation.p99_during", "leader.away",
 	"groups.recovery.median", "groups.recovery.last", "groups.slowest", "groups.frames",
 }
 

@@ -78,6 +78,8 @@ var registry = func() []Metric {
 		define("election.split_votes", Count, Lower, true, PerFailover, Detail, "Fraction of the trials of consbench elections in which the first term or ballot did not elect the final leader."),
 		define("needless_elections", Count, Lower, true, Other, Detail, "Leaders elected although no fault had removed or impaired the previous leader or its quorum, per hour of the measured period. Planned handovers do not count. With several groups, it is the sum over all of them."),
 		define("leader_changes", Count, Lower, true, Other, Detail, "Leaders elected after the first one in the measured period, for any reason. A run with several groups has no value."),
+		define("leader.away", Nanoseconds, Lower, true, Other, Detail, "Total time in which no preferred replica led, including "+
+			"the time without a leader, in a run with the operation prefer. It has the resolution of the time series."),
 		define("end.leaders", Count, Neither, true, Other, Detail, "Described servers that claimed to lead after all faults had "+
 			"healed and the cluster had had its time to settle."),
 		define("end.missing", Count, Lower, true, Other, Detail, "Described servers that ran at that time, but had not joined "+

@@ -18,6 +18,7 @@ var introduced = [...][]string{
 	5: {"quorum.recovery"},
 	6: {"leader_changes"},
 	7: {"end.*"},
+	8: {"leader.away"},
 }
 
 // MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set

@@ -66,6 +66,16 @@
 // reached no new minimum for three seconds. A voter that applies nothing may be receiving a snapshot, so it has until
 // it is unresponsive. The check is left out if the lag is unknown, or if the cluster can never spare a voter.
 //
+// # A preferred leader
+//
+// Each occurrence of prefer is a check, which does not wait in the queue (prefer.go). It starts a transfer if a replica
+// outside its target leads, no other operation is in progress or due, and a preferred voter is running and up to date.
+// Such a voter has applied and acknowledged what the leader had applied one allowance before its latest status, and has
+// made progress as recently as a responsive member. Each of these conditions is left out if the system does not show it.
+//
+// The transfer then waits for its target and a quorum as any other does. If it would be refused, or if the leader
+// changes or the target stops before the request is sent, it is dropped. Like a check that does nothing, it leaves no record.
+//
 // # The choice of a successor
 //
 // A single group hands over to the voter that has acknowledged the most, which is usually the nearest. Several groups

@@ -47,7 +47,9 @@ type Operator struct {
 	servers cluster.Dispatcher    // nil if the system is none
 	from    smr.Time              // the start of the measured period
 
-	commands commands // they do not wait in the queue
+	// These do not wait in the queue.
+	commands   commands
+	preference preference
 
 	queue     []fault.Action // the operations that have not started
 	current   *operation     // nil if none is in progress
@@ -96,9 +98,14 @@ func New(s cluster.System, opts Options) (*Operator, error) {
 			o.commands.queue = append(o.commands.queue, a)
 		case verb.RunsCommand(), o.admin == nil && !verb.Restarts():
 			return nil, fmt.Errorf("the replicas of this run do not support the operation %q: remove it from --fault", verb)
+		case verb == fault.Prefer:
+			o.preference.checks = append(o.preference.checks, check{Action: a})
 		default:
 			o.Enqueue(a)
 		}
+	}
+	if len(o.preference.checks) > 0 {
+		o.preference.lookBack = o.allowance(opts.Core.InitialMembership())
 	}
 	return o, nil
 }
@@ -112,9 +119,11 @@ func (o *Operator) Begin(from smr.Time) { o.from, o.commands.from = from, from }
 func (o *Operator) now() smr.Time { return o.targets.System.Workload().Now() }
 
 // Busy reports whether an operation is in progress or due. The caller must then poll [Operator.Step].
-func (o *Operator) Busy() bool { return o.operates() || o.commands.busy(o.now()) }
+func (o *Operator) Busy() bool {
+	return o.operates() || o.commands.busy(o.now()) || o.nextCheck() <= o.now()
+}
 
-// operates is like Busy, but ignores the commands.
+// operates is like Busy, but ignores the commands and the checks of a preference.
 func (o *Operator) operates() bool { return o.current != nil || o.turns != nil || o.due() }
 
 // due reports whether an operation that has not started is due.
@@ -126,15 +135,24 @@ func (o *Operator) Next() smr.Time {
 	if o.Busy() {
 		return smr.Never
 	}
+	next := min(o.commands.next(), o.nextCheck())
 	if len(o.queue) == 0 {
-		return o.commands.next()
+		return next
 	}
-	return min(o.from+o.queue[0].At, o.commands.next())
+	return min(o.from+o.queue[0].At, next)
 }
 
 // Step makes as much progress as the state of the replicas allows.
 func (o *Operator) Step() {
 	o.commands.step(o.now())
+	o.advance()
+	if o.checkPreference() {
+		o.advance()
+	}
+}
+
+// advance carries on with the current operation, and with those in the queue that are due.
+func (o *Operator) advance() {
 	if !o.operates() {
 		return
 	}
@@ -153,6 +171,8 @@ func (o *Operator) Step() {
 			err = o.rejection()
 		}
 		switch {
+		case errors.Is(err, errDropped):
+			o.drop()
 		case errors.As(err, new(refusal)):
 			o.finish(s.now, result.OperationRefused, err.Error())
 		case err != nil:
@@ -219,14 +239,20 @@ func (o *Operator) start(s *state) {
 	} else {
 		a, o.queue = o.queue[0], o.queue[1:]
 	}
-	op := &operation{Operation: newRecord(&a), behind: map[smr.NodeID]applyProgress{}}
-	op.At, o.current = new(int64(s.now-o.from)), op
+	op := o.begin(&a, s)
 	var err error
 	op.steps, err = o.prepare(&a, s)
 	o.opts.Note(s.now, "OPERATION: %s", op)
 	if err != nil {
 		o.finish(s.now, result.OperationFailed, err.Error())
 	}
+}
+
+// begin makes an action the current operation, which has no steps yet.
+func (o *Operator) begin(a *fault.Action, s *state) *operation {
+	o.current = &operation{Operation: newRecord(a), behind: map[smr.NodeID]applyProgress{}}
+	o.current.At = new(int64(s.now - o.from))
+	return o.current
 }
 
 // prepare resolves the target of the current operation, and returns its steps.
@@ -303,6 +329,7 @@ func (o *Operator) withdraw(reason string) string {
 // discards the rest of the schedule. A change that the leader has begun may still complete. The caller must then
 // poll [Operator.FinishShutdown].
 func (o *Operator) End() {
+	o.endChecks()
 	why := "no leader was ready before the measured period ended"
 	if op := o.current; op != nil {
 		why = "an earlier operation was still in progress when the measured period ended"

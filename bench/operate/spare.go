@@ -128,8 +128,7 @@ func (t *trend) update(now smr.Time, position, lacks uint64) {
 // observe returns the running voters that are not current, and those among them that are not catching up either.
 // Both sets are empty if the lag is unknown.
 func (c *currency) observe(o *Operator, s *state) (behind, stuck smr.Set) {
-	isRenumbered := func(r cluster.ReplicaStatus) bool { return r.Renumbered }
-	if !o.knowsLag(s) || slices.ContainsFunc(s.replicas, isRenumbered) {
+	if !o.knowsLag(s) || s.isRenumbered() {
 		return behind, stuck
 	}
 	if c.trends == nil {
@@ -137,7 +136,7 @@ func (c *currency) observe(o *Operator, s *state) (behind, stuck smr.Set) {
 	}
 	applied := o.appliedByQuorum(s)
 	c.quorum = append(c.quorum, quorumPoint{s.now, applied})
-	since := s.now - o.allowance(s)
+	since := s.now - o.allowance(s.members)
 	for len(c.quorum) > 1 && c.quorum[1].at <= since {
 		c.quorum = c.quorum[1:]
 	}
@@ -163,6 +162,11 @@ func (c *currency) observe(o *Operator, s *state) (behind, stuck smr.Set) {
 	return behind, stuck
 }
 
+// isRenumbered reports whether the positions of the replicas in the log can no longer be compared.
+func (s *state) isRenumbered() bool {
+	return slices.ContainsFunc(s.replicas, func(r cluster.ReplicaStatus) bool { return r.Renumbered })
+}
+
 // seesAcks reports whether a single group has a leader that reports what the voters have acknowledged.
 func (o *Operator) seesAcks(s *state) bool {
 	return o.opts.Groups <= 1 && s.leader != nil && s.leader.Acks != nil
@@ -186,9 +190,9 @@ func (o *Operator) appliedByQuorum(s *state) uint64 {
 }
 
 // allowance returns for how long a current voter may lack what a quorum has applied.
-func (o *Operator) allowance(s *state) smr.Time {
+func (o *Operator) allowance(m smr.Membership) smr.Time {
 	var longest smr.Time
-	voters := s.members.Voters.IDs()
+	voters := m.Voters.IDs()
 	for i, a := range voters {
 		for _, b := range voters[:i] {
 			longest = max(longest, o.opts.RoundTrip(a, b))

@@ -31,6 +31,9 @@ type transfer struct {
 // transferLimit returns the time after which a leader has certainly given up a transfer.
 func (o *Operator) transferLimit() smr.Time { return 2*o.opts.Core.ElectionMax + o.opts.Grace }
 
+// asked reports whether the leader has been asked to hand over.
+func (t *transfer) asked() bool { return t.deadline != 0 }
+
 func (t *transfer) poll(o *Operator, s *state) (smr.Time, error) {
 	switch l := s.leader; {
 	case l == nil:

@@ -237,7 +237,7 @@ func (r *Run) validate(path string) error {
 	if r.Fingerprint == "" {
 		return wrong(path+".fingerprint", "empty")
 	}
-	return cmp.Or(r.unsigned().validate(path), r.validateOperations(path))
+	return cmp.Or(r.unsigned().validate(path), r.validateOperations(path), r.Preference.validate(path))
 }
 
 type field struct {

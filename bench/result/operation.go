@@ -8,9 +8,10 @@ import (
 )
 
 // Operation is one occurrence of a scheduled leadership transfer, membership change, restart or command. A restart in
-// turn has one for each replica. Times are in nanoseconds since the start of the measured period.
+// turn has one for each replica, and prefer has one for each transfer that it starts.
+// Times are in nanoseconds since the start of the measured period.
 type Operation struct {
-	Action   string `json:"action"`      // transfer, drain, add, add learner, promote, remove, replace, restart or run
+	Action   string `json:"action"`      // transfer, prefer, drain, add, add learner, promote, remove, replace, restart or run
 	Role     string `json:"role"`        // the target as written in the schedule: leader, node 3 ...
 	Intended int64  `json:"intended_ns"` // scheduled start
 	At       *int64 `json:"at_ns"`       // actual start, after earlier operations have ended; null if it never started
@@ -36,7 +37,7 @@ type Operation struct {
 
 	For        int64           `json:"for_ns,omitempty"`      // restart: how long the schedule keeps the replica down
 	Restart    *OrderlyRestart `json:"restart,omitempty"`     // nil unless it has begun to shut its replica down
-	LagUnknown bool            `json:"lag_unknown,omitempty"` // it waited only until its replica answered, and has no CatchUp
+	LagUnknown bool            `json:"lag_unknown,omitempty"` // it needed only an answer from its replica, and has no CatchUp
 
 	Command    string `json:"command,omitempty"`     // run: its name in the description
 	ExitStatus *int   `json:"exit_status,omitempty"` // run: nil unless the command exited by itself in the measured period
@@ -52,8 +53,8 @@ type Operation struct {
 // Name describes the operation in a few words, such as "replace n2 with n4".
 func (o *Operation) Name() string {
 	name := o.Action + " "
-	if o.Action == "transfer" {
-		name += "to "
+	if o.IsTransfer() {
+		name = "transfer to "
 	}
 	if o.Command != "" {
 		name += o.Command + " on "
@@ -66,6 +67,9 @@ func (o *Operation) Name() string {
 	}
 	return fmt.Sprintf("%sn%d", name, o.Node)
 }
+
+// IsTransfer reports whether the operation hands the leadership to its target.
+func (o *Operation) IsTransfer() bool { return o.Action == "transfer" || o.Action == "prefer" }
 
 // Start returns when the operation started or, if it never did, when it was due.
 func (o *Operation) Start() int64 {

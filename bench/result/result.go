@@ -215,6 +215,7 @@ type Run struct {
 
 	Faults        []Fault        `json:"faults"`
 	Operations    []Operation    `json:"operations,omitempty"`
+	Preference    *Preference    `json:"preference,omitempty"` // nil unless the schedule has the operation prefer
 	Elections     []Election     `json:"elections"`
 	Distributions *Distributions `json:"distributions,omitempty"` // over the elections caused by faults
 	Unavailable   int64          `json:"unavailable_ns"`

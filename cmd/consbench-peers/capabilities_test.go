@@ -128,6 +128,7 @@ var faultUses = map[fault.Verb]string{
 	fault.ClockJump:   "clock jump 10ms follower at 50ms",
 	fault.CPUSlow:     "cpu slow 2x follower at 50ms for 50ms --cost epyc",
 	fault.Transfer:    "transfer to follower at 50ms",
+	fault.Prefer:      "prefer node 1 every 50ms",
 	fault.Drain:       "drain leader at 50ms",
 	fault.Restart:     "restart follower at 50ms --storage disk",
 	fault.Add:         "add node 3 at 50ms --nodes 2",

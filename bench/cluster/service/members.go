@@ -154,6 +154,9 @@ func (r *Roster) CheckTargets(faults []fault.Fault) error {
 			if f.Verb == fault.Transfer && r.members[id-1].nonVoter {
 				return fmt.Errorf("--fault: node %d (%s) cannot vote, so it cannot lead; transfer to a follower instead", id, r.members[id-1].name)
 			}
+			if f.Verb == fault.Prefer && r.members[id-1].nonVoter {
+				return fmt.Errorf("--fault: node %d (%s) cannot vote, so it cannot lead; prefer a voter instead", id, r.members[id-1].name)
+			}
 		}
 	}
 	return nil

@@ -74,10 +74,12 @@ func hasOutages(a result.Against) bool {
 }
 
 // ShowsDowntime reports whether the downtime is a key metric of c. It is if some clients lost service alone, and for saved
-// results with faults or operations, whose own reports state it.
+// results with faults or operations, whose own reports state it. It also is with a preferred leader, which changes the
+// number of outages instead of their length.
 func ShowsDowntime(c *result.Comparison) bool {
 	isSavedWithFaults := func(s result.Side) bool { return s.File != "" && wasDisturbed(s) }
-	return c.HasRegionalOutage() || slices.ContainsFunc(c.Sides, isSavedWithFaults)
+	prefersLeader := func(s result.Side) bool { return has(&s, "leader.away") }
+	return c.HasRegionalOutage() || slices.ContainsFunc(c.Sides, isSavedWithFaults) || slices.ContainsFunc(c.Sides, prefersLeader)
 }
 
 func wasDisturbed(s result.Side) bool { return hadFaults(s) || has(&s, "operation.not_done") }

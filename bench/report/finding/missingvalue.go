@@ -41,6 +41,7 @@ const (
 	NoQuorumLoss                           // no client waited for a quorum to return
 	NoObservedLag                          // the lag of the replicas was not observed
 	NoEndState                             // the run has no end state, or that does not say who leads
+	NoPreference                           // the schedule prefers no leader
 )
 
 // WhyMissing returns the reason why [values.Of] has no figure of r for a metric.
@@ -60,6 +61,8 @@ func WhyMissing(r *result.Run, metric string) MissingValue {
 		return because(NoSuchRegion)
 	case family == "lag" || family == "at_risk":
 		return because(NoObservedLag)
+	case name == "leader.away":
+		return because(NoPreference)
 	case family == "end":
 		return because(NoEndState)
 	case m.Kind == measure.PerFailover:
@@ -142,6 +145,7 @@ var missingTexts = map[MissingCause]string{
 	NoRestart:          "no replica restarted",
 	NoQuorumLoss:       "no client waited for a lost quorum to return",
 	NoObservedLag:      "the lag was not observed",
+	NoPreference:       "the schedule has no operation prefer",
 	NoEndState:         "it needs --server and a fault, and end.leaders also a status that names the leader",
 }
 

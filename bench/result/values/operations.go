@@ -90,5 +90,12 @@ func worstOperation(read ofOperation) ofRun {
 }
 
 func operationsNotDone(r *result.Run) (float64, bool) {
-	return float64(r.OperationsNotDone()), len(r.Operations) > 0
+	return float64(r.OperationsNotDone()), len(r.Operations) > 0 || r.Preference != nil
+}
+
+func leaderAway(r *result.Run) (float64, bool) {
+	if r.Preference == nil {
+		return 0, false
+	}
+	return float64(r.Preference.Away), true
 }

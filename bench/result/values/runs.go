@@ -74,6 +74,7 @@ var ofRuns = func() map[string]ofRun {
 
 		"needless_elections": needless,
 		"leader_changes":     leaderChanges,
+		"leader.away":        leaderAway,
 		"operation.not_done": operationsNotDone,
 	}
 	m := map[string]ofRun{

@@ -141,6 +141,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	r.addElections(run)
 	responses := r.responses()
 	r.operations(run, responses)
+	run.Preference = r.preference(run, responses)
 	periods := r.addPeriods(run, &ledger, responses, committing)
 	run.Distributions = r.distributions(r.elections, run)
 	if run.Reads != nil && !r.Config.ReadMode.OutsideLog() && run.Covers(result.AspectCommits) && run.Covers(result.AspectInternals) {

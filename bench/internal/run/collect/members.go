@@ -117,7 +117,7 @@ func (r *Run) handovers() (all []measure.Handover) {
 		}
 		h := measure.Handover{ID: i, At: r.From + smr.Time(*op.At), Until: r.From + smr.Time(*op.Until)}
 		switch op.Action {
-		case fault.Transfer.String():
+		case fault.Transfer.String(), fault.Prefer.String():
 			targets := op.Targets
 			if targets == nil {
 				targets = []uint32{op.Node}

@@ -57,7 +57,7 @@ func (m *impact) planned(g measure.Gap) bool {
 		if op.At == nil || smr.Time(*op.At)-g.From > m.ordinary || g.To <= smr.Time(*op.At) {
 			continue
 		}
-		movesLeader := op.Action == fault.Transfer.String() || op.Action == fault.Drain.String() || op.Restart != nil
+		movesLeader := op.IsTransfer() || op.Action == fault.Drain.String() || op.Restart != nil
 		mayPause := movesLeader || op.Command != ""
 		if own, _ := m.handedOver(i, g); own || mayPause && g.From < smr.Time(*op.Until) {
 			since := min(int64(g.From-m.ordinary), *op.At)

@@ -67,6 +67,9 @@ func (r *Run) disturbances(operations []result.Operation) (all []disturbance) {
 			d.To = smr.Time(op.During.Until)
 		}
 		d.repeats = slices.ContainsFunc(repeating, func(f fault.Fault) bool {
+			if op.Action == fault.Prefer.String() { // Its checks repeat, but its transfers only if their cause does.
+				return f.Verb != fault.Prefer
+			}
 			return f.Verb.String() == op.Action && f.Target.String() == op.Role
 		})
 		if d.repeats {

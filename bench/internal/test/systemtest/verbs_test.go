@@ -27,6 +27,7 @@ var verbExamples = map[fault.Verb]verbExample{
 	fault.ClockJump:   {arguments: "1s all"},
 	fault.CPUSlow:     {arguments: "4x all", flags: []string{"cost", "epyc"}},
 	fault.Transfer:    {arguments: "to follower"},
+	fault.Prefer:      {arguments: "node 2", flags: []string{"leader", "1"}},
 	fault.Add:         {arguments: "node 4"},
 	fault.AddLearner:  {arguments: "4"},
 	fault.Promote:     {arguments: "node 4", companion: "add learner 4 at 100ms"},

@@ -48,6 +48,7 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 		if wait := longestWait(r.Run); wait != "" {
 			remarks = append(remarks, "The longest response time was "+wait+".")
 		}
+		remarks = append(remarks, findingOfPreference(r.Run))
 		figures = wording.Sentences(figuresOfRun(r), wording.Sentences(remarks...), findingOfOperations(r.Run), ending)
 	}
 	if problems == "" {

@@ -18,7 +18,7 @@ import (
 // operationBlocks says what the table of the given periods does not say about the operations
 // of a run.
 func operationBlocks(r *result.Run, periods []result.Period) []doc.Block {
-	if len(r.Operations) == 0 {
+	if len(r.Operations) == 0 && r.Preference == nil {
 		return nil
 	}
 	shown := r.Operations[:min(len(r.Operations), 2*listed)]
@@ -36,11 +36,15 @@ func operationBlocks(r *result.Run, periods []result.Period) []doc.Block {
 	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.Unchecked }) {
 		out = append(out, doc.Note("the operations were not checked for unresponsive replicas, because this system does not report what its leader has seen acknowledged"))
 	}
-	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.LagUnknown }) {
+	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.LagUnknown && o.IsTransfer() }) {
+		out = append(out, doc.Note("the nodes did not report positions in the log that could be compared, "+
+			"so the preferred node may have been behind when it was asked to take over"))
+	}
+	if slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.LagUnknown && !o.IsTransfer() }) {
 		out = append(out, doc.Note("a restarted node did not report a position in the log that could be compared with the others, "+
 			"so its operation waited only until it answered, and it may still have been behind"))
 	}
-	return append(out, slices.Concat(notDone(r), handovers(r), finalMembers(r)))
+	return append(out, slices.Concat(notDone(r), preferenceFacts(r), handovers(r), finalMembers(r)))
 }
 
 // operationFigures returns the figures that an operation has, such as "longest pause 2.38ms".
