@@ -45,6 +45,9 @@ type Advice struct {
 	// Etcd repeats the recommended placement of Raft with --like etcd. It is nil if that would change nothing.
 	Etcd *AdvisedEtcd `json:"etcd,omitempty"`
 
+	// Leader is nil in older files, without a leader, and if the recommended placement has only one region.
+	Leader *AdvisedLeader `json:"leader,omitempty"`
+
 	RunWarnings []CountedWarning `json:"run_warnings,omitempty"`
 
 	// FailedRuns are those of the search for the maximum load, which counts their rates as too high. Any other run
@@ -177,6 +180,22 @@ type AdvisedVoter struct {
 type AdvisedEtcd struct {
 	Usual AdvisedRun `json:"usual"` // without faults
 	Crash AdvisedRun `json:"crash"` // the leader crashes
+}
+
+// AdvisedLeader describes the recommended placement after an election has moved its leader to another region.
+type AdvisedLeader struct {
+	Region    string          `json:"region"`    // the recommended one
+	Elsewhere []AdvisedRegion `json:"elsewhere"` // one for each other region of the placement
+
+	// Return is a command that brings the leader back, split into parts that must not be wrapped. It is nil if the
+	// protocol cannot transfer the leadership.
+	Return []string `json:"return,omitempty"`
+}
+
+// AdvisedRegion holds the runs without faults that have their leader in a region.
+type AdvisedRegion struct {
+	Region string `json:"region"`
+	AdvisedRun
 }
 
 // AdvisedRival compares the requested protocol with another one in the same placement.

@@ -129,6 +129,7 @@ func TestLongAdvice(t *testing.T) {
 		}
 	}
 	holds(a.NoDisk)
+	checkOtherLeaders(t, a)
 	holds(&a.Recommended().AdvisedRun)
 
 	var outages result.Elections
@@ -150,6 +151,29 @@ func TestLongAdvice(t *testing.T) {
 		again(t, a.Load.More, &run)
 		if p99, _ := values.OfRun(&run.Runs[0], "response.p99"); p99 > float64(a.Load.Limit) {
 			t.Errorf("with %g/s the p99 is %g ns, more than %d", a.Load.Rate, p99, a.Load.Limit)
+		}
+	}
+}
+
+// checkOtherLeaders checks the medians with a leader outside the recommended region. The command that brings the leader
+// back must begin with the highest of them, and end with the recommended one.
+func checkOtherLeaders(t *testing.T, a *result.Advice) {
+	t.Helper()
+	var regions []string
+	var highest float64
+	for _, e := range a.Leader.Elsewhere {
+		regions = append(regions, e.Region)
+		highest = max(highest, e.Values["response.p50"].Median)
+	}
+	recommended := a.Places[a.Place].Values["response.p50"].Median
+	if !slices.Equal(regions, []string{"riga", "bonn"}) || highest <= recommended {
+		t.Errorf("the leaders in %v have medians of up to %g ns, and the recommended one has %g ns", regions, highest, recommended)
+	}
+	var file result.File
+	again(t, a.Leader.Return, &file)
+	for metric, want := range map[string]float64{"response.p50@before": highest, "response.p50@after": recommended} {
+		if got, _ := values.OfRun(&file.Runs[0], metric); math.Abs(got-want) > .1*want {
+			t.Errorf("%s: %s is %g ns, want %g", strings.Join(a.Leader.Return, " "), metric, got, want)
 		}
 	}
 }

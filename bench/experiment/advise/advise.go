@@ -5,7 +5,8 @@
 // [Run] answers these questions in order of dependency. It ranks placements with the formulas in
 // the internal package placement and confirms the best ones in simulation (places.go). It then
 // chooses timeouts for the best placement (timers.go). With both fixed, it measures the effect of
-// failures, the maximum load, and the difference between protocols (cases.go, load.go).
+// failures, the maximum load, and the difference between protocols (cases.go, load.go), and the
+// response time with the leader in each other region (leader.go).
 // Protocols without a leader get their own placement and timers (alternatives.go). All
 // candidates get the same workload and seeds, and package compare plans the number of seeds and
 // judges the differences (versus.go). Each answer records the command that reproduces its runs.
@@ -145,9 +146,13 @@ func (a *advisor) otherProtocols() error {
 func (a *advisor) failuresAndLoad() error {
 	a.crashes()
 	a.etcd()
+	a.otherLeaders()
 	a.start(a.load)
 	a.start(a.cases)
 	if err := a.wait(); err != nil {
+		return err
+	}
+	if err := a.addReturn(); err != nil {
 		return err
 	}
 	for _, c := range a.arrivalChecks {

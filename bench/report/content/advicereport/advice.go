@@ -22,7 +22,7 @@ import (
 // reproduce them follow.
 func Advice(a *result.Advice, verbose bool) *doc.Document {
 	t := report{Advice: a, f: finding.Advise(a)}
-	facts := slices.Concat(t.alsoBetter(), t.deployment(), t.estimates(verbose), wording.Remarks(t.notes()))
+	facts := slices.Concat(t.alsoBetter(), t.deployment(), t.leader(), t.estimates(verbose), wording.Remarks(t.notes()))
 	var details []doc.Section
 	if verbose {
 		details = t.details()
