@@ -73,6 +73,7 @@ func TestEverySettingChangesTheName(t *testing.T) {
 }
 
 func eachFieldChanges[T any](t *testing.T, base T, ignored string, name func(T) ConfigName) {
+	optionalNumbers := []reflect.Type{reflect.TypeFor[*float64](), reflect.TypeFor[*int64](), reflect.TypeFor[*time.Duration]()}
 	seen := map[ConfigName]string{name(base): "no change"}
 	for i := range reflect.TypeFor[T]().NumField() {
 		field, c := reflect.TypeFor[T]().Field(i), base
@@ -84,7 +85,7 @@ func eachFieldChanges[T any](t *testing.T, base T, ignored string, name func(T) 
 		switch {
 		case field.Name == "ClientsByProtocol":
 			value = `{"raft":78}`
-		case value == "" || field.Type == reflect.TypeFor[*float64]() || field.Type == reflect.TypeFor[*time.Duration]():
+		case value == "" || slices.Contains(optionalNumbers, field.Type):
 			value = "77"
 		case field.Type == reflect.TypeFor[*synctime.Distribution]():
 			value = `"1ms-5ms"`

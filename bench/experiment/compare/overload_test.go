@@ -123,7 +123,7 @@ func TestLimitsOfTheModel(t *testing.T) {
 		"groups":                      {nothing, func(c *config.Config) { c.Groups = 2 }, kinds{finding.FreeGroupWork}},
 		"more replicas":               {nothing, func(c *config.Config) { c.Nodes = 5 }, kinds{finding.FreeWork}},
 		"larger commands":             {nothing, func(c *config.Config) { c.Size *= 2 }, kinds{finding.FreeBandwidth}},
-		"more replicas on full links": {fullLinks, func(c *config.Config) { c.Nodes = 5 }, nil},
+		"more replicas on full links": {fullLinks, func(c *config.Config) { c.Nodes = 5 }, kinds{finding.SeparateLinks}},
 		"garbage collection":          {nothing, func(c *config.Config) { c.GOGC = 200 }, kinds{finding.LiveOnlySetting}},
 	} {
 		first := virtual("raft")
