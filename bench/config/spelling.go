@@ -154,12 +154,15 @@ func inBytes(sizes string) string {
 // and the prefix.
 var lowerCaseBytes = regexp.MustCompile(`([\d.]+) ?((?i:[kmg]i?)?)b/s`)
 
-// AmbiguousBandwidths returns a warning for each bandwidth of a link that is read as bytes per second, although the
-// user may have meant bits.
+// AmbiguousBandwidths returns a warning for each bandwidth of a link or an interface that is read as bytes per second,
+// although the user may have meant bits.
 func (in *Input) AmbiguousBandwidths() (warnings []string) {
 	for _, a := range in.assigned {
-		isAxis := a.Name == "over" && strings.HasPrefix(a.Value, "bandwidth=")
-		if a.Name != "bandwidth" && a.Name != "fault" && !isAxis {
+		name := a.Name
+		if name == "over" {
+			name, _, _ = strings.Cut(a.Value, "=")
+		}
+		if name != "bandwidth" && name != "interface" && a.Name != "fault" {
 			continue
 		}
 		for _, match := range lowerCaseBytes.FindAllStringSubmatch(a.Value, -1) {

@@ -125,6 +125,7 @@ func TestExportFlagsWriteFilesBesideTheReport(t *testing.T) {
 func TestLowerCaseBandwidthIsBytesWithAWarning(t *testing.T) {
 	const warning = "8mb/s is read as bytes per second, which is 64Mbit/s; for bits, write 8Mbit/s"
 	runLine(t, 0, "run -d 50ms --bandwidth 8mb/s", "warning: --bandwidth: "+warning, "64Mbit/s links")
+	runLine(t, 0, "run -d 50ms --interface 8mb/s", "warning: --interface: "+warning)
 	runLine(t, 0, "run -d 50ms --fault 'slow 8mb/s node 1 -> node 2 at 10ms'", "warning: --fault: "+warning)
 	runLine(t, 0, "compare raft raft:bandwidth=8mb/s -d 50ms --clients 1 --pairs 1", warning)
 	runLine(t, 0, "sweep --over bandwidth=1Mbit/s,8mb/s -d 50ms --clients 1 --repeat 1", warning)
