@@ -55,7 +55,8 @@ type CapacityProbe struct {
 	Throughput float64  `json:"throughput_per_s"`
 	Response   float64  `json:"response_mean_ns"` // a mean, because a probe may have too few samples for percentiles
 	Limit      Resource `json:"limit"`
-	Busy       float64  `json:"busy"` // the highest utilization or share of waiting in [Run.Limit]
+	Busy       float64  `json:"busy"`                  // the highest utilization or share of waiting in [Run.Limit]
+	CrowdedOut bool     `json:"crowded_out,omitempty"` // see [CPUUsers.CrowdedOut]
 }
 
 // Chosen returns the probe with the chosen clients. It returns nil if there is none, or if c is nil.
@@ -68,6 +69,23 @@ func (c *Capacity) Chosen() *CapacityProbe {
 
 // IsLowerBound reports whether the search ended before the cluster was saturated. It returns false if c is nil.
 func (c *Capacity) IsLowerBound() bool { return c != nil && c.AtLeast != "" }
+
+// CrowdedOutFirst is the [Capacity.AtLeast] of a peak that was measured while other programs took the CPUs.
+const CrowdedOutFirst = "other programs took most of the CPUs"
+
+// After returns the result of the search in view of the limit of the runs that followed it. If other programs crowded
+// those out, that is a copy of c that is a lower bound. c and limit may be nil.
+func (c *Capacity) After(limit *Bottleneck) *Capacity {
+	if c == nil || c.IsLowerBound() || !limit.CrowdedOut() {
+		return c
+	}
+	bounded := *c
+	bounded.AtLeast = CrowdedOutFirst
+	return &bounded
+}
+
+// CrowdedOut reports whether unrelated programs took the CPUs while the cluster was serving. b may be nil.
+func (b *Bottleneck) CrowdedOut() bool { return b != nil && b.WhileServing().Users.CrowdedOut() }
 
 // ExpectSaturation removes the warnings about saturation from a run that was meant to saturate the cluster.
 func (r *Run) ExpectSaturation() {

@@ -134,6 +134,10 @@ func newRunner(ctx context.Context, sides []Side, o Options) *runner {
 // finish derives the verdicts and the notes from the samples so far.
 func (r *runner) finish() {
 	r.storeHistograms()
+	for i := range r.c.Sides {
+		side := &r.c.Sides[i]
+		side.Capacity = r.sides[i].Capacity.After(side.Limit())
+	}
 	Judge(r.c)
 	if r.c.Notes == nil { // Further seeds do not change them, and the caller may have added its own.
 		r.c.Notes = r.notes()

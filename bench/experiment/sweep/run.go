@@ -359,7 +359,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	p.Short = j.short
 	if len(p.Config) == 0 {
 		cfg.Seed -= uint64(rep)
-		p.Config, p.Capacity = cfg.JSON(), capacity
+		p.Config = cfg.JSON()
 	}
 	if s.Status == result.Good {
 		p.Nearest = run.Nearest
@@ -372,6 +372,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	}
 	p.Samples = append(p.Samples, s)
 	slices.SortFunc(p.Samples, func(a, b result.SweepSample) int { return a.Pair - b.Pair })
+	p.Capacity = capacity.After(p.Limit())
 	summarize(p, &cfg)
 	r.done++
 	r.mu.Unlock()

@@ -128,7 +128,12 @@ func (s *capacitySearch) conclude(ctx context.Context, saturated bool, err error
 	if len(s.probes) > 0 {
 		s.found.Clients = s.chosen().Clients
 	}
-	if saturated && s.best().Limit == result.ResourceGenerator {
+	// The probes from the chosen one on are the evidence that more clients add nothing.
+	hidesPeak := func(p result.CapacityProbe) bool { return p.CrowdedOut && p.Clients >= s.found.Clients }
+	switch {
+	case slices.ContainsFunc(s.probes, hidesPeak):
+		s.found.AtLeast = result.CrowdedOutFirst
+	case saturated && s.best().Limit == result.ResourceGenerator:
 		s.found.AtLeast = "the load generator was saturated first"
 	}
 	return nil
@@ -342,7 +347,7 @@ func probeOf(clients int, run *result.Run) result.CapacityProbe {
 	p := result.CapacityProbe{
 		Clients: clients, Measured: run.Measured, Throughput: run.Throughput,
 		Response: *run.Latency.Response.Mean, Limit: run.Limit.Resource,
-		Busy: max(run.Limit.Utilization(), run.Limit.Waiting),
+		Busy: max(run.Limit.Utilization(), run.Limit.Waiting), CrowdedOut: run.Limit.CrowdedOut(),
 	}
 	if run.Warned(result.WarnLoadGenerator) || run.Warned(result.WarnRouter) || run.Warned(result.WarnConnections) {
 		p.Limit = result.ResourceGenerator

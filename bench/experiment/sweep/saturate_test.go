@@ -61,6 +61,14 @@ func TestCapacitySearch(t *testing.T) {
 		r.Limit.Resource = result.ResourceGenerator
 		return nil
 	}
+	crowdOut := func(at int) func(int, *result.Run) error {
+		return func(clients int, r *result.Run) error {
+			if clients == at {
+				r.Limit.Users = &result.CPUUsers{Own: 0.3, Others: 0.7}
+			}
+			return nil
+		}
+	}
 	touched := 0
 	coldMemory := func(clients int, r *result.Run) error {
 		if clients > max(touched, 16) {
@@ -86,6 +94,9 @@ func TestCapacitySearch(t *testing.T) {
 		"cold memory":     {levelsAt(256), coldMemory, 256, ""},
 		"long queue":      {func(n float64) float64 { return 1000 * math.Cbrt(n) }, nil, 4096, "--timeout"},
 		"load generator":  {levelsAt(64), busyGenerator, 64, "load generator"},
+		"crowded peak":    {levelsAt(64), crowdOut(64), 64, "other programs"},
+		"crowded plateau": {levelsAt(64), crowdOut(256), 64, "other programs"},
+		"crowded start":   {levelsAt(64), crowdOut(1), 64, ""},
 	} {
 		got, err := searchCurve(t, test.curve, test.spoil)
 		if err != nil {
@@ -94,6 +105,16 @@ func TestCapacitySearch(t *testing.T) {
 		rightBound := got.IsLowerBound() == (test.atLeast != "") && strings.Contains(got.AtLeast, test.atLeast)
 		if got.Clients != test.clients || !rightBound {
 			t.Errorf("%s: got %+v, want %d clients and the bound %q", name, got, test.clients, test.atLeast)
+		}
+	}
+}
+
+func TestCrowdedRunAfterTheSearchIsALowerBound(t *testing.T) {
+	found := &result.Capacity{Clients: 64}
+	for others, isBound := range map[float64]bool{0.1: false, 0.7: true} {
+		limit := &result.Bottleneck{Users: &result.CPUUsers{Own: 0.9 - others, Others: others}}
+		if got := found.After(limit); got.IsLowerBound() != isBound || found.IsLowerBound() {
+			t.Errorf("if other programs use %g of the CPUs, %+v becomes %+v", others, found, got)
 		}
 	}
 }

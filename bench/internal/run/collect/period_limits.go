@@ -260,6 +260,23 @@ func extendSaturation(b *result.Bottleneck, periods []result.Period) {
 	}
 	total := float64(sum.Length)
 	b.Busy, b.Waiting, b.CPU, b.Interface = sum.Busy/total, sum.Waiting/total, sum.CPU/total, sum.Interface/total
+	if b.Users != nil {
+		b.Users = meanUsers(limits)
+	}
+}
+
+// meanUsers returns the mean of the users of the CPUs over the times of those limits that have them.
+func meanUsers(limits []*result.Bottleneck) *result.CPUUsers {
+	limits = lists.Filter(limits, func(l *result.Bottleneck) bool { return l.Users != nil })
+	total := lists.SumOf(limits, func(l *result.Bottleneck) float64 { return float64(l.Length) })
+	var mean result.CPUUsers
+	for _, l := range limits {
+		weight := float64(l.Length) / total
+		mean.Own += float64(weight * l.Users.Own)
+		mean.Servers += float64(weight * l.Users.Servers)
+		mean.Others += float64(weight * l.Users.Others)
+	}
+	return &mean
 }
 
 // extendOutage extends b over all periods that an outage limited, so that the rest of the run has none.
