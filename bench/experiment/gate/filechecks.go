@@ -69,9 +69,9 @@ func (o *FileOptions) stallChecks() (checks []*check) {
 	return checks
 }
 
-// checkComparable returns an error if the old file cannot serve as a baseline for the new one.
-func (o *FileOptions) checkComparable(g *ledger) error {
-	old, now := o.Old, o.New
+// checkOld returns an error if the old file cannot serve as a baseline for any other.
+func (o *FileOptions) checkOld() error {
+	old := o.Old
 	why := old.whyUnfinished()
 	if stalled := lists.Find(old.File.Runs, func(r result.Run) bool { return hasStalled(&r) }); stalled != nil {
 		why = stalled.Name() + ": the run stalled: " + cmp.Or(stalled.Reason(), stalled.StateEvidence)
@@ -79,6 +79,12 @@ func (o *FileOptions) checkComparable(g *ledger) error {
 	if why != "" {
 		return fmt.Errorf("%s cannot be the old result, so save it again: %s", old.Name, why)
 	}
+	return nil
+}
+
+// checkComparable returns an error if the new file cannot be compared with the old one.
+func (o *FileOptions) checkComparable(g *ledger) error {
+	old, now := o.Old, o.New
 	if err := checkExpectations(now); err != nil {
 		return err
 	}

@@ -67,6 +67,9 @@ func (o *FileOptions) judge(g *ledger) error {
 	if err := o.New.checkFinished(); err != nil {
 		return err
 	}
+	if err := o.checkOld(); err != nil {
+		return usageError{err}
+	}
 	if stalls := o.stallChecks(); stalls != nil {
 		g.add(stalls...)
 		return nil

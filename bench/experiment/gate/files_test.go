@@ -178,6 +178,9 @@ func TestFilesThatNeverPass(t *testing.T) {
 	} {
 		good, damaged := liveFile(base, "good", 1), liveFile(base, "damaged", 1)
 		test.damage(damaged)
+		if test.asOld == result.GateMisused && test.asNew == result.GateFail {
+			expectVerdict(t, name+" as both", gate.FileOptions{Old: damaged, New: damaged}, test.asOld)
+		}
 		for _, thresholds := range [][]string{nil, {"p99<=+500%"}} {
 			limits := parse(t, thresholds...)
 			expectVerdict(t, name+" as new", gate.FileOptions{Old: good, New: damaged, Thresholds: limits}, test.asNew)
