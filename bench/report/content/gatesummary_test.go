@@ -288,3 +288,37 @@ func TestGateCountsPassesAndQualifiesItsVerdict(t *testing.T) {
 		long+"). The baselines come from another version of consbench (v1), so",
 		"on the unchanged code. TO RENEW consbench gate --update")
 }
+
+// The cost that explains the others, or the outage that explains a tail latency, may be far worse in another workload.
+func TestGateOpensWithLargestHarmOfItsMetric(t *testing.T) {
+	worse := func(workload, metric string, old, now float64) result.GateRow {
+		r := failedRow(t, metric, old, now)
+		r.Workload, r.Judgement, r.Seeds = workload, result.JudgedWorse, 32
+		return r
+	}
+	for metric, first := range map[string]result.GateRow{
+		"messages/commit": worse("a", "heap.live", 100, 190),
+		"unavailable":     worse("a", "response.p99", 1e6, 9e6),
+	} {
+		g := &result.Gate{Verdict: result.GateFail}
+		g.Rows = []result.GateRow{first, worse("a", metric, 1e9, 1.056e9), worse("b", metric, 1e9, 1.52e9)}
+		g.Upgrade()
+		if got := gatereport.Harm(g); !strings.Contains(got, " 52%") || !strings.Contains(got, "(workload b)") {
+			t.Errorf("%s: %s", metric, got)
+		}
+	}
+}
+
+func TestGateKeepsTheMarksOfFootnotes(t *testing.T) {
+	g := &result.Gate{Verdict: result.GateFail, Exit: 99}
+	for i := range 12 {
+		r := failedRow(t, "election.first_commit.p99", 300e6, 600e6)
+		r.Source, r.Run = fmt.Sprintf("baselines/elections-%d.json", i), "raft/5/elections 150ms-300ms"
+		g.Rows = append(g.Rows, r)
+	}
+	g.Upgrade()
+	got := gateText(t, g, false, 80)
+	if strings.Count(got, "[1]") != 2 || !strings.Contains(got, "[1] raft/5/elections 150ms-300ms elections-0") {
+		t.Errorf("want the mark in the table and in its footnote:\n%s", got)
+	}
+}

@@ -80,7 +80,7 @@ func ExplainGate(g *result.Gate) *Gate {
 		f.Redrawn = true
 	case harm.OfRow(rows[0]).Concern == measure.ResourceUse:
 		costs := lists.Filter(rows, func(r *result.GateRow) bool { return sameWorkload(r, rows[0]) })
-		f.Harm = similarRows(rootCause(costs), rows)
+		f.Harm = similarRows(greatestLike(rootCause(costs), rows), rows)
 	default:
 		f.Harm = similarRows(rows[0], rows)
 	}
@@ -94,8 +94,7 @@ func isBetter(r *result.GateRow) bool { return r.Judgement == result.JudgedBette
 // cost has no such effects on clients, so their gain is then a real trade-off.
 func mayFollow(gain, loss *result.GateRow) bool {
 	sameRun := RunOf(gain) == RunOf(loss)
-	concern := harm.OfRow(gain).Concern
-	helpsClients := concern != measure.ResourceUse && concern != measure.Detail
+	helpsClients := AffectsClients(gain)
 	if harm.OfRow(loss).Concern == measure.ResourceUse {
 		return sameRun && !helpsClients
 	}

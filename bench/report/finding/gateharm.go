@@ -16,7 +16,8 @@ func longerOutage(r *result.GateRow) bool {
 }
 
 // promoteOutage moves an outage or a rise in failed commands to the front of sorted rows, if they begin with a tail
-// latency of the same run that several seeds judged alike. Either makes such a percentile change manyfold.
+// latency of the same run that several seeds judged alike. Either makes such a percentile change manyfold. If that
+// metric is worse still in another run, it moves the row of that run.
 func promoteOutage(rows []*result.GateRow) {
 	if len(rows) == 0 || rows[0].Seeds == 0 {
 		return
@@ -29,10 +30,31 @@ func promoteOutage(rows []*result.GateRow) {
 		return RunOf(r) == RunOf(rows[0]) && r.Judgement == rows[0].Judgement && unserved
 	})
 	if i > 0 {
-		row := rows[i]
+		row := greatestLike(rows[i], rows)
+		i = slices.Index(rows, row)
 		copy(rows[1:], rows[:i])
 		rows[0] = row
 	}
+}
+
+// greatestLike returns the row with the greatest harm among those that have the metric and the finding of r. rows must
+// contain r, which wins a tie.
+func greatestLike(r *result.GateRow, rows []*result.GateRow) *result.GateRow {
+	greatest := r
+	for _, other := range rows {
+		sameFinding := other.Metric == r.Metric && other.Outcome == r.Outcome && other.Judgement == r.Judgement
+		if sameFinding && harm.CompareRows(other, greatest) < 0 {
+			greatest = other
+		}
+	}
+	return greatest
+}
+
+// AffectsClients reports whether clients see the metric of a row. They see neither costs nor details, and no gap that
+// is too short for an outage.
+func AffectsClients(r *result.GateRow) bool {
+	concern := harm.OfRow(r).Concern
+	return concern != measure.ResourceUse && concern != measure.Detail
 }
 
 // byHarm sorts rows as [harm.CompareRows] does. One change moves many related metrics, so a row goes to the back

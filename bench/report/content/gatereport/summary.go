@@ -160,7 +160,7 @@ func (g *report) workloadsOf(runs []run) string {
 func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 	t := &doc.Table{
 		Columns: []doc.Column{
-			{Name: doc.Keep("worst first")}, {Words: true}, {Name: "run", Words: true, Least: 16},
+			{Name: doc.Keep("worst first")}, {Words: true}, {Name: "run", Words: true, Least: leastRunWidth},
 			{Name: "before"}, {Name: "now"}, {Name: "change"}, {Name: "limit", Optional: doc.WideOnly},
 		},
 		Chart: changesChart,
@@ -191,17 +191,17 @@ func (g *report) harmTable(rows []*result.GateRow) []doc.Block {
 	t.Compact()
 	var s doc.Section
 	s.Add(t, doc.Note(strings.Join(lists.Unique(notes), "; ")))
-	for i, workload := range footnotes {
-		s.Add(doc.Note(footnoteMark(i) + " " + workload))
+	for i, text := range footnotes {
+		s.Add(doc.Note(footnoteMark(i) + " " + text))
 	}
 	return s.Blocks
 }
 
-// runColumn is the index of the names of the runs in a table of harms.
-const runColumn = 2
+// The index of the names of the runs in a table of harms, and the width up to which a terminal never cuts them.
+const runColumn, leastRunWidth = 2, 16
 
-// shortenRuns replaces the workloads that do not fit a table of 80 columns with marks, and returns their names. Such
-// names often differ only at the end, so they must not be cut.
+// shortenRuns replaces all but the protocol with a mark in the names that do not fit a table of 80 columns, and returns
+// the replaced texts. Such names often differ only at the end, so they must not be cut.
 func shortenRuns(t *doc.Table, rows []*result.GateRow) (footnotes []string) {
 	const gap, spare = 2, 3 // A change can be wider than its heading.
 	room := 80 - spare
@@ -211,11 +211,17 @@ func shortenRuns(t *doc.Table, rows []*result.GateRow) (footnotes []string) {
 		}
 	}
 	for i, r := range rows {
-		name, workload := &t.Rows[i][runColumn].Text, workloadOf(r)
-		if len(*name) > room && workload != "" && strings.HasSuffix(*name, workload) {
-			footnotes = lists.Unique(append(footnotes, workload))
-			*name = strings.TrimSuffix(*name, workload) + footnoteMark(slices.Index(footnotes, workload))
+		name := &t.Rows[i][runColumn].Text
+		if len(*name) <= max(room, leastRunWidth) {
+			continue
 		}
+		kept := r.Protocol + " "
+		if len(kept+footnoteMark(len(footnotes))) > leastRunWidth {
+			kept = ""
+		}
+		footnote := strings.TrimPrefix(*name, kept)
+		footnotes = lists.Unique(append(footnotes, footnote))
+		*name = kept + footnoteMark(slices.Index(footnotes, footnote))
 	}
 	return footnotes
 }
