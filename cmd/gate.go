@@ -156,9 +156,9 @@ func (k *gating) settings() config.Settings {
 		},
 		{
 			Name:    "threshold",
-			Help:    "limit on a metric, such as 'p99<=+5%' or 'p99<=2ms' (repeatable). Without this flag, the gate applies default limits. In live runs, your thresholds replace all of those limits. In simulation, a threshold replaces only the default limit of its own metric",
+			Help:    "limit on a metric, such as 'p99<=+5%' or 'p99<=2ms' (repeatable). Without this flag, the gate applies default limits. In live runs, your thresholds replace all of those limits. In simulation, a threshold replaces only the default limit of its own metric. Add --threshold default to keep the default limits beside yours",
 			Example: "p99<=+5%",
-			Var:     (*thresholdsValue)(&k.options.Thresholds),
+			Var:     &gateThresholdsValue{(*thresholdsValue)(&k.options.Thresholds), &k.options.KeepDefaults},
 		},
 		{
 			Name:    "allow",
@@ -183,7 +183,7 @@ func (k *gating) settings() config.Settings {
 		},
 		{
 			Name: "seeds", FlagOnly: true,
-			Help:    "most seeds that a baseline stores, and on which a workload is compared. If it is set, unchanged workloads run that many too",
+			Help:    "most seeds that a baseline stores, and on which a workload is compared. If it is set, unchanged workloads run that many too, and a changed one stops early only if clients cannot be noticeably worse off",
 			Example: "100", DefaultHelp: "32 to 128, or all that a baseline has; 4 for an unchanged workload with faults or loss",
 			Var: &k.options.Seeds,
 		},

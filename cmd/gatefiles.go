@@ -39,6 +39,7 @@ func (k *gating) prepareFiles(out *output) (action, error) {
 	}
 	options := gate.FileOptions{
 		Old: old, New: now, Thresholds: k.options.Thresholds, Allow: k.options.Allow, UnlikeMachines: k.unlikeMachines,
+		KeepDefaults: k.options.KeepDefaults,
 	}
 	if k.HasFlag("protocol") && !k.allProtocols {
 		cfg, _ := k.Resolve()
@@ -63,15 +64,16 @@ func (k *gating) checkFileFlags() (errs flagErrors) {
 			"does not apply to two saved results, because the gate runs nothing")
 	}
 	errs.addIf(k.HasFlag("changes") && k.changes != "warn", "changes", "two saved results fail only for a change for the worse")
-	errs.addIf(len(k.options.Allow) > 0 && len(k.options.Thresholds) > 0, "allow",
-		"cannot be combined with --threshold, which replaces all default limits of live runs")
+	replacesDefaults := len(k.options.Thresholds) > 0 && !k.options.KeepDefaults
+	errs.addIf(len(k.options.Allow) > 0 && replacesDefaults, "allow", allowNeedsDefaults)
 	return append(errs, k.checkAllowedLimits()...)
 }
 
 // readGateFile reads a result of consbench run. This program need not know its protocols.
 func readGateFile(path string) (*gate.Source, error) {
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%s: no such file; create it with consbench run --repeat 10 -o %s", path, config.Quote(path))
+		return nil, fmt.Errorf("%s: no such file; create it with consbench run --repeat 10 -o %s "+
+			"(a simulation with faults needs --repeat 30)", path, config.Quote(path))
 	}
 	file, err := result.Load(path)
 	if err != nil {

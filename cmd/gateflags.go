@@ -76,6 +76,10 @@ func (k *gating) checkSave() (errs flagErrors) {
 	return errs
 }
 
+// allowNeedsDefaults is the error for --allow beside thresholds that replace the default limits.
+const allowNeedsDefaults = "cannot be combined with --threshold, which replaces all default limits of live runs; " +
+	"to keep them, add --threshold default"
+
 // checkAllow validates --allow.
 func (k *gating) checkAllow(cfg *bench.Config) (errs flagErrors) {
 	if len(k.options.Allow) == 0 {
@@ -83,8 +87,7 @@ func (k *gating) checkAllow(cfg *bench.Config) (errs flagErrors) {
 	}
 	errs.addIf(k.options.Against == "" || cfg.Network == bench.NetworkSim, "allow",
 		"applies only to the live runs of --against; to accept a change in a baseline, use --update")
-	replacesAll := slices.ContainsFunc(k.options.Thresholds, func(t stat.Threshold) bool { return !gate.VirtualOnly(t.Metric.Name) })
-	errs.addIf(replacesAll, "allow", "cannot be combined with --threshold, which replaces all default limits of live runs")
+	errs.addIf(k.options.ReplacesLiveLimits(), "allow", allowNeedsDefaults)
 	limited := gate.LiveMetrics(cfg.Exec != "")
 	for _, t := range k.options.Allow {
 		errs.addIf(!slices.Contains(limited, t.Metric.Name), "allow", "%s has no default limit in live runs; use one of %s",
@@ -210,6 +213,30 @@ func (v *thresholdsValue) String() string  { return "" }
 func (*thresholdsValue) Type() string      { return "metric<=limit" }
 func (v *thresholdsValue) Texts() []string { return lists.Map(*v, stat.Threshold.String) }
 
+// defaultThreshold is the value of the gate's --threshold that keeps the default limits.
+const defaultThreshold = "default"
+
+// gateThresholdsValue collects the thresholds of a gate in its options. It also accepts [defaultThreshold].
+type gateThresholdsValue struct {
+	*thresholdsValue
+	keepsDefaults *bool
+}
+
+func (v *gateThresholdsValue) Set(s string) error {
+	if word := strings.ToLower(strings.TrimSpace(s)); word == defaultThreshold || word == "defaults" {
+		*v.keepsDefaults = true
+		return nil
+	}
+	return v.thresholdsValue.Set(s)
+}
+
+func (v *gateThresholdsValue) Texts() []string {
+	if *v.keepsDefaults {
+		return append([]string{defaultThreshold}, v.thresholdsValue.Texts()...)
+	}
+	return v.thresholdsValue.Texts()
+}
+
 // pathsValue collects file names.
 type pathsValue []string
 
@@ -232,10 +259,11 @@ networks and features that were not tested. If the running consbench binary was
 not built from the working tree, the gate builds the tree and checks that build.
 
 With two results of consbench run, OLD and NEW, the gate runs nothing, and fails
-if NEW is worse. Save both with the same load and --repeat 10. One simulated run
-is enough if it has thousands of commands, and neither faults nor loss. Other
-single runs need a --threshold. Live results have wider default limits than
---against, because a machine drifts (see docs/experiments/gate-files.md).
+if NEW is worse. Save both with the same load and --repeat 10, or --repeat 30
+for a simulation with faults. One simulated run is enough if it has thousands of
+commands, and neither faults nor loss. Other single runs need a --threshold.
+Live results have wider default limits than --against, because a machine drifts
+(see docs/experiments/gate-files.md).
 
 In any language, save baselines once with --save and commit them. Check each
 change with --baseline, and accept an intended one with --update. --against is

@@ -16,10 +16,19 @@ type Gate struct {
 	MergeBase   bool        `json:"merge_base,omitempty"`  // Revision is the merge base with Against, which has moved on
 	Interrupted bool        `json:"interrupted,omitempty"` // ended early by a signal: rows are missing
 
-	// Files holds the old and the new result of a gate of two files. If they have too few runs, Repeat is the command
-	// that saves the new one with enough, split like Rerun.
-	Files  []string `json:"files,omitempty"`
-	Repeat []string `json:"repeat,omitempty"`
+	// Files holds the old and the new result of a gate of two files. If they have too few runs for a statistical test,
+	// RepeatOld and Repeat are the commands that save them with enough, split like Rerun. A file that has enough needs none.
+	Files     []string `json:"files,omitempty"`
+	RepeatOld []string `json:"repeat_old,omitempty"`
+	Repeat    []string `json:"repeat,omitempty"`
+	// AdvisedRepeat is the --repeat with which two files would give narrower intervals, or a first verdict.
+	AdvisedRepeat int `json:"advised_repeat,omitempty"`
+
+	// PossibleHarm is the largest harm to clients that a gate which passed has not ruled out, unless that is small.
+	PossibleHarm *GateRow `json:"possible_harm,omitempty"`
+	// MissedDefaults are the live metrics that break a default limit which --threshold replaced. They are not among
+	// Rows, and do not affect the verdict.
+	MissedDefaults []GateRow `json:"missed_defaults,omitempty"`
 
 	Program string `json:"program,omitempty"` // what reports call the protocol exec: the file of --exec or --server
 
@@ -135,7 +144,7 @@ type GateScenario struct {
 }
 
 // GateReproduction is one seed of the simplest workload that shows the greatest harm: the same metric, with a change of
-// about the same size.
+// about the same size. For elections, it is all trials of one setting.
 type GateReproduction struct {
 	Command []string `json:"command"` // split like [Gate.Rerun]
 	Seed    uint64   `json:"seed"`
@@ -206,6 +215,7 @@ type GateRow struct {
 	OldAtLeast bool `json:"old_at_least,omitempty"` // Old is only a lower bound
 	NewAtLeast bool `json:"new_at_least,omitempty"` // New is only a lower bound
 	Redefined  bool `json:"redefined,omitempty"`    // Old has an older definition of the metric, so Change is null
+	Disturbed  bool `json:"disturbed,omitempty"`    // inconclusive, because the machine was busy and the interval includes the limit
 
 	// OrdinaryGap is the highest [Run.OrdinaryGap] of the two sides. Only the rows of gaps have it.
 	OrdinaryGap int64 `json:"ordinary_gap_ns,omitempty"`
@@ -247,7 +257,7 @@ const (
 	JudgedEqual        = "equal" // not worse by more than the margin
 	JudgedInconclusive = "inconclusive"
 	JudgedAccepted     = "accepted" // a baseline of --accept records the new value
-	JudgedMinor        = "minor"    // a cost that clients do not see rose a little, and only in few workloads
+	JudgedMinor        = "minor"    // a cost that clients do not see rose a little in few workloads, or in return for a gain
 	JudgedDetail       = "detail"   // other metrics decide whether the run is worse
 	JudgedSkipped      = "skipped"  // a regression in another run was already confirmed
 )

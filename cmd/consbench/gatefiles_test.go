@@ -24,10 +24,13 @@ func TestGateOfTwoFiles(t *testing.T) {
 	expect(0, run+"-o a.json --loss 0.1%")
 	expect(0, run+"-o b.json --loss 0.1%")
 	expect(4, "gate a.json b.json --inconclusive warn", "TO REPEAT consbench run ", "--repeat 10", "-o b.json")
-	expect(0, "gate a.json b.json --threshold p50<=+10%", "only your thresholds were checked")
+	expect(0, "gate a.json b.json --threshold p50<=+10%", "only your thresholds and the failed commands were checked")
+	expect(4, "gate a.json b.json --threshold p50<=+10% --threshold default", "-o a.json", "-o b.json")
+	expect(4, "gate a.json b.json --threshold default --format json", `"--threshold default"`)
 
 	expect(0, run+"-o light.json --clients 8")
 	expect(2, "gate old.json light.json", "have different loads: --clients (64 and 8)")
+	expect(2, "gate old.json same.json --allow p50<=+9% --threshold p99<=+5%", "add --threshold default")
 	expect(2, "gate old.json missing.json --rate 1k/s --budget 1m --threshold q99<=+5%",
 		"missing.json: no such file", "--rate: does not apply", "--budget: does not apply", `unknown metric "q99"`)
 	expect(2, "gate old.json gate.json", "needs results of consbench run")

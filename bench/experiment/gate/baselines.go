@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate/workers"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
@@ -77,8 +78,11 @@ func electionsBaseline(t *Trials) Baseline {
 			return &renewal{path: t.Name, content: t.Replacement(fresh), outdated: changed || !current}, nil
 		}
 		for i, old := range t.simulated() {
-			checks, skipped := t.compare(old, &fresh.Settings[i], x.Thresholds)
-			x.judgeTrials(checks, old, &fresh.Settings[i])
+			now := &fresh.Settings[i]
+			checks, skipped := x.compareWithin(x.Thresholds, func(limits []stat.Threshold) ([]*check, []result.GateSkip) {
+				return t.compare(old, now, limits)
+			})
+			x.judgeTrials(g, checks, old, now)
 			g.add(checks...)
 			g.Skipped = append(g.Skipped, skipped...)
 		}

@@ -39,6 +39,8 @@ type check struct {
 	// These fields belong to live runs; see [result.GateRow].
 	pairs, batches, needs int
 	visible               *float64
+	disturbed             bool
+	belowFloor            bool // the new figure is so small that its limit ignores it
 }
 
 // runID identifies the run to which a check belongs.
@@ -236,7 +238,7 @@ func (c *check) row() result.GateRow {
 		Protocol: c.run.protocol, Elections: c.run.elections,
 		Metric: c.metric.Name, Unit: c.metric.Unit,
 		Limit: c.limit.format(c.metric), LimitKind: c.limit.kind, Outcome: c.outcome.String(), Note: c.note,
-		OldAtLeast: c.oldIsBound(), NewAtLeast: c.newIsBound(), Redefined: c.redefined,
+		OldAtLeast: c.oldIsBound(), NewAtLeast: c.newIsBound(), Redefined: c.redefined, Disturbed: c.disturbed,
 		Change: c.change, Low: c.interval.low, High: c.interval.high, Confidence: c.interval.confidence,
 		Judgement: string(c.meaning), Seeds: c.seeds, Margin: c.margin, OldShare: c.oldShare, NewShare: c.newShare,
 		Pairs: c.pairs, Batches: c.batches, Needs: c.needs, Visible: c.visible,

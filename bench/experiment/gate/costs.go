@@ -3,6 +3,8 @@ package gate
 import (
 	"slices"
 
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -62,5 +64,26 @@ func (x *exactLayer) failsAnyway(g *ledger, checks []*check) bool {
 func (x *exactLayer) excuseMinorCosts(g *ledger) {
 	for _, c := range x.minorCosts(g) {
 		c.meaning, c.outcome = result.JudgedMinor, outcomeChanged
+	}
+}
+
+// excuseCostsOfGain keeps the internal costs of two simulated files from failing the gate, however much they rose, if
+// another setting has made clients better off. For example, a faster disk syncs smaller batches, and a higher throughput
+// fills the log sooner. checks are those of the default limits.
+func (p *filePair) excuseCostsOfGain(checks []*check) {
+	isSetting := func(d config.Difference) bool { return d.Name != "seed" && d.Name != "repeat" }
+	if !slices.ContainsFunc(config.Differences(*p.configs[0], *p.configs[1]), isSetting) {
+		return
+	}
+	ofClients := lists.Filter(checks, func(c *check) bool { return finding.AffectsClients(new(c.row())) })
+	mayBeWorse := func(c *check) bool { return c.meaning == result.JudgedWorse || c.meaning == result.JudgedInconclusive }
+	isBetter := func(c *check) bool { return c.meaning == result.JudgedBetter }
+	if !slices.ContainsFunc(ofClients, isBetter) || slices.ContainsFunc(ofClients, mayBeWorse) {
+		return
+	}
+	for _, c := range checks {
+		if slices.Contains(internalCosts, c.metric.Name) && c.hasDefaultLimit() && mayBeWorse(c) {
+			c.meaning, c.outcome = result.JudgedMinor, outcomeChanged
+		}
 	}
 }

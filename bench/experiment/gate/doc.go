@@ -16,6 +16,8 @@
 // metrics is then worse, better, equal within a margin, or inconclusive. By default, any change fails the gate. With
 // [Options.WarnOfChanges], only a worse one does. In a result of consbench elections, the trials take the place of seeds.
 //
+// A pass names the largest harm to clients that its runs have not ruled out; see [result.Gate.PossibleHarm].
+//
 // Allocations are counted for the whole process, but after the warm-up almost all of them come
 // from the replicas' event loops. They may grow by 0.01 per command. A run of fewer than 100,000
 // commands may make 1,000 more in total, which covers the Go runtime's own allocations.

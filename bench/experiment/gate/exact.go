@@ -202,7 +202,9 @@ func (x *exactLayer) compareRuns(
 	ctx context.Context, g *ledger, s *Source, fresh *result.File, thresholds []stat.Threshold,
 ) error {
 	s, fresh = x.setStuckAside(g, s, fresh)
-	checks, skipped := s.compare(fresh, thresholds)
+	checks, skipped := x.compareWithin(thresholds, func(limits []stat.Threshold) ([]*check, []result.GateSkip) {
+		return s.compare(fresh, limits)
+	})
 	if x.Update {
 		checks, skipped = s.changes(fresh), nil
 	}

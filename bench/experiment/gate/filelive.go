@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // buildDriftLimits replace [Defaults] for two files. Their runs were not interleaved, so the state of the machine
@@ -17,10 +18,21 @@ import (
 // Programs keep their limits, which are wide already.
 var buildDriftLimits = []string{"throughput>=-25%", "response.p50<=+25%", "response.p99<=+100%"}
 
-// noTailLimit says how to check the tail latency of a program. That takes a second gate, because a threshold replaces
-// all default limits.
+// noTailLimit says how to check the tail latency of a program.
 const noTailLimit = "the tail latency of a program or server has no default limit; " +
-	"to check it, run the gate again with --threshold 'p99<=+100%'"
+	"to check it, add --threshold default --threshold 'p99<=+100%'"
+
+// disturbances are the warnings of a run that has lost processor time.
+var disturbances = []result.WarningCode{result.WarnDisturbed, result.WarnThrottled, result.WarnSuspended}
+
+// wasDisturbed reports whether at least a quarter of the compared runs of either file have lost processor time. A
+// single such run also occurs on a quiet machine.
+func (p *filePair) wasDisturbed() bool {
+	isDisturbed := func(r *result.Run) bool { return slices.ContainsFunc(disturbances, r.Warned) }
+	return slices.ContainsFunc(p.runs[:], func(runs []*result.Run) bool {
+		return 4*lists.Count(runs[:p.pairs()], isDisturbed) >= p.pairs()
+	})
+}
 
 // driftLimits returns the default limits of live runs.
 func (p *filePair) driftLimits() []stat.Threshold {
@@ -38,27 +50,29 @@ func (p *filePair) driftLimits() []stat.Threshold {
 // judgeLive judges live runs as one batch of pairs. The runs are independent, so their order in the files can pair them.
 func (p *filePair) judgeLive(g *ledger) {
 	layer := liveLayer{&Options{Against: p.Old.Name, Config: *p.configs[0], Allow: p.Allow}}
-	trial := Trial{Config: *p.configs[0]}
-	limits := layer.defaultLimits(g, p.driftLimits())
-	hasDefaults := len(p.Thresholds) == 0
-	if hasDefaults {
-		limits = layer.knownLimits(g, limits, p.measured(limits))
-		trial.floors = map[string]time.Duration{"lag.max": lagFloor, "read.p50": readFloor}
-		if p.configs[0].RunsProgram() {
-			g.Skipped = append(g.Skipped, p.newCheck(measure.Lookup("response.p99")).skip("", noTailLimit))
-		}
-	} else {
-		g.warnOnce(replacedLiveLimits(limits))
-		limits = p.Thresholds
+	defaults := layer.defaultLimits(g, p.driftLimits())
+	known := p.measured(defaults)
+	limits := chooseLimits(p.Thresholds, defaults, p.KeepDefaults)
+	limits.defaults = layer.knownLimits(g, limits.defaults, known)
+	limits.warnOfReplaced(g)
+	trial := Trial{Config: *p.configs[0], limits: limits, floors: liveFloors, disturbed: p.wasDisturbed()}
+	tail := measure.Lookup("response.p99")
+	if p.configs[0].RunsProgram() && len(limits.replaced) == 0 && !p.hasThreshold(tail) {
+		g.Skipped = append(g.Skipped, p.newCheck(tail).skip("", noTailLimit))
 	}
-	for _, l := range limits {
+	for _, l := range limits.applied() {
 		switch c := p.judgeLimit(&trial, l); {
 		case c.old == nil && c.new == nil:
 			g.Skipped = append(g.Skipped, c.skip("", inNeitherFile))
-		case c.redefined && hasDefaults:
+		case c.redefined && limits.isDefault(l):
 			g.Skipped = append(g.Skipped, c.skip(result.SkipRedefined, otherFiles))
 		default:
 			g.add(c)
+		}
+	}
+	for _, l := range limits.replaced {
+		if !isRedundant(l, known) {
+			g.noteReplaced(p.judgeLimit(&trial, l))
 		}
 	}
 	g.add(p.failureChecks()...)
@@ -81,10 +95,11 @@ func (p *filePair) measured(limits []stat.Threshold) batch {
 
 // judgeLimit checks one limit. The check has no figures if neither file has the metric.
 func (p *filePair) judgeLimit(t *Trial, l stat.Threshold) *check {
-	floor := t.floors[l.Metric.Name]
+	floor := t.floor(l)
 	if p.staysBelow(l.Metric, floor) && l.Relative {
 		c := p.newCheck(l.Metric)
 		c.limit, c.outcome, c.note = limitOf(l), outcomePass, floorNote(floor)
+		c.belowFloor = true
 		return c
 	}
 	s := p.series(l.Metric, floor)

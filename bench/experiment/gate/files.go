@@ -18,20 +18,18 @@ import (
 )
 
 // The gate of two files runs nothing. It passes the figures of saved runs to the judgements of the other modes:
-// filesim.go those of simulations, and filelive.go those of live runs. filechecks.go decides whether the files can be
-// compared at all.
+// filesim.go those of simulations, filelive.go those of live runs, and filefew.go those of too few runs. filechecks.go
+// decides whether the files can be compared at all.
 
 // FileOptions describe a gate of two files. The fields have the meaning of the flags of consbench gate.
 type FileOptions struct {
 	Old, New       *Source
 	Thresholds     []stat.Threshold
+	KeepDefaults   bool // --threshold default
 	Allow          []stat.Threshold
 	Only           []string // the protocols to compare; nil means all
 	UnlikeMachines bool
 }
-
-// advisedRepeat is the --repeat with which the limits of live runs were measured.
-const advisedRepeat = 10
 
 // CheckFiles judges a saved result of consbench run against an older one. It returns the verdict and the errors that
 // occurred. The verdict is [result.GateMisused] if the files cannot be compared.
@@ -48,18 +46,14 @@ func CheckFiles(o FileOptions) (*result.Gate, []error) {
 		return g.finish(), []error{err}
 	}
 	g.RunWarnings = g.runWarnings.Counts()
-	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds, g.checksWithDefaults())...)
+	g.warnOfThresholds(o.Thresholds, o.KeepDefaults)
 	g.Coverage = o.coverage(g.checks)
 	return g.finish(), nil
 }
 
-// checksWithDefaults returns the checks of the protocols whose runs were enough for the default limits.
-func (g *ledger) checksWithDefaults() []*check {
-	return lists.Filter(g.checks, func(c *check) bool {
-		return !slices.ContainsFunc(g.Skipped, func(s result.GateSkip) bool {
-			return s.Reason == result.SkipFewRuns && s.Run == c.run.title
-		})
-	})
+// hasThreshold reports whether the user has limited a metric.
+func (o *FileOptions) hasThreshold(m measure.Metric) bool {
+	return slices.ContainsFunc(o.Thresholds, func(t stat.Threshold) bool { return t.Metric == m })
 }
 
 // judge adds the checks of all protocols to g.
@@ -184,6 +178,7 @@ func (p *filePair) judge(g *ledger) error {
 	}
 	p.countWarnings(g)
 	g.add(p.missedExpectations()...)
+	g.AdvisedRepeat = max(g.AdvisedRepeat, p.advisedRepeat())
 	hasStatistics := p.pairs() >= stat.MinPairs
 	switch {
 	case p.New.isLive() && hasStatistics:
@@ -217,25 +212,6 @@ func (p *filePair) missedExpectations() (missed []*check) {
 		missed = append(missed, c)
 	}
 	return missed
-}
-
-// judgeFewRuns judges runs that are too few for the default limits. Only the user's thresholds can decide.
-func (p *filePair) judgeFewRuns(g *ledger) {
-	g.add(p.failureChecks()...)
-	if len(p.Thresholds) > 0 {
-		p.checkThresholds(g)
-		why := fmt.Sprintf("only --threshold was checked, because the default limits need --repeat %d or more", stat.MinPairs)
-		g.Skipped = append(g.Skipped, result.GateSkip{Source: p.Old.Name, Run: p.id.title, Why: why, Reason: result.SkipFewRuns})
-		return
-	}
-	for _, name := range []string{"throughput", "response.p50"} {
-		c := p.newCheck(measure.Lookup(name))
-		c.setUndecided("too few runs")
-		g.add(c)
-	}
-	repeated := p.New.Config
-	repeated.Repeat = advisedRepeat
-	g.Repeat = append(config.Command("run", config.RerunFlags(repeated)), "-o "+config.Quote(p.New.Name))
 }
 
 // checkThresholds checks the user's thresholds without a statistical test. A relative one limits [filePair.figures],

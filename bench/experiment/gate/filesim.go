@@ -23,7 +23,7 @@ func (p *filePair) simulations() onerun.Sides {
 }
 
 // judgeSimulated judges the main metrics as those of a changed baseline. A threshold replaces the default limit
-// of its metric.
+// of its metric, unless the user keeps that.
 func (p *filePair) judgeSimulated(g *ledger) {
 	g.add(lostSwaps(p.id, failuresOf(p.runs[0][0]), failuresOf(p.runs[1][0]))...)
 	p.checkThresholds(g)
@@ -36,7 +36,7 @@ func (p *filePair) judgeSimulated(g *ledger) {
 		case !c.bothKnown():
 			c.setUndecided(p.missingValues(c.metric, true))
 		case i >= 0:
-			p.record(c, judgements[i])
+			p.record(g, c, judgements[i])
 		case c.equal():
 			c.outcome = outcomePass
 		default:
@@ -46,16 +46,16 @@ func (p *filePair) judgeSimulated(g *ledger) {
 		}
 		g.add(c)
 	}
+	p.excuseCostsOfGain(checks)
 }
 
-// mainChecks returns a check for each main metric that a file has and that no threshold limits. It lists those in g
+// mainChecks returns a check for each main metric that a file has and whose default limit applies. It lists those in g
 // as skipped that the age of a file makes incomparable.
 func (p *filePair) mainChecks(g *ledger) (checks []*check) {
 	for _, m := range judgedMetrics {
-		hasThreshold := slices.ContainsFunc(p.Thresholds, func(t stat.Threshold) bool { return t.Metric == m })
 		c := p.newCheck(m)
 		switch {
-		case hasThreshold, c.old == nil && c.new == nil:
+		case p.hasThreshold(m) && !p.KeepDefaults, c.old == nil && c.new == nil:
 		case m.Name == heapGrowth: // Only a longer run can tell a leak from a buffer that grows late.
 		case c.tooNew:
 			g.Skipped = append(g.Skipped, c.skip(result.SkipNewMetric, notYetMeasured))
@@ -90,9 +90,10 @@ func (p *filePair) judgeMetrics(old *reference, metrics []measure.Metric) []*jud
 }
 
 // record stores a judgement in c. Only a change for the worse fails.
-func (p *filePair) record(c *check, j *judgement) {
+func (p *filePair) record(g *ledger, c *check, j *judgement) {
 	if p.pairs() >= stat.MinPairs {
 		j.store(c)
+		g.notePossibleHarm(*c, j)
 	} else {
 		c.meaning, c.seeds, c.margin = j.verdict, p.pairs(), &j.limit
 	}

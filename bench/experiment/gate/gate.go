@@ -40,6 +40,8 @@ type Options struct {
 	Allow      []stat.Threshold // each replaces the default live limit of its metric
 	Progress   Progress
 
+	KeepDefaults bool // --threshold default: Thresholds replace no default limit
+
 	// RunWithoutHeap, if it is not nil, replaces Run where memory is not judged. Measuring the heap forces garbage
 	// collections, which take a third of the time of a short run.
 	RunWithoutHeap Runner
@@ -146,7 +148,7 @@ func Check(parent context.Context, o *Options, baselines []Baseline) (_ *result.
 	if g.Interrupted && parent.Err() == nil && errors.Is(context.Cause(ctx), errDeadline) {
 		errs = exact.expire(parent, g, errs)
 	}
-	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds, g.checks)...)
+	g.warnOfThresholds(o.Thresholds, o.KeepDefaults)
 	return g.conclude(o), errs
 }
 

@@ -85,12 +85,13 @@ func setAside(checks []*check, redefined string) (kept []*check, skipped []resul
 
 // skipRedefined moves the live checks of redefined metrics to g.Skipped. It is for the
 // default limits, which must not make the gate inconclusive against every older revision.
-func skipRedefined(g *ledger, checks []*check) []*check {
+func skipRedefined(g *ledger, checks []*check, limits liveLimits) []*check {
 	return slices.DeleteFunc(checks, func(c *check) bool {
-		if c.redefined {
+		skipped := c.redefined && limits.isDefault(c.limit.threshold)
+		if skipped {
 			g.Skipped = append(g.Skipped, c.skip(result.SkipRedefined, otherRevisions))
 		}
-		return c.redefined
+		return skipped
 	})
 }
 

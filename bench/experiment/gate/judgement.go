@@ -30,7 +30,9 @@ func seedLooks(most int) []int {
 const (
 	significance = 1 - stat.DefaultConfidence
 	// earlyConfidence applies to the interval that shows equality before the last look. Only one of its ends can
-	// let a regression pass, so the three looks together do that in less than 1% + 1% + 2.5% of the cases.
+	// let a regression pass. If the figures are normally distributed, the three looks together therefore pass a harm as
+	// large as the margin in less than 1% + 1% + 2.5% of the cases. Outages are skewed, and pass far more often; see
+	// docs/experiments/gate.md.
 	earlyConfidence = 0.98
 	// doubtLevel is the significance level within one run at which a harm is no longer equal, although it is
 	// within the margin and not confirmed for the whole gate.
@@ -45,6 +47,9 @@ type judgement struct {
 	unanswered bool      // a latency includes commands whose time is unknown
 	lost       int       // how many more seeds have a value on the old side
 	change     stat.Difference
+	confidence float64 // of change
+
+	leastMargin float64 // the margin that the metric would have if it did not vary between seeds
 
 	verdict meaning
 	limit   float64 // see [result.GateRow.Margin]
@@ -85,6 +90,7 @@ func (r *reference) compare(metrics []measure.Metric, now []sample, level float6
 	}
 	for _, m := range metrics {
 		j := pairUp(m, old, now)
+		j.confidence = confidence
 		j.change = stat.MeanDifference(j.old, j.now, confidence)
 		j.addUnpaired(known(unpaired, m.Name), confidence)
 		if len(j.old) >= stat.MinPairs || j.lost > len(now)/2 {
@@ -101,17 +107,23 @@ func (r *reference) compare(metrics []measure.Metric, now []sample, level float6
 		shift := r.shiftedLag(j.metric, old, now)
 		tolerance := r.tolerance(j.metric) + allowance + r.lostBatching(j.metric, old, now) + math.Abs(shift)
 		margin := r.margin(j.metric) + allowance + max(0, shift)
+		j.leastMargin = r.leastMargin(j.metric) + allowance + max(0, shift)
 		j.decide(tolerance, margin, adjusted[i], level)
 	}
 	return all
 }
 
+// harm returns the mean change for the worse, which is negative for a gain.
+func (j *judgement) harm() float64 {
+	if j.metric.Better == measure.Higher {
+		return -j.change.Mean
+	}
+	return j.change.Mean
+}
+
 // decide sets the verdict from the adjusted p-value.
 func (j *judgement) decide(tolerance, margin, p, level float64) {
-	harm := j.change.Mean
-	if j.metric.Better == measure.Higher {
-		harm = -harm
-	}
+	harm := j.harm()
 	matters := math.Abs(harm) > tolerance
 	confirmed := matters && p <= level
 	doubtful := harm > tolerance && p <= doubtLevel

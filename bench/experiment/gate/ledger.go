@@ -15,6 +15,9 @@ type ledger struct {
 	*result.Gate
 	checks []*check
 
+	possibleHarms  []*check // see [ledger.notePossibleHarm]
+	missedDefaults []*check // see [result.Gate.MissedDefaults]
+
 	used        []featureUse         // by the runs that have been compared
 	unrun       []result.GateFeature // the workloads that the old side lacks
 	lacking     []string             // the protocols that the revision lacks
@@ -46,7 +49,11 @@ func (g *ledger) skipAfterRegression(source, stage, run string) {
 // finish turns the checks into rows, and returns the result with its verdict.
 func (g *ledger) finish() *result.Gate {
 	g.Rows = append([]result.GateRow{}, rowsOf(g.checks)...)
+	g.MissedDefaults = rowsOf(g.missedDefaults)
 	Conclude(g.Gate)
+	if g.Verdict == result.GatePass {
+		g.PossibleHarm = g.largestPossibleHarm()
+	}
 	return g.Gate
 }
 

@@ -15,42 +15,35 @@ import (
 // liveLayer compares the two sides in live runs.
 type liveLayer struct{ *Options }
 
-// compareLive compares the two sides in live runs that fit in budget. The default limits apply unless the user gave
-// thresholds for live runs.
+// compareLive compares the two sides in live runs that fit in budget.
 func (l liveLayer) compareLive(
 	ctx context.Context, g *ledger, old, now Program, defaults []stat.Threshold, budget time.Duration,
 ) error {
-	thresholds := l.liveThresholds(g, defaults)
+	limits := l.liveLimits(g, defaults)
 	if l.Config.Network == bench.NetworkSim || l.skipsLiveRuns(g) {
 		return nil
 	}
 	bench.Floors(l.Config.Dir) // measure the hardware now, so that it does not delay the first pair
-	trial := l.trial(old, now, thresholds)
-	if !hasLiveThresholds(l.Thresholds) {
-		trial.narrow = func(pair batch) []stat.Threshold { return l.knownLimits(g, thresholds, pair) }
-	}
-	checks, err := l.measureSteady(ctx, g, l.timed(trial, budget))
+	checks, err := l.measureSteady(ctx, g, l.timed(l.trial(old, now, limits.applied()), budget), limits)
 	g.add(checks...)
 	return err
 }
 
-// liveThresholds returns the user's thresholds for live runs, or else the default limits.
-func (l liveLayer) liveThresholds(g *ledger, defaults []stat.Threshold) []stat.Threshold {
-	thresholds := l.defaultLimits(g, defaults)
-	if hasLiveThresholds(l.Thresholds) {
-		if l.Config.Network != bench.NetworkSim {
-			g.Warnings = append(g.Warnings, replacedLiveLimits(thresholds))
-		}
-		thresholds = nil
-	}
+// liveLimits combines the user's thresholds with the default limits of live runs.
+func (l liveLayer) liveLimits(g *ledger, defaults []stat.Threshold) liveLimits {
+	var own []stat.Threshold
 	for _, t := range l.Thresholds {
 		if VirtualOnly(t.Metric.Name) {
 			g.Skipped = append(g.Skipped, result.GateSkip{Source: l.Against, Run: "live runs", Why: t.Metric.Name + " is checked only in simulation, because live runs cannot reproduce it"})
 			continue
 		}
-		thresholds = append(thresholds, t)
+		own = append(own, t)
 	}
-	return thresholds
+	limits := chooseLimits(own, l.defaultLimits(g, defaults), l.KeepDefaults)
+	if l.Config.Network != bench.NetworkSim {
+		limits.warnOfReplaced(g)
+	}
+	return limits
 }
 
 // trial returns a trial of the gate's configuration, without a deadline.
@@ -63,14 +56,14 @@ func (l liveLayer) trial(old, now Program, thresholds []stat.Threshold) Trial {
 
 // measureSteady measures the runs that the user's flags describe. It lengthens them if that is needed and the user
 // has not chosen their length.
-func (l liveLayer) measureSteady(ctx context.Context, g *ledger, t Trial) ([]*check, error) {
+func (l liveLayer) measureSteady(ctx context.Context, g *ledger, t Trial, limits liveLimits) ([]*check, error) {
 	t.mayLengthen = !slices.Contains(l.Named, "duration") && !t.Config.LoadVaries() && len(t.Config.Faults) == 0
-	t.hasDefaults = !hasLiveThresholds(l.Thresholds)
-	checks, err := l.measure(ctx, g, t)
-	if t.hasDefaults {
-		checks = skipRedefined(g, checks)
+	t.limits, t.noteReplaced = limits, g.noteReplaced
+	t.narrow = func(pair batch) []stat.Threshold {
+		return slices.Concat(limits.own, l.knownLimits(g, limits.defaults, pair))
 	}
-	return checks, err
+	checks, err := l.measure(ctx, g, t)
+	return skipRedefined(g, checks, limits), err
 }
 
 // allowing returns default limits, with those of --allow in place of the ones for the same metrics.
@@ -99,9 +92,9 @@ func LiveMetrics(program bool) []string {
 	return append(names, "read.p50", "write.p50")
 }
 
-// hasLiveThresholds reports whether any of the user's thresholds applies to live runs.
-func hasLiveThresholds(thresholds []stat.Threshold) bool {
-	return slices.ContainsFunc(thresholds, func(t stat.Threshold) bool { return !VirtualOnly(t.Metric.Name) })
+// ReplacesLiveLimits reports whether the user's thresholds replace the default limits of live runs.
+func (o *Options) ReplacesLiveLimits() bool {
+	return !o.KeepDefaults && slices.ContainsFunc(o.Thresholds, func(t stat.Threshold) bool { return !VirtualOnly(t.Metric.Name) })
 }
 
 // skipsLiveRuns reports whether a regression has been confirmed, and then lists the live runs as skipped.

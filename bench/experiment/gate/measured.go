@@ -68,7 +68,13 @@ type Trial struct {
 
 	known []smr.Protocol // decides which options each protocol gets
 
-	hasDefaults bool   // Thresholds are not the user's
+	limits       liveLimits   // says which of Thresholds are default limits, and which default limits they replace
+	noteReplaced func(*check) // receives the check of each replaced limit, from the pairs that the other limits needed
+
+	// disturbed says that the machine was busy during runs which were not interleaved. The noise then has no known
+	// bounds, so an interval that includes its limit decides nothing.
+	disturbed bool
+
 	mayLengthen bool   // the duration may grow until the percentiles of Thresholds have enough samples
 	amortizes   bool   // with mayLengthen, the duration also grows if the nodes take long to start and stop
 	responses   uint64 // the fewest that a run of the latest pair had
@@ -77,7 +83,7 @@ type Trial struct {
 
 	// narrow, if it is not nil, chooses among Thresholds, given the values of the first pair.
 	narrow func(pair batch) []stat.Threshold
-	// floors has, for some metrics, the time below which all values count as equal.
+	// floors has, for some metrics, the time below which a default limit counts all values as equal.
 	floors map[string]time.Duration
 }
 
@@ -144,8 +150,28 @@ func (t Trial) checks(ctx context.Context) ([]*check, error) {
 			t.confirm(h, s.checks[i], s, stopped)
 		}
 	}
+	for _, s := range x.streams[:n] {
+		t.judgeReplaced(s)
+	}
 	checks := lists.FlatMap(x.streams[:n], func(s *stream) []*check { return s.checks })
 	return lists.Filter(checks, func(c *check) bool { return c.outcome != outcomePending }), err
+}
+
+// judgeReplaced checks the replaced default limits on the first batch of a protocol.
+func (t *Trial) judgeReplaced(s *stream) {
+	for _, l := range t.limits.replaced {
+		if values := s.values[l.Metric.Name]; values != nil && !isRedundant(l, s.values) {
+			t.noteReplaced(new(t.judge(s.protocol, l, *values, stat.DefaultConfidence)))
+		}
+	}
+}
+
+// floor returns the time below which a limit counts all values as equal, or 0.
+func (t *Trial) floor(l stat.Threshold) time.Duration {
+	if !t.limits.isDefault(l) {
+		return 0
+	}
+	return t.floors[l.Metric.Name]
 }
 
 // pair runs a protocol once on either side. i decides which side runs first.
@@ -162,10 +188,11 @@ func (t *Trial) pair(ctx context.Context, i int, seed uint64, protocol string, i
 		files[side] = file
 	}
 	t.responses = min(files[0].Runs[0].Latency.Response.Count, files[1].Runs[0].Latency.Response.Count)
-	for k, l := range t.Thresholds {
+	limits := slices.Concat(t.Thresholds, t.limits.replaced)
+	for k, l := range limits {
 		name := l.Metric.Name
-		pair := seriesOfPair(&files[0].Runs[0], &files[1].Runs[0], name, t.floors[name])
-		added := slices.ContainsFunc(t.Thresholds[:k], func(o stat.Threshold) bool { return o.Metric == l.Metric })
+		pair := seriesOfPair(&files[0].Runs[0], &files[1].Runs[0], name, t.floor(l))
+		added := slices.ContainsFunc(limits[:k], func(o stat.Threshold) bool { return o.Metric == l.Metric })
 		if pair == nil || added {
 			continue
 		}
@@ -248,7 +275,7 @@ func (t *Trial) runID(protocol string) runID {
 
 // judge checks one metric of one protocol against a limit at the given confidence level.
 func (t *Trial) judge(protocol string, l stat.Threshold, s series, confidence float64) check {
-	floor := t.floors[l.Metric.Name]
+	floor := t.floor(l)
 	if floor == 0 || !l.Relative || slices.Min(slices.Concat(s.old, s.new)) >= float64(floor) {
 		return t.judgeValues(protocol, l, s, confidence)
 	}
@@ -261,6 +288,7 @@ func (t *Trial) judge(protocol string, l stat.Threshold, s series, confidence fl
 	c.old.Value, c.new.Value = stat.Summarize(s.old).Median, stat.Summarize(s.new).Median
 	c.change, c.interval, c.visible = change(c.old.Value, c.new.Value), interval{}, nil
 	c.note = cmp.Or(c.note, floorNote(floor))
+	c.belowFloor = c.new.Value < float64(floor)
 	return c
 }
 
@@ -293,8 +321,12 @@ func (t *Trial) judgeValues(protocol string, l stat.Threshold, s series, confide
 	if !s.redefined {
 		c.change = relative(ratio.Value)
 	}
+	outcome := l.Evaluate(estimate, stat.DefaultPower)
+	if includesLimit := estimate.Low <= l.Limit && l.Limit <= estimate.High; t.disturbed && includesLimit {
+		outcome, c.disturbed = stat.Inconclusive, true
+	}
 	if s.oldAtLeast || s.newAtLeast {
-		c.outcome = outcomeOf(s.despiteBounds(l, l.Evaluate(estimate, stat.DefaultPower)))
+		c.outcome = outcomeOf(s.despiteBounds(l, outcome))
 		c.note = c.valueNote()
 		return c
 	}
@@ -308,7 +340,7 @@ func (t *Trial) judgeValues(protocol string, l stat.Threshold, s series, confide
 	if !math.IsInf(v, 0) {
 		c.visible = &v
 	}
-	c.outcome = outcomeOf(l.Evaluate(estimate, stat.DefaultPower))
+	c.outcome = outcomeOf(outcome)
 	if c.outcome != outcomeInconclusive {
 		return c
 	}

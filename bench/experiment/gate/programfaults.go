@@ -34,8 +34,8 @@ func (p *programGate) chooseFaults(g *ledger, saved []*Source) []liveFault {
 	switch {
 	case len(c.Faults) > 0:
 		return nil
-	case hasLiveThresholds(p.Thresholds):
-		why = "--threshold also replaces the runs with faults; to change only one limit, use --allow instead"
+	case p.ReplacesLiveLimits():
+		why = "--threshold also replaces the runs with faults; to keep them, add --threshold default"
 	case hasScenario:
 		why = "the scenario has no fault"
 	case slices.Contains(p.Named, "fault"):

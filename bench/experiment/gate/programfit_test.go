@@ -57,6 +57,12 @@ func erraticOutage(c *bench.Config, r *result.Run) error {
 	return nil
 }
 
+// doubledReads stay below [readFloor].
+func doubledReads(_ *bench.Config, r *result.Run) error {
+	*r.Latency.Read.P50 *= 2
+	return nil
+}
+
 func slowStart(*bench.Config, *result.Run) error {
 	time.Sleep(20 * time.Second)
 	return nil
@@ -123,7 +129,11 @@ func gateWith(t *testing.T, old, now Program, flags ...string) (g *result.Gate, 
 			o.Budget, _ = time.ParseDuration(flag[1])
 			o.FitsBudget = false
 		case "threshold":
-			o.Thresholds = mustParse(flag[1])
+			if flag[1] == "default" {
+				o.KeepDefaults = true
+			} else {
+				o.Thresholds = mustParse(flag[1])
+			}
 		default:
 			settings = append(settings, flag...)
 			o.Named = append(o.Named, flag[0])
@@ -182,8 +192,20 @@ func TestGateFitsTheNodes(t *testing.T) {
 			name: "a threshold on the outage", old: usual, now: usual, flags: append(crash, "threshold", "unavailable<=+10%"),
 			verdict: pass, says: "replaces all default limits", omits: "failover",
 		},
-		{name: "a threshold beside a fault", old: usual, now: tripled, flags: append(crash, "threshold", "p50<=+10%"), verdict: pass, noFailover: true},
-		{name: "a threshold alone", old: usual, now: tripled, flags: []string{"threshold", "p50<=+10%"}, verdict: pass, noFailover: true, says: "--allow"},
+		{
+			name: "a threshold beside a fault", old: usual, now: tripled, flags: append(crash, "threshold", "p50<=+10%"),
+			verdict: pass, noFailover: true, says: "breaks the replaced default limit unavailable<=+50%",
+		},
+		{name: "a threshold alone", old: usual, now: tripled, flags: []string{"threshold", "p50<=+10%"}, verdict: pass, noFailover: true, says: "--threshold default"},
+		{
+			name: "a threshold and the default limits", old: usual, now: tripled,
+			flags: []string{"threshold", "p50<=+10%", "threshold", "default"}, verdict: fail, fails: outage, omits: "replaces all",
+		},
+		{
+			name: "a threshold has no floor", old: usual, now: nodeWith(doubledReads),
+			flags: []string{"threshold", "read.p50<=+60%", "threshold", "default", "fault", "none"}, verdict: fail, fails: "read.p50",
+			noFailover: true,
+		},
 		{name: "no faults", old: usual, now: tripled, flags: []string{"fault", "none"}, verdict: pass, noFailover: true},
 		{name: "health checks", old: usual, now: nodeWith(unknownCallers), verdict: pass, says: `"isolate leader" is not possible`},
 		{

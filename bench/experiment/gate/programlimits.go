@@ -48,6 +48,9 @@ const lagFloor = 200 * time.Millisecond
 // memory, and their time then shows mostly the pipes and the scheduling of processes.
 const readFloor = 2 * time.Millisecond
 
+// liveFloors has the floors of the default limits, by metric.
+var liveFloors = map[string]time.Duration{"lag.max": lagFloor, "read.p50": readFloor}
+
 // outageLimitOf returns the default limit on the outage of a run.
 func outageLimitOf(c *bench.Config) string {
 	if c.ReadMode == smr.ReadStale {
@@ -65,16 +68,21 @@ func steadyLimits(c *bench.Config) []stat.Threshold {
 	return limits
 }
 
+// isRedundant reports whether a default limit is not needed for runs with the given values. Bytes are limited only in
+// place of messages.
+func isRedundant(limit stat.Threshold, values batch) bool {
+	return limit.Metric.Name == "wire_bytes/commit" && values["messages/commit"] != nil
+}
+
 // knownLimits returns the default limits whose metric both sides had in a pair of runs, and lists the others in g as
-// skipped. Bytes are limited only in place of messages.
+// skipped. It leaves out a redundant limit.
 func (l liveLayer) knownLimits(g *ledger, limits []stat.Threshold, pair batch) []stat.Threshold {
-	countsMessages := pair["messages/commit"] != nil
 	var known []stat.Threshold
 	for _, limit := range limits {
 		name := limit.Metric.Name
 		why, isOptional := whyUnknown[name]
 		switch {
-		case name == "wire_bytes/commit" && countsMessages:
+		case isRedundant(limit, pair):
 		case isOptional && pair[name] == nil:
 			g.Skipped = append(g.Skipped, result.GateSkip{Source: l.Against, Run: "steady load", Metric: name, Why: why})
 		default:
@@ -86,10 +94,10 @@ func (l liveLayer) knownLimits(g *ledger, limits []stat.Threshold, pair batch) [
 
 // skipUnbounded removes the checks of default limits that the revision makes undecidable, and lists them in g as
 // skipped. More pairs would not help, because its outage or its lag outlasts a run.
-func skipUnbounded(g *ledger, checks []*check) []*check {
+func skipUnbounded(g *ledger, checks []*check, limits liveLimits) []*check {
 	return slices.DeleteFunc(checks, func(c *check) bool {
 		_, isOptional := whyUnknown[c.metric.Name]
-		skipped := isOptional && c.outcome == outcomeInconclusive && c.oldIsBound()
+		skipped := isOptional && limits.isDefault(c.limit.threshold) && c.outcome == outcomeInconclusive && c.oldIsBound()
 		if skipped {
 			g.Skipped = append(g.Skipped, c.skip("", "the revision's figure is only a lower bound; try a longer --duration"))
 		}

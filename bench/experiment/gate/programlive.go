@@ -10,7 +10,6 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster/program"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -74,7 +73,7 @@ func (p *programGate) hasDefaultDelay() bool {
 // traffic of the revision's nodes. That is an error if it applies only to the working tree, because nodes that have
 // stopped replicating look the same.
 func (p *programGate) compareOnSuitableLinks(ctx context.Context, g *ledger, share time.Duration) error {
-	limits := p.liveThresholds(g, steadyLimits(&p.config))
+	limits := p.liveLimits(g, steadyLimits(&p.config))
 	skipped := len(g.Skipped)
 	err := p.compareSteady(ctx, g, limits, share)
 	refusal, refused := errors.AsType[*program.LinksError](err)
@@ -97,7 +96,7 @@ func (p *programGate) compareOnSuitableLinks(ctx context.Context, g *ledger, sha
 
 // compareSteady compares the runs that the user's flags describe, and their failed commands. The limits get a share
 // of the budget.
-func (p *programGate) compareSteady(ctx context.Context, g *ledger, limits []stat.Threshold, share time.Duration) error {
+func (p *programGate) compareSteady(ctx context.Context, g *ledger, limits liveLimits, share time.Duration) error {
 	p.Progress.Stage("comparing live runs")
 	var latest *result.File
 	keepingLatest := func(ctx context.Context, c bench.Config) (file *result.File, err error) {
@@ -105,7 +104,7 @@ func (p *programGate) compareSteady(ctx context.Context, g *ledger, limits []sta
 		return latest, err
 	}
 	var test failureTest
-	withoutFaults := p.trial(test.observe(0, p.sides.old), test.observe(1, keepingLatest), limits)
+	withoutFaults := p.trial(test.observe(0, p.sides.old), test.observe(1, keepingLatest), limits.applied())
 	withoutFaults.Config = p.config
 	trial := withoutFaults
 	afterFault := failureTest{afterFault: true}
@@ -114,18 +113,12 @@ func (p *programGate) compareSteady(ctx context.Context, g *ledger, limits []sta
 		trial.New = afterFault.observe(1, trial.New)
 	}
 	trial.amortizes = p.FitsBudget
-	hasDefaults := !hasLiveThresholds(p.Thresholds)
-	if hasDefaults {
-		trial.narrow = func(pair batch) []stat.Threshold { return p.knownLimits(g, limits, pair) }
-		trial.floors = map[string]time.Duration{"lag.max": lagFloor, "read.p50": readFloor}
-	}
-	checks, steadyErr := p.measureSteady(ctx, g, p.timed(trial, share))
+	trial.floors = liveFloors
+	checks, steadyErr := p.measureSteady(ctx, g, p.timed(trial, share), limits)
 	if errors.As(steadyErr, new(*program.LinksError)) {
 		return steadyErr
 	}
-	if hasDefaults {
-		checks = skipUnbounded(g, checks)
-	}
+	checks = skipUnbounded(g, checks, limits)
 	g.add(checks...)
 	g.noteLiveFeatures(&p.config, latest, checks)
 	if steadyErr != nil && !errors.Is(steadyErr, ErrBudget) {

@@ -30,6 +30,7 @@ type changedRun struct {
 	old, now sampler
 
 	mayBeStale bool // only further seeds differ, and those of the baseline may be from earlier code
+	narrows    bool // a harm to clients that the seeds have not ruled out gets further seeds, even within its margin
 }
 
 // noteChanges finds the changed runs of s, which has the given checks, for [exactLayer.judgeChanges].
@@ -124,6 +125,7 @@ func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 func (x *exactLayer) judgeRun(
 	ctx context.Context, c *changedRun, looks []int, level float64, confirmed bool,
 ) ([]*judgement, error) {
+	c.narrows = x.Seeds > 0 && !x.Update && !confirmed
 	if x.Update || x.Seeds > 0 || confirmed {
 		return c.compare(ctx, c.metrics(), looks, level/float64(len(looks)))
 	}
@@ -180,7 +182,8 @@ func (c *changedRun) compare(
 		}
 		old := reference{config: &c.old.config, run: c.first, samples: c.old.samples}
 		all = old.compare(metrics, c.now.samples[:n], level, i == len(looks)-1)
-		if all != nil && !slices.ContainsFunc(all, func(j *judgement) bool { return j.open }) {
+		needsSeeds := func(j *judgement) bool { return j.open || c.narrows && j.mayHarmClients() }
+		if all != nil && !slices.ContainsFunc(all, needsSeeds) {
 			break
 		}
 	}
@@ -229,15 +232,17 @@ func (x *exactLayer) record(g *ledger, c *changedRun, judgements []*judgement) {
 		if c.mayBeStale && j.verdict != result.JudgedWorse {
 			continue
 		}
+		overSeeds := check{run: c.source.runID(c.first), metric: j.metric, limit: unchanged, ordinaryGap: c.first.OrdinaryGap}
+		j.store(&overSeeds)
+		g.notePossibleHarm(overSeeds, j)
 		i := slices.IndexFunc(c.checks, func(k *check) bool { return k.metric == j.metric && k.hasDefaultLimit() })
 		if j.verdict == result.JudgedEqual && (i < 0 || !c.checks[i].awaitsJudgement()) {
 			continue
 		}
 		if i < 0 { // The first seed had nothing to compare.
 			i = len(c.checks)
-			added := &check{run: c.source.runID(c.first), metric: j.metric, limit: unchanged, ordinaryGap: c.first.OrdinaryGap}
-			c.checks = append(c.checks, added)
-			g.add(added)
+			c.checks = append(c.checks, &overSeeds)
+			g.add(&overSeeds)
 		}
 		j.store(c.checks[i])
 		c.checks[i].outcome = x.outcomeFor(j.verdict)

@@ -25,7 +25,7 @@ func TestLongChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		now           fakeBuild
 		verdict, says string
 	}{
-		"other random numbers": {fakeBuild{stream: 1}, result.GatePass, "No simulated workload is worse. Figures changed"},
+		"other random numbers": {fakeBuild{stream: 1}, result.GatePass, " margin"},
 		"faster":               {fakeBuild{outage: -0.5}, result.GatePass, "is worse. Largest gain: the longest outage of raft fell by 50%"},
 		"faster, so with fewer commands in one batch": {
 			fakeBuild{outage: -0.5, messages: 0.07}, result.GatePass, "Largest gain: the longest outage of raft fell by 50%",

@@ -24,7 +24,7 @@ var judgedInTrials = []string{medianFailover, medianFailover + ".p90", medianFai
 const deviations95 = 1.96
 
 // judgeTrials gives a meaning to the checks of one setting, if any of them differs. now must have its samples.
-func (x *exactLayer) judgeTrials(checks []*check, old, now *result.ElectionSetting) {
+func (x *exactLayer) judgeTrials(g *ledger, checks []*check, old, now *result.ElectionSetting) {
 	if !slices.ContainsFunc(checks, (*check).differs) {
 		return
 	}
@@ -43,13 +43,17 @@ func (x *exactLayer) judgeTrials(checks []*check, old, now *result.ElectionSetti
 	for i, j := range judgements {
 		c := judged[i]
 		tolerance := faultTolerance * c.old.Value
-		margin := max(marginTolerances*tolerance, marginForChance(c.metric, oldTimes))
+		j.leastMargin = marginTolerances * tolerance
+		margin := max(j.leastMargin, marginForChance(c.metric, oldTimes))
 		j.decide(tolerance, margin, adjusted[i], level)
 		if c.newIsBound() && !c.oldIsBound() && j.verdict != result.JudgedWorse { // Unfinished trials may hide a harm.
 			j.verdict = result.JudgedInconclusive
 		}
+		overTrials := *c
+		j.storeTrials(&overTrials)
+		g.notePossibleHarm(overTrials, j)
 		if j.verdict != result.JudgedEqual || c.awaitsJudgement() {
-			j.storeTrials(c)
+			*c = overTrials
 			c.outcome = x.outcomeFor(j.verdict)
 		}
 	}
@@ -115,7 +119,7 @@ func marginForChance(m measure.Metric, old []float64) float64 {
 
 // compareTimes tests the change in the figures of c, which come from the given times.
 func compareTimes(c *check, old, now []float64) *judgement {
-	j := &judgement{metric: c.metric, old: old, now: now}
+	j := &judgement{metric: c.metric, old: old, now: now, confidence: stat.DefaultConfidence}
 	if c.metric.Statistic == measure.Mean {
 		offset := c.old.Value - stat.Mean(old) // The interpolated times miss the saved mean.
 		centered := lists.Map(old, func(t float64) float64 { return t + offset })

@@ -62,9 +62,9 @@ func TestTrialsAreJudgedAsASample(t *testing.T) {
 			old.Samples = nil
 			file := &Trials{File: &result.Elections{Environment: result.Environment{Definitions: measure.Definitions}}}
 			checks, _ := file.compare(old, now, nil)
-			(&exactLayer{Options: &Options{WarnOfChanges: true}, trialSettings: 1}).judgeTrials(checks, old, now)
-			g := &result.Gate{Rows: rowsOf(checks)}
-			Conclude(g)
+			ledger := &ledger{Gate: &result.Gate{}, checks: checks}
+			(&exactLayer{Options: &Options{WarnOfChanges: true}, trialSettings: 1}).judgeTrials(ledger, checks, old, now)
+			g := ledger.finish()
 			if !slices.Contains(c.want, g.Verdict) {
 				unexpected = append(unexpected, g.Verdict)
 			}

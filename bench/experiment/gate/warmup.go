@@ -52,7 +52,7 @@ func (t *Trial) warmUp(ctx context.Context) (round time.Duration, _ error) {
 		} else if name == "availability" && t.Config.Rate == 0 {
 			problem += ", because " + finding.MissingValue{Cause: finding.NoOpenLoop}.Text()
 		}
-		if t.hasDefaults {
+		if t.limits.isDefault(l) {
 			return 0, classified{errors.New(problem), ErrNothing}
 		}
 		return 0, fmt.Errorf("threshold %q %w: %s", l, ErrNothing, problem)

@@ -322,3 +322,23 @@ func TestGateKeepsTheMarksOfFootnotes(t *testing.T) {
 		t.Errorf("want the mark in the table and in its footnote:\n%s", got)
 	}
 }
+
+func TestGateNamesAPossibleHarmWithoutAnInterval(t *testing.T) {
+	const rise = "The longest outage of raft rose by 100%, from 200ms to 400ms, "
+	for want, change := range map[string]func(*result.GateRow){
+		"which is within the limit unavailable<=2s.": func(r *result.GateRow) {
+			r.Outcome, r.Limit, r.LimitKind = "pass", "<=2s", result.LimitAbsolute
+		},
+		"which the gate can judge only in results with --repeat 30.": func(r *result.GateRow) {
+			r.Outcome, r.Limit, r.LimitKind = "inconclusive", "", result.LimitNone
+		},
+	} {
+		r := failedRow(t, "unavailable", 200e6, 400e6)
+		r.Protocol = "raft"
+		change(&r)
+		g := &result.Gate{Verdict: result.GatePass, PossibleHarm: &r, AdvisedRepeat: 30}
+		if got := strings.Join(gatereport.WarningTexts(g), " "); got != rise+want {
+			t.Errorf("got %q, want %q", got, rise+want)
+		}
+	}
+}

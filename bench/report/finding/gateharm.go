@@ -1,11 +1,13 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // longerOutage reports whether r shows an outage or a failover that is noticeably longer. A run has only a few
@@ -55,6 +57,40 @@ func greatestLike(r *result.GateRow, rows []*result.GateRow) *result.GateRow {
 func AffectsClients(r *result.GateRow) bool {
 	concern := harm.OfRow(r).Concern
 	return concern != measure.ResourceUse && concern != measure.Detail
+}
+
+// WorstChange returns the end of the confidence interval of a row that is worse for users. For a row without an
+// interval, it returns the change itself, which may be nil.
+func WorstChange(r *result.GateRow) *float64 {
+	if measure.Lookup(r.Metric).Better == measure.Higher {
+		return cmp.Or(r.Low, r.Change)
+	}
+	return cmp.Or(r.High, r.Change)
+}
+
+// LargestPossibleHarm returns the row that would harm clients most if each metric had its [WorstChange]. It returns
+// nil if none would.
+func LargestPossibleHarm(rows []result.GateRow) *result.GateRow {
+	var worstCases []*result.GateRow
+	origins := map[*result.GateRow]*result.GateRow{}
+	for _, r := range lists.Pointers(rows) {
+		worst := *r
+		worst.Change = WorstChange(r)
+		if worst.Change == nil || r.Old == nil {
+			continue
+		}
+		worst.New = new(*r.Old * (1 + *worst.Change))
+		worst.Outcome, worst.Judgement = "fail", result.JudgedWorse
+		if AffectsClients(&worst) && harm.OfRow(&worst).Factor > 1 {
+			worstCases = append(worstCases, &worst)
+			origins[&worst] = r
+		}
+	}
+	if worstCases == nil {
+		return nil
+	}
+	sorted, _ := byHarm(worstCases)
+	return origins[sorted[0]]
 }
 
 // byHarm sorts rows as [harm.CompareRows] does. One change moves many related metrics, so a row goes to the back

@@ -41,10 +41,11 @@ func NotRunText(f result.GateFunction) string {
 	return "not run: " + f.File + " " + f.Name
 }
 
-// WarningTexts returns the warnings of a gate, and the serious ones of its runs.
+// WarningTexts returns the caveats and the warnings of a gate, and the serious warnings of its runs.
 func WarningTexts(g *result.Gate) []string {
 	serious := lists.Filter(g.RunWarnings, result.CountedWarning.Serious)
-	texts := slices.Concat(changedScenarios(g), g.Warnings, lists.Map(serious, wording.CountedText))
+	caveats := lists.Map(newReport(g).caveats(), func(text string) string { return strings.ReplaceAll(text, "\u00a0", " ") })
+	texts := slices.Concat(caveats, changedScenarios(g), g.Warnings, lists.Map(serious, wording.CountedText))
 	if text := otherVersions(g); text != "" {
 		return slices.Insert(texts, 0, text)
 	}
@@ -90,7 +91,7 @@ func (g *report) withOmissions(opening string) string {
 		return opening
 	}
 	conjunction := ", and "
-	if g.Verdict == result.GatePass {
+	if g.Verdict == result.GatePass && len(g.MissedDefaults) == 0 {
 		conjunction = ", but "
 	}
 	return strings.TrimSpace(strings.Replace(opening+" ", ". ", conjunction+doc.And(omissions)+". ", 1))

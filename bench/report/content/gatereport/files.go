@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -33,7 +34,7 @@ func (g *report) onlyThresholds() string {
 	if len(skipped) == 0 {
 		return ""
 	}
-	const text = "only your thresholds were checked"
+	const text = "only your thresholds and the failed commands were checked"
 	runs := lists.Distinct(skipped, func(s result.GateSkip) string { return s.Run })
 	if slices.ContainsFunc(g.Rows, func(r result.GateRow) bool { return !slices.Contains(runs, r.Run) }) {
 		return text + " for " + doc.And(runs)
@@ -50,11 +51,34 @@ func (g *report) skippedIn(runs []string) string {
 	return "in " + doc.Plural(len(runs), "comparison")
 }
 
+// higherRepeat returns the flag with which two files would decide more.
+func (g *report) higherRepeat() string {
+	if g.AdvisedRepeat == 0 { // An older gate did not store it.
+		return "a higher --repeat"
+	}
+	return doc.Keep("--repeat " + strconv.Itoa(g.AdvisedRepeat))
+}
+
+// tooFewRuns returns the opening of a gate whose files have too few runs. r is the row that looks worst.
+func (g *report) tooFewRuns(r *result.GateRow) string {
+	text := "Undecided: fewer than " + strconv.Itoa(stat.MinPairs) + " such runs vary too much for the default limits."
+	if r.Old != nil && r.New != nil && harm.OfRow(r).Severity != harm.Slight {
+		before, now := Values(r)
+		text += " In these runs, " + subjectOf(r) + " is " + now + " instead of " + before + "."
+	}
+	files := "both results"
+	if g.RepeatOld == nil && g.AdvisedRepeat > 0 {
+		files = g.Files[1]
+	} else if g.Repeat == nil {
+		files = g.Files[0]
+	}
+	return text + " Save " + files + " with " + g.higherRepeat() + ", or set your own limit with --threshold."
+}
+
 // undecidedFiles returns the opening of an inconclusive gate of two files. r is its first undecided row.
 func (g *report) undecidedFiles(r *result.GateRow) string {
-	if g.Repeat != nil {
-		return "Undecided: fewer than " + strconv.Itoa(stat.MinPairs) + " such runs vary too much for the default limits. " +
-			"Save both results with --repeat, or set your own limit with --threshold."
+	if g.Repeat != nil || g.RepeatOld != nil {
+		return g.tooFewRuns(r)
 	}
 	question := "Undecided: the gate cannot tell whether " + r.Metric + " of " + RunName(r) + " is within its limit"
 	switch {
@@ -64,20 +88,33 @@ func (g *report) undecidedFiles(r *result.GateRow) string {
 		return question + ", because " + cmp.Or(r.Note, "a file has no value") + "."
 	case r.OldAtLeast || r.NewAtLeast:
 		return question + ", because a figure is only a lower bound. Results with a longer --duration may decide it."
-	case r.Low != nil && r.High != nil:
-		question += ". " + changeBetween(r)
-	default:
-		question += "."
+	case r.Disturbed:
+		question += ", because the runs lost processor time"
 	}
-	return question + " Results with a higher --repeat may decide it."
+	question += "."
+	if r.Low != nil && r.High != nil {
+		question += " " + changeBetween(r)
+	}
+	if r.Disturbed {
+		return question + " Results from a quieter machine may decide it."
+	}
+	return question + " Results with " + g.higherRepeat() + " may decide it."
 }
 
-// filesAdvice returns the command that saves enough runs, or says what changes the status of an inconclusive gate.
+// filesAdvice returns the commands that save enough runs, or says what changes the status of an inconclusive gate.
 func (g *report) filesAdvice() doc.Block {
-	canRepeat := len(g.Repeat) > 1 && g.Repeat[1] == "run" // A stored file must not recommend another command.
+	var commands doc.Facts
+	for _, command := range [][]string{g.RepeatOld, g.Repeat} {
+		if len(command) > 1 && command[1] == "run" { // A stored file must not recommend another command.
+			commands = append(commands, doc.Fact{Label: "To repeat", Items: lists.Map(command, doc.Clean), Command: true})
+		}
+	}
+	if g.RepeatOld != nil && commands != nil {
+		commands = append(commands, doc.Fact{Items: []string{"Save " + g.Files[0] + " with the old code."}})
+	}
 	switch {
-	case canRepeat:
-		return doc.Facts{{Label: "To repeat", Items: lists.Map(g.Repeat, doc.Clean), Command: true}}
+	case commands != nil:
+		return commands
 	case g.Verdict == result.GateInconclusive && g.Exit != 0 && !g.HasUndecidedChange():
 		return doc.Note(doc.Keep("--inconclusive warn") + " makes an inconclusive gate exit with status 0")
 	}

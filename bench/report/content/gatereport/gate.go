@@ -98,7 +98,7 @@ func (g *report) bySource(all bool) *doc.Document {
 	for _, runs := range sources {
 		s := g.section(runs, all)
 		if runs.isExact() && !defined {
-			s.Blocks = slices.Insert(s.Blocks, 1, doc.Block(exactNote))
+			s.Blocks = slices.Insert(s.Blocks, 1, doc.Block(g.exactNote()))
 			defined = true
 		}
 		body = append(body, s)
@@ -108,7 +108,7 @@ func (g *report) bySource(all bool) *doc.Document {
 		s.Add(passed)
 		if !defined {
 			s.Name = "Baselines"
-			s.Add(exactNote)
+			s.Add(g.exactNote())
 		}
 		body = append(body, s)
 	}
@@ -144,14 +144,19 @@ func (g *report) allRemarks() doc.Facts {
 }
 
 // exactNote defines the label of simulated runs.
-const exactNote = doc.Note("an exact comparison uses simulated runs, which have no measurement noise")
+func (g *report) exactNote() doc.Note {
+	if g.comparesFiles() { // Their reports may say that the runs vary too much.
+		return "an exact comparison uses simulated runs, whose figures vary with the seed"
+	}
+	return "an exact comparison uses simulated runs, which have no measurement noise"
+}
 
 // document puts the sections of body between the finding and the conclusion of a gate. The warnings follow the
 // finding, and the remarks precede the conclusion.
 func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
-	top := wording.Opening(wording.Sentences(g.missingRuns(), g.withOmissions(g.opening())), "")
+	top := wording.Opening(wording.Sentences(g.missingRuns(), g.withOmissions(g.opening())), wording.Sentences(g.caveats()...))
 	if paths := written(g.Gate); paths != nil {
 		top.Add(doc.Text(commitAdvice(paths)))
 	}
@@ -220,6 +225,9 @@ func (g *report) opening() string {
 	}
 	if g.Verdict == result.GateIncorrect || g.Verdict == result.GateInterrupted && g.Failed == 0 {
 		return ""
+	}
+	if g.Verdict == result.GatePass && len(g.MissedDefaults) > 0 {
+		return "The gate passed only because --threshold replaced the default limits."
 	}
 	// A harmless change does not explain why a gate has no verdict.
 	unexplained := g.found.NotWorse && !slices.Contains(
@@ -463,7 +471,9 @@ func gateNotes(r *result.GateRow) []string {
 	if r.Redrawn {
 		notes = append(notes, WithinSeeds)
 	}
-	if r.Outcome == "inconclusive" && r.Judgement == "" && (r.Note == "" || r.Visible != nil) {
+	if r.Disturbed {
+		notes = append(notes, "the runs were disturbed, and the interval includes the limit")
+	} else if r.Outcome == "inconclusive" && r.Judgement == "" && (r.Note == "" || r.Visible != nil) {
 		s := "the measured pairs are not enough to decide"
 		if r.Needs > 0 {
 			s += "; about " + doc.Count(uint64(stat.TwoDigits(r.Needs))) + " pairs would detect a change as large as the limit"

@@ -21,10 +21,15 @@ func withProgramName(g *result.Gate) *result.Gate {
 		return name
 	}
 	named := *g
-	named.Rows = lists.Map(g.Rows, func(r result.GateRow) result.GateRow {
+	renameRow := func(r result.GateRow) result.GateRow {
 		r.Protocol, r.Run = rename(r.Protocol), rename(r.Run)
 		return r
-	})
+	}
+	named.Rows = lists.Map(g.Rows, renameRow)
+	named.MissedDefaults = lists.Map(g.MissedDefaults, renameRow)
+	if g.PossibleHarm != nil {
+		named.PossibleHarm = new(renameRow(*g.PossibleHarm))
+	}
 	named.Skipped = lists.Map(g.Skipped, func(s result.GateSkip) result.GateSkip {
 		s.Run = rename(s.Run)
 		return s

@@ -111,6 +111,8 @@ func (g *report) harm() string {
 		return g.undecided()
 	case g.found.Redrawn:
 		return "The order of events changed, but every metric stayed " + WithinSeeds + "."
+	case g.found.NotWorse && g.PossibleHarm != nil:
+		return g.withinMargins()
 	case g.found.NotWorse && g.found.Gain == nil:
 		return "No simulated workload is worse. Figures changed, but over several seeds they are equal within their margins."
 	case g.found.NotWorse:
@@ -119,6 +121,8 @@ func (g *report) harm() string {
 		return ""
 	case c.Row.Metric == result.Progress:
 		return g.stuck(c.Row)
+	case c.Row.Judgement == result.JudgedMinor && g.Verdict == result.GatePass && g.comparesFiles():
+		return "The gate passed because clients are better off." + g.gain() + " In return, " + describeChange(c) + "."
 	case c.Row.Judgement == result.JudgedMinor && g.Verdict == result.GatePass:
 		return "The gate passed with a minor rise in a cost. " + describeChange(c) + g.place(c.Row) + "."
 	case c.Row.Redrawn:

@@ -44,7 +44,7 @@ func (g *report) summary() *doc.Document {
 		runs.Add(g.runCounts())
 	}
 	if slices.ContainsFunc(g.sources, source.isExact) {
-		runs.Add(exactNote)
+		runs.Add(g.exactNote())
 	}
 	runs.Add(doc.Note("this is a summary; --verbose lists every run and every metric"))
 	skipped := g.briefSkipped(g.Skipped)

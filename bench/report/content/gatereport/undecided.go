@@ -44,11 +44,7 @@ func (g *report) undecided() string {
 
 // doubt says what the seeds of a changed row leave open.
 func (g *report) doubt(r *result.GateRow) string {
-	subject := r.Metric
-	if wait := waits[r.Metric]; wait != "" {
-		subject = "the " + wait
-	}
-	question := " cannot show whether " + subject + " of " + r.Protocol + g.place(r) + " is worse."
+	question := " cannot show whether " + subjectOf(r) + g.place(r) + " is worse."
 	if r.Seeds == 0 && r.Elections {
 		return "too few trials have a value, so the gate" + question
 	}
@@ -74,14 +70,21 @@ func changeBetween(r *result.GateRow) string {
 	return "Its change is between " + doc.Change.Format(*r.Low) + " and " + doc.Change.Format(*r.High) + "."
 }
 
+// The range of --seeds that a report suggests. A baseline stores all seeds only if the flag is above its default.
+const leastSeeds, mostSeeds = 100, 1000
+
+// moreSeedsFlag returns the flag that about halves the interval of a row.
+func moreSeedsFlag(r *result.GateRow) string {
+	return doc.Keep("--seeds " + strconv.Itoa(min(mostSeeds, max(leastSeeds, 4*r.Seeds))))
+}
+
 // moreSeeds says how to get more seeds for an undecided row.
 func (g *report) moreSeeds(r *result.GateRow) string {
-	const least, most = 100, 1000 // A baseline stores all seeds only if --seeds is above its default.
-	seeds := doc.Keep("--seeds " + strconv.Itoa(min(most, max(least, 4*r.Seeds))))
+	seeds := moreSeedsFlag(r)
 	switch {
 	case r.Elections:
 		return "More trials may decide it: save the elections again with a larger --trials, on the unchanged code."
-	case r.Seeds >= most:
+	case r.Seeds >= mostSeeds:
 		return "A --threshold on that metric would decide it."
 	case !slices.Contains(g.Baselines, r.Source):
 		return "More seeds may decide it: repeat the gate with " + seeds + "."

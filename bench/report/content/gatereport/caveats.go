@@ -1,0 +1,102 @@
+package gatereport
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/consbench/consbench/bench/internal/harm"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// caveats returns the sentences about the harms that the verdict does not reflect.
+func (g *report) caveats() []string {
+	return lists.Filter([]string{g.missedDefaults(), g.possibleHarm()}, func(text string) bool { return text != "" })
+}
+
+// withinMargins returns the opening of a pass that has not ruled out a harm. It leaves out a lower cost, which would
+// distract from that harm and may even result from it.
+func (g *report) withinMargins() string {
+	const text = "The gate passed: no metric is worse by more than its margin."
+	if gain := g.found.Gain; gain != nil && finding.AffectsClients(gain.Row) {
+		return text + g.gain()
+	}
+	return text
+}
+
+// missedDefaults describes the greatest harm that breaks a replaced default limit, and names the other such metrics.
+func (g *report) missedDefaults() string {
+	if len(g.MissedDefaults) == 0 {
+		return ""
+	}
+	rows := lists.Pointers(g.MissedDefaults)
+	worst := slices.MinFunc(rows, harm.CompareRows)
+	text := describeRow(worst) + ", which breaks the replaced default limit " + worst.Metric + worst.Limit + "."
+	metrics := lists.Distinct(rows, func(r *result.GateRow) string { return r.Metric })
+	switch others := lists.Filter(metrics, func(name string) bool { return name != worst.Metric }); {
+	case len(others) == 1:
+		text += " " + others[0] + " breaks its default limit too."
+	case len(others) > 1:
+		text += " " + doc.And(others) + " break theirs too."
+	}
+	return text
+}
+
+// describeRow is like [describeChange] for a single row, but does not mention its limit.
+func describeRow(row *result.GateRow) string {
+	r := new(*row)
+	r.LimitKind = result.LimitNone
+	return describeChange(&finding.GateChange{Row: r, Least: r, Largest: r, Protocols: []string{r.Protocol}})
+}
+
+// possibleHarm returns the sentence about the largest harm that a pass has not ruled out, or "".
+func (g *report) possibleHarm() string {
+	r := g.PossibleHarm
+	if r == nil || r.Change == nil || r.Old == nil || r.New == nil {
+		return ""
+	}
+	switch hasInterval := r.Low != nil && r.High != nil; {
+	case !hasInterval && r.Outcome == "pass":
+		return describeRow(r) + g.place(r) + ", which is within the limit " + r.Metric + r.Limit + "."
+	case !hasInterval && r.Limit == "": // The files have too few runs for the default limits.
+		return describeRow(r) + ", which the gate can judge only in results with " + g.higherRepeat() + "."
+	case !hasInterval:
+		return describeRow(r) + g.place(r) + ", which the gate did not judge."
+	}
+	worst := *r
+	worst.Change = finding.WorstChange(r)
+	direction := " higher"
+	if *worst.Change < 0 {
+		direction = " lower"
+	}
+	return "The runs do not rule out that " + subjectOf(r) + g.place(r) + " is up to " + amount(&worst) + direction +
+		": the observed change is " + doc.Change.Format(*r.Change) + ", and " + g.narrowing(r) + "."
+}
+
+// subjectOf names the metric and the protocol of a row, as in "the longest outage of raft".
+func subjectOf(r *result.GateRow) string {
+	if wait := waits[r.Metric]; wait != "" {
+		return "the " + wait + " of " + r.Protocol
+	}
+	return r.Metric + " of " + r.Protocol
+}
+
+// narrowing returns a clause about the flag that narrows the interval of a row.
+func (g *report) narrowing(r *result.GateRow) string {
+	const effect = " would narrow the interval"
+	switch {
+	case g.comparesFiles():
+		return "results with " + g.higherRepeat() + effect
+	case r.Layer == result.LayerMeasured:
+		return doc.Keep("--pairs "+strconv.Itoa(4*r.Pairs)) + " with enough --budget" + effect
+	case r.Elections:
+		return "a baseline with " + doc.Keep("--trials "+strconv.Itoa(4*r.Seeds)) + effect
+	case r.Seeds >= mostSeeds:
+		return "a longer --duration may narrow the interval"
+	case slices.Contains(g.Baselines, r.Source):
+		return moreSeedsFlag(r) + effect + ", after an --update with that flag on the unchanged code"
+	}
+	return moreSeedsFlag(r) + effect
+}
