@@ -79,26 +79,56 @@ func (p program) gateCommand() command {
 		},
 		prepare: func(c *invocation) (action, error) {
 			k.invocation = c
-			if k.comparesFiles(c.args) {
-				return k.prepareFiles(out)
-			}
-			if k.savesScenarios() {
-				if err := k.readScenarios(); err != nil {
-					return nil, err
-				}
-			}
-			if c.scenario != nil { // as in consbench run, a scenario defaults to simulation
-				c.Assign(config.Assignment{Name: "network", Value: bench.NetworkSim})
-			}
-			k.nameSettings()
-			cfg, err := k.check(out)
+			do, err := k.prepare(out)
 			if err != nil {
-				return nil, err
+				return nil, k.exportRefusal(out, err)
 			}
-			k.options.Protocols = k.protocols
-			return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, cfg) }, nil
+			return func(ctx context.Context, ex *execution) (*outcome, error) {
+				o, err := do(ctx, ex)
+				return o, k.exportRefusal(out, err)
+			}, nil
 		},
 	}
+}
+
+// prepare validates the command line, and returns the action of its mode.
+func (k *gating) prepare(out *output) (action, error) {
+	if k.comparesFiles(k.args) {
+		return k.prepareFiles(out)
+	}
+	if k.savesScenarios() {
+		if err := k.readScenarios(); err != nil {
+			return nil, err
+		}
+	}
+	if k.scenario != nil { // as in consbench run, a scenario defaults to simulation
+		k.Assign(config.Assignment{Name: "network", Value: bench.NetworkSim})
+	}
+	k.nameSettings()
+	cfg, err := k.check(out)
+	if err != nil {
+		return nil, err
+	}
+	k.options.Protocols = k.protocols
+	return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, cfg) }, nil
+}
+
+// exportRefusal prints a usage error as a JUnit error if the user has asked for that format, because a CI system shows
+// nothing for an empty file. It returns err, which may be nil.
+func (k *gating) exportRefusal(out *output, err error) error {
+	if _, hasOwnStatus := errors.AsType[*failure](err); err == nil || hasOwnStatus || out.format != "junit" {
+		return err
+	}
+	var files []string
+	if k.comparesFiles(k.args) {
+		files = k.args[:2]
+	}
+	g := gate.Refused(files, err)
+	g.Exit = exitUsage
+	if unwritten := k.exportOutcome(&outcome{file: g}, out); unwritten != nil {
+		say(k.stderr, unwritten.Error())
+	}
+	return err
 }
 
 // runSettings returns the settings of consbench run with the gate's defaults.
@@ -263,6 +293,7 @@ func (k *gating) run(ctx context.Context, ex *execution, cfg bench.Config) (*out
 	o.WarnOfChanges = k.changes == "warn"
 	o.Tree = workingTree
 	o.Open = openBaseline
+	o.TrialsCommand = trialsCommand
 	o.Config = cfg
 	o.Simulated = k.simulated(cfg)
 	warn := func(text string) {
@@ -390,6 +421,11 @@ func (k *gating) status(g *result.Gate, signalled int) int {
 
 // workingTree returns the source under test. Tests replace it.
 var workingTree = revision.WorkingTree
+
+// trialsCommand implements [gate.Options.TrialsCommand].
+func trialsCommand(c result.ElectionConfig) []string {
+	return electionsAgain(&result.Elections{Settings: []result.ElectionSetting{{Config: c}}})
+}
 
 // openBaseline implements [gate.Options.Open].
 func openBaseline(path string) (save func(file any) error, err error) {

@@ -1,6 +1,9 @@
 package main
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestGateOfTwoFiles(t *testing.T) {
 	t.Chdir(t.TempDir()) // There is no repository here.
@@ -17,7 +20,7 @@ func TestGateOfTwoFiles(t *testing.T) {
 	expect(0, "gate slow.json old.json", "No simulated workload is worse")
 	report := expect(99, "gate old.json slow.json -o gate.json", "The files differ in --delay (1ms and 2ms).", "WORSE")
 	lacks(t, report, "--update")
-	expect(0, "export --to junit gate.json", "<failure")
+	expect(0, "export --to junit gate.json", "<failure", `name="slow.json against old.json: `)
 	expect(0, "report gate.json", "WORSE")
 	lacks(t, expect(0, "compare old.json slow.json", "worse"), "may be chance")
 
@@ -30,12 +33,30 @@ func TestGateOfTwoFiles(t *testing.T) {
 
 	expect(0, run+"-o light.json --clients 8")
 	expect(2, "gate old.json light.json", "have different loads: --clients (64 and 8)")
+	expect(2, "gate old.json light.json --format junit", "<error message=\"nothing was compared, old.json and light.json have different")
+	expect(2, "gate old.json missing.json --format junit", "<error message=\"nothing was compared, missing.json: no such file")
 	expect(2, "gate old.json same.json --allow p50<=+9% --threshold p99<=+5%", "add --threshold default")
 	expect(2, "gate old.json missing.json --rate 1k/s --budget 1m --threshold q99<=+5%",
 		"missing.json: no such file", "--rate: does not apply", "--budget: does not apply", `unknown metric "q99"`)
 	expect(2, "gate old.json gate.json", "needs results of consbench run")
 	expect(2, "gate old.json same.json slow.json", `unexpected argument "slow.json"`)
 	expect(2, "gate --baseline old.json --unlike-machines", "--unlike-machines: applies only to two saved results")
+}
+
+func TestGateReproducesElections(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("GITHUB_ACTIONS", "")
+	expectOutput(t, 0, words("elections --nodes 3 --trials 40 --seed 9 --election-timeout 200ms-300ms,900ms-1s --quiet -o old.json"))
+	report := expectOutput(t, 99, words("gate --baseline old.json --quiet --threshold election.first_commit<=500ms"), "REPRODUCE")
+	report = strings.Join(strings.Fields(strings.ReplaceAll(report, "\\", "")), " ")
+	_, figure, _ := strings.Cut(report, "In those trials, election.first_commit is ")
+	figure, _, _ = strings.Cut(figure, ". ")
+	_, command, _ := strings.Cut(report, "REPRODUCE consbench ")
+	command, _, _ = strings.Cut(command, " COVERED")
+	if figure == "" || strings.Contains(command, "200ms-300ms") {
+		t.Fatalf("want the figure and the command of the slower setting: %s", report)
+	}
+	expectOutput(t, 99, words(command), figure)
 }
 
 // Both gates end right after the statement, because there is no repository.

@@ -83,6 +83,7 @@ func electionsBaseline(t *Trials) Baseline {
 				return t.compare(old, now, limits)
 			})
 			x.judgeTrials(g, checks, old, now)
+			x.comparedTrials = append(x.comparedTrials, comparedTrials{now.Config, checks})
 			g.add(checks...)
 			g.Skipped = append(g.Skipped, skipped...)
 		}

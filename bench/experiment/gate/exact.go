@@ -193,6 +193,7 @@ type exactLayer struct {
 	changed, unchanged []*changedRun
 
 	compared       []*comparedRun
+	comparedTrials []comparedTrials
 	pickedForCause int // see [judgedForCause]
 	trialSettings  int // the simulated settings of elections in all baselines, which share the significance level
 }

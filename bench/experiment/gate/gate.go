@@ -42,6 +42,9 @@ type Options struct {
 
 	KeepDefaults bool // --threshold default: Thresholds replace no default limit
 
+	// TrialsCommand returns the command line of consbench elections that repeats a setting. It may be nil.
+	TrialsCommand func(result.ElectionConfig) []string
+
 	// RunWithoutHeap, if it is not nil, replaces Run where memory is not judged. Measuring the heap forces garbage
 	// collections, which take a third of the time of a short run.
 	RunWithoutHeap Runner
@@ -165,6 +168,14 @@ func Unchecked(o *Options, err error) *result.Gate {
 	g := newLedger()
 	Blame(g.Gate, errors.Join(err, errTree))
 	return g.conclude(o)
+}
+
+// Refused returns the verdict of a gate whose arguments or files are unusable. files is as in [result.Gate].
+func Refused(files []string, err error) *result.Gate {
+	g := newLedger()
+	g.Files, g.Coverage = files, nil
+	g.Verdict, g.Why = result.GateMisused, strings.ReplaceAll(err.Error(), "\n", "; ")
+	return g.finish()
 }
 
 // Conclude counts the rows and derives the verdict from them.

@@ -92,6 +92,7 @@ func (x *exactLayer) explain(ctx context.Context, g *ledger) error {
 	examples := lists.Filter(harms, func(c *check) bool { return c.illustrates(harms[0]) })
 	runs := x.runsOf(examples)
 	if len(runs) == 0 {
+		g.Reproduction = x.reproduceTrials(examples)
 		return nil
 	}
 	simplest := slices.MinFunc(runs, simplerFirst)
@@ -99,6 +100,37 @@ func (x *exactLayer) explain(ctx context.Context, g *ledger) error {
 	var err error
 	g.Reproduction, err = simplest.reproduce(ctx, examples[slices.IndexFunc(examples, simplest.owns)])
 	return err
+}
+
+// comparedTrials is a setting of consbench elections that the gate has repeated.
+type comparedTrials struct {
+	config result.ElectionConfig
+	checks []*check
+}
+
+// reproduceTrials returns the election trials that show the first of the failed checks, or nil if there are none.
+func (x *exactLayer) reproduceTrials(failed []*check) *result.GateReproduction {
+	if len(failed) == 0 || x.TrialsCommand == nil {
+		return nil
+	}
+	c := failed[0]
+	trials := lists.Find(x.comparedTrials, func(t comparedTrials) bool { return slices.Contains(t.checks, c) })
+	if trials == nil {
+		return nil
+	}
+	command := x.TrialsCommand(trials.config)
+	if threshold, found := thresholdShowing(c, c.figures); found {
+		command = append(command, "--threshold "+config.Quote(threshold.String()))
+	}
+	return &result.GateReproduction{Command: command, Seed: trials.config.Seed, Row: c.row()}
+}
+
+// thresholdShowing returns an absolute threshold that a run with the figures f misses as it has missed a check.
+func thresholdShowing(failed *check, f figures) (_ stat.Threshold, found bool) {
+	if failed.limit.kind == result.LimitAbsolute {
+		return failed.limit.threshold, true
+	}
+	return thresholdBetween(failed.metric, f)
 }
 
 // illustrates reports whether a user who has read about the harm of headline would recognize it in c. A related metric
@@ -143,10 +175,7 @@ func (r *comparedRun) reproduce(ctx context.Context, failed *check) (*result.Gat
 	shown := check{run: r.id, metric: metric, outcome: outcomeFail}
 	shown.setFigures(f)
 	command := r.command(cfg)
-	threshold, found := thresholdBetween(metric, f)
-	if failed.limit.kind == result.LimitAbsolute {
-		threshold, found = failed.limit.threshold, true
-	}
+	threshold, found := thresholdShowing(failed, f)
 	if found { // It makes the run print the metric, which its report may lack, and fail until the harm is gone.
 		if r.namesScenario() {
 			command = append(command, "--no-expect")

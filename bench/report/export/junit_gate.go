@@ -19,12 +19,15 @@ func gateSuites(d *Document) (suites []junitSuite) {
 	g := d.Gate
 	strict := g.Verdict == result.GateInconclusive && g.Exit != 0
 	about := properties("file", d.Name, "verdict", g.Verdict, "against", g.Against, "against.revision", g.Revision)
+	if len(g.Files) == 2 {
+		about = append(about, properties("old", g.Files[0], "new", g.Files[1])...)
+	}
 	if g.MergeBase {
 		about = append(about, properties("against.merge_base", "true")...)
 	}
 	about = append(about, environment(&g.Environment)...)
 	one := func(suite, run, metric string) *junitCase {
-		name := junitText(d.Name + ": " + suite)
+		name := junitText(junitTitle(d) + ": " + suite)
 		i := slices.IndexFunc(suites, func(s junitSuite) bool { return s.Name == name })
 		if i < 0 {
 			i = len(suites)
@@ -103,6 +106,14 @@ func gateSuites(d *Document) (suites []junitSuite) {
 		}
 	}
 	return suites
+}
+
+// junitTitle begins the name of each suite of a gate. That of two files names them.
+func junitTitle(d *Document) string {
+	if files := d.Gate.Files; len(files) == 2 {
+		return files[1] + " against " + files[0]
+	}
+	return d.Name
 }
 
 // junitSource begins the class of a case: the same runs are in several baselines. Jenkins would take

@@ -13,7 +13,7 @@ import (
 func (g *report) reproduction() []doc.Section {
 	r := g.Reproduction
 	// A stored file must not make the report recommend another command.
-	if r == nil || len(r.Command) < 2 || r.Command[1] != "run" {
+	if r == nil || len(r.Command) < 2 || r.Command[1] != "run" && r.Command[1] != "elections" {
 		return nil
 	}
 	// Later checks, such as live runs, may have found a greater harm, which the command would not show.
@@ -28,9 +28,13 @@ func (g *report) reproduction() []doc.Section {
 	if g.Conditions != nil {
 		text = "This command repeats one seed of the simplest workload with about as much harm" + g.place(&r.Row) + "."
 	}
+	condition := " With that seed, "
+	if r.Row.Elections {
+		text, condition = "This command repeats the election trials"+g.place(&r.Row)+".", " In those trials, "
+	}
 	before, now := Values(&r.Row)
 	if r.Row.New != nil {
-		text += " With that seed, " + r.Row.Metric + " is " + now
+		text += condition + r.Row.Metric + " is " + now
 		if r.Row.Old != nil && before != now {
 			text += " instead of " + before
 		}
