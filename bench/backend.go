@@ -28,7 +28,7 @@ func chooseBackend(c *Config, p *smr.Protocol) backend {
 		b.start = launch.Processes
 	case capability.Library:
 		b.start = launch.Library
-	case capability.SimulatedProgram, capability.LiveProgram, capability.DescribedServers:
+	case capability.SimulatedProgram, capability.LiveProgram, capability.DescribedServers, capability.RunningServers:
 		b.start = launch.Program
 	case capability.StartedServers, capability.ExistingServers:
 		b.start = launch.External

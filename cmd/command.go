@@ -126,7 +126,7 @@ func (p program) cobraCommand(k command) *cobra.Command {
 	settings = slices.Concat(settings, k.exportFileSettings())
 	settings = settings.With(func(s *config.Setting) { s.Hidden = s.Hidden || s.ExcludedFrom(k.settingsUse) != nil })
 	if !slices.ContainsFunc(p.protocols, func(p smr.Protocol) bool { return p.Service != nil }) {
-		settings = settings.With(func(s *config.Setting) { s.Hidden = s.Hidden || s.Group == config.GroupService })
+		settings = settings.With(func(s *config.Setting) { s.Hidden = s.Hidden || s.NeedsDriver() })
 	}
 	in := &invocation{program: p, Input: config.NewInput(settings)}
 	c := &cobra.Command{

@@ -30,6 +30,11 @@ func (k *gating) checkProgram(cfg *bench.Config) (errs flagErrors) {
 		errs.addIf(k.IsSet("build"), "build", "needs --exec or --server to name the program that it builds")
 		return errs
 	}
+	if cfg.IsRunning() {
+		errs.addIf(true, "endpoints", "the gate makes no runs of its own on a running cluster; "+
+			"save two results with run -o FILE, and use consbench gate OLD.json NEW.json")
+		return errs
+	}
 	errs.addIf(cfg.IsDescribed() && (k.options.Against == "" || len(k.baselines) > 0), "server",
 		"a real server cannot be simulated, so it has no baselines; use only --against, as in --against main")
 	flag := k.Origin("exec").Text

@@ -25,7 +25,8 @@ const (
 	LiveProgram                          // the nodes of --exec in real time
 	StartedServers                       // an external cluster from --start
 	ExistingServers                      // an external cluster at --endpoints
-	DescribedServers                     // the servers of --server
+	DescribedServers                     // the servers that --server starts
+	RunningServers                       // the servers of --server at --endpoints
 
 	All Backend = 1<<iota - 1
 )
@@ -33,7 +34,7 @@ const (
 // Sets of backends.
 const (
 	Cores    = Simulation | InProcess | Processes | Remote
-	Programs = SimulatedProgram | LiveProgram | DescribedServers
+	Programs = SimulatedProgram | LiveProgram | DescribedServers | RunningServers
 	External = StartedServers | ExistingServers
 )
 
@@ -64,6 +65,8 @@ func Of(p *smr.Protocol, at Placement) System {
 		s.Backend = ExistingServers
 	case p.Library != nil:
 		s.Backend = Library
+	case p.IsDescribed() && len(p.Endpoints) > 0:
+		s.Backend = RunningServers
 	case p.IsDescribed():
 		s.Backend = DescribedServers
 	case p.Command != "" && at.Simulated:
@@ -174,6 +177,8 @@ func (s System) subject(g gap) string {
 		return "the program of --exec"
 	case DescribedServers:
 		return "a described server"
+	case RunningServers:
+		return "a running cluster"
 	case StartedServers, ExistingServers:
 		return "an external cluster"
 	}

@@ -11,11 +11,13 @@ import (
 
 // Sets of backends that several rows use.
 const (
-	oneProcess   = Simulation | InProcess
-	separate     = Processes | Remote
-	liveCores    = InProcess | separate
-	execNodes    = SimulatedProgram | LiveProgram
-	livePrograms = LiveProgram | DescribedServers
+	oneProcess      = Simulation | InProcess
+	separate        = Processes | Remote
+	liveCores       = InProcess | separate
+	execNodes       = SimulatedProgram | LiveProgram
+	livePrograms    = LiveProgram | DescribedServers
+	described       = DescribedServers | RunningServers
+	startedPrograms = Programs &^ RunningServers
 )
 
 // Advice that several rows give.
@@ -24,6 +26,7 @@ const (
 	useTCP        = "use --network tcp"
 	useOneProcess = "run without --processes and --cluster"
 	addSystem     = "add --system or --start"
+	useOwnServers = "remove it, or let consbench start the servers, without --endpoints"
 	useStart      = "remove it, or use local servers with --start"
 )
 
@@ -34,7 +37,7 @@ var (
 	SimulatedTime = define(Simulation|SimulatedProgram,
 		refused(liveCores|LiveProgram, "is not simulated").instead(useSimulation),
 		refused(Library, "runs only in real time").instead("use --network inproc or --network tcp"),
-		refused(DescribedServers, "runs only in real time").instead("use inproc"),
+		refused(described, "runs only in real time").instead("use inproc"),
 		refused(External, "runs only in real time").instead(useTCP))
 
 	MemoryNetwork = define(oneProcess|Library|Programs,
@@ -42,26 +45,27 @@ var (
 
 	TCPNetwork = define(Cores|Library|External,
 		refused(execNodes, "communicates through pipes, not TCP").instead("use inproc for real time or sim for simulation"),
-		refused(DescribedServers, "opens its own connections"))
+		refused(described, "opens its own connections"))
 
 	SeparateProcesses = define(separate,
 		refused(oneProcess, "has all replicas in one process").instead("use --network tcp with --processes or --cluster"),
 		refused(Library, "runs all its replicas in one process"),
 		refused(execNodes, "always runs as local processes that communicate through pipes"),
 		refused(DescribedServers, "always runs as local processes"),
+		refused(RunningServers, "has its own processes"),
 		ignored(External, "has its own servers and only local clients"))
 
 	ListenAddress = define(InProcess|Processes,
 		refused(Simulation|execNodes, "has no listen address"),
 		refused(DescribedServers, "listens on ports that consbench assigns"),
 		refused(Remote, "uses the listen address of each remote node"),
-		ignored(Library|External, "chooses its own addresses"))
+		ignored(Library|External|RunningServers, "chooses its own addresses"))
 
 	// Transcripts are the events that --transcript writes.
 	Transcripts = define(Simulation|SimulatedProgram,
 		refused(liveCores, "saves only a trace of its last events, if it is INCORRECT").instead(useSimulation),
 		refused(LiveProgram, "has no transcript in real time").instead(useSimulation),
-		refused(Library|DescribedServers|External, "does not report its events"))
+		refused(Library|described|External, "does not report its events"))
 
 	// ServerModels are the settings that make a simulated replica, its disk and its clients resemble a real deployment.
 	ServerModels = define(Simulation,
@@ -76,25 +80,28 @@ var (
 // The links between the replicas.
 var (
 	// LinkModels delay, cut and limit links, throughout a run or as a fault.
-	LinkModels = define(Cores|Programs|StartedServers,
+	LinkModels = define(Cores|startedPrograms|StartedServers,
+		refused(RunningServers, ownNetwork).instead(useOwnServers),
 		refused(Library, ownNetwork),
 		refused(ExistingServers, ownNetwork).instead(useStart),
 	).unlessStarted(bypassesProxy)
 
 	// MessageFaults drop, repeat and reorder single messages.
-	MessageFaults = define(Cores|Programs,
-		refused(Library|ExistingServers, ownNetwork),
+	MessageFaults = define(Cores|startedPrograms,
+		refused(Library|ExistingServers|RunningServers, ownNetwork),
 		refused(StartedServers, "uses TCP connections, whose bytes cannot be lost, duplicated or reordered").
 			instead("add --packets cubic, or use a fault such as delay, slow, cut or isolate instead"))
 
 	// Packets are links that carry IP packets below TCP.
-	Packets = define(oneProcess|Programs|StartedServers,
+	Packets = define(oneProcess|startedPrograms|StartedServers,
+		refused(RunningServers, ownNetwork).instead(useOwnServers),
 		refused(separate, "cannot intercept the packets of its replicas").instead(useOneProcess),
 		refused(Library, ownNetwork),
 		refused(ExistingServers, ownNetwork).instead(useStart),
 	).unlessStarted(bypassesProxy)
 
-	Regions = define(oneProcess|Programs|StartedServers,
+	Regions = define(oneProcess|startedPrograms|StartedServers,
+		refused(RunningServers, ownNetwork).instead(useOwnServers),
 		refused(separate, "cannot place replicas in regions").instead(useOneProcess),
 		refused(Library, ownNetwork),
 		refused(ExistingServers, ownNetwork).instead(useStart),
@@ -103,8 +110,8 @@ var (
 
 // The logs.
 var (
-	StorageChoice = define(Cores|Library|Programs,
-		ignored(External, "has its own storage"))
+	StorageChoice = define(Cores|Library|startedPrograms,
+		ignored(External|RunningServers, "has its own storage"))
 
 	// BatchedSyncs is the default policy of --fsync, and SyncPolicies are the others.
 	BatchedSyncs = define(Cores|Library,
@@ -116,9 +123,9 @@ var (
 		refused(Programs, "decides when to sync"),
 		ignored(External, "has its own storage"))
 
-	SyncLatency = define(Cores|Programs|StartedServers,
+	SyncLatency = define(Cores|startedPrograms|StartedServers,
 		refused(Library, "uses its own log, whose syncs cannot be delayed"),
-		ignored(ExistingServers, "has its own storage"))
+		ignored(ExistingServers|RunningServers, "has its own storage"))
 
 	LocalDirectory = define(oneProcess|Processes|Library|Programs|External,
 		refused(Remote, "uses the --dir of each remote node"))
@@ -168,30 +175,30 @@ func Reads(mode smr.ReadMode) *Capability {
 
 // The options of protocols.
 var (
-	Batching = define(Cores|Library|Programs,
-		ignored(External, "forms its own batches"))
+	Batching = define(Cores|Library|startedPrograms,
+		ignored(External|RunningServers, "forms its own batches"))
 
 	// BufferLimits bound the entries in flight and the retained log.
 	BufferLimits = define(Cores|Library,
 		skipped(Programs, "manages its own buffers"),
 		ignored(External, "manages its own buffers"))
 
-	Timers = define(Cores|Library|Programs|StartedServers,
-		ignored(ExistingServers, "keeps the timers that its servers were started with"))
+	Timers = define(Cores|Library|startedPrograms|StartedServers,
+		ignored(ExistingServers|RunningServers, "keeps the timers that its servers were started with"))
 
-	PreVote = define(Cores|Library|Programs|StartedServers,
-		ignored(ExistingServers, "has its own election settings"),
+	PreVote = define(Cores|Library|startedPrograms|StartedServers,
+		ignored(ExistingServers|RunningServers, "has its own election settings"),
 	).onlyIf(hasLeader, Ignored, "has no leader elections").
 		onlyIf(func(p *smr.Protocol) bool { return p.Service == nil || p.Service.PreVote }, Ignored, "has its own election settings")
 
-	CheckQuorum = define(Cores|Library|Programs,
-		ignored(External, "has its own election settings"),
+	CheckQuorum = define(Cores|Library|startedPrograms,
+		ignored(External|RunningServers, "has its own election settings"),
 	).onlyIf(func(p *smr.Protocol) bool { return !p.IgnoresCheckQuorum }, Ignored, "does not have this option")
 
 	// FirstLeader is the choice of the first leader of a single group.
-	FirstLeader = define(oneProcess|Programs|StartedServers,
+	FirstLeader = define(oneProcess|startedPrograms|StartedServers,
 		refused(separate, "cannot choose the first leader of a single group"),
-		ignored(Library|ExistingServers, "elects its own first leader"),
+		ignored(Library|ExistingServers|RunningServers, "elects its own first leader"),
 	).unlessStarted(keepsLeader)
 
 	FlexibleQuorums = define(Cores|Library,
@@ -235,17 +242,22 @@ var (
 		skipped(Cores|Library, "is not an external cluster").instead(addSystem),
 		skipped(Programs, "is not an external cluster"))
 
-	Authentication = define(External,
-		ignored(Cores|Library|Programs, "is not an external cluster"))
+	// StorageLimits bound what a run may write to a cluster that outlives it.
+	StorageLimits = define(External|RunningServers,
+		skipped(Cores|Library, "is not an external cluster").instead(addSystem),
+		skipped(startedPrograms, "is not an external cluster"))
+
+	Authentication = define(External|RunningServers,
+		ignored(Cores|Library|startedPrograms, "is not an external cluster"))
 
 	// NamedReads are the consistency levels of --read.
 	NamedReads = define(External,
 		refused(Cores|Library|Programs, "is not an external cluster").instead("use --read-mode"))
 
 	// FaultCommands are shell commands that inject faults.
-	FaultCommands = define(ExistingServers,
+	FaultCommands = define(ExistingServers|RunningServers,
 		refused(StartedServers, "from --start is controlled with signals"),
-		ignored(Cores|Library|Programs, "is not an external cluster"))
+		ignored(Cores|Library|startedPrograms, "is not an external cluster"))
 )
 
 // Faults and operations, besides those that need LinkModels or CostModels.
@@ -263,13 +275,14 @@ var (
 	PowerLosses = define(oneProcess|livePrograms|StartedServers,
 		refused(separate, "cannot discard the unsynced writes of a killed process").instead("use a crash, or "+useOneProcess),
 		refused(SimulatedProgram, "cannot lose unsynced writes in simulation").instead("use --network inproc, or a crash"),
-		refused(Library|ExistingServers, "writes its own files, whose unsynced writes cannot be discarded").instead("use a crash instead"))
+		refused(Library|ExistingServers|RunningServers, "writes its own files, whose unsynced writes cannot be discarded").
+			instead("use a crash instead"))
 
 	// SlowDisks delay or stall syncs, and DiskFaults are the other faults of a disk.
 	SlowDisks = define(oneProcess|livePrograms|StartedServers,
 		refused(separate, "cannot inject disk faults").instead(useOneProcess),
 		refused(SimulatedProgram, "does not sync in simulation").instead("use --network inproc, a pause or --sync-latency instead"),
-		refused(Library, "writes its own files"),
+		refused(Library|RunningServers, "writes its own files"),
 		refused(ExistingServers, "writes its own files").instead(useStart))
 
 	DiskFaults = define(oneProcess,
@@ -280,33 +293,36 @@ var (
 		refused(separate, "cannot inject clock faults").instead(useOneProcess),
 		refused(LiveProgram, "reads the real clock in a live run").
 			instead("remove it, or use --network sim if the nodes have simulated time"),
-		refused(Library|DescribedServers|External, "reads the real clock"))
+		refused(Library|described|External, "reads the real clock"))
 
 	// Restarts are orderly, unlike those that end a crash.
 	Restarts = define(Cores|livePrograms|StartedServers,
 		refused(SimulatedProgram, "cannot be sent a signal in simulation").instead("use --network inproc, or a crash"),
 		refused(Library, "cannot be shut down in good order").instead("use a crash instead"),
-		refused(ExistingServers, "has servers that consbench cannot signal").
+		refused(ExistingServers|RunningServers, "has servers that consbench cannot signal").
 			instead("use a crash, with a --kill command that stops a server in good order"))
 
 	// Upgrades let a restart start another version.
 	Upgrades = define(livePrograms,
 		refused(SimulatedProgram, "is upgraded only in real time").instead("use --network inproc"),
+		refused(RunningServers, "has servers that consbench does not start"),
 		skipped(Cores|Library|External, "has only one version").instead("name the old version with --exec or --server"))
 
 	// Transfers and MembershipChanges of described servers also need requests in their description.
 	Transfers = define(Cores|Library|External|DescribedServers,
 		refused(execNodes, "does not support leadership transfer"),
+		refused(RunningServers, "gets no operations from consbench").
+			instead("put your switchover under commands in the description, and use 'run NAME on node 1'"),
 	).onlyIf(hasLeader, Refused, "has no leader").
 		onlyIf(transfers, Refused, "does not support leadership transfer")
 
 	MembershipChanges = define(Cores|DescribedServers,
 		refused(Library|execNodes, "does not support membership changes"),
-		refused(External, "has a membership that consbench never changes"),
+		refused(External|RunningServers, "has a membership that consbench never changes"),
 	).onlyIf(changesMembers, Refused, "does not support membership changes")
 
 	// NamedCommands are the shell commands that a description names.
-	NamedCommands = define(DescribedServers,
+	NamedCommands = define(described,
 		refused(Cores|Library|execNodes|External, "has no description that could name a command").instead("use --server"))
 )
 
@@ -343,7 +359,7 @@ var (
 		refused(Library|Programs|External, "does not report its heap"))
 
 	// NodeUsage is the CPU time and the memory of the processes of each node.
-	NodeUsage = define(livePrograms,
+	NodeUsage = define(livePrograms|RunningServers,
 		refused(SimulatedProgram, "has its processes measured only in real time").instead("use --network inproc"),
 		refused(Cores|Library|External, "is not a program of --exec"))
 )

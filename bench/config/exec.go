@@ -59,12 +59,13 @@ func (c *Config) NeedsSizedValues() bool { return c.Size != execSize || c.Sizes 
 const execReadRatio = 0.5
 
 // Protocol returns the protocol in known that a run of c uses for name, or nil if there is none.
-// [Config.Exec] and [Config.UpgradeTo] only select among the commands in known, so a stored configuration cannot
-// start a program by itself.
+// [Config.Exec], [Config.UpgradeTo] and the addresses of described servers only select among those in known, so a
+// stored configuration cannot start a program or contact a server by itself.
 func (c *Config) Protocol(known []smr.Protocol, name string) *smr.Protocol {
 	return lists.Find(known, func(p smr.Protocol) bool {
 		hasCommands := p.Command == c.Exec && (c.UpgradeTo == "" || p.Upgrade == c.UpgradeTo)
-		return p.Name == name && (p.Command == "" || hasCommands)
+		hasAddresses := slices.Equal(p.Endpoints, c.RunningEndpoints())
+		return p.Name == name && (p.Command == "" || hasCommands && hasAddresses)
 	})
 }
 
@@ -123,6 +124,7 @@ func (c *Config) validateExec(v *validation) {
 		flag = "--server"
 		v.refuse(c.Maelstrom, "maelstrom", "applies only to the nodes of --exec; remove it")
 	}
+	c.validateRunning(v)
 	v.refuse(c.Elsewhere(), "system", "with %s, an external cluster needs another network; run the two separately", flag)
 	v.refuse(c.SmallestSize() < execSize || c.Size > maxExecSize, "size",
 		"%s is out of range for %s: use %v to %v", c.SizeText(), flag, workload.Size(execSize), workload.Size(maxExecSize))

@@ -68,8 +68,10 @@ const suffix = "-server"
 // SystemName returns the name by which --system and --start select an external system.
 func SystemName(p *smr.Protocol) string { return strings.TrimSuffix(p.Name, suffix) }
 
-// Elsewhere reports whether the run involves an external cluster.
-func (c *Config) Elsewhere() bool { return c.System != "" || len(c.Endpoints) > 0 || c.Start != "" }
+// Elsewhere reports whether the run involves an external cluster, which needs a driver. See also [Config.IsRunning].
+func (c *Config) Elsewhere() bool {
+	return c.System != "" || c.Start != "" || len(c.Endpoints) > 0 && !c.IsDescribed()
+}
 
 // serviceSettings are the settings for external clusters. Many other defaults depend on them.
 var serviceSettings = Settings{
@@ -93,7 +95,9 @@ var serviceSettings = Settings{
 		Except: except(simpleTrials, onlySimulated),
 	},
 	{
-		Name: "endpoints", Help: "addresses of all servers in the cluster, in the format of the system's own tools",
+		Name: "endpoints", Help: "addresses of a cluster that is already running. With --server, give one " +
+			"HOST:PORT[/DATABASE], or one for each node (see docs/guides/running.md). With --system, give those of all servers, " +
+			"in the format of the system's own tools",
 		Kind: "list", Example: "10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
 		Field:  func(c *Config) any { return &c.Endpoints },
 		Needs:  needsNothing,
@@ -121,10 +125,11 @@ var serviceSettings = Settings{
 		Except: except(simpleTrials, onlySimulated),
 	},
 	{
-		Name: "storage-limit", Help: "how much each server can hold; the load stops at 80% of it; replaces the limit that is assumed for a cluster that reports none",
+		Name: "storage-limit", Help: "with --server, the most that a run may plan to write (default " + workload.Size(defaultWriteLimit).String() + "). " +
+			"With --system, how much each server can hold; the load stops at 80% of it; replaces the limit that is assumed for a cluster that reports none",
 		Example: "4GiB",
 		Field:   func(c *Config) any { return (*workload.Size)(&c.Service.StorageLimit) },
-		Needs:   needs(capability.DriverOptions),
+		Needs:   needs(capability.StorageLimits),
 		Except:  except(simpleTrials, onlySimulated),
 	},
 	hook("kill", "crash", "kills a server; {node} is the server's name and {host} is the host of its endpoint", "docker kill {node}", func(c *Config) *string { return &c.Service.Kill }),
@@ -255,6 +260,9 @@ func systems(known []smr.Protocol) (names []string) {
 // validateService checks the settings for an external cluster. It returns false if the system or its
 // servers are unknown.
 func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
+	if c.IsRunning() {
+		return true // See [Config.validateRunning].
+	}
 	asked := "endpoints"
 	if c.Start != "" {
 		asked = "start"
@@ -263,7 +271,11 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 	}
 	names := systems(known)
 	if c.Elsewhere() && (!hasNetworks || len(names) == 0) {
-		v.refuse(true, asked, "this binary has no drivers for external clusters; use consbench-peers (see docs/your-system/etcd-zookeeper-nats.md)")
+		text := "this binary has no drivers for external clusters; use consbench-peers (see docs/your-system/etcd-zookeeper-nats.md)"
+		if asked == "endpoints" && hasNetworks {
+			text = "needs --server, such as --server postgres (see docs/guides/running.md); otherwise " + text
+		}
+		v.refuse(true, asked, "%s", text)
 		return false
 	}
 	if c.System != "" && !slices.Contains(names, c.System) {
@@ -292,11 +304,7 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 	v.refuse(c.Read != "" && c.Keys > 0 && !c.KeyValue(), "read", "cannot be combined with --keys, whose workload already reads in 3 of 8 commands; remove one of them")
 	c.validateRead(v, service)
 	c.validateServiceKeyValue(v, service)
-	for _, pair := range [][4]string{{"kill", c.Service.Kill, "restart", c.Service.Restart}, {"pause", c.Service.Pause, "resume", c.Service.Resume}, {"disconnect", c.Service.Disconnect, "reconnect", c.Service.Reconnect}} {
-		v.refuse(pair[1] != "" && pair[3] == "", pair[0], "needs --%s to undo the fault", pair[2])
-		v.refuse(pair[1] == "" && pair[3] != "", pair[2], "undoes --%s, which is not set", pair[0])
-	}
-	v.refuse((c.Service.Cert == "") != (c.Service.Key == ""), "cert", "a client certificate needs both --cert FILE and --key FILE")
+	c.validatePairs(v)
 	v.refuse(hasSplitLogin(c.Endpoints), "endpoints", "a password seems to contain a comma; write it as %%2C, or use --user")
 	v.refuse(strings.Contains(strings.Join(c.Endpoints, ","), "://"+secret.Mask+"@"), "endpoints", "%s stands for credentials that were not saved; replace it with the real ones", secret.Mask)
 	v.refuse(c.Service.Credentials != "" && c.Service.User != "", "credentials", "cannot be combined with --user; use only one of the two")
@@ -305,6 +313,15 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 		v.refuse(!keyPrefixSyntax.MatchString(prefix), "key-prefix", "%q is not a valid prefix; use letters, digits, - and _, with single slashes between the parts, such as team/bench/", prefix)
 	}
 	return true
+}
+
+// validatePairs checks the settings that need each other.
+func (c *Config) validatePairs(v *validation) {
+	for _, pair := range [][4]string{{"kill", c.Service.Kill, "restart", c.Service.Restart}, {"pause", c.Service.Pause, "resume", c.Service.Resume}, {"disconnect", c.Service.Disconnect, "reconnect", c.Service.Reconnect}} {
+		v.refuse(pair[1] != "" && pair[3] == "", pair[0], "needs --%s to undo the fault", pair[2])
+		v.refuse(pair[1] == "" && pair[3] != "", pair[2], "undoes --%s, which is not set", pair[0])
+	}
+	v.refuse((c.Service.Cert == "") != (c.Service.Key == ""), "cert", "a client certificate needs both --cert FILE and --key FILE")
 }
 
 func (c *Config) validateRead(v *validation, service *smr.ServiceType) {

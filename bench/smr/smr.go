@@ -263,6 +263,8 @@ type Protocol struct {
 	// Description is the path of the file that describes the replicas, if they are the servers of --server. [Exec] and
 	// bench.Run derive it from Command, which then holds the form that configurations store; see [DescribedPrefix].
 	Description string
+	// Endpoints are the addresses of the described servers, if they are already running.
+	Endpoints []string
 
 	// Leaderless is true if any replica may propose and there are no elections.
 	Leaderless bool

@@ -92,10 +92,12 @@ var backendNames = []struct {
 	{"`--processes`", capability.Processes},
 	{"`--cluster`", capability.Remote},
 	{"libraries", capability.Library},
-	{"programs", capability.Programs},
+	{"programs, running servers", capability.Programs},
+	{"programs", capability.Programs &^ capability.RunningServers},
 	{"simulated programs", capability.SimulatedProgram},
 	{"live programs", capability.LiveProgram | capability.DescribedServers},
 	{"`--server`", capability.DescribedServers},
+	{"running servers", capability.RunningServers},
 	{"external clusters", capability.External},
 	{"`--start`", capability.StartedServers},
 	{"`--endpoints`", capability.ExistingServers},
@@ -105,7 +107,9 @@ var backendNames = []struct {
 func systemsWith(c *capability.Capability, matches func(*capability.Gap) bool) string {
 	var matching []capability.System
 	whole := capability.All // the backends on which all protocols match
-	for _, p := range append(allProtocols(), smr.Exec(pythonNode), smr.Exec(config.Described(etcdDescription))) {
+	running := smr.Exec(config.Described("etcd"))
+	running.Endpoints = []string{"127.0.0.1:2379"}
+	for _, p := range append(allProtocols(), smr.Exec(pythonNode), smr.Exec(config.Described(etcdDescription)), running) {
 		for _, at := range []capability.Placement{{}, {Simulated: true}, {Processes: true}, {Remote: true}, {Started: true}} {
 			if s := capability.Of(&p, at); matches(s.Gap(c)) {
 				matching = append(matching, s)
