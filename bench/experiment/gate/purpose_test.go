@@ -116,6 +116,7 @@ var purposes = map[string][]purpose{
 	"group-longer-route":   {has("response.p50>=40ms")},
 	"group-bad-link":       {hasFault, answersAll},
 	"group-long-absence":   {dropsMessages, answersAll},
+	"voter-down+prefer":    {has("operation.not_done<=0"), has("leader.away>=300ms"), replacesLeader(4)},
 	"voter-down+successor": {has("operation.not_done<=0"), has("unavailable<=50ms")},
 	"single-node":          {has("messages/commit<=0")},
 	"draining-queue":       {installsSnapshot, has("operation.not_done<=0")},

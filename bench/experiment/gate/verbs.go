@@ -93,6 +93,7 @@ var eventWorkloads = []Workload{
 		flags: faultLoad + onDisk + " --leader 1 --fault disk corrupt node 1 at 500ms; crash node 1 at 501ms for 500ms",
 	},
 	withVoterDown("transfer", "", "transfer to follower at 600ms every 500ms"),
+	withVoterDown("prefer", "", "transfer to node 2 at 600ms every 500ms; prefer node 1 every 400ms"),
 	withVoterDown("drain", " --groups 8", "drain leader at 600ms every 500ms"),
 	withVoterDown("restart", " --nodes 5", "restart {1,2,4} in turn at 600ms"),
 	withVoterDown("add", "", "add node 4 at 600ms"),
