@@ -77,6 +77,10 @@ type Bottleneck struct {
 	// OfGroup is set if the resource is the state machine of the busiest of several groups.
 	OfGroup bool `json:"of_group,omitempty"`
 
+	// BusyAtRate is the utilization that corresponds to Busy at exactly the requested rate, and may exceed 1. It is set
+	// if the run was steady, and that utilization is both higher than Busy and at least [Saturation].
+	BusyAtRate float64 `json:"busy_at_rate,omitempty"`
+
 	// BusyAtMost is set if this summarizes runs that the load limited, of which some were clearly less busy.
 	BusyAtMost bool `json:"busy_at_most,omitempty"`
 
@@ -117,7 +121,11 @@ func (b *Bottleneck) WhileServing() *Bottleneck {
 }
 
 // NearlyFull reports whether the busiest resource could have taken little more load.
-func (b *Bottleneck) NearlyFull() bool { return b.Busy >= Saturation && !b.Batches }
+func (b *Bottleneck) NearlyFull() bool { return max(b.Busy, b.BusyAtRate) >= Saturation && !b.Batches }
+
+// ExceedsCapacity reports whether the busiest resource is too slow for the requested rate, although the run was steady.
+// b may be nil.
+func (b *Bottleneck) ExceedsCapacity() bool { return b != nil && b.BusyAtRate > 1 }
 
 // Utilization returns the utilization of the busiest resource. It is 0 if b is nil.
 func (b *Bottleneck) Utilization() float64 {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -32,6 +33,20 @@ func hasFinding(r *result.Run, code result.WarningCode) bool {
 func TestReplicaWithoutItsLogIsNotBehind(t *testing.T) {
 	report := runLine(t, 0, "run --rate 100/s -d 1s --fault 'disk lose follower at 200ms for 200ms'", "caught up", "may not vote")
 	lacks(t, report, "still behind")
+}
+
+func TestRoomIsJudgedByTheRequestedRate(t *testing.T) {
+	r, report := runWithReport(t, "--rate 1000/s --apply-latency 1.03ms --threshold p99<=200ms",
+		"about 971/s", "offered only 956/s", "met, but uncertain", "lower --apply-latency")
+	lacks(t, report, "kept up")
+	if math.Abs(r.Limit.BusyAtRate-1.03) > 0.001 {
+		t.Errorf("the state machine would be busy for %g of the time, want 1.03", r.Limit.BusyAtRate)
+	}
+	r, _ = runWithReport(t, "--rate 1000/s --apply-latency 970us", "little or no room")
+	if hasFinding(r, result.FindingOverCapacity) {
+		t.Errorf("a capacity of 1,031/s has the findings %v", r.Findings)
+	}
+	runLine(t, 0, "run --rate 1000/s --size 16KiB --bandwidth 16MB/s", "cannot sustain 1,000/s", "raise --bandwidth")
 }
 
 func TestLateResponsesOfAClosedLoop(t *testing.T) {
@@ -66,6 +81,7 @@ func TestSpreadBetweenFewPercentiles(t *testing.T) {
 	const longTail = "'p0=500us p50=2ms p70=3ms p80=4ms p90=8ms p95=20ms p99=200ms p99.5=400ms p99.9=1.5s p100=3s'"
 	runLine(t, 0, command+"'p50=2ms p99=20ms'", note, "mean is 6.59ms")
 	runLine(t, 0, command+longTail, note)
+	runLine(t, 0, "compare raft multipaxos --pairs 2 --rate 100/s -d 200ms --sync-latency 'p50=2ms p99=20ms'", note)
 	for _, syncs := range []string{"2ms-20ms", "'p0=1ms p50=2ms p90=4ms p99=8ms p100=16ms'", "'p50=2us p99=20us'"} {
 		lacks(t, runLine(t, 0, command+syncs), note)
 	}

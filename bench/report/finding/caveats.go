@@ -28,6 +28,7 @@ const (
 	FreeSyncs                              // simulated syncs take no time
 	IndependentSyncs                       // the simulated syncs of separate logs do not compete for a device
 	DrawnSyncs                             // the latency of each sync is drawn independently
+	SpreadSyncs                            // the even spread between the percentiles of the sync latency decides the result
 	HiddenDisk                             // a fault slowed down the disk of a leader that does not wait for it
 	SimultaneousClients                    // the clients of a closed loop share their syncs, because they send together
 	SharedEntries                          // the same with --fsync always, whose cost they hide
@@ -115,6 +116,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		out = append(out, modelLimits(configs, c.Sides)...)
 	} else {
 		add(DrawnSyncs, slices.ContainsFunc(configs, drawsSyncs))
+		add(SpreadSyncs, slices.ContainsFunc(configs, SpreadDecides))
 		out = append(out, liveLimits(configs)...)
 	}
 	sides(DefaultPause, func(i int, _ *result.Side) bool {

@@ -37,12 +37,11 @@ func noCommands(c *config.Config, r *result.Run) []Finding {
 // overCapacity finds a run that seems to keep up, although a resource is too slow for the requested rate. Its value is
 // the capacity.
 func overCapacity(c *config.Config, r *result.Run) []Finding {
-	busy := overload.BusyAtRate(r, c)
-	if busy <= 1 || r.Interrupted {
+	if !r.Limit.ExceedsCapacity() || r.Interrupted {
 		return nil
 	}
 	f := Finding{Metrics: []string{"throughput"}}
-	f.Value, f.Before = values.Figure{Value: c.Rate / busy}, values.Figure{Value: c.Rate}
+	f.Value, f.Before = values.Figure{Value: c.Rate / r.Limit.BusyAtRate}, values.Figure{Value: c.Rate}
 	f.Detail = "this run was too short to show that"
 	if offered := overload.OfferedRate(r); offered < f.Value.Value {
 		f.Detail = "the random arrivals of this run offered only " + doc.Number(offered) + "/s"

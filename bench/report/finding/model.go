@@ -13,7 +13,7 @@ import (
 // workload that leaves out what the sides differ in.
 func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
-		FreeSyncs, IndependentSyncs, DrawnSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
+		FreeSyncs, IndependentSyncs, DrawnSyncs, SpreadSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
 		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause, SeparateLinks,
 	}, k)
@@ -36,6 +36,7 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 
 	add(IndependentSyncs, separateLogs)
 	add(DrawnSyncs, some(drawsSyncs))
+	add(SpreadSyncs, some(SpreadDecides))
 	hitLeader := slices.ContainsFunc(sides, func(s result.Side) bool { return leaderHitsOf(&s).Hits > 0 })
 	add(HiddenDisk, hitLeader && !some(waitsForDisk) && some(func(c config.Config) bool { return c.SlowsDisks() }))
 	add(SharedEntries, some(SharesEntries))

@@ -52,6 +52,15 @@ type diagnosis struct {
 // limit returns [result.Run.Limit], and sets the limits of the periods, if there are any. The other figures of run must be
 // complete.
 func (r *Run) limit(run *result.Run, periods *divider) *result.Bottleneck {
+	b := r.observedLimit(run, periods)
+	if busy := r.busyAtRate(run, b); busy > b.Busy && busy >= result.Saturation {
+		b.BusyAtRate = busy
+	}
+	return b
+}
+
+// observedLimit returns what limited the load that the run was offered.
+func (r *Run) observedLimit(run *result.Run, periods *divider) *result.Bottleneck {
 	d := r.diagnosisOfRun(run)
 	d.overloaded = run.State == result.StateOverloaded
 	if periods != nil && r.Activity != nil {

@@ -13,10 +13,10 @@ import (
 )
 
 // lackPreVote reports whether the trials of all settings are known to have run without pre-vote, and were free to use
-// it. Programs decide for themselves.
+// it. Programs and servers decide for themselves, and the published distributions have fixed settings.
 func lackPreVote(all []result.ElectionSetting) bool {
 	return !slices.ContainsFunc(all, func(s result.ElectionSetting) bool {
-		return s.Config.PreVote || s.Config.Protocol == smr.ExecName
+		return s.Config.PreVote || s.Series != nil || s.Config.Protocol == smr.ExecName || isPublished(s)
 	})
 }
 

@@ -96,6 +96,8 @@ func Cause(b *result.Bottleneck) string {
 		return outages(b) + ", and at other times " + b.Otherwise.Name() + syncs(b.Otherwise)
 	case b.Otherwise != nil:
 		return outages(b) + ", and at other times " + Cause(b.Otherwise)
+	case b.ExceedsCapacity() && b.Resource.IsLoad():
+		return fmt.Sprintf("%s, which the requested rate would overload (%.0f%% busy in this run)", resourceNouns[b.Busiest], 100*b.Busy)
 	case b.SyncBound:
 		return loadName(b) + busiest(b) + syncs(b)
 	case !b.Resource.IsLoad(), b.Until > 0:
@@ -234,6 +236,8 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 	}
 	b = b.WhileServing()
 	switch {
+	case b.ExceedsCapacity() && b.Resource.IsLoad():
+		return remedy(c, &result.Bottleneck{Resource: b.Busiest, Saturated: true})
 	case b.Resource.IsLoad():
 		return loadRemedy(c, b)
 	case b.Users.CrowdedOut():
@@ -321,7 +325,7 @@ func hasSeveralCandidates(b *result.Bottleneck) bool {
 // sameClaims reports whether one line can describe two limits.
 func sameClaims(a, b *result.Bottleneck) bool {
 	sameResource := func(x, y *result.Bottleneck) bool { return x.Resource == y.Resource }
-	return a.SameKind(b) && a.SyncBound == b.SyncBound &&
+	return a.SameKind(b) && a.SyncBound == b.SyncBound && (!a.Resource.IsLoad() || a.ExceedsCapacity() == b.ExceedsCapacity()) &&
 		slices.EqualFunc(a.Also.Candidates(), b.Also.Candidates(), sameResource) &&
 		slices.EqualFunc(a.AtOtherTimes.Candidates(), b.AtOtherTimes.Candidates(), sameResource)
 }

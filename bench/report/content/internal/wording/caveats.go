@@ -43,6 +43,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.FreeSyncs:            FreeSyncs,
 	finding.IndependentSyncs:     "Simulated logs do not compete for a disk, so separate logs can be far slower than shown. Use --network tcp --storage disk.",
 	finding.DrawnSyncs:           DrawnSyncs,
+	finding.SpreadSyncs:          SpreadSyncs,
 	finding.HiddenDisk:           HiddenDisk,
 	finding.SimultaneousClients:  SimultaneousClients,
 	finding.SharedEntries:        SharedEntries,

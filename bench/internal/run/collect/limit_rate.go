@@ -1,19 +1,25 @@
-package overload
+package collect
 
 import (
+	"cmp"
+
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/overload"
 )
 
-// BusyAtRate returns the least utilization that the busiest resource would have at exactly the rate that cfg requests.
+// busyAtRate returns the least utilization that the busiest resource of b would have at exactly the requested rate.
 // The random arrivals of a run can fall short of that rate, and so suggest room that is not there. Above 1, the cluster
-// cannot sustain the rate. The result is 0 if it is unknown, or if the rate did not limit the run.
-func BusyAtRate(run *result.Run, cfg *config.Config) float64 {
-	b := run.Limit
-	if !b.Is(result.ResourceRate) || !Stationary(cfg) || run.Throughput == 0 {
+// cannot sustain the rate. The result is 0 if it is unknown, or if the run was not steady.
+func (r *Run) busyAtRate(run *result.Run, b *result.Bottleneck) float64 {
+	if run.State != result.StateSteady || !overload.Stationary(r.Config) || run.Throughput == 0 || b.Until > 0 {
 		return 0
 	}
-	return b.Busy * proportionalShare(cfg, b.Busiest) * cfg.Rate / run.Throughput
+	resource, served := cmp.Or(b.Busiest, b.Resource), run.Throughput
+	if resource != result.ResourceApply { // Links and disks also work for commands that have no response yet.
+		served = max(served, overload.OfferedRate(run))
+	}
+	return b.Busy * proportionalShare(r.Config, resource) * r.Config.Rate / served
 }
 
 // proportionalShare returns the least share of a resource's work that grows in proportion to the rate. Larger batches
