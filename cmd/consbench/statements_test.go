@@ -35,6 +35,15 @@ func TestReplicaWithoutItsLogIsNotBehind(t *testing.T) {
 	lacks(t, report, "still behind")
 }
 
+func TestPauseOfAnOperationThatDelayedNobody(t *testing.T) {
+	const distant = "run --topology wan5 --leader 1 --rate 50/s -d 8s --fault "
+	runLine(t, 0, distant+"'restart node 4 at 2s for 1s'",
+		"ordinary response time in ap-northeast-1, and no command was noticeably delayed")
+	lacks(t, runLine(t, 0, distant+"'transfer to node 2 at 2s'"), "delayed.")
+	lacks(t, runLine(t, 0, "run --rate 2k/s -d 1s --fault 'restart leader at 500ms'"), "ordinary response time")
+	runLine(t, 0, "run --phase 'steady 100/s for 200ms; pause for 1s' --fault 'restart leader at 500ms'", "was not tested")
+}
+
 func TestRoomIsJudgedByTheRequestedRate(t *testing.T) {
 	r, report := runWithReport(t, "--rate 1000/s --apply-latency 1.03ms --threshold p99<=200ms",
 		"about 971/s", "offered only 956/s", "met, but uncertain", "lower --apply-latency")
@@ -47,6 +56,7 @@ func TestRoomIsJudgedByTheRequestedRate(t *testing.T) {
 		t.Errorf("a capacity of 1,031/s has the findings %v", r.Findings)
 	}
 	runLine(t, 0, "run --rate 1000/s --size 16KiB --bandwidth 16MB/s", "cannot sustain 1,000/s", "raise --bandwidth")
+	runLine(t, 0, "run --rate 1000/s --size 16KiB --interface 32MB/s", "cannot sustain 1,000/s", "raise --interface")
 }
 
 func TestLateResponsesOfAClosedLoop(t *testing.T) {

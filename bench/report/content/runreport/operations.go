@@ -220,7 +220,7 @@ func findingOfOperations(r *result.Run) string {
 			text += finding.CauseOfOutage(r, 0, r.Measured)
 		}
 	}
-	return wording.Sentences(text+".", joinedWithoutState(r))
+	return wording.Sentences(text+".", meaningOfPause(r), joinedWithoutState(r))
 }
 
 // riskOfRestarts returns a sentence about the time at risk of a run with restarts and without faults, and otherwise "".
