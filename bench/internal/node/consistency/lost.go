@@ -8,34 +8,60 @@ import (
 )
 
 // LostWrite describes the violation m if the rest of the history shows that the cluster has lost a write, and not
-// only that one node was behind. Otherwise it returns "". A write counts as lost if no later response returns it,
-// and either its key never changes again or a node that has caught up still lacks data.
+// only that one node was behind. Otherwise it returns "". A write counts as lost if it has vanished, or if the node
+// has gone on without it, as a promoted standby does while the old primary still has the write.
 func (h *History) LostWrite(m *Misfit) string {
 	odd := &m.Operations[m.At]
 	nodeIsUnknown := odd.Node == 0
 	if odd.Stale || odd.Found == Unreported || nodeIsUnknown && odd.Found != 0 {
 		return ""
 	}
-	var lost *Operation
-	others := map[uint64]bool{}
-	for i := range m.Operations {
-		if w := &m.Operations[i]; w.wrote() && w.Return < odd.Call && w.ID != odd.Found {
-			lost = w
-			others[w.ID] = true
-		}
-	}
+	lost, others := m.Missed()
 	if lost == nil || !m.follows(lost, odd.Found) {
 		return ""
 	}
+	evidence := h.vanished(odd, others)
+	if evidence == "" && h.skipped(odd, lost) {
+		evidence = fmt.Sprintf("%v never returned that write, although it returned later ones", odd.Node)
+	}
+	if evidence == "" {
+		return ""
+	}
+	text := fmt.Sprintf("%s was acknowledged%s at %s, but %v was answered%s at %s, and %s",
+		lost.words(), lost.By(), m.Time(lost.Return), odd, odd.By(), m.Time(odd.Return), evidence)
+	if changedNodes := lost.Node != 0 && odd.Node != 0 && lost.Node != odd.Node; changedNodes {
+		text += fmt.Sprintf("; %v may have acknowledged it before %v had stored it, as with asynchronous replication", lost.Node, odd.Node)
+	}
+	return text
+}
+
+// Missed returns the last of the writes that were acknowledged before the offending operation began, and the values of
+// them all. It leaves out the write that this operation has returned. last is nil if there is no other.
+func (m *Misfit) Missed() (last *Operation, values map[uint64]bool) {
+	odd := &m.Operations[m.At]
+	values = map[uint64]bool{}
+	for i := range m.Operations {
+		if w := &m.Operations[i]; w.wrote() && w.Return < odd.Call && w.ID != odd.Found {
+			last = w
+			values[w.ID] = true
+		}
+	}
+	return last, values
+}
+
+// vanished returns the evidence that no node has the values which odd should have returned, or "". No response may have
+// returned one since odd was called, and either the key never changes again or a node that has caught up still lacks data.
+// odd may have been slow, so the responses that arrived while it waited count too.
+func (h *History) vanished(odd *Operation, values map[uint64]bool) string {
 	written, caughtUp := h.writesAround(odd)
 	absent := map[uint32]bool{}
 	changed, confirmed := false, false
 	for _, o := range h.Operations {
-		if o.Return < odd.Return || o.Stale && !others[o.Found] {
+		if o.Return < odd.Call || o.Stale && !values[o.Found] {
 			continue
 		}
 		sameKey := o.Key == odd.Key
-		if sameKey && others[o.Found] {
+		if sameKey && values[o.Found] {
 			return ""
 		}
 		isAbsent := o.Found == 0 && written[o.Key] && o.Call >= odd.Call
@@ -50,13 +76,9 @@ func (h *History) LostWrite(m *Misfit) string {
 	if changed && (!confirmed || h.absentValueReturns()) {
 		return ""
 	}
-	text := fmt.Sprintf("%s was acknowledged%s at %s, but %v was answered%s at %s, and no later response returned that write",
-		lost.words(), lost.By(), m.Time(lost.Return), odd, odd.By(), m.Time(odd.Return))
+	text := "no later response returned that write"
 	if len(absent) > 1 {
 		text += fmt.Sprintf("; %d of the %d keys written until then were later reported absent", len(absent), len(written))
-	}
-	if changedNodes := lost.Node != 0 && odd.Node != 0 && lost.Node != odd.Node; changedNodes {
-		text += fmt.Sprintf("; %v may have acknowledged it before %v had stored it, as with asynchronous replication", lost.Node, odd.Node)
 	}
 	return text
 }

@@ -118,7 +118,7 @@ func (r *Run) explainMisfit(covered *coverage) result.Check {
 		odd.Origin = int64(r.From)
 		odd.SetRejected(r.Outcome.Errors)
 		r.Excerpt = odd.Excerpt()
-		text := covered.describe()
+		text := covered.describe(r.Outcome.EndState)
 		if provenance := odd.Provenance(); provenance != "" {
 			text += "; " + provenance
 		}
@@ -164,13 +164,24 @@ func (r *Run) blameRefusal(odd *consistency.Misfit) (text string) {
 	return text
 }
 
-// describe explains the violation for an evidence folder.
-func (c *coverage) describe() string {
+// keptByLeader reports whether the node that acknowledged the missed write is the only leader at the end, so that another
+// node, such as a restarted old primary, has only been behind. end may be nil.
+func keptByLeader(m *consistency.Misfit, end *result.EndState) bool {
+	missed, _ := m.Missed()
+	if end == nil || missed == nil || missed.Node == m.Operations[m.At].Node {
+		return false
+	}
+	leaders := end.Leaders()
+	return len(leaders) == 1 && smr.NodeID(leaders[0].Node) == missed.Node
+}
+
+// describe explains the violation for an evidence folder. end may be nil.
+func (c *coverage) describe(end *result.EndState) string {
 	if c.misfit.TookEffect() != nil {
 		o := &c.misfit.Operations[c.misfit.At]
 		return fmt.Sprintf("a refused write took effect: %v was answered%s at %s", o, o.By(), c.misfit.Time(o.Return))
 	}
-	if lost := c.history.LostWrite(c.misfit); lost != "" {
+	if lost := c.history.LostWrite(c.misfit); lost != "" && !keptByLeader(c.misfit, end) {
 		return "data loss: " + lost
 	}
 	if read := c.misfit.StaleRead(); read != "" {
