@@ -89,7 +89,7 @@ func (r *Run) Reason() string {
 	o := r.Outcome()
 	for _, c := range r.Verdict.Checks {
 		if o == OutcomeIncorrect && c.Violated() || o == OutcomeUndecided && !c.OK {
-			return strings.TrimSuffix(c.Title()+": "+c.Detail, ": ") + r.Verdict.filesNote()
+			return r.Verdict.withFiles(strings.TrimSuffix(c.Title()+": "+c.Detail, ": "))
 		}
 	}
 	switch o {
@@ -122,15 +122,22 @@ func (o Omission) Title() string {
 	return o.Check
 }
 
-// filesNote names the evidence folder, or the logs of an older result, as the end of a sentence.
-func (v *Verdict) filesNote() string {
-	if v.Evidence != "" {
-		return "; the evidence is in " + v.Evidence
+// withFiles adds the evidence folder to a reason, or the logs of an older result. A reason of several lines ends with
+// a sentence or with the output of a node, so the files then get a line of their own.
+func (v *Verdict) withFiles(reason string) string {
+	var files string
+	switch {
+	case v.Evidence != "":
+		files = "evidence is in " + v.Evidence
+	case len(v.Stderr) > 0:
+		files = "stderr of the nodes is in " + strings.Join(v.Stderr, ", ")
+	default:
+		return reason
 	}
-	if len(v.Stderr) == 0 {
-		return ""
+	if strings.Contains(reason, "\n") {
+		return reason + "\nThe " + files
 	}
-	return "; the stderr of the nodes is in " + strings.Join(v.Stderr, ", ")
+	return reason + "; the " + files
 }
 
 // ExitStatus returns the exit status of a command whose most serious outcome is o. For an

@@ -155,7 +155,12 @@ func capture(c *exec.Cmd) (stdout []byte, lastLines string, err error) {
 	lines := lists.Map(strings.Split(stderr.String(), "\n"), strings.TrimSpace)
 	lines = lists.Filter(lines, func(line string) bool { return line != "" })
 	lines = lines[max(0, len(lines)-5):]
-	return stdout, strings.ReplaceAll(strings.Join(lines, "; "), ":; ", ": "), err
+	return stdout, joinLines(lines), err
+}
+
+// joinLines puts a semicolon between lines, unless the first of two ends with a colon or a period.
+func joinLines(lines []string) string {
+	return strings.NewReplacer(":\n", ": ", ".\n", ". ", "\n", "; ").Replace(strings.Join(lines, "\n"))
 }
 
 // FloorsEnv is the environment variable that passes the machine's hardware lower bounds to a child
