@@ -59,6 +59,8 @@ type Outcome struct {
 
 	PresumedLeader bool // see [result.Run.PresumedLeader]
 
+	QuorumRule result.QuorumRule // empty unless the servers are described
+
 	Witnesses []result.Witness
 	EndState  *result.EndState // nil unless the system is an [EndWatcher], and was asked for it or has lost a node
 
@@ -81,6 +83,7 @@ const (
 	DescriptionFile = "server.yaml"
 	UpgradeFile     = "upgrade.yaml"
 	NodesFile       = "nodes.txt"
+	CommandsFile    = "commands.txt"
 )
 
 // MaxDeviceBusy is the [Outcome.DeviceBusy] above which packets mostly wait for each other.

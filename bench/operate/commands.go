@@ -3,6 +3,7 @@ package operate
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/fault"
@@ -77,6 +78,7 @@ func (c *commands) collect() {
 
 func (c *commands) exited(record result.Operation, exit cluster.CommandExit) {
 	status, reason := result.OperationFailed, "it ended without an exit status"
+	record.Output = exit.Output
 	if exit.Status >= 0 {
 		record.ExitStatus = new(exit.Status)
 		reason = fmt.Sprintf("it exited with status %d", exit.Status)
@@ -84,7 +86,7 @@ func (c *commands) exited(record result.Operation, exit cluster.CommandExit) {
 	if exit.Status == 0 {
 		status, reason = result.OperationDone, ""
 	} else if exit.Output != "" {
-		reason += ", and its output was: " + exit.Output
+		reason += ", and its output was: " + strings.ReplaceAll(exit.Output, "\n", " ")
 	}
 	c.finish(record, exit.At, status, reason)
 }

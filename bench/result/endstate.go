@@ -76,6 +76,17 @@ func (e *EndState) Missing() []NodeState {
 	return lists.Filter(e.Nodes, func(n NodeState) bool { return n.State.Missing() })
 }
 
+// WithoutLeader returns the nodes with data that ran, if the cluster has had its time to settle and each of them has said
+// that it does not lead. Otherwise it returns none.
+func (e *EndState) WithoutLeader() []NodeState {
+	running := lists.Filter(e.Nodes, func(n NodeState) bool { return n.Witness == "" && n.State != NodeDown })
+	mayLead := func(n NodeState) bool { return n.State == NodeLeads || n.State == NodeSilent || n.State == NodeUnknown }
+	if e.Early || e.LeaderUnknown || slices.ContainsFunc(running, mayLead) {
+		return nil
+	}
+	return running
+}
+
 // Has reports whether some node is in one of the conditions.
 func (e *EndState) Has(conditions ...Condition) bool {
 	return slices.ContainsFunc(e.Nodes, func(n NodeState) bool { return slices.Contains(conditions, n.State) })
@@ -98,6 +109,8 @@ func (n NodeState) Name() string {
 // Words returns what reports say about the condition of one of the nodes.
 func (e *EndState) Words(n NodeState) string {
 	switch {
+	case slices.ContainsFunc(e.WithoutLeader(), func(other NodeState) bool { return other.Node == n.Node }):
+		return "runs, does not lead"
 	case n.State.Missing() && n.WasOut && !e.Early:
 		return "never rejoined"
 	case n.State == NodeNotJoined:

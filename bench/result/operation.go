@@ -41,6 +41,7 @@ type Operation struct {
 
 	Command    string `json:"command,omitempty"`     // run: its name in the description
 	ExitStatus *int   `json:"exit_status,omitempty"` // run: nil unless the command exited by itself in the measured period
+	Output     string `json:"output,omitempty"`      // run: an excerpt of what it printed, if it ended in that period
 
 	// The remaining fields say what the clients saw. They are nil if the operation never started, or if
 	// the run had no commands.

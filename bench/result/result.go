@@ -156,6 +156,8 @@ type Run struct {
 	Health Health `json:"health,omitempty"`
 	// Witnesses lists the nodes without data of described servers. Nodes does not count them.
 	Witnesses []Witness `json:"witnesses,omitempty"`
+	// QuorumRule is what the description of the servers says about their quorum. Other runs and older files lack it.
+	QuorumRule QuorumRule `json:"quorum_rule,omitempty"`
 	// EndState is the state of described servers after a run with a schedule, or after a node has exited by itself.
 	EndState *EndState `json:"end_state,omitempty"`
 

@@ -58,6 +58,8 @@ var severities = map[WarningCode]Severity{
 	WarnTermFell:        SeverityQualifies,
 	WarnReadsRefused:    SeverityQualifies,
 	WarnTwoLeaders:      SeverityQualifies,
+	WarnNoLeader:        SeverityQualifies,
+	WarnCommandOutput:   SeverityQualifies,
 	WarnNotRejoined:     SeverityQualifies,
 	WarnPacing:          SeverityQualifies,
 	WarnGroupLoad:       SeverityQualifies,

@@ -60,6 +60,8 @@ const (
 	WarnTermFell        WarningCode = "term_fell"        // a node of --exec reported a lower term than before
 	WarnReadsRefused    WarningCode = "reads_refused"    // a follower that used to serve reads refused the final ones
 	WarnTwoLeaders      WarningCode = "two_leaders"      // several described servers still claimed to lead after the faults
+	WarnNoLeader        WarningCode = "no_leader"        // described servers ran after the faults, but none claimed to lead
+	WarnCommandOutput   WarningCode = "command_output"   // the cluster did not recover after a command that printed something
 	WarnNotRejoined     WarningCode = "not_rejoined"     // a described server was not in the cluster after the faults
 	WarnGroupLoad       WarningCode = "group_load"       // some groups got less load than the settings suggest
 	WarnPacing          WarningCode = "pacing"           // commands waited while the nodes estimated the capacity of their links

@@ -2,6 +2,7 @@
 # MariaDB Galera Cluster, which has no leader.
 # As root, rsync cannot copy the data to a new node. Start consbench with: runuser -u nobody -- consbench ...
 # Galera announces the address on which it listens, so delays and link faults need --packets.
+quorum: majority
 peer-ports: [ist, sst] # for incremental and for whole copies of the data
 lists:
   cluster: "{peer}"

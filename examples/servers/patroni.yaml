@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=server.schema.json
 # PostgreSQL with synchronous replication under Patroni. Each node also runs a member of etcd, which holds the leader's lease.
 # PostgreSQL refuses to run as root. As root, start consbench with: runuser -u nobody -- consbench ...
+quorum: majority
 peer-ports: [pg, api] # The standbys connect to the same port of PostgreSQL as the clients.
 lists:
   cluster: "{name}=http://{peer.advertised}"

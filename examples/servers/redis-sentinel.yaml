@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=server.schema.json
 # Redis 7 with a Sentinel on each node, from Debian's package redis-server. Its replication is asynchronous, so a
 # failover can lose acknowledged writes. Replicas and clients use the same port, so the requests go to the port peer.
+quorum: majority
 peer-ports: [sentinel]
 files: # Redis rewrites both files, and so remembers the roles across restarts.
   redis.conf: |

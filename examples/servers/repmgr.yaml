@@ -3,6 +3,7 @@
 # repmgrd promotes the standby if the primary is out of reach. It leaves the old primary to the operator, so a crash
 # or a partition of the primary ends with two leaders.
 # PostgreSQL refuses to run as root. As root, start consbench with: runuser -u nobody -- consbench ...
+quorum: majority
 unset: PG* # These variables would make the programs use other files or addresses than those of their run.
 files:
   settings.conf: |

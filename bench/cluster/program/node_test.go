@@ -37,6 +37,8 @@ func TestMain(m *testing.M) {
 		serveHTTP(os.Args[2], os.Args[3], os.Args[4], os.Args[5:])
 	case len(os.Args) > 1 && os.Args[1] == "primary":
 		servePrimary(os.Args[2], os.Args[3], strings.Fields(os.Args[4]), os.Args[5:])
+	case len(os.Args) > 1 && os.Args[1] == "probe":
+		probePrimary(os.Args[2])
 	case len(os.Args) > 1 && os.Args[1] == "run":
 		r, err := run(os.Args[2], append([]string{"duration=1h"}, os.Args[3:]...)...)
 		if err != nil || !r.Verdict.Correct {

@@ -102,3 +102,12 @@ func servePrimary(dir, listen string, others, traits []string) {
 	})
 	log.Fatal(http.ListenAndServe(listen, nil))
 }
+
+// probePrimary waits for the status of [servePrimary], as an operator's command may do.
+func probePrimary(address string) {
+	status, err := http.Get("http://" + address + "/status")
+	if err != nil {
+		log.Fatal(err)
+	}
+	status.Body.Close()
+}

@@ -35,6 +35,9 @@ type Callers struct {
 	failed      func(error)
 	diverted    []int // the ports whose direct connections pass through a packet device
 
+	commandsMu sync.RWMutex       // held while a command starts, so that its first connection cannot be missed
+	commands   map[int]smr.NodeID // by their process IDs; see [Callers.StartOn]
+
 	admitsOwn atomic.Bool
 	listeners sync.Map // from an advertised address to its node
 
@@ -49,14 +52,30 @@ type Callers struct {
 // NewCallers returns the Callers of a cluster whose nodes are all down. If the links differ and most callers are
 // unknown, it calls failed.
 func NewCallers(nodes int, linksDiffer bool, failed func(error)) *Callers {
-	return &Callers{pids: make(processIDs, nodes), linksDiffer: linksDiffer, failed: failed}
+	return &Callers{pids: make(processIDs, nodes), commands: map[int]smr.NodeID{}, linksDiffer: linksDiffer, failed: failed}
 }
 
 // SetProcess records the process ID of a node, which is 0 while the node is down.
 func (c *Callers) SetProcess(id smr.NodeID, pid int) { c.pids[id-1].Store(int64(pid)) }
 
-// AdmitOwn lets this process, and those of its children that are not nodes, bypass the links. Each of their connections
-// counts as one of the called node to itself.
+// StartOn calls start, which starts a command and returns its process ID, or 0 if it has failed. Until ended is called,
+// the connections of that process and its descendants use the links of a node, even while that node is down.
+func (c *Callers) StartOn(id smr.NodeID, start func() (pid int)) (ended func()) {
+	c.commandsMu.Lock()
+	defer c.commandsMu.Unlock()
+	pid := start()
+	if pid != 0 {
+		c.commands[pid] = id
+	}
+	return func() {
+		c.commandsMu.Lock()
+		defer c.commandsMu.Unlock()
+		delete(c.commands, pid)
+	}
+}
+
+// AdmitOwn lets this process, and those of its children that belong to no node, bypass the links. Each of their
+// connections counts as one of the called node to itself.
 func (c *Callers) AdmitOwn() { c.admitsOwn.Store(true) }
 
 // addListener records an advertised address. number is its index in [Options.Listen].

@@ -57,8 +57,23 @@ func (c *Callers) caller(from, to netip.AddrPort) smr.NodeID {
 	if id, ok := c.ofTrees.get(func() map[inode]smr.NodeID { return c.pids.owners(true) })[socket]; ok {
 		return id
 	}
+	if id := c.nodeOfCommand(socket); id != smr.None {
+		return id
+	}
 	if called, ok := c.listeners.Load(to.String()); ok && c.admitsOwn.Load() && slices.Contains(c.ofOwn.get(c.ownSockets), socket) {
 		return called.(smr.NodeID)
+	}
+	return smr.None
+}
+
+// nodeOfCommand returns the node on which a command runs that has a socket open, or None.
+func (c *Callers) nodeOfCommand(socket inode) smr.NodeID {
+	c.commandsMu.RLock()
+	defer c.commandsMu.RUnlock()
+	for pid, id := range c.commands {
+		if slices.Contains(socketsOf(pid, true), socket) {
+			return id
+		}
 	}
 	return smr.None
 }

@@ -108,7 +108,16 @@ func Check(c *Config, p *smr.Protocol) error {
 	}
 	nodes := c.Nodes + described.CountWitnesses(p.Command)
 	most := nodes - nodes/2 - 1 - (c.Nodes - c.Down - survivors(c))
-	add(most < 0 || survivors(c)+c.Down < 1, "nodes", "a cluster of %d has no majority after its leader crashes; use at least 3 nodes", c.Nodes)
+	switch hasSuccessor := survivors(c)+c.Down >= 1; {
+	case !described.NeedsMajority(p.Command):
+		add(!hasSuccessor, "nodes", "no node can take over from the leader; use at least 2 nodes")
+	case most < 0 || !hasSuccessor:
+		advice := "use at least 3 nodes"
+		if p.IsDescribed() && hasSuccessor {
+			advice += ", or add quorum: none to the description if its servers need no majority"
+		}
+		add(true, "nodes", "a cluster of %d has no majority after its leader crashes; %s", c.Nodes, advice)
+	}
 	add(most >= 0 && c.Down > most, "down", "with %d replicas down%s, a cluster of %d has no majority; use at most %d", c.Down, crashed, c.Nodes, most)
 	switch {
 	case len(errs) > 0:

@@ -32,6 +32,7 @@ var (
 	topKeys = []string{
 		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql", "witnesses", "commands",
+		"quorum",
 		"tls", "redis", "http",
 	}
 	allProtocols = []string{byHTTP, byRedis, byPostgres, byMySQL, byCommand}
@@ -61,6 +62,9 @@ type decoder struct {
 	layout *Layout
 	server Server
 	target smr.NodeID // the node for which a step of an operation is being read, or None
+
+	leader      smr.NodeID // the leader for which an entry of the section commands is being read, or None
+	namesLeader bool       // that entry has one of its placeholders
 
 	login         sqlclient.Login // of the section sql
 	sqlPort       string          // of that section, or ""
@@ -165,6 +169,7 @@ func (d *decoder) decode() {
 	d.decodeOperations(top["operations"], operations)
 	d.decodeNamedCommands(top["commands"])
 	d.decodeWitnesses(witnesses)
+	d.decodeQuorum(top["quorum"])
 	d.limitConnections(top["sql"])
 }
 
@@ -307,6 +312,9 @@ func (d *decoder) decodeRequests(top map[string]*yaml.Node) {
 	s.refused = d.selectors(top["refused"], "refused")
 	d.HasCAS, d.ChecksMembers = s.cas != nil, s.joined != nil
 	d.HasStatus = s.status != nil
+	if slices.ContainsFunc(s.joined, func(r *request) bool { return r.finds["voters"] != nil }) {
+		d.Quorum = QuorumMajority
+	}
 	for _, r := range s.status {
 		d.FindsLeader = d.FindsLeader || r.findsLeader()
 		d.FindsApplied = d.FindsApplied || r.finds["applied"] != nil

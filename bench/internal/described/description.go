@@ -22,6 +22,7 @@
 //	server.go       what the replies of a server mean
 //	operations.go   the steps of membership changes and transfers, and the list of members
 //	witnesses.go    nodes without data
+//	quorum.go       whose votes a new leader needs
 //	commands.go     the commands that a schedule can run
 //	sighting.go     asking a server whether it leads and has joined
 //	failure.go      a request that did not work as the description says
@@ -72,6 +73,9 @@ type Description struct {
 
 	// Witnesses are the nodes without data. They are numbered after the others, in this order.
 	Witnesses []Witness
+
+	// Quorum says whose votes a new leader needs.
+	Quorum Quorum
 
 	// Connections is the most requests that the clients may have in progress at one node.
 	Connections int
@@ -137,6 +141,7 @@ func (d *Description) CheckUpgrade(next *Description) error {
 		{"advertised addresses", d.Advertises != next.Advertises},
 		{"connections", d.Connections != next.Connections},
 		{"witnesses", !slices.Equal(d.Witnesses, next.Witnesses)},
+		{"quorum", d.Quorum != next.Quorum && d.Quorum != QuorumUnstated && next.Quorum != QuorumUnstated},
 		{"cas", d.HasCAS != next.HasCAS},
 		{"status", d.FindsLeader != next.FindsLeader || d.FindsApplied != next.FindsApplied},
 	} {

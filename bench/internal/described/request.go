@@ -129,14 +129,20 @@ func (r *request) describe(o Operands) string {
 	return text
 }
 
+// shellCommand returns the process for a request of the protocol [byCommand].
+func (r *request) shellCommand(ctx context.Context, o Operands) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", r.words[0].fill(o))
+	cmd.Dir, cmd.Env = r.dir, r.env
+	cmd.Cancel = func() error { return child.KillGroup(cmd.Process) }
+	cmd.WaitDelay = time.Second // A child may keep the output open.
+	return cmd
+}
+
 // run runs a command. Its reply is its output.
 func (r *request) run(ctx context.Context, o Operands) (*reply, error) {
 	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", r.words[0].fill(o))
-	cmd.Dir, cmd.Stdout, cmd.Stderr = r.dir, &stdout, &stderr
-	cmd.Env = r.env
-	cmd.Cancel = func() error { return child.KillGroup(cmd.Process) }
-	cmd.WaitDelay = time.Second // A child may keep the output open.
+	cmd := r.shellCommand(ctx, o)
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	exited, err := child.Start(cmd)
 	if err != nil {
 		return nil, err
@@ -146,5 +152,5 @@ func (r *request) run(ctx context.Context, o Operands) (*reply, error) {
 	if failed {
 		stdout.Write(stderr.Bytes())
 	}
-	return &reply{failed: failed, body: bytes.TrimSpace(stdout.Bytes()), exitStatus: cmd.ProcessState.ExitCode()}, ctx.Err()
+	return &reply{failed: failed, body: bytes.TrimSpace(stdout.Bytes())}, ctx.Err()
 }

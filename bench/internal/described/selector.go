@@ -18,8 +18,6 @@ type reply struct {
 	empty    bool   // it has the HTTP status 404, is Redis's nil, or has no row or only NULL
 	noEffect bool   // it is a standard error of SQL that says so
 	body     []byte // without the white space around it
-
-	exitStatus int // of a command; -1 if a signal ended it
 }
 
 // A selector finds something in a reply. Exactly one of status, path and pattern is set.

@@ -27,7 +27,7 @@ type Server struct {
 	write, read, cas      *request // cas may be nil
 	refused               selectors
 	operations            operations
-	commands              map[string]*request // by their names
+	commands              map[string][]*request // by their names; see [decoder.forEachLeader]
 	pools                 map[poolKey]*pool
 	stage                 atomic.Int32 // see [Server.Stage]
 	addresses             []string     // of all ports of a witness

@@ -129,6 +129,8 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 			values["target."+name] = value
 		}
 	}
+	ofLeader := d.leaderPlaceholders(values)
+	maps.Copy(values, ofLeader)
 	for {
 		at := placeholder.FindStringIndex(text)
 		if at == nil {
@@ -153,6 +155,7 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 		case isFixed:
 			e.tail += e.escape(e.tail, encode(value))
 			d.Advertises = d.Advertises || strings.Contains(name, advertised)
+			d.namesLeader = d.namesLeader || ofLeader[name] != ""
 			d.UsesDir = d.UsesDir || name == "dir"
 			d.UsesTimers = d.UsesTimers || strings.HasPrefix(name, "election_")
 		case variable != nil:
@@ -165,6 +168,8 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 			d.misplaced(n, path, whole, "a list has no encoding; put that on the placeholders in the list")
 		case isList:
 			d.appendList(e, l)
+		case d.leader == smr.None && d.isOfLeader(name):
+			d.misplaced(n, path, whole, "the leader changes during a run, so it has a value only under the key commands")
 		case name == memberID:
 			d.misplaced(n, path, whole, "it has a value only in the requests promote, remove and transfer")
 		case operand >= 0:

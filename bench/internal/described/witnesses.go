@@ -28,16 +28,19 @@ const maxWitnesses = 8
 
 // CountWitnesses returns the number of witnesses for a value of the setting exec. It returns 0 for a program, and for a
 // description with mistakes, which [Load] reports.
-func CountWitnesses(exec string) int {
+func CountWitnesses(exec string) int { return len(loadOrEmpty(exec).Witnesses) }
+
+// loadOrEmpty returns the description that a value of the setting exec names, or an empty one if there is no valid one.
+func loadOrEmpty(exec string) *Description {
 	path, isDescribed := strings.CutPrefix(exec, smr.DescribedPrefix)
 	if !isDescribed {
-		return 0
+		return new(Description)
 	}
 	d, err := Load(path)
 	if err != nil {
-		return 0
+		return new(Description)
 	}
-	return len(d.Witnesses)
+	return d
 }
 
 // Voters returns the number of voters in a cluster with the given number of nodes with data.

@@ -41,6 +41,11 @@ type Evidence struct {
 	Detail  string // a phrase with further evidence, or with the remedy
 }
 
+// aboutEndState are the findings that describe or explain the state in which a run has left described servers.
+var aboutEndState = []result.WarningCode{
+	result.WarnTwoLeaders, result.WarnNoLeader, result.WarnNotRejoined, result.WarnCommandOutput,
+}
+
 // Assess returns the findings of a run of c in the order of their harm to users, followed by the run's warnings.
 // The figures of a run that is not valid show nothing, so it has only its warnings and its end state.
 func Assess(c *config.Config, r *result.Run) (findings []Finding) {
@@ -51,8 +56,7 @@ func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 	}
 	isValid := r.Error == "" && r.Verdict.Correct
 	for _, k := range kinds {
-		concernsEndState := k.code == result.WarnTwoLeaders || k.code == result.WarnNotRejoined
-		if !isValid && !concernsEndState {
+		if !isValid && !slices.Contains(aboutEndState, k.code) {
 			continue
 		}
 		for _, f := range k.detect(c, r) {

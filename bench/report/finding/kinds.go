@@ -39,7 +39,9 @@ var kinds = []kind{
 	{result.FindingSmallPart, smallPart, detail},
 	{result.FindingErrors, errorAnswers, detail},
 	{result.FindingUnrecovered, unrecovered, func(f Finding) string { return notRecovered + f.Detail }},
+	{result.WarnNoLeader, promoted(result.WarnNoLeader), detail},
 	{result.WarnNotRejoined, promoted(result.WarnNotRejoined), detail},
+	{result.WarnCommandOutput, promoted(result.WarnCommandOutput), detail},
 	{result.FindingLivelock, livelock, func(f Finding) string {
 		return "the elections were in a livelock for " + timeText(f.Value)
 	}},

@@ -97,15 +97,21 @@ func beganWith(one *result.Fault, faults []result.Fault) []result.Fault {
 }
 
 // CauseOfOutage returns a clause if the longest gap that overlaps a time lasted because the quorum was lost, or because it
-// needed a replica that was behind. Otherwise it returns "".
+// needed a replica that was behind. For servers without a known quorum, the clause names the circumstances instead.
+// Otherwise it returns "".
 func CauseOfOutage(r *result.Run, from, until int64) string {
 	gaps := lists.Filter(r.Gaps, func(g result.Gap) bool { return !g.IsLocal() && g.From < until && from < g.Until })
 	if len(gaps) == 0 {
 		return ""
 	}
 	longest := outage.Longest(gaps)
+	if r.QuorumRule == result.QuorumNone || r.QuorumRule == result.QuorumUnstated {
+		return circumstancesOf(r, longest)
+	}
 	var causes []string
-	if q := longest.LostQuorum; q.Voters > 0 {
+	if q := longest.LostQuorum; q.Voters > 0 && r.QuorumRule == result.QuorumWitnesses {
+		causes = append(causes, fmt.Sprintf("the quorum of the witnesses (%d of %d) was lost", q.Size, q.Voters))
+	} else if q.Voters > 0 {
 		causes = append(causes, fmt.Sprintf("the quorum (%d of %s) was lost", q.Size, doc.Plural(q.Voters, "voter")))
 	}
 	if node := r.Lag.WaitedFor(longest.From, min(longest.Until, r.Measured)); node != 0 {
@@ -125,7 +131,7 @@ func LoadHidOutage(r *result.Run) bool {
 	)
 	return slices.ContainsFunc(r.Gaps, func(g result.Gap) bool {
 		isOfAllClients := g.Clients() == (result.Clients{})
-		if g.LostQuorum.Voters == 0 || !isOfAllClients {
+		if g.LostQuorum.Voters == 0 || !isOfAllClients || r.QuorumRule == result.QuorumUnstated {
 			return false
 		}
 		earlier := lists.Filter(r.Faults, func(f result.Fault) bool { return wasInjected(f) && f.At <= g.From })

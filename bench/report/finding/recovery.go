@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -50,10 +49,11 @@ func unrecovered(_ *config.Config, r *result.Run) []Finding {
 // their leader and were not seen to time out before the end of the run. Otherwise it returns 0.
 func durationForOwnTimers(r *result.Run) time.Duration {
 	leavesNoQuorum := func(f result.Fault) bool {
-		stopsNodes := f.Action == fault.Crash.String() || f.Action == fault.Pause.String()
-		return stopsNodes && f.Until == nil && 2*len(f.Nodes) >= r.Voters()
+		return stopsNodes(&f) && f.Until == nil && 2*len(f.Nodes) >= r.Voters()
 	}
-	if !r.Hidden.Has(result.AspectTimers) || slices.ContainsFunc(r.Faults, leavesNoQuorum) {
+	reliesOnCommand := slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.Command != "" })
+	lacksQuorum := r.QuorumRule != result.QuorumWitnesses && slices.ContainsFunc(r.Faults, leavesNoQuorum)
+	if !r.Hidden.Has(result.AspectTimers) || lacksQuorum || reliesOnCommand {
 		return 0
 	}
 	twiceTheWait := func(from, until int64) time.Duration {

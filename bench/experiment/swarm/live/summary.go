@@ -26,6 +26,7 @@ func (s *session) count(a *attempt) {
 // concern the figures.
 var searchWarnings = []result.WarningCode{
 	result.WarnTermFell, result.WarnReadsRefused, result.WarnSameVersion, result.WarnTwoLeaders, result.WarnNotRejoined,
+	result.WarnNoLeader,
 }
 
 // countWork adds what an attempt exercised, and its warnings, to the summary.

@@ -115,7 +115,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		Verdict:     verdict,
 	}
 	run.SetBackend(r.Backend, r.Outcome.Hidden, r.Outcome.Opaque)
-	run.PresumedLeader = r.Outcome.PresumedLeader
+	run.PresumedLeader, run.QuorumRule = r.Outcome.PresumedLeader, r.Outcome.QuorumRule
 	run.Witnesses, run.EndState = r.Outcome.Witnesses, r.Outcome.EndState
 	run.UnavailableAtLeast = outages.Unfinished(0, smr.Never)
 	if seconds := time.Duration(length).Seconds(); seconds > 0 {
@@ -180,6 +180,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	run.Warn(result.WarnStalledDisks, r.hungDisks(stalls)...)
 	run.Warn(result.WarnElectionsCut, r.droppedEvents()...)
 	run.Warn(result.WarnOperation, operationWarnings(run)...)
+	run.Warn(result.WarnCommandOutput, commandWarnings(run)...)
 	run.Warn(result.WarnOther, shutdownWarnings(run)...)
 	r.warnOfUnknownLag(run)
 	run.Warn(result.WarnGroupLoad, r.excessActiveGroups()...)

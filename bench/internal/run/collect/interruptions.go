@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -51,7 +52,7 @@ func (r *Run) findInterruptions() *interruptions {
 		if nodes := r.takenOutBy(f); len(nodes) > 0 {
 			in.stops = append(in.stops, stop{measure.Gap{From: at, To: f.Until}, nodes, f.Leader != smr.None})
 		}
-		if r.hasQuorum(at) {
+		if r.hasQuorum(at) || r.Outcome.QuorumRule == result.QuorumWitnesses { // A leader may serve without its witnesses.
 			continue
 		}
 		lost := measure.Gap{From: at, To: smr.Never}

@@ -63,6 +63,12 @@ func (r *Run) analyzeLag() *lag.Analysis {
 	for _, w := range r.Outcome.Witnesses {
 		o.Witnesses.Add(int(w.Node) - 1)
 	}
+	if !r.Outcome.QuorumRule.CountsData() {
+		o.Quorums = func(int) (q1, q2 int) { return 1, 1 }
+	}
+	if r.Outcome.QuorumRule == result.QuorumWitnesses {
+		o.WitnessQuorum = len(r.votingWitnesses())/2 + 1
+	}
 	for _, f := range r.injected() {
 		nodes := affected(f)
 		o.Changes = append(o.Changes, lag.Change{At: smr.Time(f.Record.At), Nodes: nodes})

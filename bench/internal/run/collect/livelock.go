@@ -140,5 +140,6 @@ func (r *Run) quorumAt(at smr.Time, writing bool) (smr.NodeID, result.Quorum) {
 	if next, isPending := r.forcedVotersAt(at); isPending && inForce.hub() != smr.None {
 		inForce.voters, inForce.quorum = next.Set.IDs(), max(next.Q1, next.Q2)
 	}
-	return inForce.hub(), result.Quorum{Voters: len(inForce.voters), Size: inForce.quorum}
+	electorate, needed := inForce.electorate()
+	return inForce.hub(), result.Quorum{Voters: len(electorate), Size: needed}
 }

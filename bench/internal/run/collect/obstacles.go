@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -15,6 +16,9 @@ import (
 type obstacles struct {
 	voters []smr.NodeID
 	quorum int
+
+	rule      result.QuorumRule
+	witnesses []smr.NodeID // those among the voters
 
 	down    map[smr.NodeID]bool // crashed, paused, stopped or without a log
 	stalled map[smr.NodeID]bool // its disk completes no write
@@ -29,7 +33,7 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 	o := obstacles{
 		voters: lists.Filter(cluster.Members(len(r.Replicas)), voters.Has), quorum: max(voters.Q1, voters.Q2),
 		down: map[smr.NodeID]bool{}, stalled: map[smr.NodeID]bool{}, cut: map[fault.Link]bool{},
-		slowed: map[smr.NodeID]smr.Time{},
+		slowed: map[smr.NodeID]smr.Time{}, rule: r.Outcome.QuorumRule, witnesses: r.votingWitnesses(),
 	}
 	for _, s := range r.Faults {
 		if s.Record.Skipped != "" || smr.Time(s.Record.At) > at || s.Until <= at {
@@ -71,12 +75,34 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 	return o
 }
 
+// votingWitnesses returns the witnesses that have a vote.
+func (r *Run) votingWitnesses() (all []smr.NodeID) {
+	for _, w := range r.Outcome.Witnesses {
+		if w.Votes {
+			all = append(all, smr.NodeID(w.Node))
+		}
+	}
+	return all
+}
+
+// electorate returns the nodes that count towards a quorum, and how many of them it needs.
+func (o *obstacles) electorate() (nodes []smr.NodeID, needed int) {
+	switch o.rule {
+	case result.QuorumNone:
+		return nil, 0
+	case result.QuorumWitnesses:
+		return o.witnesses, len(o.witnesses)/2 + 1
+	}
+	return o.voters, o.quorum
+}
+
 // reachesQuorum reports whether a replica could exchange messages with a quorum.
 func (o *obstacles) reachesQuorum(id smr.NodeID) bool {
 	reaches := func(other smr.NodeID) bool {
 		return !o.down[other] && !o.cut[fault.Link{From: id, To: other}] && !o.cut[fault.Link{From: other, To: id}]
 	}
-	return !o.down[id] && lists.Count(o.voters, reaches) >= o.quorum
+	electorate, needed := o.electorate()
+	return !o.down[id] && lists.Count(electorate, reaches) >= needed
 }
 
 // hub returns the first voter that could exchange messages with a quorum, or None.

@@ -12,6 +12,9 @@ import (
 
 // addQuorumRecoveries sets [result.Fault.QuorumRecovery] in the records of the faults. stalls has the gaps of the writes.
 func (r *Run) addQuorumRecoveries(records []result.Fault, stalls *measure.Outages) {
+	if r.Outcome.QuorumRule == result.QuorumNone {
+		return
+	}
 	for i, f := range r.Faults {
 		if f.Record.Skipped != "" || f.Until >= r.To-r.From {
 			continue

@@ -64,7 +64,9 @@ func (r *Recorder) createFolder() (err error) {
 	if _, err := os.Stat(filepath.Join(f.path, explanationFile)); err != nil {
 		return os.MkdirAll(f.path, 0o777)
 	}
-	names := []string{historyFile, consistency.DiagramFile, cluster.DescriptionFile, cluster.UpgradeFile, cluster.NodesFile}
+	names := []string{
+		historyFile, consistency.DiagramFile, cluster.DescriptionFile, cluster.UpgradeFile, cluster.NodesFile, cluster.CommandsFile,
+	}
 	for id := range smr.NodeID(smr.MaxNodes) {
 		names = append(names, (id+1).String()+".log")
 	}

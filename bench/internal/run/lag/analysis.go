@@ -15,6 +15,8 @@ type Options struct {
 	Quorums func(voters int) (q1, q2 int)
 	// Witnesses are the nodes without data. Their samples show the most that any replica has applied.
 	Witnesses smr.Set
+	// WitnessQuorum is the number of voting witnesses that a new leader needs in addition to Quorums. It may be 0.
+	WitnessQuorum int
 	// Faults returns the effect of the faults that are in force at a time. The times do not decrease between calls.
 	Faults func(at smr.Time) Faults
 	// Changes lists the starts and the ends of faults, in the order of their times.
@@ -137,8 +139,9 @@ func (a *Analysis) assess(k int) {
 	states := a.statesOf(k)
 
 	var voters, current, unobserved, upToDate, lagging int
-	var copies int // the voters with data that may be current
-	nearest := -1  // the lagging voter that has applied most
+	var copies int    // the voters with data that may be current
+	var witnesses int // the other voters that may be current
+	nearest := -1     // the lagging voter that has applied most
 	hasLeader, electing := false, a.isElecting(k, faults)
 	for i, s := range a.log.sample(k) {
 		own := &states[i]
@@ -159,7 +162,10 @@ func (a *Analysis) assess(k int) {
 		if own.current {
 			current++
 		}
-		if (own.current || own.inService && own.unobserved) && !a.options.Witnesses.Has(i) {
+		mayBeCurrent := own.current || own.inService && own.unobserved
+		if mayBeCurrent && a.options.Witnesses.Has(i) {
+			witnesses++
+		} else if mayBeCurrent {
 			copies++
 		}
 		switch {
@@ -176,7 +182,8 @@ func (a *Analysis) assess(k int) {
 		}
 	}
 	q1, q2 := a.options.Quorums(voters)
-	a.atRisk = append(a.atRisk, current+unobserved-1 < max(q1, q2) || copies < 2)
+	hasNoSpareWitness := a.options.WitnessQuorum > 0 && witnesses <= a.options.WitnessQuorum
+	a.atRisk = append(a.atRisk, current+unobserved-1 < max(q1, q2) || copies < 2 || hasNoSpareWitness)
 
 	needsLagging := upToDate+unobserved < q2 && upToDate+lagging >= q2
 	stalled := k+1 == len(a.frontier) || a.frontier[k+1].entries == a.frontier[k].entries

@@ -16,6 +16,7 @@ type electionTime struct {
 	took      int64
 	pollError int64 // by how much polling may have lengthened it; 0 if the election itself was observed
 	fromFault bool  // it counts from the start of a fault, and not from a later loss of the leader
+	byCommand bool  // an operator's command may have promoted the leader
 }
 
 // electionTimes returns the times of the failovers of r that are known to have elected a leader.
@@ -27,10 +28,20 @@ func electionTimes(r *result.Run) (times []electionTime) {
 			times = append(times, electionTime{took: *e.Elected - *e.Crash, fromFault: f != nil})
 		case f != nil && f.NewLeader != nil:
 			l := f.NewLeader
-			times = append(times, electionTime{took: l.Seen - f.At, pollError: l.Seen - l.Earliest, fromFault: true})
+			times = append(times, electionTime{
+				took: l.Seen - f.At, pollError: l.Seen - l.Earliest, fromFault: true,
+				byCommand: followsCommand(r, f),
+			})
 		}
 	}
 	return times
+}
+
+// followsCommand reports whether a command of the schedule ran between a fault and the poll that showed a new leader.
+func followsCommand(r *result.Run, f *result.Fault) bool {
+	return f.NewLeader != nil && slices.ContainsFunc(r.Operations, func(o result.Operation) bool {
+		return o.Command != "" && o.At != nil && *o.At <= f.NewLeader.Seen && f.At <= *o.Until
+	})
 }
 
 // electionSentence gives the election time of the failovers of some runs, or the range of those times. It says so if
@@ -55,6 +66,9 @@ func electionSentence(runs []namedRun) string {
 		when += ", or up to " + doc.Duration(float64(worst)) + " earlier, because the status is polled"
 	}
 	text := "a new leader was elected " + when
+	if slices.ContainsFunc(times, func(t electionTime) bool { return t.byCommand }) {
+		text = "a new leader took over " + when
+	}
 	failovers := lists.SumOf(timed, func(r namedRun) int { return len(r.Failovers()) })
 	if len(times) < failovers {
 		text = fmt.Sprintf("in %d of %d failovers, %s", len(times), failovers, text)

@@ -68,7 +68,11 @@ func faultNotes(r *result.Run, verbose bool) (out []doc.Block) {
 		out = append(out, doc.Note(text))
 	}
 	if f, known := values.Of(r, "quorum.recovery"); known {
-		out = append(out, doc.Note("clients waited for up to "+wording.Time(f)+" after a quorum had returned"))
+		returned := "a quorum"
+		if r.QuorumRule == result.QuorumUnstated {
+			returned = "a majority of the nodes"
+		}
+		out = append(out, doc.Note("clients waited for up to "+wording.Time(f)+" after "+returned+" had returned"))
 	}
 	return append(out, recoveryNotes(r, verbose)...)
 }
@@ -256,7 +260,11 @@ func livelock(l *result.Livelock) string {
 // list returns a table with a row for each fault and election, up to limit. Phase times are measured
 // from the fault.
 func list(r *result.Run, limit int) []doc.Block {
-	t := &doc.Table{Title: "Faults", Columns: []doc.Column{{}, {Name: "at"}, {Name: "detected", Stage: true}, {Name: "elected", Stage: true},
+	elected := "elected"
+	if slices.ContainsFunc(r.Faults, func(f result.Fault) bool { return followsCommand(r, &f) }) {
+		elected = "took over"
+	}
+	t := &doc.Table{Title: "Faults", Columns: []doc.Column{{}, {Name: "at"}, {Name: "detected", Stage: true}, {Name: elected, Stage: true},
 		{Name: "announced", Optional: 1, Stage: true}, {Name: "first commit", Stage: true}, {Name: "longest gap"},
 		{Name: "rounds", Optional: 2}, {Name: "leader", Optional: doc.WideOnly}},
 		Chart: doc.Chart{Kind: doc.Stages, Title: "Failover by phase", Caption: "Each bar starts at the fault that removed the leader."}}
@@ -301,7 +309,7 @@ func list(r *result.Run, limit int) []doc.Block {
 		out = append(out, doc.Note(wording.Announced))
 	}
 	if slices.ContainsFunc(r.Faults, func(f result.Fault) bool { return f.NewLeader != nil }) {
-		out = append(out, doc.Note("elected: a poll of the status first showed the new leader"))
+		out = append(out, doc.Note(elected+": a poll of the status first showed the new leader"))
 	}
 	if unfinished {
 		out = append(out, unfinishedNote)

@@ -41,7 +41,12 @@ func atRisk(r *result.Run) doc.Facts {
 	switch {
 	case r.Groups != nil:
 		text += "nodes; a node that is behind in some groups can be up to date in others"
-	case r.Protocol == smr.ExecName:
+	case r.QuorumRule == result.QuorumNone:
+		text = timeAtRisk(r.Lag) + ": the time in which one more failure would have left no up-to-date replica"
+	case r.QuorumRule == result.QuorumWitnesses:
+		text = timeAtRisk(r.Lag) + ": the time in which one more failure would have left no up-to-date replica, " +
+			"or no majority of the witnesses"
+	case r.Protocol == smr.ExecName && r.QuorumRule != result.QuorumMajority:
 		text += "replicas, if a quorum is a majority"
 	default:
 		text += "replicas"

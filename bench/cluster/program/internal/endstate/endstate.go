@@ -17,7 +17,7 @@ import (
 )
 
 // Watch finds the state in which the faults leave described servers. During the run, it looks at a node from the end
-// of a fault until the node is back. After the run, it looks at all nodes until none is missing and at most one leads,
+// of a fault until the node is back. After the run, it looks at all nodes until none is missing and exactly one leads,
 // or until the cluster has had as long as for its start. If several still lead, a [Contest] follows.
 type Watch struct {
 	cluster Cluster
@@ -187,13 +187,14 @@ func (w *Watch) deadline() smr.Time {
 
 // keepsWaiting reports whether the stage settling goes on. rivals is nil unless several nodes claim to lead.
 func (w *Watch) keepsWaiting(now smr.Time, rivals []smr.NodeID) bool {
-	var unseen, missing bool
+	var someRuns, unseen, missing bool
 	for i, id := range w.ids() {
 		n := w.cluster.Node(id)
 		if n.Absent || n.Crashed {
 			continue
 		}
 		condition, _ := w.conditionOf(id, now)
+		someRuns = someRuns || n.Witness == ""
 		unseen = unseen || w.nodes[i].last.AskedAt == 0
 		missing = missing || condition.Missing() || condition == result.NodeDown
 	}
@@ -203,7 +204,8 @@ func (w *Watch) keepsWaiting(now smr.Time, rivals []smr.NodeID) bool {
 	case unseen && now < w.beganAt+2*w.cluster.LookLimit(): // The first look may have had to wait for an earlier one.
 		return true
 	case now < w.deadline():
-		return missing || rivals != nil
+		lacksLeader := w.cluster.KnowsLeader() && len(w.claimants(now)) == 0
+		return missing || rivals != nil || someRuns && lacksLeader
 	}
 	return slices.ContainsFunc(rivals, isUnconfirmed)
 }
@@ -276,7 +278,8 @@ func (w *Watch) describe(now smr.Time) *result.EndState {
 	return state
 }
 
-// Interrupt takes the state as it is, if the wait for the cluster to settle has begun and is not over.
+// Interrupt takes the state as it is, if the wait for the cluster to settle has begun and is not over. A contest that
+// has not ended gets no conclusion.
 func (w *Watch) Interrupt() {
 	if w.stage == settling {
 		w.concludeEarly()
@@ -306,8 +309,17 @@ func (w *Watch) Report(o *cluster.Outcome) {
 	}
 	since := phrase.InSeconds(time.Duration(w.state.SinceFaults)) + " after the last fault or operation"
 	if leaders := w.state.Leaders(); len(leaders) > 1 {
+		contest := "the run was interrupted before they had been tested"
+		if w.stage == concluded {
+			contest = w.contest.summary()
+		}
 		o.Warn(result.WarnTwoLeaders, fmt.Sprintf("the cluster was left with %d leaders: %s still claimed to lead %s; %s",
-			len(leaders), phrase.AndList(lists.Map(leaders, result.NodeState.Name)), since, w.contest.summary()))
+			len(leaders), phrase.AndList(lists.Map(leaders, result.NodeState.Name)), since, contest))
+	}
+	if candidates := w.state.WithoutLeader(); len(candidates) > 0 { // No node can join a leader that does not exist.
+		o.Warn(result.WarnNoLeader, fmt.Sprintf("the cluster was left without a leader: %s still ran, but no node claimed to lead %s",
+			phrase.AndList(lists.Map(candidates, result.NodeState.Name)), since))
+		return
 	}
 	if missing := w.state.Missing(); len(missing) > 0 {
 		text := fmt.Sprintf("the cluster was still without %s %s", phrase.AndList(lists.Map(missing, result.NodeState.Name)), since)

@@ -1,6 +1,7 @@
 package endstate
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -109,5 +110,52 @@ func TestInterruptedWaitBlamesNoNode(t *testing.T) {
 	wantWarnings(t, o)
 	if !o.EndState.Early {
 		t.Error("the state is not marked as early")
+	}
+}
+
+// The primary restarts read-only, and nobody promotes a standby.
+func TestClusterWithoutLeader(t *testing.T) {
+	c := newFakeCluster()
+	c.setCrashed(1, true)
+	c.setCrashed(1, false)
+	c.node(1).Leads, c.node(1).outside = false, "no upstream"
+	o := c.finish(t)
+	wantConditions(t, o, result.NodeNotJoined, result.NodeFollows, result.NodeFollows)
+	wantWarnings(t, o, result.WarnNoLeader)
+	for _, n := range o.EndState.Nodes {
+		if words := o.EndState.Words(n); words != "runs, does not lead" {
+			t.Errorf("%s %s", n.Name(), words)
+		}
+	}
+}
+
+func TestMissingLeaderNeedsEvidence(t *testing.T) {
+	t.Run("an election ends in time", func(t *testing.T) {
+		c := newFakeCluster()
+		c.promote(1)
+		c.node(1).Leads = false
+		c.wait(startLimit / 2)
+		c.node(2).Leads = true
+		o := c.finish(t)
+		wantConditions(t, o, result.NodeFollows, result.NodeLeads, result.NodeFollows)
+		wantWarnings(t, o)
+	})
+	t.Run("a silent node may lead", func(t *testing.T) {
+		c := newFakeCluster()
+		c.node(1).silence = "no reply"
+		wantWarnings(t, c.finish(t), result.WarnNotRejoined)
+	})
+}
+
+func TestInterruptedContestBlamesNoNode(t *testing.T) {
+	c := newFakeCluster()
+	c.node(1).blocks = true
+	c.promote(2)
+	c.wait(startLimit + second)
+	c.watch.Interrupt()
+	o := c.report()
+	wantWarnings(t, o, result.WarnTwoLeaders)
+	if text := o.Warnings[0].Text; len(c.requests) == 0 || strings.Contains(text, "acknowledge") {
+		t.Errorf("after %d requests, the warning is: %s", len(c.requests), text)
 	}
 }

@@ -44,6 +44,7 @@ type Cluster struct {
 	claims      rivalClaims
 	successions []succession
 	connections connectionCounts
+	commands    commandLog
 }
 
 // New gives each node of the gateway the adapter of a server, by the description in the options.
@@ -185,11 +186,21 @@ func (c *Cluster) Rejoining() (rejoining bool) {
 	return rejoining
 }
 
+// quorumRule returns what the description says about the quorum.
+func (c *Cluster) quorumRule() result.QuorumRule {
+	if c.description.Quorum == described.QuorumUnstated {
+		return result.QuorumUnstated
+	}
+	return result.QuorumRule(c.description.Quorum)
+}
+
 // Report adds to o what is particular to described servers.
 func (c *Cluster) Report(o *cluster.Outcome) {
 	s := c.description
 	c.reportSetup(o)
+	c.commands.report(o)
 	c.reportWitnesses(o)
+	o.QuorumRule = c.quorumRule()
 	c.ending.Report(o)
 	c.ReportFollowerReads(o)
 	setup := []string{"the servers of " + s.Path + ", which decide themselves when they sync"}
