@@ -65,6 +65,7 @@
 //	bench                runs the phases of a benchmark
 //
 //	experiment           compare, gate, sweep, elections, advise, calibrate, diagnosis, and swarm for the check command
+//	live                 publishes the figures of a run while it lasts
 //
 //	play                 step-by-step replay, lessons, their WebAssembly build, and the files of a failing case
 //

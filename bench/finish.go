@@ -132,6 +132,7 @@ func (r *runner) recorded(p period, end ending, last stopped) *collect.Run {
 		Series:   r.series,
 
 		From:       p.from,
+		FromTime:   r.measuredFrom,
 		To:         p.to,
 		Aborted:    p.aborted,
 		Leader:     p.leader,

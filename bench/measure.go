@@ -47,6 +47,14 @@ func (p *period) latestLeader() smr.NodeID {
 	return p.leaders[len(p.leaders)-1]
 }
 
+// leaderAt returns the leader that was recorded for the step that includes the moment before end.
+func (p *period) leaderAt(end smr.Time) smr.NodeID {
+	if i := int((end - 1) / p.step); i < len(p.leaders) {
+		return p.leaders[i]
+	}
+	return p.latestLeader()
+}
+
 // stats returns the counters of the system, together with what the queues of its clients have dropped.
 func (r *runner) stats() cluster.Stats {
 	s := r.system.Stats()
@@ -80,9 +88,11 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	r.measured.Set(p.from, p.to)
 	if r.cfg.Network != NetworkSim {
 		r.watch = measure.WatchStandstill(r.clients.Now, r.measured)
+		r.measuredFrom = time.Now().Add(time.Duration(p.from - r.clients.Now()))
 	}
 
 	r.clients.Load(p.from, p.to)
+	r.beginFollowing()
 	follow := r.followSchedule
 	if r.options.Failovers != nil {
 		follow = r.repeatFailovers
@@ -114,6 +124,9 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	sampling := r.heap.Spent()
 	p.atStart.Allocs += sampling.Allocs
 	p.atStart.CPU += sampling.CPU
+	if r.clients.Remote == nil {
+		r.endFollowing(&p)
+	}
 	return p, nil
 }
 
@@ -152,6 +165,7 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 		for p.nextStep() <= now {
 			p.leaders = append(p.leaders, r.reportedLeader())
 		}
+		r.followSeconds(p, now-p.from)
 		if r.options.EndWhenHealed && r.faults.Next() == smr.Never && !r.faults.AwaitsHealing() {
 			p.to = min(p.to, now+afterHealing)
 			r.measured.Set(p.from, p.to)

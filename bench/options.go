@@ -21,6 +21,9 @@ type Options struct {
 	// the same goroutine as [Progress], whose updates then include recent response times.
 	Events func(Event)
 
+	// Follower, if it is not nil, receives the figures of each second and the events while the run lasts.
+	Follower Follower
+
 	// Heap measures the retained memory of simulated runs; see result.Heap. That forces garbage collections
 	// and reads the heap of the whole process, so the caller must do nothing else meanwhile. Runs that
 	// overlap get no such figures.
@@ -53,6 +56,9 @@ type Options struct {
 	// Trace receives the events of each command in a simulation. It is meant for the tests of this module.
 	Trace client.Trace
 }
+
+// wantsEvents reports whether anybody receives the events of a run.
+func (o Options) wantsEvents() bool { return o.Events != nil || o.Follower != nil }
 
 // Exploration is what a search for bugs needs to know about a run, in addition to its result.
 type Exploration struct {

@@ -41,6 +41,9 @@ func (r *runner) runPhases(ctx context.Context) (measured period, end ending, er
 	if end, err = r.drain(ctx, measured.interrupted); err != nil {
 		return measured, end, err
 	}
+	if r.clients.Remote != nil { // Only the drain has gathered their last intervals.
+		r.endFollowing(&measured)
+	}
 	if r.journal != nil && load.Err() == nil { // A run that was cut short cannot repeat all of the first one.
 		err = r.journal.Finish()
 	}

@@ -80,9 +80,7 @@ func (r *reporter) measuring(elapsed, of smr.Time, acknowledged uint64, leader s
 		return
 	}
 	u := Update{Phase: Measuring, Elapsed: time.Duration(elapsed), Of: time.Duration(of), Acknowledged: acknowledged}
-	if isGuess := r.guesser != nil && r.guesser.GuessesLeader(); !isGuess {
-		u.Leader = leader
-	}
+	u.Leader = r.knownLeader(leader)
 	if tail := series.Recent(); acknowledged > r.last.Acknowledged { // In an outage, earlier responses would mislead.
 		u.P99, u.Longest = time.Duration(tail.P99), time.Duration(tail.Max)
 	}
@@ -94,6 +92,14 @@ func (r *reporter) measuring(elapsed, of smr.Time, acknowledged uint64, leader s
 		u.RatePerSecond = float64(acknowledged-r.last.Acknowledged) / d.Seconds()
 	}
 	r.send(u)
+}
+
+// knownLeader returns None instead of a leader that the system only guesses.
+func (r *reporter) knownLeader(leader smr.NodeID) smr.NodeID {
+	if r.guesser != nil && r.guesser.GuessesLeader() {
+		return smr.None
+	}
+	return leader
 }
 
 func (r *reporter) send(u Update) {

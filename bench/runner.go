@@ -51,10 +51,13 @@ type runner struct {
 	sampler   *activitySampler // set when the measured period begins
 	lags      lagSampler       // likewise
 	outages   outageWatch
+	following following
 	catchUps  collect.CatchUps
 	proposals []workload.Proposal // remaining --propose values, in time order
 	proposed  []uint32            // sessions of the values already proposed
 	watch     *measure.Watch      // detects stalls of this process in a live run
+
+	measuredFrom time.Time // the start of the measured period by the machine's clock; zero in a simulation
 }
 
 func newRunner(cfg *Config, p smr.Protocol, o Options, progress Progress) *runner {
@@ -71,6 +74,9 @@ func newRunner(cfg *Config, p smr.Protocol, o Options, progress Progress) *runne
 	}
 	if o.Events != nil {
 		r.series.KeepRecent()
+	}
+	if o.Follower != nil {
+		r.series.KeepUnread()
 	}
 	r.cfg.Colocated = o.Failovers != nil
 	slices.SortStableFunc(r.proposals, func(a, b workload.Proposal) int { return cmp.Compare(a.At, b.At) })

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
@@ -35,10 +36,11 @@ type outcome struct {
 type execution struct {
 	*interruption
 	progress     *progress
-	target       *target      // nil: nothing is saved
-	page         *target      // nil: no HTML report is written to a file
-	charts       *chartTarget // nil: no charts are written
-	store        *store.Store // nil: nothing is stored
+	target       *target        // nil: nothing is saved
+	page         *target        // nil: no HTML report is written to a file
+	charts       *chartTarget   // nil: no charts are written
+	store        *store.Store   // nil: nothing is stored
+	follower     bench.Follower // nil: nothing is published while a run lasts
 	stopProfiles func() error
 	stderr       io.Writer
 	refusals     refusals

@@ -68,6 +68,7 @@ func (p program) runCommand() command {
 	var transcript string
 	var verbose, noExpect, diagnose bool
 	var limits limitsValue
+	var live liveOutput
 	verboseFlag := verboseSetting(&verbose, "print the full report of each run, with its timeline, its costs and the machine")
 	verboseFlag.Group = "Output"
 	noExpectFlag := switchSetting(&noExpect, "no-expect", "leave out the expectations of the scenario; --threshold still applies")
@@ -82,7 +83,7 @@ func (p program) runCommand() command {
 			Help: "write every message and event of a simulated run to this file (- for standard output)",
 			Kind: "file", Example: "run.txt", Writes: true,
 			Var: &transcript,
-		}, diagnoseSetting(&diagnose)}),
+		}, diagnoseSetting(&diagnose)}, live.settings()),
 		output:        out,
 		takesScenario: true,
 		checkArgs:     p.checkScenarios,
@@ -94,7 +95,7 @@ func (p program) runCommand() command {
 				in.searchAgain(in.scenario, in.Input)
 			}
 			config.ShareNetwork(in.protocols, in.Input)
-			cfg, err := in.runConfig(in.CheckDir(), out.check(in.Input), checkTranscript(in, transcript, out))
+			cfg, err := in.runConfig(in.CheckDir(), out.check(in.Input), checkTranscript(in, transcript, out), live.check(in.Input))
 			if err == nil {
 				err = errors.Join(in.checkMeasured("threshold", &cfg, limits.thresholdsValue),
 					in.checkRegions("threshold", &cfg, limits.thresholdsValue))
@@ -103,6 +104,12 @@ func (p program) runCommand() command {
 				err = checkDiagnosis(&cfg)
 			}
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
+				follower, stop, err := live.start(ex.progress.notice)
+				if err != nil {
+					return nil, err
+				}
+				defer stop()
+				ex.follower = follower
 				return in.executeRun(ctx, ex, cfg, in.expected(limits.thresholdsValue), transcript, verbose, diagnose)
 			}, err
 		},
@@ -185,7 +192,9 @@ func (in *invocation) executeRun(
 	var runErr error
 	err := withTranscript(transcript, in.stdout, func(w io.Writer) {
 		cfg.Transcript = w
-		o := bench.Options{Heap: true, KeepPartial: true, Notify: ex.progress.notice, Events: ex.progress.events()}
+		o := bench.Options{
+			Heap: true, KeepPartial: true, Notify: ex.progress.notice, Events: ex.progress.events(), Follower: ex.follower,
+		}
 		run := runBench(o)
 		file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
 	})

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/live"
 	"github.com/consbench/consbench/bench/support/atomicfile"
 	"github.com/consbench/consbench/bench/support/fserr"
 )
@@ -74,9 +75,10 @@ var protectedFormats = map[string]struct {
 }{
 	"html": {"an HTML page", []string{"<!doctype html", "<html"}},
 	"svg":  {"an SVG file", []string{"<svg"}},
+	"live": {"an earlier file of --live", []string{live.LineStart}},
 }
 
-// checkPage keeps --html and --svg from replacing a file of another format, so that a mistyped name cannot
+// checkPage keeps --html, --svg and --live from replacing a file of another format, so that a mistyped name cannot
 // destroy data.
 func (t *target) checkPage() error {
 	format, protected := protectedFormats[t.flag]

@@ -3,7 +3,6 @@ package cluster
 import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // GapWatch finds the times without any acknowledgement while a run is in progress. Its times are relative to the
@@ -40,22 +39,44 @@ func (g *GapWatch) Poll(now smr.Time) []measure.Gap {
 	if longest < g.least {
 		return nil
 	}
+	ended, _ := g.Inspect(now)
+	return ended
+}
+
+// Inspect is like Poll, but always interrupts the workers. It also returns the start of the gap that has not ended,
+// however short it is, or Never if no client waits.
+func (g *GapWatch) Inspect(now smr.Time) (ended []measure.Gap, waitingSince smr.Time) {
+	l := g.clients
+	waitingSince = smr.Never
+	if l.Remote != nil {
+		ended = g.pollRemote(now)
+		if g.sawWait() {
+			waitingSince = g.served
+		}
+		return ended, waitingSince
+	}
 	records := make([]*measure.Availability, len(l.workers))
 	for i, w := range l.workers {
 		l.driver.Do(l.first+i, func() { records[i] = w.CommitGaps().Since(g.seen, g.least) })
 	}
-	gaps := measure.NewOutages(measure.Gap{From: g.seen, To: smr.Never}, records...).Gaps(g.least)
-	ended := lists.Filter(gaps, func(gap measure.Gap) bool { return gap.To < smr.Never })
-	if len(ended) > 0 {
-		g.seen = ended[len(ended)-1].To
+	for _, gap := range measure.NewOutages(measure.Gap{From: g.seen, To: smr.Never}, records...).Gaps(g.least) {
+		if gap.To == smr.Never {
+			waitingSince = gap.From
+			continue
+		}
+		ended = append(ended, gap)
+		g.seen = gap.To
 	}
-	return ended
+	return ended, waitingSince
 }
+
+// sawWait reports whether the polls have seen remote clients wait. A late poll alone does not show a gap.
+func (g *GapWatch) sawWait() bool { return g.polled-g.served >= g.least/2 }
 
 func (g *GapWatch) pollRemote(now smr.Time) (ended []measure.Gap) {
 	open, acknowledged, _ := g.clients.Remote.Progress(false)
 	resumed := acknowledged > g.acknowledged
-	sawWait := g.polled-g.served >= g.least/2 // A late poll alone does not show a gap.
+	sawWait := g.sawWait()
 	g.polled = now
 	if resumed && sawWait && now-g.served >= g.least {
 		ended = []measure.Gap{{From: g.served, To: now}}
@@ -64,4 +85,12 @@ func (g *GapWatch) pollRemote(now smr.Time) (ended []measure.Gap) {
 		g.served, g.acknowledged = now, acknowledged
 	}
 	return ended
+}
+
+// AdvanceSeries makes the local workers hand over the intervals of the time series that end by the given time, which
+// counts from the start of the measured period. Otherwise a worker does that only at its next acknowledgement.
+func (l *Clients) AdvanceSeries(end smr.Time) {
+	for i, w := range l.workers {
+		l.driver.Do(l.first+i, func() { w.Series.Advance(end) })
+	}
 }

@@ -34,6 +34,7 @@ type Series struct {
 	free    []*Histogram
 	late    uint64
 	recent  recentTail
+	unread  map[int]*Histogram        // by row; nil unless [Series.KeepUnread] was called
 	relay   func(i int, h *Histogram) // if not nil, receives each interval instead of rows
 }
 
@@ -145,6 +146,7 @@ func (w *SeriesWorker) handOver() {
 // take adds a worker's histogram to row i and returns an empty one.
 func (s *Series) take(i int, h *Histogram) *Histogram {
 	s.rows[i].acknowledged += h.Count()
+	s.keepUnread(i, h)
 	if i < s.closed {
 		s.late += h.Count()
 		if s.relay != nil {

@@ -145,6 +145,9 @@ type Run struct {
 	Wall        int64    `json:"wall_ns"`           // wall-clock time from start to verdict
 	Interrupted bool     `json:"interrupted,omitempty"`
 	Error       string   `json:"error,omitempty"` // why the run failed before reaching a verdict
+	// MeasuredFrom is the start of the measured period by the machine's clock; see [FormatTime]. Simulations and older
+	// files lack it.
+	MeasuredFrom string `json:"measured_from,omitempty"`
 	// Stalled is the phase that the cluster did not complete in time, if that is why the run failed.
 	Stalled Stall `json:"stalled,omitempty"`
 	// Aborted says why the load was stopped early to protect an external cluster. Interrupted is then

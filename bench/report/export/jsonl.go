@@ -73,6 +73,7 @@ type seriesLine struct {
 	Longest      *int64  `json:"response.max_ns"`
 	AtLeast      bool    `json:"at_least,omitempty"` // Longest is only a lower bound
 	nameField
+	Time string `json:"time,omitempty"` // T as a time of day; a simulation has none
 }
 
 // comparedLine is a metric of two sides, with all that the comparison says of it.
@@ -172,6 +173,7 @@ func seriesLines(d *Document) (lines []any) {
 			lines = append(lines, seriesLine{
 				runFields: fieldsOf(d.Name, r), T: s.T, Acknowledged: s.Acknowledged, P50: s.P50, P99: s.P99,
 				Leader: orNull(s.Leader, s.Leader != 0), Longest: s.Longest, AtLeast: s.Unanswered > 0, nameField: name,
+				Time: result.FormatTime(r.TimeOfDay(s.T)),
 			})
 		}
 	}

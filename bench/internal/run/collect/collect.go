@@ -40,6 +40,7 @@ type Run struct {
 	Operations []result.Operation // as the operator recorded them; Result adds what the clients saw
 
 	From, To    smr.Time      // the measured period
+	FromTime    time.Time     // its start by the machine's clock; zero in a simulation
 	Before      cluster.Stats // at its start
 	After       cluster.Stats // when all commands had been answered
 	Leader      smr.NodeID    // at its start
