@@ -118,6 +118,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	run.SetBackend(r.Backend, r.Outcome.Hidden, r.Outcome.Opaque)
 	run.PresumedLeader, run.QuorumRule = r.Outcome.PresumedLeader, r.Outcome.QuorumRule
 	run.Witnesses, run.EndState = r.Outcome.Witnesses, r.Outcome.EndState
+	run.MeasuredFrom = result.FormatTime(r.FromTime)
 	run.UnavailableAtLeast = outages.Unfinished(0, smr.Never)
 	if seconds := time.Duration(length).Seconds(); seconds > 0 {
 		run.Throughput = float64(ledger.Throughput) / seconds
@@ -201,6 +202,7 @@ func (r *Run) SeriesOnly(length smr.Time, why error) *result.Run {
 		Protocol: r.Protocol.Name, Network: r.Config.Network, Nodes: r.Config.Nodes, Seed: r.Config.Seed, Rep: 1,
 		Leaderless: r.Protocol.Leaderless, Nearest: r.Protocol.Nearest,
 		Error: why.Error(), Measured: int64(length), Series: r.intervals(length, new(client.Ledger)), Wall: int64(time.Since(r.Started)),
+		MeasuredFrom: result.FormatTime(r.FromTime),
 		Warnings:     []string{fmt.Sprintf("nothing was checked, and only the time series of the first %v was kept", time.Duration(length))},
 		WarningCodes: []result.WarningCode{result.WarnPartial},
 	}
