@@ -63,7 +63,7 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			n.Suspect()
 			n.SetPaused(true)
 		case cluster.LinkFailure:
-			c.LinkFaults++
+			c.LinkFaultChanged(f, 1)
 			c.Nodes[f.To-1].Suspect()
 			c.Impair(f.Node, f.To, f.Link)
 		default:
@@ -91,7 +91,7 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 			n.Returned(c.Now())
 			n.SetPaused(false)
 		case cluster.LinkFailure:
-			c.LinkFaults--
+			c.LinkFaultChanged(f, -1)
 			c.Nodes[f.To-1].Suspect()
 			c.Repair(f.Node, f.To, f.Link)
 		case cluster.DiskFailure:

@@ -78,4 +78,7 @@ func (t *Contest) summary() string {
 // Seed returns the value that the key got before the faults, or 0 if it has none.
 func (t *Contest) Seed() uint64 { return t.seed }
 
+// Rivals returns the nodes of the contest, or nil if it has not begun.
+func (t *Contest) Rivals() []smr.NodeID { return t.rivals }
+
 func namesOf(nodes []smr.NodeID) string { return phrase.AndList(lists.Map(nodes, smr.NodeID.String)) }

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -125,6 +126,8 @@ func (n *Node) observe(r *Request) {
 	switch c := n.cluster; {
 	case r.Key == 0 || r.Key == c.finalKey():
 	case r.damaged: // It has no version; see [Gateway.ReportValues].
+	case c.newKeys != nil:
+		n.observeNewKey(r)
 	case c.isMarker(r.Key) || c.isFinal(r):
 		o := r.Checked(0)
 		o.Node = n.ID
@@ -170,7 +173,7 @@ func (n *Node) acknowledge(r *Request) {
 		return
 	}
 	mayBeStale := c.ObservedStale && r.Op == command.Read
-	if value != consistency.Unreported && !mayBeStale && !r.damaged {
+	if value != consistency.Unreported && !mayBeStale && !r.damaged && c.newKeys == nil {
 		c.values[r.Key] = value
 		if c.Sized != nil {
 			c.Sized.lengths[r.Key] = r.Size
@@ -220,6 +223,9 @@ func (n *Node) finish(r *Request, status command.Status) {
 		return
 	}
 	delete(c.sent, r.ticket)
+	if c.newKeys != nil {
+		delete(c.newKeys.open, r.ticket)
+	}
 	c.failed.finished(r.ticket, status == command.Done)
 	n.respond(r, status)
 }
@@ -229,8 +235,9 @@ func (n *Node) respond(r *Request, status command.Status) {
 	c, cmd := n.cluster, command.Named(r.ticket.id)
 	if r.ticket.get == 1 && status == command.Done {
 		// The client verifies a value that only the history knows, so it gets the initial one.
-		value := c.value[:c.Opts.Clients.InitialSize(0, r.Key)]
-		command.PutInitial(value, r.Key)
+		key := cmp.Or(r.ticket.key, r.Key)
+		value := c.value[:c.Opts.Clients.InitialSize(0, key)]
+		command.PutInitial(value, key)
 		c.answer = command.AppendValue(c.answer[:0], uint32(n.ID), cmd.Session, cmd.Seq, 0, value)
 	} else {
 		a := command.Answer{Status: status, From: uint32(n.ID), Session: cmd.Session, Seq: cmd.Seq, Result: uint64(r.ticket.get)}

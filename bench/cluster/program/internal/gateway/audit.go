@@ -65,7 +65,9 @@ func (n *Node) sendMarkers(now smr.Time) {
 	}
 }
 
-func (c *Gateway) isMarker(key uint32) bool { return int(key) > c.Opts.Clients.Keys }
+func (c *Gateway) isClientKey(key uint32) bool { return int(key) <= c.Opts.Clients.Keys }
+
+func (c *Gateway) isMarker(key uint32) bool { return !c.isClientKey(key) && key <= c.contestKey() }
 
 // aim is the schedule of the aimed reads of one node.
 type aim struct {
@@ -132,7 +134,7 @@ func (c *Gateway) audit(now smr.Time, n *Node, key uint32) {
 	if c.Opts.Explore {
 		c.explore(now, n, key)
 	}
-	if !c.Opts.Simulated || c.ObservedStale {
+	if needsMarkers := c.newKeys == nil; needsMarkers && (!c.Opts.Simulated || c.ObservedStale) {
 		n.sendMarkers(now)
 	}
 	for _, other := range c.Nodes {
@@ -185,7 +187,8 @@ func (c *Gateway) ReportFollowerReads(o *cluster.Outcome) {
 	for _, n := range c.Nodes {
 		served += n.reads.served
 	}
-	if served == 0 || c.ObservedStale || c.Opts.Explore { // A search reports many runs at once.
+	allowsOldValues := c.ObservedStale || c.newKeys != nil
+	if served == 0 || allowsOldValues || c.Opts.Explore { // A search reports many runs at once.
 		return
 	}
 	o.Omissions = append(o.Omissions, result.Omission{

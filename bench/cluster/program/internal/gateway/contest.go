@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"github.com/consbench/consbench/bench/cluster/program/internal/options"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -11,10 +12,14 @@ type Contender interface {
 	Seed() uint64
 	// Written is called when a node has acknowledged that it has written a value to the key.
 	Written(by smr.NodeID, value uint64)
+	// Rivals returns the nodes that still claimed to lead after the faults, if there were several.
+	Rivals() []smr.NodeID
 }
 
 // contestKey returns the key of a [Contender]. It follows [Gateway.finalKey].
-func (c *Gateway) contestKey() uint32 { return uint32(c.Opts.Clients.Keys + maxMarkers + 2) }
+func (c *Gateway) contestKey() uint32 { return contestKeyOf(&c.Opts) }
+
+func contestKeyOf(o *options.Options) uint32 { return uint32(o.Clients.Keys + maxMarkers + 2) }
 
 // AskForContest sends the node a request for the key of the [Contender], and returns the ID of the request.
 func (n *Node) AskForContest(now smr.Time, op command.Op) uint64 {

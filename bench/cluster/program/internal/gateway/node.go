@@ -32,6 +32,7 @@ type Node struct {
 	clients  []replica.Answers // by worker
 	reads    followerReads
 	final    *readBack // nil unless it takes part in the final proof
+	servedAt smr.Time  // when it was last ready for the commands of clients
 	incarnation
 }
 

@@ -78,7 +78,8 @@ func (c *Gateway) beginProof() {
 		p.events = c.Simulated()
 	}
 	running := lists.Filter(c.Nodes, func(n *Node) bool { return n.Votes() && (n.Up || n.Entering) })
-	if len(running) <= c.Members.Voters.Len()/2 && !c.traits.NoMajorityNeeded {
+	needsMajority := !c.traits.NoMajorityNeeded && c.newKeys == nil
+	if len(running) <= c.Members.Voters.Len()/2 && needsMajority {
 		p.Skipped = "no majority of the nodes is running, because they cannot restart without a data directory"
 		return
 	}
@@ -96,7 +97,7 @@ func (c *Gateway) beginProof() {
 	withValue := lists.Count(c.values, func(value uint64) bool { return value != 0 })
 	p.Keys = len(keys)
 	p.AllKeys = max(len(written), withValue) + c.markers.count
-	if c.ObservedStale {
+	if c.ObservedStale && c.newKeys == nil { // New keys are read only at the leaders.
 		p.latest = c.latestWrites()
 		keys = slices.Insert(keys, 0, c.finalKey())
 	}
@@ -141,6 +142,11 @@ func (n *Node) sendFinal(now smr.Time) {
 // finalAnswered handles an answer to a request of the proof that is not an error.
 func (n *Node) finalAnswered(r *Request) {
 	c := n.cluster
+	if g := c.readingOf(r); g != nil {
+		n.observe(r)
+		g.answered(r)
+		return
+	}
 	mayBeStale := c.ObservedStale && r.Op == command.Read
 	r.settled = mayBeStale && r.to.settles(r)
 	n.observe(r)
@@ -174,7 +180,9 @@ func (c *Gateway) finalSucceeded(r *Request) {
 // finalFailed handles the error m in answer to a request of the proof.
 func (c *Gateway) finalFailed(r *Request, a *Answer) {
 	c.proof.LastError = fmt.Sprintf("code %d at %v", a.Code, r.to.ID) + a.quotedText()
-	if f := r.to.final; f != nil && r.Op == command.Read {
+	if g := c.readingOf(r); g != nil {
+		g.failed(r, "the last error was "+c.proof.LastError)
+	} else if f := r.to.final; f != nil && r.Op == command.Read {
 		f.last = replyFailed
 		if a.isDefinite() {
 			f.last = replyRefused

@@ -37,6 +37,7 @@ type requests struct {
 	Sized        *Values // nil if the values are integers
 	swaps        swaps
 	proof        *finalProof // nil until it begins
+	newKeys      *newKeys    // nil unless the run allows lost writes
 
 	readSearch, writeSearch search
 
@@ -49,7 +50,8 @@ type requests struct {
 // ticket identifies a command of a client. It is zero for the gateway's own requests.
 type ticket struct {
 	id  uint64
-	get int // 1 for a Get, because those are numbered separately
+	get int    // 1 for a Get, because those are numbered separately
+	key uint32 // of the command if its request may have another one, and otherwise 0; see [Gateway.redirect]
 }
 
 // Request is a request without an answer.
@@ -79,7 +81,7 @@ func newRequests(o *options.Options) requests {
 	return requests{
 		pending: map[uint64]Request{}, sent: map[ticket]uint64{}, last: InitID, markers: newMarkers(o),
 		finished: make([][2]command.Seen, o.Replica.Sessions), values: make([]uint64, o.Clients.Keys+1), value: make([]byte, o.Clients.Size),
-		Sized: newSizedValues(o),
+		Sized: newSizedValues(o), newKeys: newKeysOf(o),
 	}
 }
 
@@ -94,6 +96,7 @@ func (g *requests) tick(now smr.Time) smr.Time {
 // probe is due. A probe writes key 0, which no client uses.
 func (n *Node) Serve(now smr.Time) smr.Time {
 	c := n.cluster
+	n.servedAt = now
 	if n.audit != 0 {
 		n.request(now, ticket{}, command.Read, n.audit)
 		n.audit = 0
@@ -131,6 +134,9 @@ func (n *Node) submit(now smr.Time, cmd *command.Command) {
 	if cmd.Op == command.Get {
 		t.get, cmd.Op = 1, command.Read
 	}
+	if c.newKeys != nil {
+		t.key = cmd.Key
+	}
 	earlier, repeated := c.sent[t]
 	switch r, open := c.pending[earlier]; {
 	case c.finished[cmd.Session][t.get].Has(cmd.Seq):
@@ -147,7 +153,8 @@ func (n *Node) submit(now smr.Time, cmd *command.Command) {
 		if !repeated && c.isStaleGet(t) {
 			c.staleGets++
 		}
-		c.sent[t] = n.request(now, t, cmd.Op, cmd.Key)
+		op, key := c.redirect(t, cmd.Op, cmd.Key)
+		c.sent[t] = n.request(now, t, op, key)
 	case c.hopeless(now, &r):
 		n.finish(&r, command.Unknown)
 	}
@@ -190,6 +197,7 @@ func (n *Node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 	if op == command.CompareAndSwap {
 		r.Expect = c.expected(key)
 	}
+	c.newKeys.sent(&r)
 	n.Adapter.Send(now, r, seenSize)
 	c.pending[r.ID], n.Asked = r, true
 	c.forget(len(c.sent) + maxAbandoned)

@@ -88,7 +88,7 @@ func (c *Gateway) valueSizes(r *Request) (written, seen int) {
 		return 0, 0
 	}
 	seen = c.Sized.smallest
-	if !c.isMarker(r.Key) {
+	if c.isClientKey(r.Key) {
 		seen = c.Sized.lengths[r.Key]
 	}
 	if r.ticket == (ticket{}) { // The gateway's own writes should add little load.

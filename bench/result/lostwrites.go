@@ -1,0 +1,56 @@
+package result
+
+import (
+	"cmp"
+	"slices"
+)
+
+// CheckReadBack is the name of the check of a run with --allow-lost-writes that every acknowledged key was read.
+const CheckReadBack = "writes read back"
+
+// LostWrites is the count of a run with --allow-lost-writes. It covers the whole run, including the warm-up.
+type LostWrites struct {
+	Acknowledged uint64 `json:"acknowledged"` // the writes of the clients that a node acknowledged
+
+	// Leaders has a count for each node that led at the end. It is empty if the keys were not read back.
+	Leaders []LostAt `json:"leaders"`
+
+	// Takeovers is how often another node began to acknowledge the writes. In Isolated of these cases, its predecessor
+	// had been running behind a cut link, which had not healed.
+	Takeovers int `json:"takeovers"`
+	Isolated  int `json:"isolated"`
+
+	FirstWriter uint32 `json:"first_writer,omitempty"` // the node that acknowledged the first write
+	File        string `json:"file,omitempty"`         // lists the acknowledged keys; only with --keep
+}
+
+// LostAt says which of the acknowledged writes one node lacks.
+type LostAt struct {
+	Node   uint32 `json:"node"`
+	Lost   uint64 `json:"lost"`
+	Unread uint64 `json:"unread"` // the keys that are neither known to be present nor known to be lost
+
+	AcknowledgedBy []uint32 `json:"acknowledged_by,omitempty"` // the nodes that acknowledged the lost writes
+
+	// The lost writes form one or more spans. From and Until are the first and the last acknowledgement of the longest
+	// one, in nanoseconds since the start of the measured period.
+	Spans int   `json:"spans,omitempty"`
+	From  int64 `json:"from_ns,omitempty"`
+	Until int64 `json:"until_ns,omitempty"`
+}
+
+// Window returns the length of the longest span of lost writes in nanoseconds.
+func (a LostAt) Window() int64 { return a.Until - a.From }
+
+// Counted reports whether the keys were read back at some node. l may be nil.
+func (l *LostWrites) Counted() bool { return l != nil && len(l.Leaders) > 0 }
+
+// Complete reports whether every key was read back at every leader. l may be nil.
+func (l *LostWrites) Complete() bool {
+	return l.Counted() && !slices.ContainsFunc(l.Leaders, func(a LostAt) bool { return a.Unread > 0 })
+}
+
+// Worst returns the count of the leader that lacks the most writes. The keys must have been read back.
+func (l *LostWrites) Worst() LostAt {
+	return slices.MaxFunc(l.Leaders, func(a, b LostAt) int { return cmp.Compare(a.Lost, b.Lost) })
+}
