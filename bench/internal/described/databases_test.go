@@ -53,14 +53,21 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// startDatabase runs a script that starts a server in $DIR on $PORT, and waits until it answers. Root runs it as
-// nobody, because PostgreSQL refuses root.
+// startDatabase starts an SQL database, and waits until it answers.
 func startDatabase(t *testing.T, protocol, script string) *database {
+	db := startServer(t, protocol, script)
+	db.await("SELECT 1", "1")
+	return db
+}
+
+// startServer runs a script that starts a server in $DIR on $PORT. Root runs an SQL database as nobody, because
+// PostgreSQL refuses root.
+func startServer(t *testing.T, protocol, script string) *database {
 	const nobody = 65534
 	db := &database{t: t, protocol: protocol, dir: t.TempDir(), process: exec.Command("/bin/sh", "-ec", script)}
 	db.process.SysProcAttr = child.OwnGroup()
 	db.process.SysProcAttr.Pdeathsig = syscall.SIGKILL
-	if os.Getuid() == 0 {
+	if os.Getuid() == 0 && (protocol == byPostgres || protocol == byMySQL) {
 		dir, err := os.MkdirTemp("/tmp", "database") // $TMPDIR may be closed to others.
 		must(t, err)
 		t.Cleanup(func() { os.RemoveAll(dir) })
@@ -88,7 +95,6 @@ func startDatabase(t *testing.T, protocol, script string) *database {
 			t.Log(&output)
 		}
 	})
-	db.await("SELECT 1", "1")
 	return db
 }
 

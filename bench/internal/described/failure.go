@@ -31,6 +31,7 @@ type Failure struct {
 	// Lasted is how long ago the node first failed the current step of the start in this way.
 	Lasted time.Duration
 
+	server *Server // nil if answer is
 	answer *Answer // nil if no single request has failed
 }
 
@@ -39,7 +40,7 @@ func (f *Failure) Error() string { return fmt.Sprintf("%s: %v %s", f.Origin, f.N
 func (s *Server) failure(a *Answer, what string) *Failure {
 	f := &Failure{
 		Node: s.ID, Origin: a.request.origin, What: what, Request: a.request.describe(a.operands), Reply: a.Text(),
-		Passing: (a.err != nil || a.Outcome == Refused) && !rejectsLogin(a.err), answer: a,
+		Passing: (a.err != nil || a.Outcome == Refused) && !rejectsLogin(a.err), server: s, answer: a,
 	}
 	f.blameSetting()
 	return f

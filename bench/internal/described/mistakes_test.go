@@ -100,7 +100,7 @@ func simulateStart(t *testing.T, text string, nodes [2]behaviour, waiting func(*
 	dial = func(_ context.Context, _, address string) (net.Conn, error) {
 		l, listens := listeners[address]
 		if !listens {
-			return nil, errors.New("connection refused")
+			return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
 		}
 		client, server := net.Pipe()
 		l.conns <- server
@@ -157,9 +157,9 @@ func TestMistakesShowWithinTenSeconds(t *testing.T) {
 	}{
 		{"another port", nil, follower(nil), waits, ":2:8: write: n2 does not listen on {client}"},
 		{"HTTPS", nil, all(https), ends, ":7:8: setup: n1 expects TLS on {client}"},
-		{"TLS without a reply", nil, all(silentTLS), waits, ":7:8: setup: n1 expects TLS on {client}"},
-		{"TLS with an alert", nil, all(alertingTLS), waits, ":7:8: setup: n1 expects TLS on {client}"},
-		{"TLS for Redis", []string{"http: POST /create", "redis: PING"}, all(silentTLS), waits, "setup: n1 expects TLS"},
+		{"TLS without a reply", nil, all(silentTLS), ends, ":7:8: setup: n1 expects TLS on {client}"},
+		{"TLS with an alert", nil, all(alertingTLS), ends, ":7:8: setup: n1 expects TLS on {client}"},
+		{"TLS for Redis", []string{"http: POST /create", "redis: PING"}, all(silentTLS), ends, "setup: n1 expects TLS"},
 		{"another protocol", nil, all(redisServer), waits, "setup: n1 closes the connection, or does not speak HTTP/1.1"},
 		{"bad request", nil, all(answers("PUT", withError(400, "no JSON"))), ends, "write: n1 did not acknowledge a write"},
 		{"wrong setup", []string{"/create", "/make"}, usual, ends, ":7:8: setup: n1 did not accept the request; correct"},

@@ -68,7 +68,7 @@ func (p Patience) repeatUnlimited(ctx context.Context, attempt func() error) err
 		if err == nil && p.Waiting != nil {
 			p.Waiting(nil)
 		}
-		if !isFailure || f.Final {
+		if !isFailure || f.Final || f.endsAtOnce(ctx) {
 			return err
 		}
 		if f.Passing {
@@ -80,11 +80,14 @@ func (p Patience) repeatUnlimited(ctx context.Context, attempt func() error) err
 		}
 		f.Lasted = time.Since(firstSeen[cause])
 		if f.Late = p.isOver(); f.Late || time.Since(foreseen) > p.Mistake {
-			f.examine(ctx, false)
+			f.Final = f.examine(ctx, false)
 			return err
 		}
 		if p.Waiting != nil && f.Lasted > MistakeLimit && ctx.Err() == nil {
-			f.examine(ctx, true)
+			if isAboutTLS := f.examine(ctx, true); isAboutTLS && f.Lasted > p.Mistake {
+				f.Final = true
+				return err
+			}
 			p.Waiting(f)
 		}
 		async.Sleep(ctx, min(attemptPause+time.Since(began)/20, time.Second))

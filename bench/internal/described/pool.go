@@ -31,6 +31,8 @@ type pool struct {
 	idle      []connection
 	limit     error     // with which the server last rejected a login because of its limit on connections
 	nextLogin time.Time // when to try again after that
+
+	hasShakenHands atomic.Bool // a TLS handshake has succeeded
 }
 
 func newPool(protocol, address string, login sqlclient.Login) *pool {
@@ -139,7 +141,7 @@ func (p *pool) connect(ctx context.Context) (connection, error) {
 // begin prepares a new socket for HTTP or for Redis.
 func (p *pool) begin(ctx context.Context, s *socket) (connection, error) {
 	if p.login.TLS != nil {
-		if err := s.encrypt(ctx, p.login.TLS); err != nil {
+		if err := p.shakeHands(ctx, s); err != nil {
 			return nil, err
 		}
 	}

@@ -85,7 +85,7 @@ func (s *Server) sendSetup(ctx context.Context, index int, p Patience) *Failure 
 		failure.Reply = fmt.Sprintf("none, because consbench killed the command after %s; start-timeout gives it longer",
 			workload.FormatDuration(time.Since(began).Round(time.Second)))
 		if a.reply != nil && len(a.reply.body) > 0 {
-			failure.Reply += ". Its output was: " + string(a.reply.body)
+			failure.Reply += ". Its output was: " + s.Redact(string(a.reply.body))
 		}
 	}
 	return failure

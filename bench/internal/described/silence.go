@@ -2,13 +2,8 @@ package described
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
-	"time"
 
 	"github.com/consbench/consbench/bench/internal/described/sqlclient"
 )
@@ -18,57 +13,61 @@ var protocolNames = map[string]string{
 	byHTTP: "HTTP/1.1", byRedis: "the Redis protocol", byPostgres: "PostgreSQL's protocol", byMySQL: "MySQL's protocol",
 }
 
-// examine replaces f.What if the request has not reached a server that understands it. The advice of the step, which
-// is about the request and its selectors, would then mislead. goesOn is set if the start is still waiting.
-func (f *Failure) examine(ctx context.Context, goesOn bool) {
-	a := f.answer
-	if a == nil || protocolNames[a.request.protocol] == "" {
-		return
+// wentToPort reports whether a single request has failed, and was not a command.
+func (f *Failure) wentToPort() bool {
+	return f.answer != nil && protocolNames[f.answer.request.protocol] != ""
+}
+
+// endsAtOnce reports whether a running server has failed because of TLS or the login, and then explains f. Such a server
+// is not starting, so waiting cannot help, and repeated logins could lock the account.
+func (f *Failure) endsAtOnce(ctx context.Context) bool {
+	if !f.wentToPort() || f.server.Description.access == nil {
+		return false
 	}
-	port := "{" + a.request.port + "}"
-	netErr, isNetErr := errors.AsType[net.Error](a.err)
-	isTimeout := isNetErr && netErr.Timeout()
-	isBadRequest := a.err == nil && a.reply.status == http.StatusBadRequest // Some servers answer plain text like this.
+	what := f.explainTLS(ctx)
+	if what == "" {
+		what = f.explainLogin()
+	}
+	if what != "" {
+		f.What, f.Passing, f.Final = what, false, true
+	}
+	return f.Final
+}
+
+// examine replaces f.What if the request has not reached a server that understands it. The advice of the step, which
+// is about the request and its selectors, would then mislead. goesOn is set if the start is still waiting. It reports
+// whether the cause is a mistake about TLS.
+func (f *Failure) examine(ctx context.Context, goesOn bool) (isAboutTLS bool) {
+	if !f.wentToPort() {
+		return false
+	}
+	if what := f.explainTLS(ctx); what != "" {
+		f.What = what
+		return true
+	}
+	a := f.answer
+	port, wrongLogin := "{"+a.request.port+"}", f.explainLogin()
 	_, isSQLError := errors.AsType[*sqlclient.Error](a.err)
-	opErr, isOpErr := errors.AsType[*net.OpError](a.err)
-	failedLogin := a.request.isSQL() && !(isOpErr && opErr.Op == "dial")
+	_, isLoginError := errors.AsType[*loginError](a.err)
 	switch {
-	case a.err == nil && !isBadRequest:
-	case rejectsLogin(a.err):
-		f.What = "rejects the login; correct user, password, database or settings under sql, or let the server allow them"
-	case isSQLError:
+	case wrongLogin != "":
+		f.What = wrongLogin
+	case a.err == nil:
+	case isSQLError || isLoginError:
 		f.What = "does not accept sessions; its output may say why"
-	case isTimeout:
+	case isTimeout(a.err):
 		f.What = fmt.Sprintf("does not answer this request on %s; check that the request belongs on this port, and %s",
 			port, checkPeers)
-	case errors.Is(a.err, errNotSent) && !failedLogin:
+	case isDialError(a.err):
 		advice := "; pass that address to the server, or correct the key port"
 		if goesOn {
 			advice = " yet, and may still be starting; if it is not, pass that address to the server, or correct the key port"
 		}
 		f.What = "does not listen on " + port + advice
-	case a.request.pool.speaksTLS(ctx):
-		f.What = fmt.Sprintf("expects TLS on %s, which consbench does not support; turn off TLS for this port", port)
-	case !isBadRequest:
+	default:
 		f.What = fmt.Sprintf("closes the connection, or does not speak %s on %s; "+
 			"check that the request belongs on this port, and that every node serves it",
 			protocolNames[a.request.protocol], port)
 	}
-}
-
-// speaksTLS reports whether the port answers the first message of a TLS handshake.
-func (p *pool) speaksTLS(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	conn, err := dial(ctx, "tcp", p.address)
-	if err != nil {
-		return false
-	}
-	defer conn.Close()
-	trustsNobody := &tls.Config{ServerName: "localhost", RootCAs: x509.NewCertPool()}
-	err = tls.Client(conn, trustsNobody).HandshakeContext(ctx)
-	_, gotCertificate := errors.AsType[*tls.CertificateVerificationError](err)
-	opErr, isOpErr := errors.AsType[*net.OpError](err)
-	gotAlert := isOpErr && opErr.Op == "remote error"
-	return gotCertificate || gotAlert
+	return false
 }

@@ -16,6 +16,21 @@ import (
 // errHandshake is wrapped by the error of a TLS handshake that has failed.
 var errHandshake = errors.New("TLS handshake")
 
+// shakeHands encrypts a new socket. It gives up early until the port is known to have TLS, because a server without TLS
+// may wait for the end of a line for ever.
+func (p *pool) shakeHands(ctx context.Context, s *socket) error {
+	if !p.hasShakenHands.Load() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, AttemptLimit)
+		defer cancel()
+	}
+	if err := s.encrypt(ctx, p.login.TLS); err != nil {
+		return err
+	}
+	p.hasShakenHands.Store(true)
+	return nil
+}
+
 // encrypt performs a TLS handshake on a new socket. Its reads and writes are encrypted afterwards.
 func (s *socket) encrypt(ctx context.Context, config *tls.Config) error {
 	s.records = &recordStream{Conn: s.Conn, raw: s.raw}

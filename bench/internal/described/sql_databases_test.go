@@ -85,6 +85,8 @@ func testCommonOutcomes(t *testing.T, db *database, requests string) {
 	if f, ok := err.(*Failure); !ok || f.Passing || !strings.Contains(f.What, "rejects the login") {
 		t.Errorf("a wrong password gives the error %v", err)
 	}
+	encrypted := certificates("").server(t, s.Description.Text(), &Access{TLS: true}, at(db.address))
+	expectMistake(t, encrypted, "has no TLS on {client}")
 }
 
 // writeInBackground starts a write, and returns a function that waits for it.

@@ -6,10 +6,6 @@ import (
 	"slices"
 
 	"go.yaml.in/yaml/v4"
-
-	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
-	"github.com/consbench/consbench/bench/support/secret"
-	"github.com/consbench/consbench/bench/support/textfile"
 )
 
 // variablePlaceholder matches the name in {env.NAME}. Its group is the name of the environment variable.
@@ -29,10 +25,8 @@ func (d *decoder) appendVariable(e *expansion, n *yaml.Node, path, placeholder, 
 	}
 	escaped := e.escape(e.tail, encode(value))
 	e.tail += escaped
-	if value != "" {
-		quoted := encodings["json"](value)
-		d.addSecret(value, quoted[1:len(quoted)-1], encode(value), escaped)
-	}
+	quoted := encodings["json"](value)
+	d.addSecret(value, quoted[1:len(quoted)-1], encode(value), escaped)
 }
 
 // addSecret records the forms in which a server may repeat a secret.
@@ -40,24 +34,18 @@ func (d *decoder) addSecret(forms ...string) {
 	for _, form := range forms {
 		if form != "" && !slices.Contains(d.secrets, form) {
 			d.secrets = append(d.secrets, form)
-			d.hidden.Add(form)
+			d.hidden.AddFile([]byte(form)) // The output of a server is redacted line by line.
 		}
 	}
 }
 
-// AddSecrets adds to set the values of {env.NAME} in the description at path, in all forms in which it passes them on.
-// It ignores mistakes, which [Load] reports.
-func AddSecrets(set *secret.Set, path string) {
-	text, err := textfile.Read(path, strictyaml.MaxSize, "a description of a server")
-	if err != nil {
-		return
-	}
-	d := newDecoder(path, text, sampleLayout(), 1)
-	d.decode()
-	for _, form := range d.secrets {
-		set.Add(form)
-	}
+// HasSecrets reports whether [Server.Redact] can change a text.
+func (s *Server) HasSecrets() bool {
+	return s.unexpanded != nil || s.Description.flags().Password != ""
 }
+
+// Redact removes the values of {env.NAME} and the password of the flags from a text that the server has produced.
+func (s *Server) Redact(text string) string { return s.write.secrets.RedactKnown(text) }
 
 // showUnexpanded gives a server that has been decoded a twin in which {env.NAME} stands for itself. Messages and
 // evidence quote the commands and the requests of that twin.

@@ -30,6 +30,9 @@ type Spec struct {
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
 
+	// Redact, unless it is nil, must be applied to the lines of the output by whoever keeps them.
+	Redact func(string) string
+
 	// Simulated saves the time to start a reaper, because a search starts thousands of nodes. A simulated node acts only
 	// through its pipes, so its faults do not depend on signals.
 	Simulated bool

@@ -89,3 +89,21 @@ func (e *Error) ImpossibleSetting(settings []Setting) string {
 	}
 	return longest
 }
+
+// RequiresTLS reports whether an error of [Open] says that the server accepts no session without TLS.
+func (e *Error) RequiresTLS() bool {
+	const secureTransportRequired, protocolViolation = 3159, "08P01" // The latter is from PgBouncer.
+	return e.Number == secureTransportRequired || e.SQLState == protocolViolation && e.Message == "SSL required"
+}
+
+// MayRequireTLS reports whether an error of [Open] has several causes, of which one is a session without TLS.
+func (e *Error) MayRequireTLS() bool {
+	const accessDenied, invalidAuthorization = 1045, "28000"
+	return e.Number == accessDenied || e.SQLState == invalidAuthorization && strings.Contains(e.Message, "pg_hba.conf")
+}
+
+// RejectsCertificate reports whether an error of [Open] says that the client's certificate is missing, or is that of
+// another user. Only PostgreSQL says so, and only in its text.
+func (e *Error) RejectsCertificate() bool {
+	return e.Number == 0 && e.SQLState == "28000" && strings.Contains(e.Message, "certificate")
+}

@@ -23,6 +23,7 @@ type Process struct {
 	Lines         *bufio.Scanner // of stdout
 	Stderr        Tail           // the end of it
 	stderrPipe    *stderrPipe
+	redacting     *redactingWriter // nil unless the output may contain secrets
 }
 
 // MaxLine is the longest line that a node may print, in bytes.
@@ -56,7 +57,12 @@ func startProcess(spec processes.Spec, log io.Writer, start Starter) (*Process, 
 		closeAll(p.Stdin, p.Stdout, logged)
 		return nil, err
 	}
-	p.stderrPipe = copyStderr(logged, io.MultiWriter(&p.Stderr, log))
+	kept := io.MultiWriter(&p.Stderr, log)
+	if spec.Redact != nil {
+		p.redacting = &redactingWriter{to: kept, redact: spec.Redact}
+		kept = p.redacting
+	}
+	p.stderrPipe = copyStderr(logged, kept)
 	p.Lines = bufio.NewScanner(p.Stdout)
 	p.Lines.Buffer(make([]byte, 16<<10), MaxLine)
 	return p, nil
@@ -72,6 +78,9 @@ func closeAll(files ...*os.File) {
 func (p *Process) End() {
 	p.Kill()
 	p.stderrPipe.close()
+	if p.redacting != nil {
+		p.redacting.flush()
+	}
 	closeAll(p.Stdin, p.Stdout)
 }
 

@@ -14,11 +14,12 @@ import (
 // n.starts, unless they are those of the previous one.
 func (n *node) recordStart() {
 	var text strings.Builder
-	for _, command := range n.serverCommands() {
+	shown := n.server.Unexpanded()
+	for _, command := range n.commandsOf(shown) {
 		fmt.Fprintf(&text, "  command: %s\n", indented(command))
 	}
-	for _, name := range slices.Sorted(maps.Keys(n.server.Files)) {
-		fmt.Fprintf(&text, "  file %s:\n    %s\n", name, indented(n.server.Files[name]))
+	for _, name := range slices.Sorted(maps.Keys(shown.Files)) {
+		fmt.Fprintf(&text, "  file %s:\n    %s\n", name, indented(shown.Files[name]))
 	}
 	if text.String() != n.lastStart {
 		n.lastStart = text.String()

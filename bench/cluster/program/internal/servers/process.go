@@ -126,11 +126,14 @@ func (n *node) describeAgain() error {
 }
 
 // serverCommands returns the shell commands of the latest incarnation of a described server.
-func (n *node) serverCommands() []string {
+func (n *node) serverCommands() []string { return n.commandsOf(n.server) }
+
+// commandsOf returns those of the commands of s that the latest incarnation uses.
+func (n *node) commandsOf(s *described.Server) []string {
 	if n.Life > 1 && !n.Entering {
-		return n.server.Restart
+		return s.Restart
 	}
-	return n.server.Start
+	return s.Start
 }
 
 // serverSpec says how to start the latest incarnation of a described server.
@@ -139,6 +142,9 @@ func (n *node) serverSpec() processes.Spec {
 	prelude := "exec >&2; cd " + child.Quote(d.Dir()) + " || exit\n"
 	spec := processes.Spec{Commands: lists.Map(n.serverCommands(), func(c string) []string { return process.InShell(prelude, c) })}
 	spec.Env, _ = d.Environment()
+	if n.server.HasSecrets() {
+		spec.Redact = n.server.Redact
+	}
 	return spec
 }
 

@@ -1,0 +1,235 @@
+package described
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
+)
+
+// probeLimit is how long a probe of a port may take.
+const probeLimit = time.Second
+
+// explainTLS returns what is wrong with the use of TLS on the port of a failed request, or "" if that is not the cause.
+// It may probe the port. No probe carries a request of the description, and none sends a password in plain text.
+func (f *Failure) explainTLS(ctx context.Context) string {
+	r, d := f.answer.request, f.server.Description
+	if r.pool.login.TLS != nil {
+		return f.explainHandshake(ctx)
+	}
+	if !f.lacksTLS(ctx) {
+		return ""
+	}
+	fix := "add the key tls with the authority of its certificate, as in tls: {ca: ca.crt}"
+	switch {
+	case d.certificates != nil:
+		fix = "add " + r.port + " to tls.ports"
+	case d.access != nil:
+		fix = "add --cacert with the authority of its certificate, or for a public authority begin the address with tls://"
+	}
+	return fmt.Sprintf("expects TLS on {%s}; %s", r.port, fix)
+}
+
+// lacksTLS reports whether a request without TLS has failed because the server wants it.
+func (f *Failure) lacksTLS(ctx context.Context) bool {
+	a := f.answer
+	if a.request.isSQL() {
+		e, isSQLError := errors.AsType[*sqlclient.Error](a.err)
+		return isSQLError && (e.RequiresTLS() || e.MayRequireTLS() && a.request.pool.admitsOnlyTLS(ctx))
+	}
+	_, gotReply := errors.AsType[*loginError](a.err)
+	isCutOff := a.err != nil && !gotReply && !isDialError(a.err) && !isTimeout(a.err)
+	isBadRequest := a.httpStatus() == http.StatusBadRequest // Some servers answer plain text like this.
+	return (isCutOff || isBadRequest) && a.request.pool.speaksTLS(ctx)
+}
+
+// explainHandshake is [Failure.explainTLS] for a port with TLS.
+func (f *Failure) explainHandshake(ctx context.Context) string {
+	err, p, d := f.answer.err, f.answer.request.pool, f.server.Description
+	if e, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return f.explainCertificate(e)
+	}
+	_, isOtherProtocol := errors.AsType[tls.RecordHeaderError](err)
+	sqlError, isSQLError := errors.AsType[*sqlclient.Error](err)
+	isRejected := rejectsCertificate(err) || isSQLError && sqlError.RejectsCertificate()
+	certificate := d.fix("tls.cert and tls.key", "--cert and --key")
+	switch {
+	case isRejected && p.login.TLS.GetClientCertificate == nil:
+		return "requires a client certificate; add " + certificate
+	case isRejected:
+		return "rejects the client certificate; give one that is valid for this user, from an authority that the server " +
+			"trusts, with " + certificate
+	case remoteAlert(err) != "" && errors.Is(err, errNotSent):
+		return "ends the TLS handshake; if it requires a client certificate, check " + certificate +
+			", and otherwise let it accept TLS 1.2 or later"
+	case errors.Is(err, sqlclient.ErrNoTLS), isOtherProtocol && errors.Is(err, errNotSent),
+		errors.Is(err, errHandshake) && p.speaksPlainText(ctx):
+		fix := "remove the key tls, or list only the other ports under tls.ports"
+		if d.flags().wantsTLS() {
+			fix = "to connect without encryption, remove the flags for TLS and a scheme such as tls://"
+		}
+		return fmt.Sprintf("has no TLS on {%s}; turn it on at the server, or %s", f.answer.request.port, fix)
+	}
+	return ""
+}
+
+// explainCertificate says why the certificate of a server is not trusted.
+func (f *Failure) explainCertificate(e *tls.CertificateVerificationError) string {
+	r, d, leaf := f.answer.request, f.server.Description, e.UnverifiedCertificates[0]
+	show := func(text string) string { return strictyaml.Clip(f.server.Redact(text)) }
+	if wrong, ok := errors.AsType[x509.HostnameError](e); ok {
+		names := slices.Clone(leaf.DNSNames)
+		for _, ip := range leaf.IPAddresses {
+			names = append(names, ip.String())
+		}
+		if len(names) == 0 {
+			return "has a certificate without a subject alternative name, so its name cannot be verified; " +
+				"give it another one, or turn off the verification with " + d.fix("tls.verify: false", "--insecure-skip-tls-verify")
+		}
+		fix := "set tls.server-name to a name in it"
+		if d.access != nil {
+			fix = "use a name from it in --endpoints (or as tls.server-name in the description)"
+		}
+		return fmt.Sprintf("has a certificate for %q, and not for %q; %s", show(strings.Join(names, ", ")), show(wrong.Host), fix)
+	}
+	if invalid, ok := errors.AsType[x509.CertificateInvalidError](e); ok && invalid.Reason == x509.Expired {
+		return "has a certificate that has expired or is not valid yet; renew it, or correct the clock of this machine"
+	}
+	if _, ok := errors.AsType[x509.UnknownAuthorityError](e); !ok {
+		return "has a certificate that is not valid for a server; the reply says why"
+	}
+	issuer, ca := show(leaf.Issuer.String()), d.fix("tls.ca", "--cacert")
+	if r.pool.login.TLS.RootCAs == nil {
+		return fmt.Sprintf("has a certificate from the authority %q, which this machine does not trust; give its file with %s", issuer, ca)
+	}
+	return fmt.Sprintf("has a certificate from the authority %q, and not from the given one; correct %s", issuer, ca)
+}
+
+// explainLogin returns what is wrong with the login of a failed request, or "" if that is not the cause.
+func (f *Failure) explainLogin() string {
+	a, d := f.answer, f.server.Description
+	r, login := a.request, a.request.pool.login
+	isRedisError := func(code string) bool {
+		return a.err == nil && r.protocol == byRedis && a.reply.failed && bytes.HasPrefix(a.reply.body, []byte(code))
+	}
+	isUnauthorized := a.httpStatus() == http.StatusUnauthorized || isRedisError("NOAUTH")
+	hasHeader := r.protocol == byHTTP && r.head.sample.Header.Get("Authorization") != ""
+	hasLogin := hasCredentials(login) || hasHeader
+	keys := d.fix("user and password under "+r.protocol, "--user NAME:PASSWORD")
+	switch {
+	case errors.Is(a.err, errNoToken):
+		return "answers the login without a token; correct http.login.token"
+	case rejectsLogin(a.err) && r.isSQL():
+		return "rejects the login; " + d.sqlLoginAdvice(r)
+	case rejectsLogin(a.err) || isUnauthorized && hasLogin:
+		return "rejects the login; correct " + keys + ", or leave that out if this port needs no login"
+	case isUnauthorized:
+		return "requires a login; add " + keys
+	case !hasLogin && f.server.offersLogin && a.httpStatus() == http.StatusBadRequest: // etcd answers like this.
+		return "rejects a request without a login; if it requires one, add " + keys
+	case isRedisError("NOPERM") || hasLogin && a.httpStatus() == http.StatusForbidden:
+		return "does not allow this request for the user; grant the permission, or use another login"
+	}
+	return ""
+}
+
+// sqlLoginAdvice says what to do if a database rejects the login of a request.
+func (d *Description) sqlLoginAdvice(r *request) string {
+	advice := "correct user, password, database or settings under sql, or let the server allow them"
+	if d.access != nil {
+		advice = "correct --user NAME:PASSWORD or the database in the address (or the keys under sql in the description)"
+	}
+	if r.protocol == byMySQL && r.pool.login.TLS != nil { // MySQL has the same error for both.
+		advice += "; if the account requires a client certificate, check " + d.fix("tls.cert", "--cert")
+	}
+	return advice
+}
+
+// httpStatus returns the status with which an HTTP server has answered the request or its login, or 0.
+func (a *Answer) httpStatus() int {
+	if e, ok := errors.AsType[*loginError](a.err); ok {
+		return e.status
+	}
+	if a.err != nil {
+		return 0
+	}
+	return a.reply.status
+}
+
+func isDialError(err error) bool {
+	e, ok := errors.AsType[*net.OpError](err)
+	return ok && e.Op == "dial"
+}
+
+func isTimeout(err error) bool {
+	e, ok := errors.AsType[net.Error](err)
+	return ok && e.Timeout()
+}
+
+// speaksTLS reports whether the port answers the first message of a TLS handshake.
+func (p *pool) speaksTLS(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, probeLimit)
+	defer cancel()
+	conn, err := dial(ctx, "tcp", p.address)
+	if err != nil {
+		return false
+	}
+	defer conn.Close()
+	trustsNobody := &tls.Config{ServerName: "localhost", RootCAs: x509.NewCertPool()}
+	err = tls.Client(conn, trustsNobody).HandshakeContext(ctx)
+	_, gotCertificate := errors.AsType[*tls.CertificateVerificationError](err)
+	return gotCertificate || remoteAlert(err) != ""
+}
+
+// speaksPlainText reports whether an HTTP or a Redis server answers without TLS, and not with it. Such a server may
+// wait for the end of a line when it gets a handshake.
+func (p *pool) speaksPlainText(ctx context.Context) bool {
+	limited, cancel := context.WithTimeout(ctx, probeLimit)
+	defer cancel()
+	conn, err := dial(limited, "tcp", p.address)
+	if err != nil {
+		return false
+	}
+	greeting, firstBytes := "OPTIONS * HTTP/1.0\r\n\r\n", "H"
+	if p.protocol == byRedis {
+		greeting, firstBytes = "PING\r\n", "+-"
+	}
+	conn.SetDeadline(time.Now().Add(probeLimit))
+	first := make([]byte, 1)
+	if _, err = io.WriteString(conn, greeting); err == nil {
+		_, err = conn.Read(first)
+	}
+	conn.Close()
+	return err == nil && bytes.ContainsAny(first, firstBytes) && !p.speaksTLS(ctx)
+}
+
+// admitsOnlyTLS reports whether a database that has rejected a login without TLS lets it go further with TLS. The probe
+// verifies no certificate, so it trusts the address exactly as much as the rejected login did. It sends no statement.
+func (p *pool) admitsOnlyTLS(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, 2*probeLimit)
+	defer cancel()
+	isStopped := func(config *tls.Config) bool {
+		login := p.login
+		login.TLS = config
+		conn, err := newPool(p.protocol, p.address, login).connect(ctx)
+		if err == nil {
+			conn.Close()
+			return false
+		}
+		e, isSQLError := errors.AsType[*sqlclient.Error](err)
+		return !isSQLError || e.MayRequireTLS()
+	}
+	// The login without TLS is repeated, because the user may have been created in the meantime.
+	return !isStopped(&tls.Config{InsecureSkipVerify: true}) && isStopped(nil)
+}
