@@ -113,6 +113,26 @@ func TestIntegrationEtcdReplacesItsLeader(t *testing.T) {
 	}
 }
 
+// The run is long, because a restarted member can take 8 s to answer.
+func TestIntegrationEtcdReturnsToItsPreferredLeader(t *testing.T) {
+	etcd := describeEtcd(t, "bin/etcd")
+	t.Parallel()
+	r := runServers(t, etcd, "--rate=50/s", "-d=22s", "--warmup=0s", "--election-timeout=500ms-1s", "--heartbeat=50ms",
+		"--fault=prefer node 1 every 500ms; crash node 1 at 2s for 4s")
+	crash, returns := r.Faults[0], 0
+	for _, op := range r.Operations {
+		if crash.At < *op.At && *op.At < *crash.Until {
+			t.Errorf("a transfer started while its target was down: %+v", op)
+		}
+		if *op.At >= *crash.Until && op.Status == result.OperationDone && !op.LagUnknown {
+			returns++
+		}
+	}
+	if returns == 0 || r.Preference.Away < (*crash.Until-crash.At)/2 {
+		t.Errorf("got the operations %+v and the absences %+v", r.Operations, r.Preference)
+	}
+}
+
 // The isolated master goes on acknowledging writes, and discards them when it learns of its successor.
 func TestIntegrationRedisSentinelLosesWrites(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir()) // The evidence goes there.
