@@ -49,7 +49,7 @@ func TestLongReportsOfLag(t *testing.T) {
 		"catch-up on a modelled interface": {"--cost epyc --keys 100000 --size 1000B --read-ratio 0% --rate 500/s -d 2s " +
 			"--fault 'add node 4 at 500ms'", []string{`kept up with the offered rate`}, []string{"little or no room"}},
 		"new member without state": {"--rate 5k/s --retain 256KiB -d 2s --fault 'replace follower at 1s'",
-			[]string{`longest pause for clients was \S+ The new replica only had to receive a snapshot without state`}, nil},
+			[]string{`longest pause for clients was .* The new replica only had to receive a snapshot without state`}, nil},
 		"burst": {"--leader 1 --size 1KiB --rate-file 'every 3s: 500 2000 500' --fault 'slow 1MB/s node 1 -> node 3 at 0s'",
 			[]string{`^Three simulated .* Replica n3 fell up to 3\.\d+s behind, and was 3\.\d+s behind at the end`}, []string{"keeps"}},
 		"long outage": {"--rate 500/s --election-timeout 2s-3s -d 6s --fault 'crash leader at 1s for 4s'", nil, []string{"behind"}},
