@@ -33,7 +33,7 @@ var (
 		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql", "witnesses", "commands",
 		"quorum",
-		"tls", "redis", "http",
+		"cleanup", "connections", "tls", "redis", "http",
 	}
 	allProtocols = []string{byHTTP, byRedis, byPostgres, byMySQL, byCommand}
 	listKeys     = []string{"each", "of", "separator"}
@@ -47,6 +47,7 @@ var (
 		"write":   {},
 		"read":    {"value", "decode", "absent"},
 		"cas":     {"mismatch", "absent"},
+		"cleanup": {"command", "user", "password", "database"},
 		"members": {"command", "user", "password", "database", "each", "is", "id", "learner"},
 		"step":    {"command", "user", "password", "database"},
 	}
@@ -144,7 +145,11 @@ func (d *decoder) decode() {
 		return
 	}
 	top := d.fields(root, "", topKeys)
-	for _, key := range []string{"start", "write", "read"} {
+	d.declareRunning(top)
+	if top["start"] == nil && !d.Running && root.Kind == yaml.MappingNode {
+		d.At(root, "", "the key start is missing, or cleanup if the servers are already running; see docs/your-system/server-description.md")
+	}
+	for _, key := range []string{"write", "read"} {
 		if top[key] == nil && root.Kind == yaml.MappingNode {
 			d.At(root, "", "the key %s is missing; see docs/your-system/server-description.md", key)
 		}
@@ -170,7 +175,9 @@ func (d *decoder) decode() {
 	d.decodeNamedCommands(top["commands"])
 	d.decodeWitnesses(witnesses)
 	d.decodeQuorum(top["quorum"])
+	sqlConnections := d.Connections
 	d.limitConnections(top["sql"])
+	d.decodeRunning(top, sqlConnections)
 }
 
 // timeout returns a time limit, or 0 if n is nil.
@@ -322,7 +329,7 @@ func (d *decoder) decodeRequests(top map[string]*yaml.Node) {
 	}
 }
 
-// request reads a request, which must use all the given operands except the ID of a member.
+// request reads a request, which must use all the given operands except the ID of a member and the key of a cleanup.
 func (d *decoder) request(n *yaml.Node, section, path string, operands []string) *request {
 	names := slices.Concat(requestKeys, furtherKeys[section])
 	keys := d.fields(n, path, names)
@@ -340,7 +347,7 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 	r.section = section
 	d.decodeMessage(r, keys, path, operands)
 	for _, name := range operands {
-		if name != memberID && !r.uses(name) {
+		if name != memberID && section != "cleanup" && !r.uses(name) {
 			d.At(n, path, "the request does not contain {%s}", name)
 		}
 	}

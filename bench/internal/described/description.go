@@ -32,6 +32,11 @@
 //	setup.go        finding the server that accepts a request of the section setup
 //	trial.go        waiting for the cluster, and trying each request before the load
 //	survival.go     asking a server that should be down
+//	endpoints.go    the addresses of a cluster that is already running
+//	running.go      the descriptions of such clusters
+//	builtin.go      those that are part of the program
+//	visit.go        what one run has written to such a cluster
+//	cleanup.go      removing that
 package described
 
 import (
@@ -59,6 +64,7 @@ type Description struct {
 	// Each node has these ports. The other nodes connect to PeerPorts.
 	Ports, PeerPorts []string
 
+	Running       bool // its servers are already running, so it has cleanup instead of start
 	Advertises    bool // the nodes can be reached at other addresses than those on which they listen
 	UsesDir       bool // it passes on the data directories
 	UsesTimers    bool // it passes on the election timeout of the run
@@ -191,6 +197,8 @@ type Layout struct {
 	Listen, Advertised func(id smr.NodeID, port string) string
 
 	ElectionMin, ElectionMax, Heartbeat time.Duration
+
+	Visit *Visit // nil unless the servers are already running
 }
 
 // Server returns the commands and the requests of one node.
@@ -199,6 +207,9 @@ func (d *Description) Server(l *Layout, id smr.NodeID) (*Server, error) {
 	decoder.decode()
 	if decoder.variablesUsed > 0 {
 		decoder.showUnexpanded(d.decoderFor(l, id))
+	}
+	if l.Visit != nil {
+		l.Visit.admit(&decoder.server)
 	}
 	return &decoder.server, decoder.Err()
 }
@@ -242,6 +253,9 @@ func (d *Description) ownPlaceholders(l *Layout, id smr.NodeID) map[string]strin
 	}
 	for _, port := range d.PeerPorts {
 		addAddress(port+advertised, l.Advertised(id, port))
+	}
+	if d.Running {
+		l.adaptToRunning(values, id)
 	}
 	return values
 }

@@ -17,6 +17,9 @@ type Patience struct {
 	// had a leader. The limit doubles whenever an attempt reaches it, up to Request.
 	Attempt, Request time.Duration
 
+	// NotStarting says that the servers have been running for long, so that no failure is taken for a part of their start.
+	NotStarting bool
+
 	// Waiting, unless it is nil, gets each further failure of a step that has failed in that way for [MistakeLimit],
 	// and nil when a step succeeds. It may be called from another goroutine.
 	Waiting func(*Failure)
@@ -71,7 +74,7 @@ func (p Patience) repeatUnlimited(ctx context.Context, attempt func() error) err
 		if !isFailure || f.Final || f.endsAtOnce(ctx) {
 			return err
 		}
-		if f.Passing {
+		if f.Passing && !p.NotStarting {
 			foreseen = time.Now()
 		}
 		cause := f.Error() // It leaves out the reply, which may contain a time or a counter.

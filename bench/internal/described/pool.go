@@ -24,6 +24,7 @@ type pool struct {
 	protocol, address string
 	login             sqlclient.Login   // HTTP and Redis use only its user, password and TLS
 	abandoned         abandonedSessions // only for SQL
+	connectLimit      time.Duration     // for opening a connection; 0 if only its request limits that
 	opened            atomic.Int32      // the connections that are idle or in use
 	freed             chan struct{}     // wakes a request that waits for a connection
 
@@ -106,6 +107,11 @@ var dial = new(net.Dialer).DialContext
 
 // open returns a new connection, which must be passed to put or discard.
 func (p *pool) open(ctx context.Context) (connection, error) {
+	if p.connectLimit > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, p.connectLimit)
+		defer cancel()
+	}
 	conn, err := p.connect(ctx)
 	if err == nil {
 		p.opened.Add(1)

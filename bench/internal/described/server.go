@@ -25,6 +25,8 @@ type Server struct {
 
 	setup, joined, status []*request
 	write, read, cas      *request // cas may be nil
+	cleanup               []*request
+	visit                 *Visit // nil unless it was already running
 	refused               selectors
 	operations            operations
 	commands              map[string][]*request // by their names; see [decoder.forEachLeader]
@@ -152,6 +154,14 @@ func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
 
 // answer is [Server.ask] for a call that its caller provides.
 func (s *Server) answer(r *request, c *call) Answer {
+	a := s.sendAndClassify(r, c)
+	if s.visit != nil {
+		s.visit.note(a)
+	}
+	return a
+}
+
+func (s *Server) sendAndClassify(r *request, c *call) Answer {
 	a := r.send(c)
 	if errors.Is(a.err, errNotSent) {
 		a.Outcome = Refused

@@ -55,6 +55,8 @@ func (f *Failure) examine(ctx context.Context, goesOn bool) (isAboutTLS bool) {
 	case a.err == nil:
 	case isSQLError || isLoginError:
 		f.What = "does not accept sessions; its output may say why"
+	case f.server.visit != nil && (isTimeout(a.err) || isDialError(a.err)):
+		f.What = "does not answer at " + a.request.pool.address + "; correct --endpoints, and check that this machine may connect"
 	case isTimeout(a.err):
 		f.What = fmt.Sprintf("does not answer this request on %s; check that the request belongs on this port, and %s",
 			port, checkPeers)

@@ -108,7 +108,10 @@ func (d *Description) Try(ctx context.Context, servers []*Server, p Patience) (F
 		}
 		return Findings{}, err
 	}
-	steps := []step{t.read, t.readAbsent, t.readClientKeys}
+	steps := []step{t.read, t.readAbsent}
+	if !d.Running { // Those have had their reads before the first write.
+		steps = append(steps, t.readClientKeys)
+	}
 	for _, s := range servers {
 		steps = append(steps, func(ctx context.Context) error { return t.readAt(ctx, s) })
 	}
@@ -145,8 +148,19 @@ func (p Patience) repeatEach(ctx context.Context, steps ...step) error {
 
 // awaitFirstWrite sends the requests of the sections setup and joined, and then a write.
 func (t *trial) awaitFirstWrite(ctx context.Context, p Patience) error {
-	for i := range t.servers[0].setup {
+	setup := t.servers[0].setup
+	if t.Running && setup != nil {
+		if err := t.findNoData(ctx, p, true); err != nil {
+			return err
+		}
+	}
+	for i := range setup {
 		if err := t.setUp(ctx, i, p); err != nil {
+			return err
+		}
+	}
+	if t.Running {
+		if err := t.findNoData(ctx, p, false); err != nil {
 			return err
 		}
 	}
@@ -237,6 +251,9 @@ func (s *Server) refusal(a *Answer, requests string) *Failure {
 	fix := "if only the leader serves them, add status with the key leads"
 	if s.Description.FindsLeader {
 		fix = "it appears to lead, so correct the key leads or leader of the status"
+	}
+	if s.visit != nil && len(s.visit.Endpoints) == 1 {
+		fix = "give the address of the primary, one that always leads to it, or the addresses of all nodes"
 	}
 	if a.Rule != "" {
 		fix += "; if the reply is no refusal, correct refused in " + a.Rule

@@ -1,0 +1,48 @@
+# A running etcd, version 3.4 or later, through its HTTP gateway.
+#   consbench run --server etcd --endpoints HOST:2379 --rate 100/s
+# The keys are consbench/runs/{run_id}/k/NUMBER. The gateway wants them in base64, whose pieces can be joined if each
+# encodes a multiple of three bytes: Y29uc2JlbmNoL3J1bnMv is "consbench/runs/", L2sv is "/k/" and L2sw is "/k0".
+connections: 10
+http:
+  login: # It is sent only with --user.
+    http: POST /v3/auth/authenticate
+    body: '{"name": {user:json}, "password": {password:json}}'
+    token: $.token
+write:
+  http: POST /v3/kv/put
+  body: '{"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv{key:base64}", "value": "{value:base64}"}'
+  ok: $.header
+read:
+  http: POST /v3/kv/range
+  body: '{"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv{key:base64}"}'
+  value: $.kvs[0].value
+  decode: base64
+  absent: $.header # It counts only if value finds nothing.
+cas:
+  http: POST /v3/kv/txn
+  body: >
+    {"compare": [{"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv{key:base64}",
+    "target": "VALUE", "value": "{expected:base64}"}],
+    "success": [{"request_put": {"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv{key:base64}",
+    "value": "{value:base64}"}}]}
+  ok: $.succeeded
+  mismatch: $.header
+cleanup:
+  http: POST /v3/kv/deleterange
+  body: >
+    {"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv", "range_end": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sw"}
+  ok: $.header
+refused: [too many requests, raft proposal dropped, not supported for learner]
+
+# The rest is used only with several addresses.
+status:
+  http: POST /v3/maintenance/status
+  body: "{}"
+  leader: $.leader
+  id: $.header.member_id
+  term: $.raftTerm
+  applied: $.raftAppliedIndex
+joined: # A linearizable read needs a quorum.
+  http: POST /v3/kv/range
+  body: '{"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv"}'
+  ok: $.header

@@ -1,0 +1,37 @@
+# A running PostgreSQL, version 10 or later. The user must be allowed to create a table.
+#   consbench run --server postgres --endpoints HOST:5432/DATABASE --user NAME:PASSWORD --rate 100/s
+connections: 10
+sql:
+  settings:
+    application_name: consbench
+setup:
+  postgres: CREATE TABLE IF NOT EXISTS consbench_{run_id} (k bigint PRIMARY KEY, v text)
+write:
+  postgres: INSERT INTO consbench_{run_id} VALUES ({key}, {value}) ON CONFLICT (k) DO UPDATE SET v = {value}
+read:
+  # A plain SELECT can return an old value. FOR SHARE makes a standby refuse it. The empty log message makes it wait for a
+  # synchronous standby even if there is no row to lock, so that a deposed primary cannot answer. Logical decoding sees
+  # that message. If it must not, or if your server forbids the function, remove the FROM clause here and under cas.
+  postgres: >
+    SELECT (SELECT v FROM consbench_{run_id} WHERE k = {key} FOR SHARE)
+    FROM pg_logical_emit_message(true, 'consbench', '')
+cas:
+  # An UPDATE that matches no row writes nothing, so it needs the log message too. A mismatch returns NULL.
+  postgres: >
+    WITH u AS (UPDATE consbench_{run_id} SET v = {value} WHERE k = {key} AND v = {expected} RETURNING 1)
+    SELECT (SELECT 1 FROM u) FROM pg_logical_emit_message(true, 'consbench', '')
+cleanup:
+  postgres: DROP TABLE IF EXISTS consbench_{run_id}
+
+# The rest is used only with several addresses.
+status:
+  # The timeline of a primary, which rises with each promotion, or 0 at a standby.
+  postgres: >
+    SELECT CASE WHEN pg_is_in_recovery() THEN 0
+    ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END
+  leads: ^[1-9]
+  term: \d+
+joined:
+  postgres: > # An ordinary user sees the row of a connected standby, but its status is NULL.
+    SELECT 1 WHERE NOT pg_is_in_recovery()
+    OR EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming' OR status IS NULL)

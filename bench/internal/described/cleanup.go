@@ -1,0 +1,123 @@
+package described
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+const (
+	// cleanupLimit is how long the cleanup waits for a cluster that does not serve it, and for each reply.
+	cleanupLimit = 30 * time.Second
+
+	// lateWrites is how long the cleanup waits after a write that has got no reply, and so may still arrive.
+	lateWrites = time.Second
+)
+
+// CleanupRequests returns the requests of the section cleanup as a person could send them, one in each line.
+func (s *Server) CleanupRequests() string {
+	return strings.Join(lists.Map(s.cleanup, func(r *request) string {
+		text := strings.Join(strings.Fields(r.describe(Operands{Key: "0"})), " ")
+		if r.usesKey() {
+			text += " (and the same for each other key of the run)"
+		}
+		return text
+	}), "\n")
+}
+
+// cleanupStep is one request of the cleanup.
+type cleanupStep struct {
+	index int // in the section
+	key   string
+}
+
+// CleanUp removes what the run has written. No other request may be in progress. It returns a failure if some data may be left.
+func (v *Visit) CleanUp(ctx context.Context, servers []*Server) *Failure {
+	if !v.hasWritten || v.foundData {
+		return nil
+	}
+	async.Sleep(ctx, lateWrites-time.Since(v.unansweredAt))
+	var steps []cleanupStep
+	for i, r := range servers[0].cleanup {
+		keys := []string{""}
+		if r.usesKey() {
+			keys = slices.Sorted(maps.Keys(v.keys))
+		}
+		steps = append(steps, lists.Map(keys, func(key string) cleanupStep { return cleanupStep{i, key} })...)
+	}
+	done := map[*Server]int{} // the number of steps
+	for progressed := time.Now(); ; {
+		before := maps.Clone(done)
+		f := v.cleanLeaders(ctx, servers, steps, done)
+		if !maps.Equal(before, done) {
+			progressed = time.Now()
+		}
+		limit := MistakeLimit
+		if f != nil && f.Passing {
+			limit = cleanupLimit
+		}
+		if f == nil || f.Final || time.Since(progressed) > limit || !async.Sleep(ctx, time.Second/4) {
+			return f
+		}
+	}
+}
+
+// cleanLeaders continues the cleanup at each server that claims to lead, because a failover can leave two. If the status
+// shows no leader, it tries all servers until one has accepted all steps.
+func (v *Visit) cleanLeaders(ctx context.Context, servers []*Server, steps []cleanupStep, done map[*Server]int) (first *Failure) {
+	leads := make([]bool, len(servers))
+	async.Each(servers, func(i int, s *Server) {
+		limited, cancel := context.WithTimeout(ctx, AttemptLimit)
+		defer cancel()
+		status, err := s.Status(limited)
+		leads[i] = err == nil && status.Leads
+	})
+	knowsLeader := slices.Contains(leads, true)
+	for i, s := range servers {
+		if knowsLeader && !leads[i] {
+			continue
+		}
+		var f *Failure
+		done[s], f = s.clean(ctx, steps, done[s])
+		if f == nil && !knowsLeader {
+			return nil
+		}
+		first = cmp.Or(first, f)
+	}
+	return first
+}
+
+// clean sends the steps from the given one, and then reads the key of the last write. It returns the number of steps
+// that have succeeded.
+func (s *Server) clean(ctx context.Context, steps []cleanupStep, next int) (done int, _ *Failure) {
+	send := func(r *request, key string) Answer {
+		s.visit.AwaitTurn(ctx)
+		limited, cancel := context.WithTimeout(ctx, cleanupLimit)
+		defer cancel()
+		return s.ask(limited, r, Operands{Key: key})
+	}
+	for ; next < len(steps); next++ {
+		r := s.cleanup[steps[next].index]
+		a := send(r, steps[next].key)
+		wasAbsent := a.Outcome == Unknown && a.err == nil && a.reply.empty // A write of unknown outcome may have had no effect.
+		if a.Outcome != Done && !wasAbsent {
+			return next, s.failure(&a, "did not accept the cleanup")
+		}
+	}
+	if key := s.visit.lastKey; key != "" {
+		if a := send(s.requestFor(command.Read), key); a.Outcome == Done {
+			f := s.failure(&a, fmt.Sprintf("still has the key %s after the cleanup", key))
+			f.Final = true
+			return next, f
+		}
+	}
+	return next, nil
+}

@@ -1,0 +1,95 @@
+package described
+
+import (
+	"maps"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestParseEndpoints(t *testing.T) {
+	all, err := ParseEndpoints([]string{"pg-0=tls://a.test:5432/app/api=8008", "[::1]:5433/"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	first, second := all[0], all[1]
+	if first.Name != "pg-0" || first.Host != "a.test" || !maps.Equal(first.Ports, map[string]string{"client": "a.test:5432", "api": "a.test:8008"}) {
+		t.Errorf("the first endpoint is %+v", first)
+	}
+	if second.Name != "[::1]:5433" || second.Host != "::1" || second.Database != "app" || !second.TLS {
+		t.Errorf("the second endpoint is %+v", second)
+	}
+	for _, text := range []string{
+		"a.test", ":1", "a.test:0", "-oOption:1", "a b:1", "ftp://a.test:1", "a.test:1/x/y", "a.test:1/client=2", "a.test:1,a.test:1",
+		"x=a.test:1,x=b.test:1", "a.test:1/x,b.test:1/y", "postgres://me:hunter2@a.test:1", "a.test:1/x?password=hunter2",
+	} {
+		if _, err := ParseEndpoints(strings.Split(text, ",")); err == nil || strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%s: the error is %v", text, err)
+		}
+	}
+}
+
+func TestBuiltinDescriptionsKeepToTheirRun(t *testing.T) {
+	endpoints, _ := ParseEndpoints([]string{"127.0.0.1:1", "127.0.0.1:2"})
+	for _, name := range BuiltinNames() {
+		d, err := LoadRunning(name, endpoints, Access{})
+		if err != nil || !d.Running || !d.FindsLeader || d.Connections != defaultRunningConnections {
+			t.Fatalf("%s: got %+v and %v", name, d, err)
+		}
+		requests := map[string]bool{}
+		for range 2 {
+			layout := NewVisit(endpoints, 100).Layout()
+			s, err := d.Server(&layout, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, r := range s.dataRequests() {
+				text := r.describe(trialOperands(0))
+				if requests[text] {
+					t.Errorf("two runs send %s", text)
+				}
+				requests[text] = true
+			}
+		}
+	}
+}
+
+func TestRulesOfRunningDescriptions(t *testing.T) {
+	const write, read = "write: {redis: 'SET {run_id}{key} {value}'}\n", "read: {redis: 'GET {run_id}{key}'}\n"
+	const valid = write + read + "cleanup: {redis: 'DEL {run_id}{key}'}\n"
+	for _, c := range []struct{ text, want string }{
+		{valid, ""},
+		{write + read, "or cleanup"},
+		{write + read + "cleanup: {redis: FLUSHALL}", "cleanup: a request does not contain {run_id}"},
+		{strings.Replace(valid, "SET {run_id}", "SET ", 1), "write: a request does not contain {run_id}"},
+		{strings.Replace(valid, "GET {run_id}", "GET ", 1), "read: a request does not contain {run_id}"},
+		{valid + "setup: [{redis: 'DEL {run_id}'}, {redis: FLUSHALL}]", "setup: a request does not contain {run_id}"},
+		{valid + "cas: {http: 'PUT /{key}/{value}/{expected}', headers: {Run: '{run_id}'}, mismatch: 409}", "cas: a request does not"},
+		{valid + "files: {a: b}", "files: applies only to servers that consbench starts"},
+		{valid + "connections: 0", "connections: "},
+		{valid + "start: x", "cleanup: applies only to running servers"},
+		{write + read + "start: x", "unknown placeholder"},
+		{write + read + "start: x\nlists: {run_id: '{name}'}", ""}, // A list keeps its name.
+	} {
+		_, err := parse("s.yaml", []byte(c.text))
+		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s\nhas the error %v, want %q", c.text, err, c.want)
+		}
+	}
+}
+
+func TestTurnsArePaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		v := NewVisit(nil, 200)
+		v.AwaitTurn(t.Context())
+		time.Sleep(time.Minute) // A pause must not allow a burst.
+		began := time.Now()
+		for range 401 {
+			v.AwaitTurn(t.Context())
+		}
+		if took := time.Since(began); took != 2*time.Second {
+			t.Errorf("400 further turns at 200 per second took %v", took)
+		}
+	})
+}
