@@ -87,8 +87,10 @@ func (c *Capacity) After(limit *Bottleneck) *Capacity {
 // CrowdedOut reports whether unrelated programs took the CPUs while the cluster was serving. b may be nil.
 func (b *Bottleneck) CrowdedOut() bool { return b != nil && b.WhileServing().Users.CrowdedOut() }
 
-// ExpectSaturation removes the warnings about saturation from a run that was meant to saturate the cluster.
+// ExpectSaturation removes the warnings about saturation from a run that was meant to saturate the cluster. If other
+// programs crowded the run out instead, its Capacity becomes a lower bound.
 func (r *Run) ExpectSaturation() {
+	r.Capacity = r.Capacity.After(r.Limit)
 	all := r.CodedWarnings()
 	r.Warnings, r.WarningCodes = []string{}, nil
 	for _, w := range all {

@@ -113,7 +113,9 @@ func TestCrowdedRunAfterTheSearchIsALowerBound(t *testing.T) {
 	found := &result.Capacity{Clients: 64}
 	for others, isBound := range map[float64]bool{0.1: false, 0.7: true} {
 		limit := &result.Bottleneck{Users: &result.CPUUsers{Own: 0.9 - others, Others: others}}
-		if got := found.After(limit); got.IsLowerBound() != isBound || found.IsLowerBound() {
+		run := result.Run{Capacity: found, Limit: limit}
+		run.ExpectSaturation()
+		if got := run.Capacity; got.IsLowerBound() != isBound || found.IsLowerBound() {
 			t.Errorf("if other programs use %g of the CPUs, %+v becomes %+v", others, found, got)
 		}
 	}
