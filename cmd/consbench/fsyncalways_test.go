@@ -25,6 +25,13 @@ func TestFsyncAlwaysSeparatesClients(t *testing.T) {
 	runLine(t, 0, compare+" --think-time 0s", note)
 }
 
+func TestFsyncAlwaysSeparatesClientsOnARealDisk(t *testing.T) {
+	const run = "run --network tcp --storage disk --fsync always --clients 4 -d 200ms --warmup 10ms"
+	const note = "The verdict can change with independent clients"
+	lacks(t, runLine(t, 0, run, "pausing 0s-10us"), note)
+	runLine(t, 0, run+" --think-time 0s", note)
+}
+
 // saveAsBefore removes the think time from the command in a file, as if that had been its default.
 func saveAsBefore(t *testing.T, path string) {
 	t.Helper()

@@ -5,6 +5,7 @@ package main
 import (
 	"strings"
 	"testing"
+	"time"
 )
 
 // Many clients lower the throughput of EPaxos here, but a short probe with them can be lucky. With about the same
@@ -38,5 +39,14 @@ func TestLongReportsRecommendPackets(t *testing.T) {
 				t.Errorf("%s says %q %d times:\n%s", command, note, n, text)
 			}
 		}
+	}
+}
+
+// TestLongLateDropMarksThePeak has a throughput that drops by a quarter after 20 seconds, with every seed.
+func TestLongLateDropMarksThePeak(t *testing.T) {
+	const flags = "-p mencius -n 5 --packets cubic --bandwidth 20Mbit/s --size 16KiB --delay 5ms --clients max"
+	run, _ := runWithReport(t, flags, "UNCERTAIN")
+	if need := run.Capacity.Need; need.Duration < time.Minute {
+		t.Errorf("the peak needs %v, want at least a minute", need)
 	}
 }
