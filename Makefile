@@ -237,7 +237,7 @@ failover: ## results: regenerate results/failover.md (7 minutes on a quiet machi
 	-cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3 # or that on PATH
 	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./places -program ../../bin/consbench-peers -o ../../results/failover.md $(FAILOVER)
 
-etcd: ## results: regenerate the tables in results/etcd.md (21 minutes on a quiet Linux machine; ONLY=disks, quorums, regions or restarts)
+etcd: ## results: regenerate the tables in results/etcd.md (23 minutes on a quiet Linux machine; ONLY=disks, prefer, quorums, regions or restarts)
 	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
 	cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3
 	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./predictions -program ../../bin/consbench-peers -o ../../results/etcd.md -only '$(ONLY)'

@@ -55,7 +55,7 @@ func main() {
 	out := flag.String("o", "etcd.md", "the `page` whose tables are replaced")
 	duration := flag.Duration("d", 15*time.Second, "length of the run in each placement")
 	trials := flag.Int("trials", 34, "number of failovers in each of three clusters")
-	only := flag.String("only", "", "the `part` to measure: disks, quorums, regions or restarts (default all)")
+	only := flag.String("only", "", "the `part` to measure: disks, prefer, quorums, regions or restarts (default all)")
 	flag.Parse()
 	if flag.NArg() > 0 || *path == "" {
 		fmt.Fprintln(os.Stderr, "predictions: -program PATH is required, and positional arguments are not accepted")
@@ -63,12 +63,13 @@ func main() {
 	}
 	parts := map[string]func() ([]doc.Section, error){
 		"disks":    func() ([]doc.Section, error) { return measureDisks(*path) },
+		"prefer":   func() ([]doc.Section, error) { return measurePreference(*path) },
 		"quorums":  func() ([]doc.Section, error) { return measureQuorums(*path) },
 		"regions":  func() ([]doc.Section, error) { return measureRegions(*path, *duration, *trials) },
 		"restarts": func() ([]doc.Section, error) { return measureRestarts(*path) },
 	}
 	if *only != "" && parts[*only] == nil {
-		fmt.Fprintf(os.Stderr, "predictions: -only %q is not disks, quorums, regions or restarts\n", *only)
+		fmt.Fprintf(os.Stderr, "predictions: -only %q is not disks, prefer, quorums, regions or restarts\n", *only)
 		os.Exit(2)
 	}
 	for name, measure := range parts {
