@@ -12,8 +12,8 @@ type Witnessed interface {
 
 // Commander is implemented by a system that has named shell commands.
 type Commander interface {
-	// RunCommand starts a command for a node. The channel receives one value when the command has ended, and need
-	// not be read. [System.Stop] kills a command that is still running.
+	// RunCommand starts a command with the links of a node. The channel receives one value when the command has
+	// ended, and need not be read. [System.Stop] kills a command that is still running.
 	RunCommand(name string, id smr.NodeID) <-chan CommandExit
 }
 
@@ -21,7 +21,9 @@ type Commander interface {
 type CommandExit struct {
 	At     smr.Time
 	Status int    // -1 if a signal ended it, or if it could not be started
-	Output string // an excerpt without secrets
+	Output string // an excerpt without secrets, which ends with the last line
+
+	NotStarted error // why it could not be started, or nil
 }
 
 // EndWatcher is implemented by a system that can tell in which state the faults have left its nodes. That follows the

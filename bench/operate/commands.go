@@ -79,6 +79,9 @@ func (c *commands) collect() {
 func (c *commands) exited(record result.Operation, exit cluster.CommandExit) {
 	status, reason := result.OperationFailed, "it ended without an exit status"
 	record.Output = exit.Output
+	if exit.NotStarted != nil {
+		reason = "it could not start: " + exit.NotStarted.Error()
+	}
 	if exit.Status >= 0 {
 		record.ExitStatus = new(exit.Status)
 		reason = fmt.Sprintf("it exited with status %d", exit.Status)

@@ -278,8 +278,7 @@ func (w *Watch) describe(now smr.Time) *result.EndState {
 	return state
 }
 
-// Interrupt takes the state as it is, if the wait for the cluster to settle has begun and is not over. A contest that
-// has not ended gets no conclusion.
+// Interrupt takes the state as it is, if the wait for the cluster to settle has begun and is not over.
 func (w *Watch) Interrupt() {
 	if w.stage == settling {
 		w.concludeEarly()
@@ -310,7 +309,7 @@ func (w *Watch) Report(o *cluster.Outcome) {
 	since := phrase.InSeconds(time.Duration(w.state.SinceFaults)) + " after the last fault or operation"
 	if leaders := w.state.Leaders(); len(leaders) > 1 {
 		contest := "the run was interrupted before they had been tested"
-		if w.stage == concluded {
+		if w.stage != contesting {
 			contest = w.contest.summary()
 		}
 		o.Warn(result.WarnTwoLeaders, fmt.Sprintf("the cluster was left with %d leaders: %s still claimed to lead %s; %s",

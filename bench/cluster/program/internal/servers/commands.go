@@ -36,7 +36,7 @@ func (c *Cluster) RunCommand(name string, id smr.NodeID) <-chan cluster.CommandE
 	})
 	exit := make(chan cluster.CommandExit, 1)
 	if err != nil {
-		exit <- cluster.CommandExit{At: c.Now(), Status: -1, Output: err.Error()}
+		exit <- cluster.CommandExit{At: c.Now(), Status: -1, NotStarted: err}
 		return exit
 	}
 	c.background.Go(func() { exit <- c.execute(name, id, command) })
@@ -69,7 +69,7 @@ func (c *Cluster) execute(name string, id smr.NodeID, command *described.Command
 	})
 	defer ended()
 	if err != nil {
-		return cluster.CommandExit{At: c.Now(), Status: -1, Output: err.Error()}
+		return cluster.CommandExit{At: c.Now(), Status: -1, NotStarted: err}
 	}
 	status, output := command.Wait()
 	c.ending.Disturb()
