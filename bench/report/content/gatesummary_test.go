@@ -342,3 +342,15 @@ func TestGateNamesAPossibleHarmWithoutAnInterval(t *testing.T) {
 		}
 	}
 }
+
+// A percentage alone would exaggerate the rise of a rare event.
+func TestGateGivesTheFiguresOfAPossibleHarm(t *testing.T) {
+	r := failedRow(t, "operation.not_done", 0.25, 0.5)
+	r.Protocol, r.Outcome, r.Seeds, r.Low, r.High = "raft", "pass", 64, new(-0.5), new(2.5)
+	got := strings.Join(gatereport.WarningTexts(&result.Gate{Verdict: result.GatePass, PossibleHarm: &r}), " ")
+	for _, want := range []string{"operations that did not complete", "up to 250% higher", "+100% (0.25", "--seeds 256"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q lacks %q", got, want)
+		}
+	}
+}

@@ -71,8 +71,14 @@ func (g *report) possibleHarm() string {
 	if *worst.Change < 0 {
 		direction = " lower"
 	}
-	return "The runs do not rule out that " + subjectOf(r) + g.place(r) + " is up to " + amount(&worst) + direction +
-		": the observed change is " + doc.Change.Format(*r.Change) + ", and " + g.narrowing(r) + "."
+	subject := subjectOf(r)
+	if counted := lostCommands[r.Metric]; counted != "" {
+		subject = "the mean number of " + counted + " with " + r.Protocol
+	}
+	before, now := meanValues(r)
+	observed := doc.Change.Format(*r.Change) + " (" + before + " to " + now + ")"
+	return "The runs do not rule out that " + subject + g.place(r) + " is up to " + amount(&worst) + direction +
+		": the observed change is " + observed + ", and " + g.narrowing(r) + "."
 }
 
 // subjectOf names the metric and the protocol of a row, as in "the longest outage of raft".
