@@ -54,6 +54,9 @@ func (r *runner) drain(interruption context.Context, interrupted bool) (ending, 
 	if err == nil {
 		err = r.watchEnd(ctx, &end)
 	}
+	if err == nil {
+		err = r.countLostWrites(ctx, &end)
+	}
 	return end, err
 }
 
@@ -61,27 +64,33 @@ func (r *runner) drain(interruption context.Context, interrupted bool) (ending, 
 const proofElections = 10
 
 // prove runs the final proof for as long as it makes progress, and updates end. The statistics must have been taken.
-func (r *runner) prove(ctx context.Context, prover cluster.Prover, end *ending) (err error) {
+func (r *runner) prove(ctx context.Context, prover cluster.Prover, end *ending) error {
 	r.evidence.Note(r.clients.Now(), "the final proof begins")
-	limit := r.patience() + proofElections*smr.Time(r.cfg.ElectionMax)
-	if len(r.schedule) > 0 { // A replica may have just restarted.
-		limit = max(limit, r.ownLimits().Start)
-	}
-	succeeded, done := prover.Prove()
-	for progressed := true; progressed && !done; {
-		before := succeeded
-		r.report.answered = succeeded
-		progressed, err = r.await(ctx, Proving, limit, func() bool {
-			succeeded, done = prover.Prove()
-			return done || succeeded > before
-		})
-	}
+	done, err := r.awaitProgress(ctx, prover.Prove)
 	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		end.interrupted, end.settled = true, false
 		return nil
 	}
 	end.settled = end.settled && (done || r.system.Settled())
 	return err
+}
+
+// awaitProgress polls a series of final requests until it is done, or until the number of its successes stops growing.
+func (r *runner) awaitProgress(ctx context.Context, poll func() (succeeded int, done bool)) (done bool, err error) {
+	limit := r.patience() + proofElections*smr.Time(r.cfg.ElectionMax)
+	if len(r.schedule) > 0 { // A replica may have just restarted.
+		limit = max(limit, r.ownLimits().Start)
+	}
+	succeeded, done := poll()
+	for progressed := true; progressed && !done; {
+		before := succeeded
+		r.report.answered = succeeded
+		progressed, err = r.await(ctx, Proving, limit, func() bool {
+			succeeded, done = poll()
+			return done || succeeded > before
+		})
+	}
+	return done, err
 }
 
 // withGracePeriod returns a context that ends shortly after ctx. A user who interrupts a run still

@@ -89,7 +89,7 @@ func (r *runner) saveFolder(o *cluster.Outcome, findings []string) (path string,
 	c.Findings = append(c.Findings, o.Evidence...)
 	c.Errors, c.Files = o.Errors, o.Files
 	c.Logs, _ = r.system.(nodelog.Source)
-	if r.cfg.Keys > 0 && o.NoHistory == "" {
+	if r.cfg.Keys > 0 && o.NoHistory == "" && o.LostWrites == nil {
 		history, _ := r.clients.History()
 		c.History = history.Operations
 	}

@@ -168,6 +168,9 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 		"propose": {"red at 0s", "red at 0s; blue to node 2 at 0s"}, "payload": {"random", "name"}, "cold-start": {"true", "false"},
 		"mix": {"ycsb-b", "ycsb-c", "ycsb-f"}, "read-mode": {"log", "index", "lease", "stale"}, "read-ratio": {"0", "7%", "0.95", "100%"},
 		"key-distribution": {"uniform", "latest"}, "conflicts": {"0%", "2%", "1"}, "max-clock-drift": {"0", "0", "1%"}, "apply-latency": {"0", "10us"},
+
+		"allow-lost-writes": {"false"},
+
 		"rate-file":   {"every 1s: 100 2500 300", "every 2s: 0 0.5; every 3s: 1e6"},
 		"rate-column": {"sum"}, "rate-time": {"started"}, "rate-from": {"1s", "peak"}, "rate-scale": {"1", "2.5", "1/60"},
 		"rate-match": {"^REQUEST", `\bGET /a\b`},

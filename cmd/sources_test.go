@@ -53,7 +53,7 @@ var companions = map[string]string{
 	"processes":  "--network tcp", "listen": "--network tcp", "keep": "--network tcp --storage disk",
 	"cluster": "--insecure", "rate-column": "--rate-file 'every 1s: 5 9'", "rate-scale": "--rate-file 'every 1s: 5 9'",
 	"rate-from": "--rate-file 'every 1s: 5 9' -d 1s", "rate-time": "--rate-file 'every 1s: 5 9'",
-	"rate-match": "--rate-file 'every 1s: 5 9'",
+	"rate-match": "--rate-file 'every 1s: 5 9'", "allow-lost-writes": "--exec true",
 }
 
 // attempted runs a command line without measuring anything. It returns the configurations that the command tried to

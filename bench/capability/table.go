@@ -358,6 +358,11 @@ var (
 		refused(liveCores, "does not measure the retained heap").instead(useSimulation),
 		refused(Library|Programs|External, "does not report its heap"))
 
+	// LostWrites is the count of the acknowledged writes that are absent at the end.
+	LostWrites = define(LiveProgram|described,
+		refused(SimulatedProgram, "has its lost writes counted only in real time").instead("use --network inproc"),
+		refused(Cores|Library|External, "must never lose an acknowledged write").instead("remove it, or use --server or --exec"))
+
 	// NodeUsage is the CPU time and the memory of the processes of each node.
 	NodeUsage = define(livePrograms|RunningServers,
 		refused(SimulatedProgram, "has its processes measured only in real time").instead("use --network inproc"),

@@ -64,6 +64,9 @@ type Outcome struct {
 	Witnesses []result.Witness
 	EndState  *result.EndState // nil unless the system is an [EndWatcher], and was asked for it or has lost a node
 
+	// LostWrites is nil unless the run allows lost writes. The clients then keep no history, and Omissions says so.
+	LostWrites *result.LostWrites
+
 	Extensions []string // of the node protocol, that all nodes declared
 	Failure    error    // why the nodes of a program cannot continue, which may have shown only when they were stopped
 

@@ -16,6 +16,13 @@ type Prover interface {
 	Prove() (succeeded int, done bool)
 }
 
+// LossCounter is implemented by a system that can count the acknowledged writes that it has lost. That is the last
+// step of a run, and its result is [Outcome.LostWrites].
+type LossCounter interface {
+	// CountLostWrites is used like [Prover.Prove].
+	CountLostWrites() (progress int, done bool)
+}
+
 // Proof is the result of the final proof. Whether its reads returned the right values is a separate check.
 type Proof struct {
 	Skipped   string // why there was no proof; the other fields are then empty

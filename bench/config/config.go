@@ -111,6 +111,9 @@ type Config struct {
 	MaxClockDrift   float64                  `json:"max_clock_drift,omitempty"`  // the clock rate error that leases allow for, from 0 to 1
 	ApplyLatency    time.Duration            `json:"apply_latency_ns,omitempty"` // time to apply each write
 
+	// AllowLostWrites gives each write a new key, and counts those that are absent at the end.
+	AllowLostWrites bool `json:"allow_lost_writes,omitempty"`
+
 	Duration time.Duration `json:"duration_ns"`
 	Warmup   time.Duration `json:"warmup_ns"`
 	Cold     bool          `json:"cold_start,omitempty"` // start measuring when the cluster starts

@@ -28,6 +28,7 @@ const defaultClockDrift = 0.05
 // readSettings are the settings of key-value workloads. The defaults of --keys and --size depend
 // on them.
 var readSettings = Settings{
+	lostWritesSetting,
 	{
 		Name: "mix", Group: GroupReads, Key: "workload.mix",
 		Help: "run a YCSB workload on a key-value store: ycsb-a (50% reads), ycsb-b (95%), ycsb-c (100%), ycsb-d (95%, of recent inserts) or ycsb-f (read-modify-write)",
@@ -136,7 +137,7 @@ func words[T ~string](values []T) []string {
 // KeyValue reports whether the run has a key-value workload, in which replicas store real values
 // and reads return them.
 func (c *Config) KeyValue() bool {
-	return c.Mix != "" || c.ReadRatio > 0 || c.KeyDistribution != "" || c.ReadMode != ""
+	return c.Mix != "" || c.ReadRatio > 0 || c.KeyDistribution != "" || c.ReadMode != "" || c.AllowLostWrites
 }
 
 // Operations returns the operations of the key-value workload, or the zero Mix if there is none.

@@ -42,6 +42,7 @@ func (c *Config) validateKeyValue(v *validation, known []smr.Protocol) {
 	if !c.KeyValue() {
 		return
 	}
+	c.validateLostWrites(v)
 	v.refuse(c.Keys == 0, "keys", "a key-value workload needs at least one key; omit --keys for the default of %d", ycsbRecords)
 	v.refuse(len(c.Propose) > 0, "propose", "cannot be combined with a key-value workload; remove --%s", c.keyValueFlag())
 	hasReads := c.Operations().HasReads() || c.RunsProgram() // consbench itself reads from a program.
@@ -52,6 +53,8 @@ func (c *Config) validateKeyValue(v *validation, known []smr.Protocol) {
 // keyValueFlag returns the name of a flag that selects the key-value workload of c.
 func (c *Config) keyValueFlag() string {
 	switch {
+	case c.AllowLostWrites:
+		return lostWritesSetting.Name
 	case c.Mix != "":
 		return "mix"
 	case c.ReadMode != "":

@@ -11,6 +11,7 @@ import (
 
 // workloadSettings are the settings that decide which commands are sent, from where and when.
 var workloadSettings = []string{
+	"allow-lost-writes",
 	"mix", "read-ratio", "conflicts", "key-distribution", "phase", "client-regions", "propose", "rate", "clients", "arrival",
 	"inflight", "payload", "size", "check", "keys", "duration", "cold-start", "rate-file", "think-time",
 	"rate-column", "rate-time", "rate-match", "rate-from", "rate-scale",

@@ -18,6 +18,9 @@ var operationKeys = []string{
 // recoveryKeys are key metrics too. Only runs whose groups or whose quorum had to recover have them.
 var recoveryKeys = []string{"groups.recovery.last", "quorum.recovery"}
 
+// lossKeys are key metrics too. Only runs with --allow-lost-writes have them.
+var lossKeys = []string{"lost.writes", "lost.window"}
+
 // decisionKeys are key metrics too. Only protocols that report their decisions have them.
 var decisionKeys = []string{"execution.p50", "fast_path"}
 
@@ -45,7 +48,7 @@ func IsKeyFor(name string, reads bool) bool {
 	if slices.Contains(operationKeys, name) || slices.Contains(decisionKeys, name) || slices.Contains(recoveryKeys, name) {
 		return true
 	}
-	if slices.Contains(AfterKeys(reads), name) {
+	if slices.Contains(AfterKeys(reads), name) || slices.Contains(lossKeys, name) {
 		return true
 	}
 	if reads {
@@ -62,6 +65,7 @@ var sideBySide = []string{
 	"read.p50", "read.p99", "write.p50", "write.p99", "read.unavailable", "write.unavailable", "stale_reads", "staleness.max", "messages/op",
 	"operation.not_done", "operation.duration", "operation.pause", "operation.p99_during", "leader.away",
 	"groups.recovery.median", "groups.recovery.last", "groups.slowest", "groups.frames",
+	"lost.writes", "lost.window",
 }
 
 // SideBySide returns the metrics shown in the table that compares the runs of one file, in registry

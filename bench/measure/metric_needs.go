@@ -36,6 +36,7 @@ var needs = map[string]*capability.Capability{
 	"heap.*":        capability.RetainedHeap,
 	"node_cpu/op":   capability.NodeUsage,
 	"node_peak_rss": capability.NodeUsage,
+	"lost.*":        capability.LostWrites,
 }
 
 // Needs returns the capability that a run must have to give a metric a value, or nil if it needs none. The name may

@@ -84,6 +84,11 @@ var registry = func() []Metric {
 			"healed and the cluster had had its time to settle."),
 		define("end.missing", Count, Lower, true, Other, Detail, "Described servers that ran at that time, but had not joined "+
 			"the cluster or did not answer; see end.leaders."),
+		define("lost.writes", Count, Lower, true, Other, FailedCommands, "Acknowledged writes of the whole run that the leader "+
+			"lacked at the end, with --allow-lost-writes. Of several leaders, the one that lacks the most counts. It is a "+
+			"lower bound if some keys could not be read."),
+		define("lost.window", Nanoseconds, Lower, true, Other, Detail, "Time from the first to the last acknowledgement of "+
+			"those writes. If writes survived between two losses that are more than a second apart, it is the longest such span."),
 		define("operation.not_done", Count, Lower, true, Other, Outage, "Transfers, membership changes, restarts and commands that failed, were refused, did not finish or did not start in the measured period."),
 		define("operation.duration", Nanoseconds, Lower, true, Other, FailoverTime, "Time from the start of an operation until the leader saw it complete, until the last of several groups had moved, or until a restarted replica had caught up. An operation that is not done counts with the rest of the measured period."+worst),
 		define("operation.catch_up", Nanoseconds, Lower, true, Other, Detail, "Time from the start of an operation until its learner had caught up with the leader. For a restart, it begins when the replica is started again."+worst),

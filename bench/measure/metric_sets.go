@@ -19,6 +19,7 @@ var introduced = [...][]string{
 	6: {"leader_changes"},
 	7: {"end.*"},
 	8: {"leader.away"},
+	9: {"lost.*"},
 }
 
 // MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set

@@ -12,6 +12,9 @@ const (
 	FindingNoCommands        WarningCode = "no_commands"        // the load was too light to send a command
 	FindingUntestedFault     WarningCode = "untested_fault"     // no command was sent or waiting during a fault
 	FindingSmallPart         WarningCode = "small_part"         // the run replayed only the start of a recorded load
+	FindingLostWrites        WarningCode = "lost_writes"        // the leader lacked acknowledged writes at the end
+	FindingUntestedLoss      WarningCode = "untested_loss"      // the lost writes were counted without the worst kind of failover
+	FindingNoLostWrites      WarningCode = "no_lost_writes"     // the lost writes were counted, and there were none
 	FindingUnrecovered       WarningCode = "unrecovered"        // the run ended in an outage or a failover
 	FindingLivelock          WarningCode = "livelock"           // see [Livelock]
 	FindingShortTimeout      WarningCode = "short_timeout"      // a fault's delay was too long for the election timeout
@@ -37,6 +40,8 @@ var findingSeverities = map[WarningCode]Severity{
 	FindingNoCommands:        SeverityQualifies,
 	FindingUntestedFault:     SeverityQualifies,
 	FindingOverCapacity:      SeverityQualifies,
+	FindingLostWrites:        SeverityQualifies,
+	FindingUntestedLoss:      SeverityQualifies,
 	FindingUnrecovered:       SeverityQualifies,
 	FindingLivelock:          SeverityQualifies,
 	FindingShortTimeout:      SeverityQualifies,
@@ -51,6 +56,7 @@ var findingSeverities = map[WarningCode]Severity{
 	FindingNeedlessElections: SeverityQualifies,
 
 	FindingOutage:           SeverityMinor,
+	FindingNoLostWrites:     SeverityMinor,
 	FindingSkippedFault:     SeverityMinor,
 	FindingSlowTakeover:     SeverityMinor,
 	FindingReplicaWasBehind: SeverityMinor,

@@ -163,6 +163,8 @@ type Run struct {
 	QuorumRule QuorumRule `json:"quorum_rule,omitempty"`
 	// EndState is the state of described servers after a run with a schedule, or after a node has exited by itself.
 	EndState *EndState `json:"end_state,omitempty"`
+	// LostWrites is nil without --allow-lost-writes.
+	LostWrites *LostWrites `json:"lost_writes,omitempty"`
 
 	// Capacity is the search that chose the clients of this run. It is nil without --clients max.
 	Capacity *Capacity `json:"capacity,omitempty"`

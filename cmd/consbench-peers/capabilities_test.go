@@ -367,7 +367,8 @@ func (w *walk) metrics(t *testing.T) {
 			args, _ := w.command("--threshold " + m.Name + "<=1" + unit)
 			wantRefused(t, args, gap)
 		}
-		if run == nil || (needed == capability.NodeUsage && runtime.GOOS != "linux") {
+		needsItsSetting := needed == capability.LostWrites
+		if run == nil || needsItsSetting || (needed == capability.NodeUsage && runtime.GOOS != "linux") {
 			continue
 		}
 		if _, known := values.Of(run, m.Name); known != w.system.Has(needed) {

@@ -53,6 +53,9 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	c.ReportSwaps(o)
 	c.ReportStale(o)
 	c.ReportValues(o)
+	c.ReportLostWrites(o)
+	o.LostWrites = c.LostWrites()
+	c.keepAcknowledged(o)
 	c.ReportRefusals(o)
 	if text := c.PartialExtensions(); text != "" {
 		o.Warn(result.WarnOther, text)
@@ -132,7 +135,7 @@ func (c *Cluster) addFacts(o *cluster.Outcome, run *result.Run) {
 	if c.servers != nil {
 		c.servers.AddFacts(run)
 	}
-	run.DataDir = c.KeptDir()
+	run.DataDir, run.LostWrites = c.KeptDir(), o.LostWrites
 	c.AddCounts(run)
 	if c.Opts.Simulated || run.Measured == 0 {
 		return

@@ -95,6 +95,9 @@ func (p *filePair) measured(limits []stat.Threshold) batch {
 
 // judgeLimit checks one limit. The check has no figures if neither file has the metric.
 func (p *filePair) judgeLimit(t *Trial, l stat.Threshold) *check {
+	if limitsLoss(l) {
+		return p.thresholdCheck(l)
+	}
 	floor := t.floor(l)
 	if p.staysBelow(l.Metric, floor) && l.Relative {
 		c := p.newCheck(l.Metric)

@@ -178,6 +178,7 @@ func (p *filePair) judge(g *ledger) error {
 	}
 	p.countWarnings(g)
 	g.add(p.missedExpectations()...)
+	p.judgeLosses(g)
 	g.AdvisedRepeat = max(g.AdvisedRepeat, p.advisedRepeat())
 	hasStatistics := p.pairs() >= stat.MinPairs
 	switch {
@@ -218,25 +219,33 @@ func (p *filePair) missedExpectations() (missed []*check) {
 // and an absolute one each run.
 func (p *filePair) checkThresholds(g *ledger) {
 	for _, t := range p.Thresholds {
-		c := p.newCheck(t.Metric)
-		if !t.Relative {
-			missed := lists.Find(p.valuesOf(1, t.Metric), func(f values.Figure) bool { return !f.Meets(t) })
-			if missed != nil {
-				c.change = nil
-				c.setFigures(figures{old: c.old, new: missed, redefined: c.redefined})
-			}
-		}
-		if c.old == nil && c.new == nil {
+		if c := p.thresholdCheck(t); c.old == nil && c.new == nil {
 			g.Skipped = append(g.Skipped, c.skip("", inNeitherFile))
-			continue
+		} else {
+			g.add(c)
 		}
-		c.note = c.valueNote()
-		c = judgeThreshold(*c, t)
-		if gap := p.missingValues(t.Metric, t.Relative); gap != "" {
-			c.withholdPass(gap)
-		}
-		g.add(c)
 	}
+}
+
+// thresholdCheck checks one threshold in that way. The check has no figures if neither file has the metric.
+func (p *filePair) thresholdCheck(t stat.Threshold) *check {
+	c := p.newCheck(t.Metric)
+	if !t.Relative {
+		missed := lists.Find(p.valuesOf(1, t.Metric), func(f values.Figure) bool { return !f.Meets(t) })
+		if missed != nil {
+			c.change = nil
+			c.setFigures(figures{old: c.old, new: missed, redefined: c.redefined})
+		}
+	}
+	if c.old == nil && c.new == nil {
+		return c
+	}
+	c.note = c.valueNote()
+	c = judgeThreshold(*c, t)
+	if gap := p.missingValues(t.Metric, t.Relative); gap != "" {
+		c.withholdPass(gap)
+	}
+	return c
 }
 
 // Why a metric was not compared.

@@ -29,6 +29,8 @@ const (
 // kinds lists the findings in the order of their harm to users. A cause follows its effect.
 var kinds = []kind{
 	{result.WarnTwoLeaders, promoted(result.WarnTwoLeaders), detail},
+	{result.FindingLostWrites, lostWrites, detail},
+	{result.FindingUntestedLoss, untestedLoss, detail},
 	{result.FindingNoCommands, noCommands, func(f Finding) string { return nothingSent + ", because " + f.Detail }},
 	{result.FindingUntestedFault, untestedFaults, untestedFaultText},
 	{result.WarnSameVersion, promoted(result.WarnSameVersion), detail},
@@ -94,6 +96,7 @@ var kinds = []kind{
 		}
 		return fmt.Sprintf("%s (%s), no command was acknowledged for %s%s", when, f.Subject, timeText(f.Value), f.Detail)
 	}},
+	{result.FindingNoLostWrites, noLostWrites, detail},
 	{result.FindingSkippedFault, skippedFaults, func(f Finding) string {
 		return fmt.Sprintf("the run skipped %s (%s)", doc.Plural(f.Count, "scheduled fault"), f.Detail)
 	}},

@@ -41,6 +41,7 @@ const (
 	NoQuorumLoss                           // no client waited for a quorum to return
 	NoObservedLag                          // the lag of the replicas was not observed
 	NoEndState                             // the run has no end state, or that does not say who leads
+	NoLossCount                            // the lost writes were not counted
 	NoPreference                           // the schedule prefers no leader
 )
 
@@ -53,6 +54,8 @@ func WhyMissing(r *result.Run, metric string) MissingValue {
 	isOfKind := family == "read" || family == "write" || family == "staleness" || name == "stale_reads"
 	because := func(cause MissingCause) MissingValue { return MissingValue{Cause: cause} }
 	switch {
+	case family == "lost":
+		return because(NoLossCount)
 	case needed != nil && !needed.On(r.Backends()):
 		return because(NotMeasured)
 	case part == nil && measure.IsPeriod(scope):
@@ -146,6 +149,7 @@ var missingTexts = map[MissingCause]string{
 	NoQuorumLoss:       "no client waited for a lost quorum to return",
 	NoObservedLag:      "the lag was not observed",
 	NoPreference:       "the schedule has no operation prefer",
+	NoLossCount:        "it needs --allow-lost-writes, and a leader at the end of the run",
 	NoEndState:         "it needs --server and a fault, and end.leaders also a status that names the leader",
 }
 

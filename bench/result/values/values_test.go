@@ -123,6 +123,7 @@ func TestRunsHaveEachMetric(t *testing.T) {
 	r.Preference = &result.Preference{Away: value()}
 	r.Heap = &result.Heap{Live: value(), Growth: value(), Operations: 1009}
 	r.NodeUsage = &result.NodeUsage{CPUPerOperation: ptr(f()), PeakRSS: value()}
+	r.LostWrites = &result.LostWrites{Leaders: []result.LostAt{{Lost: 4007, Until: 4013}}}
 	r.EndState = &result.EndState{Nodes: slices.Concat(
 		slices.Repeat([]result.NodeState{{State: result.NodeLeads}}, 4001), slices.Repeat([]result.NodeState{{State: result.NodeSilent}}, 4003))}
 	seen := map[float64]string{}
@@ -131,7 +132,7 @@ func TestRunsHaveEachMetric(t *testing.T) {
 		switch measure.Needs(m.Name) {
 		case capability.RetainedHeap:
 			run.Network = config.NetworkSim
-		case capability.NodeUsage:
+		case capability.NodeUsage, capability.LostWrites:
 			run.Protocol = smr.ExecName
 		}
 		if m.Name == "leader_changes" {

@@ -50,6 +50,10 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 	}
 	o.Record, o.Notify, o.Waiting = run.Evidence.Record, run.Notify, run.Waiting
 	o.UpgradeTo = c.UpgradeTo
+	o.AllowLostWrites = c.AllowLostWrites
+	if c.Rate == 0 { // The settings of an open loop have been checked against the limit.
+		o.MaxNewKeys = c.MaxNewKeys()
+	}
 	isDescribed := run.Protocol.IsDescribed()
 	if isDescribed {
 		if err := o.LoadDescriptions(run.Protocol.Description, run.Schedule, c.Nodes); err != nil {

@@ -137,6 +137,9 @@ func (r *Run) explainMisfit(covered *coverage) result.Check {
 		c.Detail += r.Lease.cause(smr.Time(o.Return) - r.From)
 	}
 	c.Detail += r.Clients.StaleAdvice(odd)
+	if isProgram := r.Clients.Observed != nil; isProgram && r.HasFolder && covered.lostWrite(r.Outcome.EndState) != "" {
+		c.Detail += "; if writes may be lost by design, count them with consbench run --allow-lost-writes"
+	}
 	path, err := r.Explain(consistency.DiagramFile, odd.Draw)
 	if err != nil {
 		c.Detail += fmt.Sprintf(" (could not write the diagram: %v)", err)
@@ -175,13 +178,21 @@ func keptByLeader(m *consistency.Misfit, end *result.EndState) bool {
 	return len(leaders) == 1 && smr.NodeID(leaders[0].Node) == missed.Node
 }
 
+// lostWrite describes the violation if it is the loss of a write, and otherwise returns "". end may be nil.
+func (c *coverage) lostWrite(end *result.EndState) string {
+	if c.misfit.TookEffect() != nil || keptByLeader(c.misfit, end) {
+		return ""
+	}
+	return c.history.LostWrite(c.misfit)
+}
+
 // describe explains the violation for an evidence folder. end may be nil.
 func (c *coverage) describe(end *result.EndState) string {
 	if c.misfit.TookEffect() != nil {
 		o := &c.misfit.Operations[c.misfit.At]
 		return fmt.Sprintf("a refused write took effect: %v was answered%s at %s", o, o.By(), c.misfit.Time(o.Return))
 	}
-	if lost := c.history.LostWrite(c.misfit); lost != "" && !keptByLeader(c.misfit, end) {
+	if lost := c.lostWrite(end); lost != "" {
 		return "data loss: " + lost
 	}
 	if read := c.misfit.StaleRead(); read != "" {

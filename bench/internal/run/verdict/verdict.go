@@ -82,7 +82,7 @@ func (r *Run) Decide() result.Verdict {
 	v.Checks = append(v.Checks, r.checkValues()...)
 	if why := r.Outcome.NoHistory; why != "" {
 		r.skipped("linearizability and the age of stale reads", "%s", why)
-	} else if r.Keys > 0 {
+	} else if r.Keys > 0 && r.Outcome.LostWrites == nil {
 		v.Checks = append(v.Checks, r.checkLinearizable())
 	}
 	if r.Outcome.Faults != nil && len(r.Faults) > 0 {

@@ -161,6 +161,9 @@ func timelineOnRequest(r namedRun) doc.Block {
 
 // keptLogs says where the logs of a run were kept, if they were.
 func keptLogs(r *result.Run) doc.Facts {
+	if l := r.LostWrites; l != nil && l.File != "" {
+		return doc.Labeled("Storage", "data directories kept in "+r.DataDir, "acknowledged keys in "+l.File)
+	}
 	if r.DataDir != "" {
 		return doc.Labeled("Storage", "data directories kept in "+r.DataDir)
 	}

@@ -19,9 +19,12 @@ import (
 // opening returns the start of every report of runs. The alarms and the serious findings come before any figure, and
 // the other findings follow the figures. ending is a last sentence about the figures, or "".
 func opening(runs []namedRun, alarms []string, ending string) doc.Section {
-	problems := wording.Sentences(append(alarms, sentences(runs, isProblem)...)...)
+	// A failover is judged by its outage and its lost writes, so the two stand together.
+	statesLoss := len(runs) == 1 && (runs[0].has(result.FindingLostWrites) || runs[0].has(result.FindingUntestedLoss))
+	comesFirst := func(f finding.Finding) bool { return isProblem(f) || statesLoss && f.Code == result.FindingOutage }
+	problems := wording.Sentences(append(alarms, sentences(runs, comesFirst)...)...)
 	// The figures of several runs, and those of reads and writes, include their outages.
-	outagesStated := len(runs) > 1 || allHaveReads(runs) && !hadRegionalOutage(runs[0])
+	outagesStated := statesLoss || len(runs) > 1 || allHaveReads(runs) && !hadRegionalOutage(runs[0])
 	remarks := sentences(runs, func(f finding.Finding) bool {
 		return !f.Stored && !f.Serious() && !(outagesStated && f.Code == result.FindingOutage)
 	})

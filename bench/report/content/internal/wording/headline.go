@@ -124,6 +124,8 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if c.Conflicts != nil {
 		add(aboutOther, doc.Plural(c.Keys, "key"))
 		add(aboutOther, config.RunSettings.Find("conflicts").Value(c).String()+" conflicts")
+	} else if c.AllowLostWrites {
+		add(aboutOther, "a new key for each write")
 	} else if c.Keys > 0 {
 		add(aboutOther, doc.Plural(c.Keys, strings.TrimSpace(string(c.Operations().Keys)+" key")))
 	}

@@ -1,0 +1,41 @@
+package gate
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// noLoss is the limit of new runs whose predecessors lost no write.
+var noLoss = mustParse("lost.writes<=0")[0]
+
+// limitsLoss reports whether a threshold concerns lost writes. Those need no statistical test, because a loss in a
+// single run is no noise, and the usual figure is 0.
+func limitsLoss(t stat.Threshold) bool {
+	return t.Metric == noLoss.Metric || t.Metric == measure.Lookup("lost.window")
+}
+
+// judgeLosses fails the gate if the old runs lost no write and a new one does. Only a threshold on lost writes replaces
+// that rule, and it holds for any number of runs.
+func (p *filePair) judgeLosses(g *ledger) {
+	old, now := p.valuesOf(0, noLoss.Metric), p.valuesOf(1, noLoss.Metric)
+	if old == nil || slices.ContainsFunc(p.Thresholds, limitsLoss) {
+		return
+	}
+	hasLoss := func(f values.Figure) bool { return f.Value > 0 }
+	if slices.ContainsFunc(old, hasLoss) {
+		const why = "the old runs lost writes too, so there is no default limit; add one, such as --threshold 'lost.window<=2s'"
+		g.Skipped = append(g.Skipped, p.newCheck(noLoss.Metric).skip("", why))
+		return
+	}
+	c := p.thresholdCheck(noLoss)
+	if losing := lists.Count(now, hasLoss); losing > 0 {
+		c.note = fmt.Sprintf("no old run lost a write, but %d of %s did", losing, doc.Plural(len(now), "new run"))
+	}
+	g.add(c)
+}

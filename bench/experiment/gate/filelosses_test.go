@@ -1,0 +1,55 @@
+package gate_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/consbench/consbench/bench/experiment/gate"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+func TestFilesWithLostWrites(t *testing.T) {
+	simulated := simulatedFile(t)
+	// losing returns runs of a program, of which the last one loses some writes.
+	losing := func(name string, runs int, lost uint64) *gate.Source {
+		s := liveFile(simulated, name, 1)
+		s.Config.Protocols, s.Config.Exec, s.Config.AllowLostWrites = []string{smr.ExecName}, "node", true
+		s.Config.Repeat, s.File.Runs = runs, s.File.Runs[:runs]
+		for i := range s.File.Runs {
+			r := &s.File.Runs[i]
+			r.Protocol, r.LostWrites = smr.ExecName, &result.LostWrites{Acknowledged: 100, Leaders: []result.LostAt{{Node: 2}}}
+		}
+		s.File.Runs[runs-1].LostWrites.Leaders[0].Lost = lost
+		return s
+	}
+	for name, test := range map[string]struct {
+		runs      int
+		old, now  uint64
+		threshold string
+		fails     bool
+	}{
+		"no loss":                        {runs: 10},
+		"one of ten new runs":            {runs: 10, now: 1, fails: true},
+		"a single run":                   {runs: 1, now: 1, fails: true},
+		"another threshold":              {runs: 1, now: 1, threshold: "p50<=1s", fails: true},
+		"a threshold that allows it":     {runs: 10, now: 5, threshold: "lost.writes<=5"},
+		"a threshold holds for each run": {runs: 10, old: 1, now: 6, threshold: "lost.writes<=5", fails: true},
+		"the old runs lost writes too":   {runs: 10, old: 1, now: 9},
+	} {
+		o := gate.FileOptions{Old: losing("old.json", test.runs, test.old), New: losing("new.json", test.runs, test.now)}
+		if test.threshold != "" {
+			limit, err := stat.ParseThreshold(test.threshold)
+			if err != nil {
+				t.Fatal(err)
+			}
+			o.Thresholds = []stat.Threshold{limit}
+		}
+		g, errs := gate.CheckFiles(o)
+		failsForLoss := slices.ContainsFunc(g.Rows, func(r result.GateRow) bool { return r.Metric == "lost.writes" && r.Outcome != "pass" })
+		if errs != nil || failsForLoss != test.fails || (g.Verdict == result.GateFail) != test.fails {
+			t.Errorf("%s: the verdict is %s, with the errors %v and the rows %+v", name, g.Verdict, errs, g.Rows)
+		}
+	}
+}

@@ -1,0 +1,99 @@
+package finding
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// lossMetrics show the findings of a run with --allow-lost-writes.
+var lossMetrics = []string{"lost.writes", "lost.window"}
+
+// lostWrites finds the acknowledged writes that a leader lacked at the end.
+func lostWrites(_ *config.Config, r *result.Run) []Finding {
+	l := r.LostWrites
+	if !l.Complete() || l.Worst().Lost == 0 {
+		return nil
+	}
+	worst, all := l.Worst(), doc.Count(l.Acknowledged)
+	text := fmt.Sprintf("the cluster lost %s of %s acknowledged writes, %s", doc.Count(worst.Lost), all, originOfLoss(worst))
+	if leadersDiffer(l) {
+		counts := lists.Map(l.Leaders, func(at result.LostAt) string {
+			if at.Lost == 0 {
+				return fmt.Sprintf("n%d lacks none", at.Node)
+			}
+			return fmt.Sprintf("n%d lacks %s, %s", at.Node, doc.Count(at.Lost), originOfLoss(at))
+		})
+		text = "of " + all + " acknowledged writes, " + strings.Join(counts, "; ")
+	}
+	evidence := Evidence{Value: values.Figure{Value: float64(worst.Lost)}, Detail: text}
+	return []Finding{{Metrics: lossMetrics, From: worst.From, Until: worst.Until, Evidence: evidence}}
+}
+
+// leadersDiffer reports whether the nodes that led at the end have lost different writes.
+func leadersDiffer(l *result.LostWrites) bool {
+	first := l.Leaders[0]
+	differs := func(at result.LostAt) bool { return at.Lost != first.Lost || at.From != first.From }
+	return lists.Count(l.Leaders, differs) > 0
+}
+
+// originOfLoss returns a relative clause that says who acknowledged the lost writes, and when.
+func originOfLoss(at result.LostAt) string {
+	nodes := doc.And(lists.Map(at.AcknowledgedBy, func(id uint32) string { return fmt.Sprintf("n%d", id) }))
+	from := "from " + doc.Seconds(at.From)
+	if at.From < 0 {
+		from = "from the warm-up on"
+	}
+	window := doc.Duration(float64(at.Window()))
+	switch {
+	case at.Lost == 1:
+		return fmt.Sprintf("which %s acknowledged at %s", nodes, doc.Seconds(at.From))
+	case at.Spans > 1:
+		return fmt.Sprintf("which %s acknowledged in %d spans, of which the longest lasted %s %s", nodes, at.Spans, window, from)
+	}
+	return fmt.Sprintf("which %s acknowledged within %s %s", nodes, window, from)
+}
+
+// whyLossIsUntested says why the count of a run is not that of the worst failover, or returns "".
+func whyLossIsUntested(r *result.Run) string {
+	l := r.LostWrites
+	switch {
+	case r.Nodes == 1, l.Isolated > 0: // The nodes behind a single address are not known.
+		return ""
+	case l.Takeovers == 0:
+		return "no other node took over, so the run does not show what a failover loses"
+	}
+	return fmt.Sprintf("a failover can lose more, because the old leader could deliver all that it had sent; to test the worst "+
+		"case, cut it off before it crashes, as in 'isolate node %d at 2s; crash node %[1]d at 3s'", l.FirstWriter)
+}
+
+func noneLost(l *result.LostWrites) string {
+	return "none of the " + doc.Count(l.Acknowledged) + " acknowledged writes was lost"
+}
+
+// untestedLoss finds a count that could give false comfort.
+func untestedLoss(_ *config.Config, r *result.Run) []Finding {
+	l := r.LostWrites
+	if !l.Complete() || whyLossIsUntested(r) == "" {
+		return nil
+	}
+	text := whyLossIsUntested(r)
+	if l.Worst().Lost == 0 {
+		text = noneLost(l) + ", but " + text
+	}
+	return []Finding{{Metrics: lossMetrics, Evidence: Evidence{Detail: text}}}
+}
+
+// noLostWrites finds a count of 0 that [untestedLoss] does not state.
+func noLostWrites(_ *config.Config, r *result.Run) []Finding {
+	l := r.LostWrites
+	if !l.Complete() || l.Worst().Lost > 0 || whyLossIsUntested(r) != "" {
+		return nil
+	}
+	return []Finding{{Metrics: lossMetrics, Evidence: Evidence{Detail: noneLost(l)}}}
+}
