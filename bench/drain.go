@@ -95,7 +95,8 @@ func (r *runner) awaitProgress(ctx context.Context, poll func() (succeeded int, 
 
 // withGracePeriod returns a context that ends shortly after ctx. A user who interrupts a run still
 // wants its verdict, but does not want to wait long. A live run gets more time, because its
-// elections take real time.
+// elections take real time. A running cluster gets all its checks, because an interruption is the usual end of a run that
+// waits for a failover by hand.
 func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.CancelFunc) {
 	grace := time.Second
 	if r.cfg.Network != NetworkSim {
@@ -105,6 +106,12 @@ func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.
 	stop := context.AfterFunc(ctx, func() {
 		if _, ok := errors.AsType[*machine.MemoryError](context.Cause(ctx)); ok {
 			cancel() // draining would take more memory
+		}
+		if r.cfg.IsRunning() {
+			if r.options.Announce != nil {
+				r.options.Announce("the load has ended, and the checks and the cleanup follow; another Ctrl-C would skip them")
+			}
+			return
 		}
 		async.Sleep(late, grace)
 		cancel()

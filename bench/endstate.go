@@ -13,7 +13,11 @@ const rejoining Phase = "waiting for the nodes to rejoin and settle"
 // watchEnd waits until a system knows in which state the schedule has left its nodes. Election trials have no use for that.
 func (r *runner) watchEnd(ctx context.Context, end *ending) error {
 	watcher, ok := r.system.(cluster.EndWatcher)
-	if !ok || len(r.schedule) == 0 || r.options.Failovers != nil || end.interrupted {
+	isWanted := len(r.schedule) > 0 && r.options.Failovers == nil && !end.interrupted
+	if r.cfg.IsRunning() { // The user may have caused faults. One address does not show the nodes.
+		isWanted = r.cfg.Nodes > 1
+	}
+	if !ok || !isWanted {
 		return nil
 	}
 	left, done := watcher.WatchEnd()

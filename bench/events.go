@@ -81,7 +81,7 @@ func (r *runner) note(at smr.Time, format string, args ...any) {
 
 // event returns an event of this run. at counts from the start of the measured period.
 func (r *runner) event(kind EventKind, at smr.Time, text string) Event {
-	if launch.HasNetworks && r.cfg.Elsewhere() { // The error of a driver may repeat a secret.
+	if launch.HasNetworks && (r.cfg.Elsewhere() || r.cfg.IsRunning()) { // The error of a driver may repeat a secret.
 		secrets := r.cfg.Secrets(os.Environ())
 		text = secrets.Redact(text)
 	}

@@ -17,6 +17,10 @@ type Options struct {
 	// It serves callers that do not show [Update.Start]. It may be called repeatedly, and from any goroutine.
 	Waiting func(text string)
 
+	// Announce, if it is not nil, is told what a run will write to a running cluster and how to remove that, and what the
+	// run still does after an interruption. It may be called from any goroutine.
+	Announce func(text string)
+
 	// Events, if it is not nil, receives faults, operations and the ends of outages as they happen. It is called from
 	// the same goroutine as [Progress], whose updates then include recent response times.
 	Events func(Event)

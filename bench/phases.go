@@ -97,6 +97,7 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 		Explore:      r.options.Explore != nil,
 		Notify:       r.options.Notify,
 		Waiting:      r.options.Waiting,
+		Announce:     r.options.Announce,
 		Abort:        func(reason error) { abort(abortError{reason}) },
 		Interrupted:  ctx.Done(),
 		Rehearse:     func(start launch.Func, j launch.Journal) error { return r.rehearse(ctx, start, j) },

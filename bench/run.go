@@ -106,7 +106,7 @@ func (o Options) runAll(
 		if !cfg.SystemOf(protocol).Has(capability.HostedReplicas) { // a run that only sends load may have lowered the setting
 			recordClientGOGC(&file.Environment, debug.SetGCPercent(cfg.GOGC))
 		}
-		if launch.HasNetworks && cfg.Elsewhere() { // drivers and fault commands may repeat a secret in any text
+		if launch.HasNetworks && (cfg.Elsewhere() || cfg.IsRunning()) { // drivers and fault commands may repeat a secret in any text
 			secrets := cfg.Secrets(os.Environ())
 			secrets.RedactFields(run)
 			err = secrets.Error(err)

@@ -3,6 +3,7 @@
 package cmd
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -38,15 +39,21 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 			return &config.FieldError{Flag: "upgrade-to", Msg: "needs the command or the description of the new version"}
 		}
 	}
-	isKnown := func(p smr.Protocol) bool { return p.Command == command && p.Upgrade == program.Upgrade }
+	if err := checkEndpointSource(settings, &given); err != nil {
+		return err
+	}
+	program.Endpoints = given.RunningEndpoints()
+	isKnown := func(p smr.Protocol) bool {
+		return p.Command == command && p.Upgrade == program.Upgrade && slices.Equal(p.Endpoints, program.Endpoints)
+	}
 	if !slices.ContainsFunc(in.protocols, isKnown) {
 		in.protocols = append(slices.Clip(in.protocols), program)
 	}
-	return checkDescriptions(&program, &given)
+	return checkDescriptions(settings, &program, &given)
 }
 
 // checkDescriptions returns the mistakes in the files of --server and --upgrade-to, if p runs described servers.
-func checkDescriptions(p *smr.Protocol, cfg *config.Config) error {
+func checkDescriptions(settings *config.Input, p *smr.Protocol, cfg *config.Config) error {
 	if !p.IsDescribed() {
 		return nil
 	}
@@ -54,15 +61,21 @@ func checkDescriptions(p *smr.Protocol, cfg *config.Config) error {
 		flag, file := given[0], given[1]
 		info, err := os.Stat(file)
 		isFile := err == nil && info.Mode().IsRegular() // Each run reads it, so a pipe would not do.
-		if !isFile && (flag == "server" || file != "") {
-			return &config.FieldError{Flag: flag, Msg: fmt.Sprintf("%q is not a file; give a description such as examples/servers/etcd.yaml", file)}
+		isBuiltin := cfg.IsRunning() && nodes.Builtin(file) != nil
+		if !isFile && !isBuiltin && (flag == "server" || file != "") {
+			return missingDescription(settings, flag, file)
 		}
 	}
 	schedule, err := cfg.Schedule()
 	if err != nil { // The validation of cfg reports it.
 		schedule = nil
 	}
-	return (&nodes.Options{UpgradeTo: p.Upgrade}).LoadDescriptions(p.Description, schedule, cfg.Nodes)
+	options := nodes.Options{UpgradeTo: p.Upgrade, Running: nodes.RunningOf(cfg)}
+	err = options.LoadDescriptions(p.Description, schedule, cfg.Nodes)
+	if wrong, ok := errors.AsType[*config.FieldError](err); ok && wrong.Flag == "endpoints" && !takesEndpoints(settings) {
+		return errOnlyStartedServers
+	}
+	return err
 }
 
 // checkFaultTargets returns an error if the schedule of a valid configuration names a node that its described servers

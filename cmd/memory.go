@@ -53,7 +53,7 @@ type runFunc = func(context.Context, bench.Config, bench.Progress) (*result.File
 
 // runner returns a function that calls runBench, and records the loops of the run and whether it was refused.
 func (ex *execution) runner(known []smr.Protocol) runFunc {
-	run := runBench(bench.Options{Notify: ex.progress.notice})
+	run := runBench(bench.Options{Notify: ex.progress.notice, Announce: ex.progress.announce})
 	return func(ctx context.Context, cfg bench.Config, p bench.Progress) (*result.File, error) {
 		ex.loops.add(&cfg)
 		file, err := run(ctx, cfg, known, p)

@@ -129,6 +129,9 @@ func (p *progress) notice(text string) {
 	p.printLine(p.stderr, strings.Split("warning: "+text, "\n")...)
 }
 
+// announce prints what the user of a running cluster must know, even with --quiet. It is safe for concurrent use.
+func (p *progress) announce(text string) { p.printLine(p.stderr, strings.Split(text, "\n")...) }
+
 // waiting prints what the first slow start of a command waits for, except with --quiet. It is safe for concurrent use.
 func (p *progress) waiting(text string) {
 	if p.w != nil {

@@ -195,6 +195,7 @@ func (in *invocation) executeRun(
 		o := bench.Options{
 			Heap: true, KeepPartial: true, Notify: ex.progress.notice, Events: ex.progress.events(), Follower: ex.follower,
 		}
+		o.Announce = ex.progress.announce
 		run := runBench(o)
 		file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
 	})

@@ -37,6 +37,7 @@ func (p program) scenarioCommand() command {
 				completeArgs: completeScenarios, run: validateScenarios,
 			},
 			p.explainCommand(),
+			builtinServerCommand(),
 		},
 	}
 }

@@ -345,8 +345,8 @@ var (
 		refused(Programs|External, "does not expose its log entries"))
 
 	// Traffic is the messages and the syncs of the replicas.
-	Traffic = define(Cores|Programs,
-		refused(Library|External, "does not report its messages and syncs"))
+	Traffic = define(Cores|startedPrograms,
+		refused(Library|External|RunningServers, "does not report its messages and syncs"))
 
 	// RecoveryTime is the time that a restarting replica takes to read its log.
 	RecoveryTime = define(liveCores,
@@ -364,7 +364,8 @@ var (
 		refused(Cores|Library|External, "must never lose an acknowledged write").instead("remove it, or use --server or --exec"))
 
 	// NodeUsage is the CPU time and the memory of the processes of each node.
-	NodeUsage = define(livePrograms|RunningServers,
+	NodeUsage = define(livePrograms,
+		refused(RunningServers, "runs in processes that consbench cannot see"),
 		refused(SimulatedProgram, "has its processes measured only in real time").instead("use --network inproc"),
 		refused(Cores|Library|External, "is not a program of --exec"))
 )

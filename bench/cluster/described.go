@@ -10,6 +10,12 @@ type Witnessed interface {
 	Witnesses() []smr.NodeID
 }
 
+// Disconnector is implemented by a system that may be able to disconnect only whole nodes, and not to cut single links.
+type Disconnector interface {
+	// DisconnectsNodes reports whether that is so. An isolation is then one [LinkFailure] for each node, without To.
+	DisconnectsNodes() bool
+}
+
 // Commander is implemented by a system that has named shell commands.
 type Commander interface {
 	// RunCommand starts a command with the links of a node. The channel receives one value when the command has

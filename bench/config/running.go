@@ -51,7 +51,10 @@ func (c *Config) PlannedWrites() WritePlan {
 	measured := float64(c.Rate * c.Duration.Seconds())
 	warmup := float64(float64(c.OpeningRate()) * c.Warmup.Seconds())
 	writes := math.Ceil(float64((measured + warmup) * (1 - c.Operations().Reads)))
-	keys := min(float64(c.Keys), writes) + ownKeys
+	keys := writes + ownKeys
+	if !c.AllowLostWrites {
+		keys = min(float64(c.Keys), writes) + ownKeys
+	}
 	writes += ownKeys
 	bytes := min(float64(writes*float64(c.Size+writeOverhead)), math.MaxInt64/2)
 	return WritePlan{Keys: uint64(keys), Writes: uint64(writes), Bytes: uint64(bytes)}

@@ -288,12 +288,24 @@ func (j *Injector) EndAll() {
 	j.RestartStopped()
 }
 
+// parts is [Parts] for the system under test.
+func (j *Injector) parts(a *Applied) (parts []cluster.Fault) {
+	d, ok := j.system.(cluster.Disconnector)
+	if !ok || !d.DisconnectsNodes() || KindOf(a.Action.Fault.Verb) != cluster.LinkFailure {
+		return Parts(a.Action.Fault, &a.Effect)
+	}
+	for _, id := range a.Effect.Nodes {
+		parts = append(parts, cluster.Fault{Kind: cluster.LinkFailure, Node: id, Link: cluster.LinkFault{Cut: true}})
+	}
+	return parts
+}
+
 // inject starts a fault on its links and replicas.
 func (j *Injector) inject(a *Applied) {
 	if a.Action.Fault.Verb == fault.DiskStall {
 		j.holds.holdTogether(a.Effect.Nodes)
 	}
-	for _, f := range Parts(a.Action.Fault, &a.Effect) {
+	for _, f := range j.parts(a) {
 		switch f.Kind {
 		case cluster.ReplicaCrash, cluster.ReplicaPause:
 			if j.down[f.Kind][f.Node]++; j.down[f.Kind][f.Node] == 1 {
@@ -329,7 +341,7 @@ func (j *Injector) undo(f cluster.Fault) error {
 // heal ends a fault on its links and replicas.
 func (j *Injector) heal(a *Applied) {
 	j.active = slices.DeleteFunc(j.active, func(other *Applied) bool { return other == a })
-	for _, f := range Parts(a.Action.Fault, &a.Effect) {
+	for _, f := range j.parts(a) {
 		switch f.Kind {
 		case cluster.ReplicaCrash:
 			j.endCrash(f.Node)

@@ -67,12 +67,18 @@ func (r *Run) Hide(hidden Aspects) {
 func (r *Run) SetBackend(b capability.Backend, alsoHidden Aspects, alsoOpaque bool) {
 	r.Hide(slices.Concat(HiddenBy(b), alsoHidden))
 	r.Opaque = alsoOpaque || !r.Service && !capability.Traffic.On(b)
+	if b == capability.RunningServers && r.Running == nil {
+		r.Running = new(Running)
+	}
 }
 
 // Backends is the inverse of [Run.SetBackend]. It returns the set of backends whose capabilities fit the stored
 // fields. A test ensures that all of them have the same metrics.
 func (r *Run) Backends() capability.Backend {
-	fitting := capability.All
+	if r.Running != nil {
+		return capability.RunningServers
+	}
+	fitting := capability.All &^ capability.RunningServers
 	// narrow ignores a field that no remaining backend explains, because the replicas may hide more than their backend.
 	narrow := func(c *capability.Capability, has bool) {
 		rest := fitting &^ c.Backends()

@@ -157,6 +157,8 @@ type Run struct {
 	NonVoters []uint32 `json:"non_voters,omitempty"`
 	// Health is the state of an external cluster after the run.
 	Health Health `json:"health,omitempty"`
+	// Running is nil unless the run has used described servers that were already running.
+	Running *Running `json:"running,omitempty"`
 	// Witnesses lists the nodes without data of described servers. Nodes does not count them.
 	Witnesses []Witness `json:"witnesses,omitempty"`
 	// QuorumRule is what the description of the servers says about their quorum. Other runs and older files lack it.

@@ -29,7 +29,8 @@ var (
 func TestIntegrationGuides(t *testing.T) {
 	installAsUser(t)
 	for _, path := range repotest.FindPages(t, "docs/guides/*.md") {
-		if filepath.Base(path) != "server.md" { // It needs dqlite, so the tests of the examples follow it.
+		// The tests of the examples cover these two. The first needs dqlite, and the second has addresses that no test may use.
+		if name := filepath.Base(path); name != "server.md" && name != "running.md" {
 			t.Run(filepath.Base(path), func(t *testing.T) { followGuide(t, path) })
 		}
 	}

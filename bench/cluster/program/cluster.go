@@ -136,4 +136,7 @@ func (c *Cluster) end() {
 	})
 	c.Driver.Stop()
 	c.Disks.Wait()
+	if c.isRunning() {
+		c.servers.Leave()
+	}
 }

@@ -40,6 +40,9 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 	if !c.Supports(f.Kind) {
 		return cluster.ErrUnsupported
 	}
+	if c.isRunning() {
+		return c.servers.Strike(f)
+	}
 	c.HadFault.Store(true)
 	c.Do(func() {
 		c.guessed = c.guessed || c.Opts.NeedsLeader && !c.Uses(extension.Status) && !c.Inferred && len(c.Nodes) > 1
@@ -77,6 +80,9 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 
 // Heal implements [cluster.System]. A node without a data directory stays down.
 func (c *Cluster) Heal(f cluster.Fault) error {
+	if c.isRunning() {
+		return c.servers.Restore(f)
+	}
 	c.Do(func() {
 		switch n := c.Nodes[f.Node-1]; f.Kind {
 		case cluster.ReplicaCrash:

@@ -7,6 +7,8 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program/internal/journal"
 	"github.com/consbench/consbench/bench/cluster/program/internal/options"
 	"github.com/consbench/consbench/bench/cluster/program/internal/process"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/internal/described"
 )
 
 type (
@@ -49,6 +51,15 @@ func NewJournal(dir string) (*Journal, error) { return journal.New(dir) }
 
 // Twice calls simulate to record a journal, and then again to compare with it.
 func Twice(simulate func(*Journal) error) error { return journal.Twice(simulate) }
+
+// RunningOf returns the options for the running cluster of a configuration, or nil if it has none.
+func RunningOf(c *config.Config) *options.Running { return options.RunningOf(c) }
+
+// BuiltinNames returns the names of the built-in descriptions of running servers.
+func BuiltinNames() []string { return described.BuiltinNames() }
+
+// Builtin returns the text of a built-in description, or nil if there is none of that name.
+func Builtin(name string) []byte { return described.Builtin(name) }
 
 // NewPool returns an empty pool.
 func NewPool() Pool { return process.NewPool() }

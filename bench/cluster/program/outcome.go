@@ -27,7 +27,9 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Extensions = append(o.Extensions, string(e))
 	}
 	sound := result.Check{Name: "nodes sound", OK: true, Detail: "no node exited, hung or printed an invalid message"}
-	if c.servers != nil {
+	if c.isRunning() { // Its processes are not visible.
+		sound.Name, sound.Detail = "unused keys", "the keys that were read before the first write had no value"
+	} else if c.servers != nil {
 		sound.Detail = "no server exited"
 	}
 	if o.Failure = c.Err(); o.Failure != nil {

@@ -8,6 +8,12 @@ import (
 
 // These methods concern only described servers.
 
+// isRunning reports whether the nodes are described servers that consbench has not started.
+func (c *Cluster) isRunning() bool { return c.Opts.Running != nil }
+
+// DisconnectsNodes implements [cluster.Disconnector].
+func (c *Cluster) DisconnectsNodes() bool { return c.isRunning() }
+
 // Limits implements [cluster.Limiter].
 func (c *Cluster) Limits() cluster.Limits {
 	if c.servers == nil {

@@ -56,6 +56,9 @@ func hadOutage(r *result.Run, first *result.Fault) bool {
 
 // worstOutage finds the fault with the longest outage.
 func worstOutage(_ *config.Config, r *result.Run) []Finding {
+	if awaitsFaultsByHand(r) {
+		return outageByHand(r)
+	}
 	faults := lists.Filter(r.Faults, wasInjected)
 	if len(faults) == 0 || r.Commands.Acknowledged == 0 || !hadOutage(r, &faults[0]) {
 		return nil
@@ -182,7 +185,7 @@ func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
 	if onlyInBottleneck && r.Network == config.NetworkSim { // In a live run, the machine may have caused a short one.
 		gaps = lists.Filter(outage.Of(r), func(g result.Gap) bool { return !outage.IsScheduled(c, r, g) })
 	}
-	if len(gaps) == 0 {
+	if len(gaps) == 0 || awaitsFaultsByHand(r) {
 		return nil
 	}
 	worst := outage.Longest(gaps)

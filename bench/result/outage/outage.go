@@ -76,7 +76,8 @@ func MarkUnscheduled(c *config.Config, r *result.Run, gaps []result.Gap) {
 		least = max(least, int64(busyPause))
 	}
 	for _, g := range lists.Pointers(gaps) {
-		if g.Kind == result.GapOutage && g.Length() > least && g.From < r.Measured && !isScheduled(c, r, *g, least) {
+		isLong := g.Length() > least || c.IsRunning() // The user of a running cluster may have caused a short one.
+		if g.Kind == result.GapOutage && isLong && g.From < r.Measured && !isScheduled(c, r, *g, least) {
 			g.Kind = result.GapUnscheduled
 		}
 	}

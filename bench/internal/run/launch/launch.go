@@ -40,6 +40,7 @@ type Setup struct {
 	Explore     bool               // see [cluster.Options.Explore]
 	Notify      func(text string)  // receives urgent messages; may be nil
 	Waiting     func(text string)  // is told what a slow start waits for; may be nil
+	Announce    func(text string)  // receives the ID of a run on a running cluster; may be nil
 	Abort       func(reason error) // ends the load, to protect an external cluster
 
 	Interrupted <-chan struct{} // is closed when the caller ends the run

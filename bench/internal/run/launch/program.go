@@ -54,6 +54,9 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 	if c.Rate == 0 { // The settings of an open loop have been checked against the limit.
 		o.MaxNewKeys = c.MaxNewKeys()
 	}
+	if o.Running = program.RunningOf(c.Config); o.Running != nil {
+		o.Running.Hooks, o.Running.Announce = hooks(c), run.Announce
+	}
 	isDescribed := run.Protocol.IsDescribed()
 	if isDescribed {
 		if err := o.LoadDescriptions(run.Protocol.Description, run.Schedule, c.Nodes); err != nil {
@@ -62,7 +65,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		if err := c.ValidateFaults(run.Schedule, c.Nodes); err != nil { // The number of witnesses is now known.
 			return nil, &config.FieldError{Flag: "fault", Msg: err.Error()}
 		}
-		o.HasSchedule = len(run.Schedule) > 0
+		o.HasSchedule = len(run.Schedule) > 0 || c.IsRunning() // The user may cause faults.
 	}
 	if c.NeedsSizedValues() || isDescribed {
 		o.SmallestValue = c.SmallestSize()
@@ -81,6 +84,10 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 	}
 	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect() || c.RealPackets()
 	o.LinkFlags = run.linkFlags()
+	if c.IsRunning() {
+		o.NeedsNetwork, o.NeedsCallers = false, false // A command disconnects a node.
+		o.ReadBackRate = c.Pace()
+	}
 	return system(program.New(o))
 }
 

@@ -65,6 +65,7 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(periodBlocks(named, briefPeriods)...)
 	s.Add(briefFaultTable(r)...)
 	s.Add(faultNotes(r, false)...)
+	s.Add(outagesByTimeOfDay(r)...)
 	s.Add(endState(r)...)
 	s.Add(endpoints(r)...)
 	if !r.Covers(result.AspectCommits) { // The setup names the assumptions made about an external cluster.

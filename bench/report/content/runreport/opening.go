@@ -46,7 +46,7 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 		if r.hadOutage() && !outagesStated { // It is the first remark.
 			afterOutage = 1
 		}
-		remarks = slices.Insert(remarks, afterOutage, electionSentence(runs))
+		remarks = slices.Insert(remarks, afterOutage, electionSentence(runs), changeByHand(r.Run))
 		remarks = append(remarks, downtimeSentence(r), understatedDowntime(runs))
 		if wait := longestWait(r.Run); wait != "" {
 			remarks = append(remarks, "The longest response time was "+wait+".")

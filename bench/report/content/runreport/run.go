@@ -113,6 +113,7 @@ func run(named namedRun) doc.Section {
 	s.Add(groupTables(r)...)
 	s.Add(periodBlocks(named, allPeriods)...)
 	s.Add(faults(c, r)...)
+	s.Add(outagesByTimeOfDay(r)...)
 	s.Add(endState(r)...)
 	s.Add(slowMoments(named)...)
 	s.Add(endpoints(r)...)

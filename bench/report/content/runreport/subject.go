@@ -33,6 +33,10 @@ func measuredCluster(c *config.Config, r *result.Run) string {
 	name := cmp.Or(protocolNames[r.Protocol], c.NameOf(r.Protocol))
 	simulated := r.Network == config.NetworkSim
 	switch isProgram := r.Protocol == smr.ExecName; {
+	case c.IsRunning() && r.Nodes == 1:
+		return "The cluster at " + c.Endpoints[0]
+	case c.IsRunning():
+		return count + " running servers, described in " + name + ","
 	case isProgram && c.IsDescribed():
 		return count + " real server" + plural + wording.AndWitnesses(r) + ", described in " + name + ","
 	case isProgram && simulated:

@@ -25,6 +25,10 @@ type Node struct {
 	Absent    bool // it has not been added yet, or it has been removed, so nothing may start it
 	Entering  bool // it has been added, and has never told its status
 
+	// Unreachable says that a server which consbench does not control has failed its latest poll. The final proof does not
+	// wait for it, as for a node that is down.
+	Unreachable bool
+
 	HasCrashFault, HasPauseFault bool // these also delay its first start
 
 	cluster  *Gateway

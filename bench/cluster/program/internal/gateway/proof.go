@@ -200,6 +200,7 @@ func (c *Gateway) proofComplete() bool {
 		case n.final == nil:
 		case len(n.final.unread) == 0:
 			served = true
+		case n.Unreachable:
 		case !n.excused(), n.reads.servedIn > 0, followersServe && n.Life > 1:
 			return false
 		}
@@ -238,7 +239,7 @@ func (c *Gateway) Proof() (p *cluster.Proof) {
 			case n.final == nil || !p.Written:
 			case len(n.final.unread) == 0:
 				p.Served = append(p.Served, n.ID)
-			case n.excused():
+			case n.excused() || n.Unreachable:
 				p.Excused = append(p.Excused, n.ID)
 			default:
 				p.Failed = append(p.Failed, n.ID)
@@ -267,7 +268,7 @@ func (c *Gateway) ReportRefusals(o *cluster.Outcome) {
 	}
 	for _, id := range o.Proof.Excused {
 		n := c.Nodes[id-1]
-		if n.reads.servedIn == 0 {
+		if n.reads.servedIn == 0 || n.Unreachable {
 			continue
 		}
 		when := "earlier"

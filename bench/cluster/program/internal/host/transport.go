@@ -36,7 +36,7 @@ const keepOpen = "the node's process or one of its children must open each conne
 func (c *Host) openTransport() {
 	o := &c.Opts
 	c.Callers = proxy.NewCallers(o.Nodes, o.NeedsCallers, func(err error) { c.RefuseLinks(err.Error(), keepOpen) })
-	if o.Simulated {
+	if o.Simulated || o.Running != nil {
 		return
 	}
 	c.Ports, c.NoPorts = cluster.ReserveAddresses(o.Nodes * (o.PeerPorts() + o.OwnPorts()))

@@ -2,6 +2,8 @@
 package options
 
 import (
+	"cmp"
+
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/journal"
 	"github.com/consbench/consbench/bench/cluster/program/internal/process"
@@ -24,6 +26,8 @@ type Options struct {
 
 	// Description is nil unless the nodes are described servers. They need real time and sized values.
 	Description *described.Description
+	// Running is nil unless those servers are already running.
+	Running *Running
 
 	// UpgradeTo is the command of a node after its first orderly shutdown. It is empty if the run has no new version.
 	// For described servers, it is the path of NewDescription.
@@ -88,11 +92,11 @@ type Options struct {
 // given number of initial nodes.
 func (o *Options) LoadDescriptions(path string, schedule []fault.Fault, nodes int) (err error) {
 	load := func(path string) (*described.Description, error) {
-		d, err := described.Load(path)
+		d, err := o.Running.load(path)
 		if err != nil {
 			return nil, err
 		}
-		if err := d.CheckSchedule(schedule, nodes); err != nil {
+		if err := cmp.Or(d.CheckSchedule(schedule, nodes), o.Running.checkSchedule(schedule)); err != nil {
 			return nil, &config.FieldError{Flag: "fault", Msg: err.Error()}
 		}
 		return d, nil

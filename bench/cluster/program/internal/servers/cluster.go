@@ -26,6 +26,7 @@ type Cluster struct {
 	description *described.Description // the one that the cluster starts with
 	nodes       []*node
 	ending      *endstate.Watch
+	running     *running // nil if consbench starts the servers
 
 	background sync.WaitGroup  // for the start, and the checks of faults
 	lifetime   context.Context // ends with the cluster
@@ -68,7 +69,11 @@ func New(h *host.Host) (*Cluster, error) {
 	if err := c.Err(); err != nil {
 		return nil, err
 	}
-	if err := c.describeNodes(); err != nil {
+	describe := c.describeNodes
+	if c.description.Running {
+		describe = c.describeRunning
+	}
+	if err := describe(); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -197,11 +202,15 @@ func (c *Cluster) quorumRule() result.QuorumRule {
 // Report adds to o what is particular to described servers.
 func (c *Cluster) Report(o *cluster.Outcome) {
 	s := c.description
-	c.reportSetup(o)
-	c.commands.report(o)
 	c.reportWitnesses(o)
 	o.QuorumRule = c.quorumRule()
 	c.ending.Report(o)
+	if c.running != nil {
+		c.reportRunning(o)
+	} else {
+		c.reportSetup(o)
+	}
+	c.commands.report(o)
 	c.ReportFollowerReads(o)
 	setup := []string{"the servers of " + s.Path + ", which decide themselves when they sync"}
 	if s.FindsLeader || s.FindsApplied {
@@ -210,7 +219,7 @@ func (c *Cluster) Report(o *cluster.Outcome) {
 			time.Duration(usual), time.Duration(urgent)))
 	}
 	o.Setup = append(o.Setup, strings.Join(setup, "; "))
-	if choseTimers := c.Opts.Replica.Core.ElectionMin != defaultElectionMin; choseTimers && !s.UsesTimers && !c.Opts.Explore {
+	if choseTimers := c.Opts.Replica.Core.ElectionMin != defaultElectionMin; choseTimers && !s.UsesTimers && !c.Opts.Explore && !s.Running {
 		o.Warn(result.WarnTimers, "--election-timeout did not reach the servers, because "+s.Path+" does not use {election_ms}")
 	}
 	for _, d := range []*described.Description{s, c.Opts.NewDescription} {

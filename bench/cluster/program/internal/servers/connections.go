@@ -76,7 +76,7 @@ func (r *rejectedLogins) add(node smr.NodeID, err error, abandoned int) {
 func (s *connectionCounts) report(o *cluster.Outcome, d *described.Description, unqueued uint64) {
 	// If a tenth of the requests waited, the report must say so before it blames the cluster.
 	codeFor := func(delayed uint64, otherwise result.WarningCode) result.WarningCode {
-		if d.UsesSQL && 10*delayed >= unqueued+s.queued.Load() {
+		if (d.UsesSQL || d.Running) && 10*delayed >= unqueued+s.queued.Load() {
 			return result.WarnConnections
 		}
 		return otherwise
@@ -85,6 +85,9 @@ func (s *connectionCounts) report(o *cluster.Outcome, d *described.Description, 
 	if d.UsesSQL {
 		fix = "raise connections under sql in " + d.Path + ", and if the throughput then stays the same, the cluster is the limit"
 		o.Setup = append(o.Setup, fmt.Sprintf("the clients had %d SQL connections to each server", d.Connections))
+	}
+	if d.Running {
+		fix = "raise connections in the description if the servers can afford it (see docs/your-system/running-clusters.md), or lower the load"
 	}
 	if r := &s.rejectedLogins; r.filled.count > 0 {
 		o.Warn(codeFor(r.filled.count, result.WarnLoadGenerator), fmt.Sprintf("sessions that consbench itself had abandoned "+

@@ -2,4 +2,6 @@
 // description takes the place of init, requests go through package described, and the status is polled.
 //
 // The package also forms the cluster, changes its membership, and lets package endstate look at the servers.
+//
+// With --endpoints, the servers are already running. running.go replaces their processes, and strikes.go their faults.
 package servers

@@ -47,7 +47,7 @@ func (c *Cluster) formCluster() {
 	defer close(c.formed)
 	p := described.Patience{
 		Deadline: time.Now().Add(time.Duration(c.Limits().Start)), Mistake: described.MistakeLimit,
-		Attempt: described.AttemptLimit, Request: c.requestLimit(), Waiting: c.noteHoldUp,
+		Attempt: described.AttemptLimit, Request: c.requestLimit(), Waiting: c.noteHoldUp, NotStarting: c.running != nil,
 	}
 	err := c.startServers(p)
 	if f, ok := errors.AsType[*described.Failure](err); ok && c.lifetime.Err() == nil {
@@ -61,10 +61,14 @@ func (c *Cluster) formCluster() {
 }
 
 // startServers starts the initial nodes in their order, and waits until they have formed a cluster.
-func (c *Cluster) startServers(p described.Patience) (err error) {
+func (c *Cluster) startServers(p described.Patience) error {
 	initial := c.nodes[:c.Opts.Replica.Core.InitialVoters()]
 	founders := lists.Map(initial, func(n *node) *described.Server { return n.server })
 	c.founders.Store(&founders)
+	if c.running != nil { // MySQL blocks a host that often connects without a login, so nothing only knocks.
+		allowStart(initial...)
+		return c.try(founders, p)
+	}
 	early := lists.Filter(c.witnesses(), func(n *node) bool { return n.server.Witness.StartsFirst })
 	late := lists.Filter(c.witnesses(), func(n *node) bool { return !n.server.Witness.StartsFirst })
 	allowStart(early...)
@@ -85,12 +89,17 @@ func (c *Cluster) startServers(p described.Patience) (err error) {
 		}
 	}
 	allowStart(late...)
-	c.findings, err = c.description.Try(c.lifetime, founders, p)
-	if err != nil {
+	if err := c.try(founders, p); err != nil {
 		return err
 	}
-	c.OnlyLeaderReads = c.findings.OnlyLeaderReads
 	return c.awaitWitnesses(late, p)
+}
+
+// try tries the requests of the description, and keeps what that has shown.
+func (c *Cluster) try(founders []*described.Server, p described.Patience) (err error) {
+	c.findings, err = c.description.Try(c.lifetime, founders, p)
+	c.OnlyLeaderReads = c.findings.OnlyLeaderReads
+	return err
 }
 
 func allowStart(nodes ...*node) {
@@ -136,6 +145,9 @@ func (c *Cluster) exchange(f *described.Failure) string {
 // explainStart returns the error of a start that has failed.
 func (c *Cluster) explainStart(f *described.Failure) error {
 	text := c.exchange(f)
+	if c.running != nil { // The rest is about starting servers.
+		return fmt.Errorf("%w%s", f, text)
+	}
 	if f.Passing { // The server itself may explain the failure.
 		text += process.DescribeLog(c.nodes[f.Node-1].Log)
 	}

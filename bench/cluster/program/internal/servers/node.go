@@ -24,6 +24,7 @@ type node struct {
 
 	starts, lastStart string // see [node.recordStart]
 	endSilence        func() // see [node.expectSilence]; nil before the first fault
+	isReturning       bool   // it is a running server whose fault has been undone, and it has not responded since
 
 	tenure
 	incarnation
@@ -127,6 +128,10 @@ func (c *Cluster) CompleteStatus(all []cluster.ReplicaStatus) {
 	for i, n := range c.nodes {
 		all[i].Starting = n.Up && !n.answers()
 		all[i].Contact = n.contact()
+		if c.running != nil { // The gateway takes such a node to be up during its faults.
+			all[i].Up = all[i].Up && !n.HasCrashFault
+			all[i].Live = all[i].Up && !n.HasPauseFault
+		}
 	}
 	c.describeWitnesses(all)
 }

@@ -27,6 +27,9 @@ func (c *Cluster) pollIntervals() (usual, urgent smr.Time) {
 	if c.description.PollsCommand {
 		return smr.Time(time.Second), smr.Time(100 * time.Millisecond)
 	}
+	if c.running != nil { // The servers have other users.
+		return smr.Time(100 * time.Millisecond), smr.Time(25 * time.Millisecond)
+	}
 	return smr.Time(50 * time.Millisecond), smr.Time(10 * time.Millisecond)
 }
 
@@ -71,7 +74,9 @@ func (c *Cluster) awaitsLeader(now smr.Time) bool {
 // to lead, and a run is never judged by them.
 func (n *node) polled(p poll) {
 	c := n.cluster
-	if p.failed && !c.Faulty() { // A busy leader is still the leader.
+	if c.running != nil {
+		n.noteContact(!p.failed)
+	} else if p.failed && !c.Faulty() { // A busy leader is still the leader, unless the user may have caused a fault.
 		return
 	}
 	if !p.failed {

@@ -13,7 +13,7 @@ var stageNames = [...]string{described.Starting: "not started yet", described.St
 // StartProgress implements [cluster.Starter]. It gives no advice, because a slow start looks like a mistake until it
 // succeeds.
 func (c *Cluster) StartProgress() string {
-	if c.founders.Load() == nil {
+	if c.founders.Load() == nil || c.running != nil {
 		return ""
 	}
 	var nodes [len(stageNames)][]string

@@ -24,6 +24,9 @@ func (n *node) recordSuccession() {
 
 // AddFacts adds the changes of leader to the faults of the result.
 func (c *Cluster) AddFacts(run *result.Run) {
+	if c.running != nil {
+		c.addRunningFacts(run)
+	}
 	addNewLeaders(run, c.successions, c.Opts.Measured.From(), c.Opts.Replica.Core.ElectionMax)
 }
 

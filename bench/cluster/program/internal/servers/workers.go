@@ -27,6 +27,7 @@ type job struct {
 	operands described.Operands
 	due      smr.Time
 	isClient bool // it carries the command of a client
+	isFinal  bool // it was sent after the load, to check the cluster
 }
 
 // workers are the workers of a session. Only the event loop uses them.
@@ -77,7 +78,7 @@ func (ws *workers) dismiss() {
 // Send implements [gateway.Adapter]. expectedSize is the size of the value that a compare-and-set expects.
 func (n *node) Send(_ smr.Time, r gateway.Request, expectedSize int) {
 	values, w := n.cluster.Sized, n.idleWorker()
-	j := job{id: r.ID, op: r.Op, due: r.Call, isClient: r.IsFromClient()}
+	j := job{id: r.ID, op: r.Op, due: r.Call, isClient: r.IsFromClient(), isFinal: n.cluster.Proving()}
 	w.key = strconv.AppendUint(w.key[:0], uint64(r.Key), 10)
 	j.operands.Key = borrowed(w.key)
 	if r.Op != command.Read {
@@ -97,12 +98,22 @@ func borrowed(buffer []byte) string { return unsafe.String(unsafe.SliceData(buff
 // perform sends a request, and returns its answer. It runs in the worker's goroutine.
 func (n *node) perform(s *session, w *worker, j *job) gateway.Answer {
 	c := n.cluster
+	if c.running != nil {
+		return n.performGently(s, w, j)
+	}
 	deadline := time.Now().Add(c.requestLimit())
 	if !c.acquire(s, j.due, deadline) {
 		return noConnection
 	}
 	a := w.caller.Do(s.ctx, deadline, n.server, j.op, j.operands)
 	<-s.connections
+	n.countConnection(j, &a)
+	return answerOf(a)
+}
+
+// countConnection records what opening a connection has added to a request.
+func (n *node) countConnection(j *job, a *described.Answer) {
+	c := n.cluster
 	if j.isClient && c.Opts.Measured.Has(j.due) {
 		if a.Opening > 0 {
 			c.connections.openings.add(a.Opening)
@@ -111,7 +122,6 @@ func (n *node) perform(s *session, w *worker, j *job) gateway.Answer {
 			c.connections.rejectedLogins.add(n.ID, err, a.AbandonedSessions())
 		}
 	}
-	return answerOf(a)
 }
 
 // acquire takes one of the connections of a session for a request that was due at the given time.
@@ -130,6 +140,11 @@ func (c *Cluster) acquire(s *session, due smr.Time, deadline time.Time) bool {
 	} else if isMeasured {
 		c.Writing.Add(1, max(c.Now()-due, 0))
 	}
+	return s.awaitConnection(deadline)
+}
+
+// awaitConnection takes the next connection that becomes free, unless the deadline passes or the session ends.
+func (s *session) awaitConnection(deadline time.Time) bool {
 	limit := time.NewTimer(time.Until(deadline))
 	defer limit.Stop()
 	select {

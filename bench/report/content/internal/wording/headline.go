@@ -24,6 +24,8 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 		add(aboutOther, doc.Plural(r.Nodes, "node")+" at first")
 	} else if n := len(r.NonVoters); n > 0 {
 		add(aboutOther, doc.Plural(r.Nodes, "voter")+" and "+doc.Plural(n, "non-voter"))
+	} else if c.IsRunning() && r.Nodes == 1 {
+		add(aboutOther, "one address")
 	} else {
 		add(aboutOther, doc.Plural(r.Nodes, "node")+AndWitnesses(r))
 	}
@@ -38,7 +40,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	}
 	network := networkName(r.Network)
 	isDescribed := c.IsDescribed() && r.Protocol == smr.ExecName
-	if isDescribed { // They connect over TCP in any case.
+	if c.IsRunning() {
+		network = "running cluster"
+	} else if isDescribed { // They connect over TCP in any case.
 		network = "real servers"
 	}
 	if c.Processes {

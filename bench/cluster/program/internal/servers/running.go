@@ -1,0 +1,242 @@
+package servers
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
+	"github.com/consbench/consbench/bench/cluster/program/internal/phrase"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// running is the state of a cluster that consbench has not started. Its nodes are up for the whole run, whatever happens
+// to their servers, so a fault of the schedule and one by hand look the same to the clients and to the polls.
+type running struct {
+	*described.Visit
+	strikes
+
+	// hasBacklog is set from a request that has failed or was very slow until one finds a free connection. Meanwhile, a
+	// wait for a connection is a result of an outage, and not a limit of the client.
+	hasBacklog atomic.Bool
+	timeouts   atomic.Uint64 // the clients' requests that were sent and got no reply
+
+	leave    sync.Once
+	leftover string // see [result.Running.Leftover]
+}
+
+// runningNode is the [gateway.Adapter] of a server without a process.
+type runningNode struct{ *node }
+
+// Launch implements [gateway.Adapter].
+func (n runningNode) Launch() error {
+	n.openSession()
+	return nil
+}
+
+// Halt implements [gateway.Adapter]. It is called only at the end of the run.
+func (n runningNode) Halt() {
+	n.session.cancel()
+	n.session.workers.dismiss()
+	n.session.running.Wait()
+	n.server.Disconnect()
+	n.incarnation = incarnation{}
+}
+
+// Impaired implements [gateway.Adapter].
+func (n runningNode) Impaired() bool { return n.HasCrashFault || n.HasPauseFault || n.Unreachable }
+
+// Explain implements [gateway.Adapter].
+func (n runningNode) Explain(err error) error { return fmt.Errorf("%v %w", n.ID, err) }
+
+// describeRunning gives each node the requests to its endpoint, and tells the user what the run will write.
+func (c *Cluster) describeRunning() error {
+	o := c.Opts.Running
+	c.running = &running{Visit: described.NewVisit(o.Endpoints, o.Pace), strikes: newStrikes(o)}
+	c.claims.excused = true // A fault by hand can come at any time.
+	for _, n := range c.nodes {
+		n.Adapter, n.layout = runningNode{n}, c.running.Layout()
+		if err := n.describe(c.description); err != nil {
+			return err
+		}
+	}
+	if o.Announce != nil {
+		o.Announce(fmt.Sprintf("run ID %s: %s, over at most %d connections to each address.\n"+
+			"consbench removes that data at the end, also after Ctrl-C. If it is killed, send:\n%s",
+			c.running.RunID, o.Plan, c.description.Connections, c.cleanupRequests()))
+	}
+	addresses := lists.FlatMap(c.nodes, func(n *node) []string { return n.server.UnencryptedSecrets() })
+	c.notify(unencryptedWarning(addresses))
+	return nil
+}
+
+// notify tells the user of a problem at once, unless text is empty.
+func (c *Cluster) notify(text string) {
+	if text != "" && c.Opts.Notify != nil {
+		c.Opts.Notify(text)
+	}
+}
+
+// unencryptedWarning returns the warning about the addresses that get a secret without TLS, or "" if all of them are on
+// the loopback interface.
+func unencryptedWarning(addresses []string) string {
+	remote := lists.Filter(addresses, func(address string) bool { return !config.IsLocal(address) })
+	if len(remote) == 0 {
+		return ""
+	}
+	return "the login goes to " + phrase.AndList(remote) + " without TLS; to encrypt it, add --cacert FILE, " +
+		"or put tls:// before the address if the system trusts the server's authority"
+}
+
+func (c *Cluster) cleanupRequests() string {
+	return "  " + strings.ReplaceAll(c.nodes[0].server.CleanupRequests(), "\n", "\n  ")
+}
+
+const (
+	// failurePause is how long a connection stays unused after its request has failed. Each failure leads to a new
+	// connection and login, with which the retries would otherwise flood a server that is recovering.
+	failurePause = 50 * time.Millisecond
+
+	// slowRequest is the service time from which a request is taken to have met an outage.
+	slowRequest = 500 * time.Millisecond
+)
+
+// runningLimit returns how long a running server may take to reply. A database keeps the session of a statement that
+// its client has abandoned, so a short limit would use up the connections of its other users.
+func (c *Cluster) runningLimit() time.Duration {
+	const least = 2 * time.Second
+	if c.description.UsesSQL {
+		return c.requestLimit()
+	}
+	return max(least, time.Duration(c.Opts.Clients.Timeout))
+}
+
+// performGently is [node.perform] for a running server.
+func (n *node) performGently(s *session, w *worker, j *job) gateway.Answer {
+	c, r := n.cluster, n.cluster.running
+	if j.isFinal && !r.AwaitTurn(s.ctx) || !c.acquireGently(s, j) {
+		return noConnection
+	}
+	began := time.Now() // A request that had little time left would only be abandoned.
+	a := w.caller.Do(s.ctx, began.Add(c.runningLimit()), n.server, j.op, j.operands)
+	took := time.Since(began)
+	hasFailed := a.Outcome == described.Refused || a.Outcome == described.Unknown
+	if hasFailed {
+		time.AfterFunc(failurePause, func() { <-s.connections })
+	} else {
+		<-s.connections
+	}
+	if j.isClient && (hasFailed || took > slowRequest) {
+		r.hasBacklog.Store(true)
+		c.ending.Disturb()
+	}
+	if j.isClient && a.Outcome == described.Unknown && took >= c.runningLimit() {
+		r.timeouts.Add(1)
+	}
+	n.countConnection(j, &a)
+	return answerOf(a)
+}
+
+// acquireGently is [Cluster.acquire] for a running server.
+func (c *Cluster) acquireGently(s *session, j *job) bool {
+	isMeasured := j.isClient && c.Opts.Measured.Has(j.due)
+	if isMeasured {
+		c.Writing.Add(1, max(c.Now()-j.due, 0))
+	}
+	select {
+	case s.connections <- struct{}{}:
+		if j.isClient && len(s.connections) == 1 {
+			c.running.hasBacklog.Store(false)
+		}
+		return true
+	default:
+	}
+	acquired := s.awaitConnection(time.Now().Add(c.runningLimit()))
+	if isMeasured && acquired && !c.running.hasBacklog.Load() {
+		c.connections.queued.Add(1)
+	}
+	return acquired
+}
+
+// noteContact is called with the result of each poll of a running server.
+func (n *node) noteContact(responded bool) {
+	c := n.cluster
+	if n.Unreachable == responded {
+		c.ending.Disturb()
+		c.RequestMarker()
+	}
+	n.isReturning = n.isReturning && !responded
+	n.Unreachable = !responded && !n.isReturning
+}
+
+// Leave ends the faults that are still in force, and removes the data of the run. The nodes must have ended.
+func (c *Cluster) Leave() {
+	c.running.leave.Do(func() {
+		c.restoreAll()
+		c.cleanUp()
+	})
+}
+
+func (c *Cluster) cleanUp() {
+	r := c.running
+	servers := lists.Map(c.nodes, func(n *node) *described.Server { return n.server })
+	f := r.CleanUp(context.Background(), servers)
+	for _, s := range servers {
+		s.Disconnect()
+	}
+	if f != nil {
+		r.leftover = fmt.Sprintf("data with the run ID %s may be left, because %v %s (%s); to remove it, send:\n%s",
+			r.RunID, f.Node, f.What, c.quote(f.Reply), c.cleanupRequests())
+		c.notify(r.leftover)
+	}
+}
+
+// reportRunning adds to o what is particular to running servers.
+func (c *Cluster) reportRunning(o *cluster.Outcome) {
+	r, d := c.running, c.description
+	o.Files = map[string]string{cluster.DescriptionFile: d.Text()}
+	c.reportStrikes(o)
+	if len(c.nodes) == 1 {
+		o.PresumedLeader = true
+		o.Setup = append(o.Setup, "the nodes behind the address, their leader and their end state are unknown")
+	}
+	o.Setup = append(o.Setup, "the servers' CPU time, memory and syncs are unknown")
+	if r.leftover != "" {
+		o.Warn(result.WarnExternalCluster, strings.Join(strings.Fields(r.leftover), " "))
+	} else {
+		o.Setup = append(o.Setup, "the data of run ID "+r.RunID+" was removed")
+	}
+	if away := lists.Filter(c.nodes, func(n *node) bool { return n.Unreachable }); len(away) > 0 && r.leftover == "" {
+		names := phrase.AndList(lists.Map(away, func(n *node) string { return n.ID.String() }))
+		o.Warn(result.WarnExternalCluster, "the cleanup did not reach "+names+
+			", which may keep the data of run ID "+r.RunID+" unless it rejoins as a follower")
+	}
+	if n := r.timeouts.Load(); n > 0 && !d.FindsLeader { // Otherwise the polls have moved the clients on.
+		limit := workload.FormatDuration(c.runningLimit())
+		o.Warn(result.WarnOther, fmt.Sprintf("%s of the requests got no reply, and each held its connection for %s; "+
+			"a client that gives up sooner may see an outage that is shorter by up to that time", workload.Count(n), limit))
+	}
+}
+
+// addRunningFacts adds the ID of the run, the changes of leader and the nodes that a fault has left out of service.
+func (c *Cluster) addRunningFacts(run *result.Run) {
+	facts := &result.Running{RunID: c.running.RunID, Leftover: c.running.leftover}
+	start, former := c.Opts.Measured.From(), smr.None
+	for _, s := range c.successions {
+		if former != smr.None && s.seen > start {
+			seen := result.PolledLeader{Node: uint32(s.leader), Earliest: int64(max(s.earliest-start, 0)), Seen: int64(s.seen - start)}
+			facts.LeaderChanges = append(facts.LeaderChanges, result.LeaderChange{From: uint32(former), PolledLeader: seen})
+		}
+		former = s.leader
+	}
+	run.Running, run.Health = facts, c.running.health
+}

@@ -1,0 +1,47 @@
+package finding
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// awaitsFaultsByHand reports whether r is a run on a running cluster without a schedule. An outage is then what the run
+// was meant to measure, and no reason to doubt it.
+func awaitsFaultsByHand(r *result.Run) bool {
+	return r.Running != nil && !slices.ContainsFunc(r.Faults, wasInjected) && len(r.Operations) == 0
+}
+
+// outageByHand is [worstOutage] for a run that [awaitsFaultsByHand].
+func outageByHand(r *result.Run) []Finding {
+	gaps := outage.Unscheduled(r)
+	if len(gaps) == 0 || r.Commands.Acknowledged == 0 {
+		return nil
+	}
+	worst := outage.Longest(gaps)
+	f := Finding{Metrics: []string{"unavailable"}, From: worst.From, Until: min(worst.Until, r.Measured)}
+	f.Evidence = Evidence{Value: values.Figure{Value: float64(worst.Length()), AtLeast: worst.AtLeast}, Count: 1, Together: 1}
+	what := "the cluster stopped serving"
+	if worst.Of != "" {
+		what += " " + worst.Of
+		f.Metrics = []string{"downtime"}
+	}
+	if change := LeaderChangeIn(r, worst); change != nil {
+		what = fmt.Sprintf("the leader (%v) stopped serving", smr.NodeID(change.From))
+	}
+	f.Event = what + " at " + TimeOfDay(r, worst.From) + " UTC"
+	return []Finding{f}
+}
+
+// TimeOfDay formats a time of the measured period by the clock of the machine that ran consbench, in UTC.
+func TimeOfDay(r *result.Run, at int64) string { return r.TimeOfDay(at).UTC().Format("15:04:05.000") }
+
+// LeaderChangeIn returns the first change of leader in a running cluster that may have happened during a gap, or nil.
+func LeaderChangeIn(r *result.Run, g result.Gap) *result.LeaderChange {
+	return lists.Find(r.Running.LeaderChanges, func(c result.LeaderChange) bool { return c.Earliest <= g.Until && g.From <= c.Seen })
+}

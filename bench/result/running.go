@@ -1,0 +1,18 @@
+package result
+
+// Running is what only a run on described servers at --endpoints has.
+type Running struct {
+	// RunID is the random part of the keys and tables that the run has written.
+	RunID string `json:"run_id"`
+	// Leftover says what the run may have left in the cluster, and how to remove it. It is empty if the cleanup succeeded.
+	Leftover string `json:"leftover,omitempty"`
+	// LeaderChanges lists the changes that the polls showed after the measured period had begun, whatever caused them.
+	// With one address, or without a status that finds the leader, they are unknown.
+	LeaderChanges []LeaderChange `json:"leader_changes,omitempty"`
+}
+
+// LeaderChange is a change of leader that a poll has shown.
+type LeaderChange struct {
+	From uint32 `json:"from"` // the former leader
+	PolledLeader
+}
