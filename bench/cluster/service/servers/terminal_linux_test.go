@@ -5,6 +5,7 @@ package servers
 import (
 	"os"
 	"os/exec"
+	"os/signal"
 	"syscall"
 	"testing"
 
@@ -28,7 +29,7 @@ func TestIntegrationControllingTerminal(t *testing.T) {
 			run := exec.Command(self)
 			run.Stdin, run.SysProcAttr = device, &syscall.SysProcAttr{Setsid: true, Setctty: true}
 			run.Env = append(os.Environ(), victimHook+"=true </dev/tty && touch terminal; touch down\necho a && mv down up")
-			if err := run.Start(); err != nil {
+			if err := startWithDefaultSignals(run); err != nil {
 				t.Fatal(err)
 			}
 			defer func() { _, _ = run.Process.Kill(), run.Wait() }()
@@ -42,4 +43,13 @@ func TestIntegrationControllingTerminal(t *testing.T) {
 			eventually(t, "the fault is undone", func() bool { return exists("up") })
 		})
 	}
+}
+
+// startWithDefaultSignals starts a process that the terminal's signals end, even if this one ignores them, as it does
+// under nohup. A new program inherits an ignored signal, but has the default action for one that was caught.
+func startWithDefaultSignals(cmd *exec.Cmd) error {
+	caught := make(chan os.Signal, 1)
+	signal.Notify(caught, syscall.SIGHUP, syscall.SIGINT)
+	defer signal.Stop(caught)
+	return cmd.Start()
 }
