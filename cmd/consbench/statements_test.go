@@ -12,7 +12,7 @@ import (
 
 func TestFaultWithoutCommandsWasNotTested(t *testing.T) {
 	report := runLine(t, 0, "run --threshold unavailable<=50ms "+untestedCrash, "was not tested", "met, but uncertain")
-	lacks(t, report, "no command was acknowledged for")
+	lacks(t, report, "no command was acknowledged for", "kept responding")
 
 	for flags, isUntested := range map[string]bool{
 		"--phase 'steady 500/s for 200ms; pause for 1s; steady 500/s for 200ms' --fault 'crash leader at 300ms for 500ms'": true,

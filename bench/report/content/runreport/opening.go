@@ -173,6 +173,7 @@ func figuresOfRun(named namedRun) string {
 	case named.hadOutage():
 		outages = outagesOfKinds(r)
 	case named.has(result.FindingDegraded): // The opening has already said what the faults did.
+	case named.has(result.FindingUntestedFault): // Nobody observed whether the cluster responded.
 	case n == 1:
 		outages = "The cluster kept responding after the fault (" + finding.FaultAt(lists.Find(r.Faults, wasApplied)) + ")" + butAtRisk(r) + "."
 	case n > 1:
