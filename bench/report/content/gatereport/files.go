@@ -61,7 +61,7 @@ func (g *report) higherRepeat() string {
 
 // tooFewRuns returns the opening of a gate whose files have too few runs. r is the row that looks worst.
 func (g *report) tooFewRuns(r *result.GateRow) string {
-	text := "Undecided: fewer than " + strconv.Itoa(stat.MinPairs) + " such runs vary too much for the default limits."
+	text := "Undecided: the default limits need at least " + strconv.Itoa(stat.MinPairs) + " runs in each file, because runs vary."
 	if r.Old != nil && r.New != nil && harm.OfRow(r).Severity != harm.Slight {
 		before, now := Values(r)
 		text += " In these runs, " + subjectOf(r) + " is " + now + " instead of " + before + "."
