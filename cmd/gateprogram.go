@@ -17,7 +17,7 @@ var programDefaults = [][2]string{{"rate", "200/s"}, {"delay", "25ms"}, {"pairs"
 // assignProgramDefaults applies [programDefaults] to the settings that the user left out.
 func (k *gating) assignProgramDefaults() {
 	for _, d := range programDefaults {
-		if k.IsSet("exec") && k.options.Against != "" && k.scenario == nil {
+		if k.IsSet("exec") && !k.IsSet("endpoints") && k.options.Against != "" && k.scenario == nil {
 			k.Assign(config.Assignment{Name: d[0], Value: d[1], Origin: config.Origin{Source: config.FromFile, Text: "the default --" + d[0] + " with " + k.Origin("exec").Text}})
 		}
 	}

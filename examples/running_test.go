@@ -88,6 +88,7 @@ func TestIntegrationRunningClusters(t *testing.T) {
 		"one address":            testOneAddress,
 		"several addresses":      testSeveralAddresses,
 		"commands for faults":    testFaultCommands,
+		"TLS and a login":        testAccessFlags,
 		"descriptions of a user": testOwnDescriptions,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -228,6 +229,21 @@ func testFaultCommands(t *testing.T, u *ordinaryUser) {
 	primary.await("grep reconnect " + log)
 	if got := readText(t, log); got != "disconnect 2\nreconnect 2\n" {
 		t.Errorf("a run that was killed during an isolation has run these commands:\n%s", got)
+	}
+}
+
+func testAccessFlags(t *testing.T, u *ordinaryUser) {
+	const password = "correct-horse"
+	s := u.newServer(t).start(`cd $DIR
+		openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
+			-keyout tls.key -out tls.crt
+		exec redis-server --bind 127.0.0.1 --port 0 --tls-port $PORT --save '' --requirepass `+password+` \
+			--tls-cert-file tls.crt --tls-key-file tls.key --tls-ca-cert-file tls.crt`, "grep 'Ready to accept' $DIR/log")
+	cert, key := filepath.Join(s.dir, "tls.crt"), filepath.Join(s.dir, "tls.key")
+	run := u.begin(t, "--server=redis", "--endpoints="+s.address, "-d=300ms", "--cacert="+cert, "--cert="+cert, "--key="+key,
+		"--user=default:"+password)
+	if r := run.result(0); r.Commands.Acknowledged == 0 || strings.Contains(run.stdout.String()+run.stderr.String(), password) {
+		t.Errorf("the run acknowledged %d commands, and printed:\n%s", r.Commands.Acknowledged, &run.stdout)
 	}
 }
 

@@ -99,7 +99,7 @@ func shareExecDefaults(variants []*Input, stored *Config) {
 			in.share("network", NetworkTCP) // Other replicas send packets only over TCP, which a program refuses.
 		}
 		in.share("network", network)
-		if program.IsDescribed() { // Servers have other default timers.
+		if program.IsDescribed() && !configs[i].IsRunning() { // Servers have other default timers, unless they keep their own.
 			in.share("election-timeout", workload.FormatRange(program.ElectionMin, program.ElectionMax))
 			in.share("heartbeat", workload.FormatDuration(program.Heartbeat))
 		}

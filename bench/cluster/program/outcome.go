@@ -40,7 +40,7 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	if j := c.Opts.Journal; j != nil && sound.OK {
 		o.Checks = append(o.Checks, result.Check{Name: "deterministic", OK: true, Detail: "two runs printed the same " + workload.Count(uint64(j.Messages())) + " messages"})
 	}
-	if !c.Opts.Simulated {
+	if !c.Opts.Simulated && !c.isRunning() {
 		processes.ReportFallback(o)
 	}
 	if c.servers != nil {

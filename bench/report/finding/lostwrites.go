@@ -65,6 +65,8 @@ func whyLossIsUntested(r *result.Run) string {
 	switch {
 	case r.Nodes == 1, l.Isolated > 0: // The nodes behind a single address are not known.
 		return ""
+	case l.Takeovers > 0 && awaitsFaultsByHand(r): // Neither is the fault.
+		return ""
 	case l.Takeovers == 0:
 		return "no other node took over, so the run does not show what a failover loses"
 	}

@@ -12,7 +12,8 @@ func errorAnswers(c *config.Config, r *result.Run) []Finding {
 	if !overload.ManyErrors(r) {
 		return nil
 	}
-	if len(c.Faults) > 0 && r.State != result.StateOverloaded {
+	hadFaults := len(c.Faults) > 0 || awaitsFaultsByHand(r) && outageByHand(r) != nil
+	if hadFaults && r.State != result.StateOverloaded {
 		return nil
 	}
 	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: overload.Errors(r)}}}

@@ -65,7 +65,7 @@ func outagesByTimeOfDay(r *result.Run) []doc.Block {
 	shown := all[:min(len(all), listedOutages)]
 	slices.SortStableFunc(shown, func(a, b interruptionOfService) int { return cmp.Compare(a.at(), b.at()) })
 	t := &doc.Table{Title: "Outages (UTC)", Columns: []doc.Column{
-		{}, {Name: "at"}, {Name: "length"}, {Name: "only of", Words: true}, {Name: "leader", Words: true}, {Name: "seen after"},
+		{}, {Name: "at"}, {Name: "length"}, {Name: "only", Words: true}, {Name: "leader", Words: true}, {Name: "seen after"},
 	}}
 	for _, i := range shown {
 		row := make([]doc.Cell, len(t.Columns))

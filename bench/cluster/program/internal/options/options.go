@@ -2,8 +2,6 @@
 package options
 
 import (
-	"cmp"
-
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/journal"
 	"github.com/consbench/consbench/bench/cluster/program/internal/process"
@@ -96,7 +94,7 @@ func (o *Options) LoadDescriptions(path string, schedule []fault.Fault, nodes in
 		if err != nil {
 			return nil, err
 		}
-		if err := cmp.Or(d.CheckSchedule(schedule, nodes), o.Running.checkSchedule(schedule)); err != nil {
+		if err := d.CheckSchedule(schedule, nodes); err != nil {
 			return nil, &config.FieldError{Flag: "fault", Msg: err.Error()}
 		}
 		return d, nil

@@ -8,7 +8,6 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/service/servers"
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -40,7 +39,7 @@ func RunningOf(c *config.Config) *Running {
 	r.Plan = fmt.Sprintf("it writes up to about %s to %s keys", plan.Size(), workload.Count(plan.Keys))
 	if c.AllowLostWrites {
 		readBack := time.Duration(float64(plan.Keys)/r.Pace+1) * time.Second
-		r.Plan += ", and then needs up to " + workload.FormatDuration(readBack) + " to read them back"
+		r.Plan += ",\nand then needs about " + workload.FormatDuration(readBack) + " to read all of them back"
 	}
 	return r
 }
@@ -63,18 +62,4 @@ func (r *Running) load(name string) (d *described.Description, err error) {
 		return nil, &config.FieldError{Flag: "endpoints", Msg: err.Error()}
 	}
 	return d, nil
-}
-
-// checkSchedule refuses the faults that would need to know which server is behind the only address. r may be nil.
-func (r *Running) checkSchedule(schedule []fault.Fault) error {
-	if r == nil || len(r.Endpoints) > 1 {
-		return nil
-	}
-	for _, f := range schedule {
-		if !f.Verb.Operation() {
-			return fmt.Errorf("%s: consbench cannot see the nodes behind one address; give --endpoints the address of each node, "+
-				"cause the failover by hand, or put its command into the description and use 'run NAME on node 1'", f)
-		}
-	}
-	return nil
 }

@@ -27,8 +27,9 @@ type running struct {
 
 	// hasBacklog is set from a request that has failed or was very slow until one finds a free connection. Meanwhile, a
 	// wait for a connection is a result of an outage, and not a limit of the client.
-	hasBacklog atomic.Bool
-	timeouts   atomic.Uint64 // the clients' requests that were sent and got no reply
+	hasBacklog  atomic.Bool
+	failedEarly atomic.Bool   // a request of the warm-up has failed
+	timeouts    atomic.Uint64 // the clients' requests that were sent and got no reply
 
 	leave    sync.Once
 	leftover string // see [result.Running.Leftover]
@@ -70,8 +71,8 @@ func (c *Cluster) describeRunning() error {
 		}
 	}
 	if o.Announce != nil {
-		o.Announce(fmt.Sprintf("run ID %s: %s, over at most %d connections to each address.\n"+
-			"consbench removes that data at the end, also after Ctrl-C. If it is killed, send:\n%s",
+		o.Announce(fmt.Sprintf("run ID %s: %s.\nThe clients use at most %d connections to each address.\n"+
+			"consbench removes the data at the end, also after Ctrl-C. If it is killed, send:\n%s",
 			c.running.RunID, o.Plan, c.description.Connections, c.cleanupRequests()))
 	}
 	addresses := lists.FlatMap(c.nodes, func(n *node) []string { return n.server.UnencryptedSecrets() })
@@ -103,8 +104,9 @@ func (c *Cluster) cleanupRequests() string {
 
 const (
 	// failurePause is how long a connection stays unused after its request has failed. Each failure leads to a new
-	// connection and login, with which the retries would otherwise flood a server that is recovering.
-	failurePause = 50 * time.Millisecond
+	// connection and login, with which the retries would otherwise flood a server that is recovering. It is
+	// shorter than any outage.
+	failurePause = 25 * time.Millisecond
 
 	// slowRequest is the service time from which a request is taken to have met an outage.
 	slowRequest = 500 * time.Millisecond
@@ -138,6 +140,9 @@ func (n *node) performGently(s *session, w *worker, j *job) gateway.Answer {
 	if j.isClient && (hasFailed || took > slowRequest) {
 		r.hasBacklog.Store(true)
 		c.ending.Disturb()
+	}
+	if j.isClient && hasFailed && j.due < c.Opts.Measured.From() {
+		r.failedEarly.Store(true)
 	}
 	if j.isClient && a.Outcome == described.Unknown && took >= c.runningLimit() {
 		r.timeouts.Add(1)
@@ -219,6 +224,10 @@ func (c *Cluster) reportRunning(o *cluster.Outcome) {
 		names := phrase.AndList(lists.Map(away, func(n *node) string { return n.ID.String() }))
 		o.Warn(result.WarnExternalCluster, "the cleanup did not reach "+names+
 			", which may keep the data of run ID "+r.RunID+" unless it rejoins as a follower")
+	}
+	if r.failedEarly.Load() {
+		o.Warn(result.WarnExternalCluster, "requests failed during the warm-up, and an outage at that time is in no figure; "+
+			"cause a failover only once consbench is measuring")
 	}
 	if n := r.timeouts.Load(); n > 0 && !d.FindsLeader { // Otherwise the polls have moved the clients on.
 		limit := workload.FormatDuration(c.runningLimit())
