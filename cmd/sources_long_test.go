@@ -62,8 +62,8 @@ func TestLongEverySettingReachesEveryCommand(t *testing.T) {
 					switch {
 					case isExcluded && source == config.FromFlag:
 						ok = isRefused && strings.Contains(messages, name+":")
-					case isExcluded:
-						ok = isListed
+					case isExcluded: // A baseline is saved from its whole scenario, or not at all.
+						ok = isListed || isRefused && slices.Contains(strings.Fields(k.others), s.Name)
 					case isRefused || isListed:
 						ok = mayRefuse
 					default:

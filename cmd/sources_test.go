@@ -29,7 +29,7 @@ var measuringCommands = []struct {
 	{"run cluster.yaml", 0, ""},
 	{"compare cluster.yaml cluster.yaml --pairs 1", config.InCompare, ""},
 	{"sweep cluster.yaml --over gogc=100", config.InSweep, ""},
-	{"gate --save baselines cluster.yaml", config.InGate, "network processes keep maelstrom server"},
+	{"gate --save baselines cluster.yaml", config.InGate, "network processes keep maelstrom server allow-lost-writes"},
 	{"advise cluster.yaml", config.InAdvise, ""},
 	{"elections cluster.yaml", config.InElections, "rate"},
 }

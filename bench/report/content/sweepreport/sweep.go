@@ -131,8 +131,8 @@ func curveMetrics(s *result.Sweep) []measure.Metric {
 	if slices.ContainsFunc(allPoints(s), (*result.SweepPoint).HasReads) {
 		names = sweptWithReads
 	}
-	// A curve without a fast path has no column for it.
-	return finding.MetricsNamed(slices.Concat(names, []string{"fast_path"}, s.ObjectiveMetrics())...)
+	ifKnown := []string{"fast_path", "lost.writes", "lost.window"} // A curve without such figures has no columns for them.
+	return finding.MetricsNamed(slices.Concat(names, ifKnown, s.ObjectiveMetrics())...)
 }
 
 // allPoints returns the points of all curves.
