@@ -92,7 +92,7 @@ timed-packages = $(sort $(shell awk '/^[a-z]/ { print $$1 }' .ci/timed))
 timed: ## ci: run the tests that compare real times, one at a time
 	status=0; $(foreach package,$(timed-packages),$(call timed-in,$(package)) || status=1;) exit $$status
 
-examples: ## ci: test the example nodes (examples/README.md lists the packages)
+examples: bin/etcd ## ci: test the example nodes (examples/README.md lists the packages)
 	$(GO) test -vet=off -tags long -count=1 -parallel 3 -timeout 20m $(call skip) ./examples
 	$(GO) test -C examples/raftlab -vet=off ./node
 	$(GO) test -vet=off -tags long -count=1 -run '^TestDatabase' ./bench/internal/described

@@ -1,3 +1,5 @@
+//go:build unix
+
 package described
 
 import (
@@ -81,6 +83,7 @@ func TestVariablesStaySecret(t *testing.T) {
 	})
 	_, s := mustServer(t, `start: s -p{env.WORD}
 files: {s.conf: "word {env.WORD}"}
+commands: {show: "echo {env.WORD}"}
 http: {user: bench, password: "{env.WORD}"}
 write: {http: "PUT /{key}?q={env.WORD}", body: "{value} {env.WORD:base64} {env.WORD:json} "}
 read: {http: "GET /{key}"}`, at(address), 1)
@@ -97,7 +100,17 @@ read: {http: "GET /{key}"}`, at(address), 1)
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%q, want\n%q", got, want)
 	}
-	_, err := parse("s.yaml", []byte(minimal+"join: s {env.NOT_SET}"))
+	show, err := s.Command(t.Context(), "show", 1)
+	if err == nil {
+		_, err = show.Start()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, output := show.Wait(); show.Text != "echo {env.WORD}" || output != "***" {
+		t.Errorf("the command %q printed %q", show.Text, output)
+	}
+	_, err = parse("s.yaml", []byte(minimal+"join: s {env.NOT_SET}"))
 	if err == nil || !strings.Contains(err.Error(), "s.yaml:4:9: join: {env.NOT_SET}: the environment variable NOT_SET is not set") {
 		t.Errorf("a missing variable gives the error %v", err)
 	}

@@ -44,7 +44,7 @@ func (d *decoder) forEachLeader(n *yaml.Node, path string) (all []*request) {
 		d.leader = smr.NodeID(i + 1)
 		r := &request{protocol: byCommand}
 		d.decodeShellCommand(r, n, path, nil)
-		all = append(all, r)
+		all, d.allRequests = append(all, r), append(d.allRequests, r)
 		if !d.namesLeader {
 			break
 		}
@@ -98,8 +98,9 @@ var ErrNoLeader = errors.New("it has a placeholder of the leader, but no node le
 
 // Command is an entry of the section commands, with the placeholders of one node.
 type Command struct {
-	Text string // what the shell runs
+	Text string // what the shell runs, but with {env.NAME} in place of its value
 
+	server *Server
 	cmd    *exec.Cmd
 	output bytes.Buffer
 	exited <-chan struct{}
@@ -115,7 +116,7 @@ func (s *Server) Command(ctx context.Context, name string, leader smr.NodeID) (*
 		}
 		r = byLeader[leader-1]
 	}
-	c := &Command{Text: r.describe(Operands{}), cmd: r.shellCommand(ctx, Operands{})}
+	c := &Command{Text: r.describe(Operands{}), server: s, cmd: r.shellCommand(ctx, Operands{})}
 	c.cmd.Stdout, c.cmd.Stderr = &c.output, &c.output
 	return c, nil
 }
@@ -132,5 +133,5 @@ func (c *Command) Start() (pid int, err error) {
 // output and the standard error, in the order in which they were written.
 func (c *Command) Wait() (exitStatus int, output string) {
 	<-c.exited
-	return c.cmd.ProcessState.ExitCode(), strings.TrimSpace(c.output.String())
+	return c.cmd.ProcessState.ExitCode(), c.server.Redact(strings.TrimSpace(c.output.String()))
 }

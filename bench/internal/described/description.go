@@ -26,7 +26,7 @@
 //	commands.go     the commands that a schedule can run
 //	sighting.go     asking a server whether it leads and has joined
 //	failure.go      a request that did not work as the description says
-//	silence.go      why a request got no reply
+//	silence.go      why a request got no reply; accessmistakes.go adds the mistakes in TLS and logins
 //	stage.go        how far each node has come in the start
 //	patience.go     repeating a step of the start
 //	setup.go        finding the server that accepts a request of the section setup

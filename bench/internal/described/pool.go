@@ -33,12 +33,21 @@ type pool struct {
 	limit     error     // with which the server last rejected a login because of its limit on connections
 	nextLogin time.Time // when to try again after that
 
-	hasShakenHands atomic.Bool // a TLS handshake has succeeded
+	hasShakenHands atomic.Bool   // a TLS handshake has succeeded
+	handshakes     chan struct{} // has an item for each one that a request has begun; nil for SQL and without TLS
 }
 
 func newPool(protocol, address string, login sqlclient.Login) *pool {
-	return &pool{protocol: protocol, address: address, login: login, freed: make(chan struct{}, 1)}
+	p := &pool{protocol: protocol, address: address, login: login, freed: make(chan struct{}, 1)}
+	if login.TLS != nil && (protocol == byHTTP || protocol == byRedis) { // SQL has few connections anyway.
+		p.handshakes = make(chan struct{}, maxHandshakes)
+	}
+	return p
 }
+
+// maxHandshakes limits the TLS connections that a pool opens at a time. After an outage, each waiting request would
+// otherwise open one. Hundreds of handshakes keep a server busy for seconds, which would count as its outage.
+const maxHandshakes = 4
 
 // loginPause is how long a pool makes do with its connections after the server has refused a further one.
 const loginPause = time.Second
@@ -79,8 +88,20 @@ func (p *pool) await(ctx context.Context, a *Answer) (connection, error) {
 			}
 			continue
 		}
+		if p.handshakes != nil {
+			select {
+			case p.handshakes <- struct{}{}:
+			case <-p.freed:
+				continue
+			case <-ctx.Done():
+				return nil, ctx.Err()
+			}
+		}
 		began := time.Now()
 		conn, err := p.open(ctx)
+		if p.handshakes != nil {
+			<-p.handshakes
+		}
 		if err == nil {
 			a.Opening = time.Since(began)
 		}

@@ -259,4 +259,9 @@ func exceedsConnections(err error) bool {
 
 // ConnectionLimit returns the error with which a database has refused a login, if its limit on connections has delayed
 // or prevented the request. It returns nil for any other answer.
-func (a *Answer) ConnectionLimit() error { return a.limit }
+func (a *Answer) ConnectionLimit() error {
+	if a.limit == nil {
+		return nil
+	}
+	return a.request.secrets.Error(a.limit) // It may name the user.
+}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 const minimalSQL = `start: s
@@ -65,7 +66,7 @@ func TestRequestAtTheLimitWaitsForAConnection(t *testing.T) {
 		p.limit, p.nextLogin = &sqlclient.Error{SQLState: "53300"}, time.Now().Add(loginPause)
 		began := time.Now()
 		time.AfterFunc(time.Millisecond, func() { p.put(openConnection{}) })
-		var a Answer
+		a := Answer{request: &request{secrets: new(secret.Set)}}
 		_, err := p.acquire(&call{ctx: t.Context()}, &a)
 		if waited := time.Since(began); err != nil || waited != time.Millisecond || a.ConnectionLimit() == nil {
 			t.Errorf("got the error %v after %v, and the limit %v", err, waited, a.ConnectionLimit())

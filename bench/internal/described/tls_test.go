@@ -4,6 +4,7 @@ package described
 
 import (
 	"bytes"
+	"context"
 	"crypto/tls"
 	"errors"
 	"io"
@@ -117,6 +118,40 @@ func TestOutcomesWithTLS(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestWaitingRequestsShareFewHandshakes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var dialed atomic.Int32
+		realDial := dial
+		defer func() { dial = realDial }()
+		dial = func(ctx context.Context, _, _ string) (net.Conn, error) {
+			dialed.Add(1)
+			<-ctx.Done()
+			return nil, ctx.Err()
+		}
+		_, s := mustServer(t, minimal+"tls: true", at("127.0.0.1:1"), 1)
+		p := s.write.pool
+		var served atomic.Int32
+		ctx, cancel := context.WithCancel(t.Context())
+		for range 100 {
+			go func() {
+				if conn, err := p.acquire(&call{ctx: ctx}, new(Answer)); err == nil {
+					served.Add(1)
+					p.put(conn)
+				}
+			}()
+		}
+		synctest.Wait()
+		p.put(openConnection{})
+		synctest.Wait()
+		if dialed.Load() != maxHandshakes || served.Load() != 100-maxHandshakes {
+			t.Errorf("%d requests opened a connection, and %d used the existing one", dialed.Load(), served.Load())
+		}
+		p.take()
+		cancel()
+		synctest.Wait()
+	})
 }
 
 // The tests with real servers have the mistakes that a running server shows at once.
