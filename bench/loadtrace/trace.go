@@ -1,5 +1,3 @@
-// Package loadtrace reads recorded loads: tables of times and rates, logs with one line for each request, and the
-// replies of Prometheus and CloudWatch.
 package loadtrace
 
 import (
