@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -38,8 +39,17 @@ func validName(s string) bool {
 	return s != "" && len(s) <= 64 && !strings.ContainsFunc(s, func(r rune) bool { return !inName(r) })
 }
 
+// isAddress reports whether s is an IP address, which may look like a number with thousands separators.
+func isAddress(s string) bool {
+	_, err := netip.ParseAddr(s)
+	return err == nil
+}
+
 // letters normalizes a name, so that São Paulo, sao-paulo and SAOPAULO are equal.
 func letters(s string) string {
+	if isAddress(s) { // Only their punctuation tells 10.0.1.11 from 10.0.11.1.
+		return s
+	}
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {
 			return unicode.ToLower(r)

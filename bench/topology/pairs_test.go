@@ -19,3 +19,19 @@ func TestRegionsNamedLikePlaceholders(t *testing.T) {
 		}
 	}
 }
+
+func TestRegionsNamedByAddresses(t *testing.T) {
+	for _, text := range []string{
+		"10.0.1.11 10.0.11.1 40ms\n10.0.1.11 10.0.0.3 70ms\n10.0.11.1 10.0.0.3 90ms\n",
+		"region,10.0.1.11,10.0.11.1,10.0.0.3\n10.0.1.11,0,40,70\n10.0.11.1,40,0,90\n10.0.0.3,70,90,0\n",
+	} {
+		m, err := Parse(strings.NewReader(text))
+		if err != nil {
+			t.Fatalf("%q: %v", text, err)
+		}
+		hasRegions := slices.Equal(m.Regions, []string{"10.0.1.11", "10.0.11.1", "10.0.0.3"})
+		if !hasRegions || !slices.Equal(m.RTT[1], []time.Duration{40 * time.Millisecond, 0, 90 * time.Millisecond}) {
+			t.Errorf("%q gives %+v", text, m)
+		}
+	}
+}

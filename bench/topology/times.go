@@ -18,7 +18,7 @@ var units = map[string]time.Duration{
 
 func isTime(s string) bool {
 	n, ok := sheet.SplitNumber(s)
-	return ok && (n.Unit == "" || units[strings.ToLower(n.Unit)] > 0)
+	return ok && !isAddress(s) && (n.Unit == "" || units[strings.ToLower(n.Unit)] > 0)
 }
 
 // times reads the times of one table, which are all written alike.
