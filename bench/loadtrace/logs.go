@@ -10,7 +10,6 @@ import (
 	"github.com/consbench/consbench/bench/loadtrace/internal/logtext"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sheet"
-	"github.com/consbench/consbench/bench/workload"
 )
 
 // textLog is a file whose lines are requests, or periodic reports of a rate.
@@ -95,10 +94,13 @@ func (l *textLog) contents(chosen choice) (c *contents, mayBeTable bool, err err
 	}
 	marksSeconds := sampled.distinct == len(sampled.cells) && sampled.precision() >= time.Second
 	if marksSeconds && 2*len(without) > len(cells) { // The log may write a time only when it changes.
-		c.linesOfKinds = l.Entries
 		return c, false, nil
 	}
 	mayBeTable = isPeriodic && chosen.column != countRows
+	if mayBeTable && l.HasOnlyFigures() {
+		return nil, true, cells[0].Errorf("the lines are evenly spaced rows of numbers, so they are not requests, "+
+			"but their column of rates was not found; %s", tableAdvice)
+	}
 	if mayBeTable {
 		c.warnings = append(c.warnings, "each line was read as one request, but the times are evenly spaced; "+
 			"if the lines report rates, "+tableAdvice)
@@ -112,11 +114,7 @@ func (l *textLog) untimedWarnings(untimed, leftOut []sheet.Cell) (warnings []str
 		text := fmt.Sprintf("lines without a time of the usual place and format were left out (%d, first at line %d)",
 			len(leftOut), leftOut[0].Line)
 		if areMany := 10*len(leftOut) > len(l.Entries); areMany && !l.IsFiltered() && !l.Elapsed {
-			text += "; if some are requests, select all requests with --rate-match"
-			if !l.FollowMostLines(leftOut) { // Otherwise they continue the entries.
-				text += " ('.' selects every line)"
-			}
-			text += ", which gives them the time of an earlier line"
+			text += "; if some are requests, select all requests with --rate-match, which gives them the time of an earlier line"
 		}
 		warnings = append(warnings, text)
 	}
@@ -197,26 +195,4 @@ func (l *textLog) seriesOf(times []sheet.Cell, isPeriodic bool) []series {
 		isBareStatistic := statisticWord.ReplaceAllString(wordsOf(s.subject()), "") == "" // Avg is usually a latency.
 		return (s.amount >= plainAmount && !isBareStatistic) || s.isRequestRate()
 	})
-}
-
-// describeKinds lists the kinds of lines and the flags that select them. It recommends none, because only the user
-// knows which of them are requests. It returns "" if there are none.
-func describeKinds(kinds []logtext.Kind) string {
-	const mostKinds = 8
-	if kinds == nil {
-		return ""
-	}
-	texts := lists.Map(kinds[:min(len(kinds), mostKinds)], func(k logtext.Kind) string {
-		count := workload.Count(uint64(k.Lines))
-		if k.Estimated {
-			count = "about " + count
-		}
-		example := strings.ReplaceAll(k.Example, `"`, "")
-		return fmt.Sprintf("--rate-match %s selects %s like %.40q", quoteArgument(k.Pattern), count, example)
-	})
-	if len(kinds) > mostKinds {
-		texts = append(texts, fmt.Sprintf("and %d more", len(kinds)-mostKinds))
-	}
-	return "the lines are of several kinds; choose the kind that occurs once for each request, " +
-		"or keep all if each line is a request: " + strings.Join(texts, "; ")
 }

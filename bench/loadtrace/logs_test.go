@@ -59,14 +59,25 @@ func TestLogs(t *testing.T) {
 			file: dated("Mar 14 09:31:00 lb haproxy[8]: 192.0.2.1:80 [%s] web a/b 0/1 200 {x|"+agent+"}", "02/Jan/2006:15:04:05.000"),
 			step: milli,
 		},
-		"Zeek":                {file: "#separator \\x09\n#fields\tts\n" + unix("%.6f\tCo1\t192.0.2.1\t80\tGET\t/a\t"+agent), step: milli},
-		"Python":              {file: dated("%s - api - INFO - GET /a, status 200, items [3, 8]", "2006-01-02 15:04:05,000"), step: milli},
-		"uWSGI":               {file: dated("[pid: 3|req: 1/1] 192.0.2.1 {34 vars} [%s] GET /a => 29 bytes", time.ANSIC), step: time.Second},
-		"zone":                {file: dated("[%s] [41] [DEBUG] POST /a", "2006-01-02 15:04:05 -0700"), step: time.Second},
-		"syslog":              {file: dated("<14>%s web api[7]: served a, b and c", time.Stamp), step: time.Second},
-		"klog":                {file: dated(`I%s 1 log.go:13] "HTTP" verb="GET" resp=200`, "0102 15:04:05.000000"), step: milli},
-		"logfmt":              {file: dated(`level=info ts=%s msg="served" rows=5`, iso), step: milli},
-		"JSON":                {file: unix(`{"level":"info","ts":%.3f,"status":200}`), step: milli},
+		"Zeek":   {file: "#separator \\x09\n#fields\tts\n" + unix("%.6f\tCo1\t192.0.2.1\t80\tGET\t/a\t"+agent), step: milli},
+		"Python": {file: dated("%s - api - INFO - GET /a, status 200, items [3, 8]", "2006-01-02 15:04:05,000"), step: milli},
+		"uWSGI":  {file: dated("[pid: 3|req: 1/1] 192.0.2.1 {34 vars} [%s] GET /a => 29 bytes", time.ANSIC), step: time.Second},
+		"zone":   {file: dated("[%s] [41] [DEBUG] POST /a", "2006-01-02 15:04:05 -0700"), step: time.Second},
+		"syslog": {file: dated("<14>%s web api[7]: served a, b and c", time.Stamp), step: time.Second},
+		"klog":   {file: dated(`I%s 1 log.go:13] "HTTP" verb="GET" resp=200`, "0102 15:04:05.000000"), step: milli},
+		"logfmt": {file: dated(`level=info ts=%s msg="served" rows=5`, iso), step: milli},
+		"JSON":   {file: unix(`{"level":"info","ts":%.3f,"status":200}`), step: milli},
+		"JSON with headers": {
+			file: logOf(func(at time.Time) string {
+				header := []string{"Accept", "Cookie"}[at.Second()%2]
+				return fmt.Sprintf(`{"ts":%q,"method":"GET","headers":{%q:["a"]},"status":200}`, at.Format(iso), header)
+			}),
+			step: milli,
+		},
+		"statements": {
+			file: "use shop;\n" + unix("# Query_time: 0.003\nSET timestamp=%.3f;\nSELECT a FROM b;"),
+			step: milli, warning: "(7, first at line 1)",
+		},
 		"Redis":               {file: "OK\n" + unix(`%.6f [0 192.0.2.1:6379] "INCRBY" "k" "5"`), step: milli, warning: "(1, first at line 1)"},
 		"field after a comma": {file: dated("%s,200,a,b,c,d", time.DateTime), step: time.Second},
 		"time in a continuation": {
@@ -114,30 +125,28 @@ func TestLinesOfSeveralKindsAreNeverCountedSilently(t *testing.T) {
 	for _, name := range strings.Fields("reqs wait send receive connect block shake total fail in out rounds") {
 		metrics = append(metrics, `{"time":"@","method":"GET","metric":"`+name+`"}`)
 	}
-	const broker = "@ Received PUBLISH from a#\n@ Sending PUBACK to a#\n@ Sending PUBLISH to panel"
-	for _, c := range []struct{ header, request, match, want string }{
-		{"", "REQUEST\t\tpay\t@\tOK\nREQUEST\t\tadd\t@\tOK\nUSER\tShop\t@", "", `'\bUSER\b' selects 10`},
-		{"", "@ [7] LOG: statement: SELECT a\n@ [7] LOG: duration: $ ms", "", `'\bstatement\b' selects 10`},
-		{"", strings.Join(metrics, "\n"), "", `'\breqs\b' selects 10`},
-		{"time,event,items", "@,start,$\n@,end,$", "", `'\bstart\b' selects 10`},
-		{"", "@ INFO [web] GET /a started\n@ INFO [web] GET /a finished", "", `'\bfinished\b' selects 10`},
-		{"", "ts=@ method=GET event=http.in\nts=@ method=GET event=http.out", "", `'\bhttp\.in\b' selects 10`},
-		{"", "[@] [web] <-- GET /a\n[@] [web] --> GET /a 200", "", `selects 10 like "[web] <-- GET /a"`},
-		{"", "@ [web] GET /done began\n@ [web] GET /done done", "", `done($|[^\w/.<>-])' selects 10`},
-		{"", "@ [web] GET /a 200\n@ [web] GET /b 200\n@ [web] GET /b slow query", "", `'\bslow\b' selects 10`},
-		{"", "@ [x] in from a# id#\n@ [x] out from a#\n@ [x] read of b#\n@ [x] write of b#", "", `'\bin\b' selects 10`},
-		{"", broker, "", `'\bReceived\b' selects 10`},
-		{"", broker, "Sending", `'\bPUBACK\b' selects 10`},
+	for _, c := range []struct{ header, request string }{
+		{"", "REQUEST\t\tpay\t@\tOK\nREQUEST\t\tadd\t@\tOK\nUSER\tShop\t@"},
+		{"", "@ [7] LOG: statement: SELECT a\n@ [7] LOG: duration: $ ms"},
+		{"", strings.Join(metrics, "\n")},
+		{"time,event,items", "@,start,$\n@,end,$"},
+		{"", "@ INFO [web] GET /a started\n@ INFO [web] GET /a finished"},
+		{"", "ts=@ method=GET event=http.in\nts=@ method=GET event=http.out"},
+		{"", "[@] [web] <-- GET /a\n[@] [web] --> GET /a 200"},
+		{"", "@ [web] GET /done began\n@ [web] GET /done done"},
+		{"", "@ [web] GET /a 200\n@ [web] GET /b 200\n@ [web] GET /b slow query"},
+		{"", "@ [x] in from a# id#\n@ [x] out from a#\n@ [x] read of b#\n@ [x] write of b#"},
+		{"", "@ Received PUBLISH from a#\n@ Sending PUBACK to a#\n@ Sending PUBLISH to panel"},
 	} {
 		file := lines(c.header, c.request, withMillis, irregular...)
 		for _, column := range []string{"", countRows} {
-			_, reading, err := readPart(file, Selection{Column: column, Match: c.match})
+			_, reading, err := readPart(file, Selection{Column: column})
 			message := fmt.Sprint(err)
 			if err == nil {
 				message = strings.Join(reading.Warnings, "\n")
 			}
-			if !strings.Contains(message, c.want) {
-				t.Errorf("%.60q with the column %q: got %q, want %q", file, column, message, c.want)
+			if !strings.Contains(message, "have different words") {
+				t.Errorf("%.60q with the column %q: got %q", file, column, message)
 			}
 		}
 	}
@@ -258,7 +267,7 @@ func TestMessagesLeadToTheLoad(t *testing.T) {
 		{queries, Selection{Match: "began"}, 10, ""},
 		{queries, Selection{Match: "read"}, 0, "count-rows gives 10 requests"},
 		{queries, Selection{Match: "read", Column: countRows}, 10, ""},
-		{sparse, Selection{}, 6, `'\bQuery\b' selects 600`},
+		{sparse, Selection{}, 6, "select all requests with --rate-match"},
 		{sparse, Selection{Match: "Query"}, 600, "nearest earlier line with one (594, first at line 2)"},
 		{"banner\n" + sparse, Selection{Match: "banner"}, 0, "follow no line with one"},
 		{records, Selection{}, 10, "left out (20, first at line 2)"},
@@ -291,6 +300,7 @@ func TestChoicesAndDoubtsAreShown(t *testing.T) {
 		lines("", reports, "", evenly(6, 1)...) + header + "7.0s 0 20 1 2 3 4 5 6\n_time__total\n7.0s 140 20\n"
 	queries := lines("", "@ [INFO] loading the zones", withMillis, 0) +
 		lines("", "@ [INFO] query answered", withMillis, evenly(30, 0.3)...) + lines("", "@ bye", withMillis, 9)
+	monitor := lines("", "$ *0 *0 *0 2|0 0.4% 1.1% 150M 1|0 @", time.StampMilli, evenly(5, 1.001)...)
 	calls := func(ids ...string) (text string) {
 		for i, id := range ids {
 			text += lines("", id+" @ read(3, [a]) = 1", "15:04:05.000000", uneven[i])
@@ -304,11 +314,14 @@ func TestChoicesAndDoubtsAreShown(t *testing.T) {
 		message string        // a part of the error or the warnings; empty if there are none
 	}{
 		{clocks, Selection{}, 0, `"calls", "drops"`},
-		{status, Selection{}, 0, `'series 8' gives a mean of 6/s for 7s; first value "6"`},
+		{status, Selection{}, 0, `'series 1' to 'series 8'; they begin with "0", "20", "1"`},
+		{status + "_time__result\n7.0s 0 140 1 2 3 4 5 6\n", Selection{Column: "series 2"}, 7 * time.Second, "left out (3, first"},
+		{"_time__ops__p50(ms)\n1.0s 20 2.1\n2.0s 30 2.2", Selection{Column: sum}, 0, "cannot be added up"},
+		{lines("insert query qrw res time", "$ *0 1|0 150M @", time.StampMilli, evenly(5, 1.001)...), Selection{}, 0, tableAdvice},
+		{monitor, Selection{}, 0, "they are not requests"},
 		{status, Selection{Column: "series 2"}, 7 * time.Second, "below the table were left out (2, first at line 1)"},
-		{queries, Selection{}, 10 * time.Second, `each line is a request: --rate-match '\bquery\b' selects 30`},
+		{queries, Selection{}, 10 * time.Second, "lines 1 and 2 have different words"},
 		{lines("", "[@] a: b\nHost: c", withMillis, uneven...), Selection{}, 4 * time.Second, "with --rate-match, which"},
-		{calls("260314", "260314", "260314", "260314", "260314") + "a\nb", Selection{}, 4 * time.Second, "'.' selects"},
 		{calls("260314", "260315", "260314", "260315", "260314"), Selection{}, 4 * time.Second, "only the times of day"},
 		{calls("260314", "260314", "260320", "260320", "260399"), Selection{}, 4 * time.Second, "only the times of day"},
 		{calls("260399", "260314", "260315", "260314", "260400"), Selection{}, 4 * time.Second, ""},

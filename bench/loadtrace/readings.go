@@ -29,6 +29,7 @@ type ambiguity struct {
 	question string
 	options  []option
 	omitted  []string // the names of further series
+	unnamed  string   // describes the series that have no headings, and are therefore not offered
 	note     string   // what all options assume, if anything
 }
 
@@ -54,7 +55,7 @@ const mostOffered = 16
 // explain returns an error that shows the flag for each option that works, and the load that it gives together with
 // made. If none works, it returns the error of the first.
 func (a *ambiguity) explain(read reader, made choice) error {
-	var text, kinds string
+	var text, unlikeLines string
 	var failure error
 	// Of the options that need a column, the one with the fewest series is shown. Wrong times split series by their labels.
 	var columns []string
@@ -75,13 +76,13 @@ func (a *ambiguity) explain(read reader, made choice) error {
 			continue
 		} else {
 			text += "\n  " + flag + " gives " + r.summary()
-			kinds = cmp.Or(kinds, r.kinds)
+			unlikeLines = cmp.Or(unlikeLines, r.unlikeLines)
 		}
 		if option.first != "" {
 			text += fmt.Sprintf("; first value %.40q", option.first)
 		}
 	}
-	if text == "" {
+	if text == "" && a.unnamed == "" {
 		return failure
 	}
 	if columns != nil {
@@ -90,7 +91,7 @@ func (a *ambiguity) explain(read reader, made choice) error {
 	if a.omitted != nil {
 		text += "\n  or the name of another series: " + listNames(a.omitted)
 	}
-	for _, remark := range []string{a.note, kinds} {
+	for _, remark := range []string{a.unnamed, "or " + tableAdvice, a.note, unlikeLines} {
 		if remark != "" {
 			text += "\n  " + remark
 		}
@@ -137,15 +138,19 @@ func (c *contents) askForSeries(some []series, mayBeLog bool) error {
 			some = nil
 		}
 	}
+	unnamed := lists.GroupBy(lists.Filter(some, series.isUnnamed), func(s series) string { return s.values.heading.Text })
+	if len(unnamed) > 1 { // They may be latencies or errors, so no load is computed from them.
+		firsts := lists.Map(unnamed, func(g lists.Group[string, series]) string { return g.Values[0].values.cells[0].Text })
+		a.unnamed = fmt.Sprintf("the columns of numbers have no headings; if one has rates, name it, from --rate-column %s "+
+			"to %s; they begin with %s",
+			quoteArgument(unnamed[0].Key), quoteArgument(unnamed[len(unnamed)-1].Key), listFirst(firsts, mostOffered))
+		some = lists.Filter(some, func(s series) bool { return !s.isUnnamed() })
+	}
 	offersSum := len(some) > 1 && len(some) == len(c.series) && c.haveOneUnit() && !mayBeLog
 	some = slices.Clone(some)
-	shown := mostListed
-	if slices.ContainsFunc(some, func(s series) bool { return strings.HasPrefix(s.name(), unnamedSeries) }) {
-		shown = mostOffered // Only their values tell them apart.
-	}
-	if len(some) > shown+1 { // Omitting a single series would save no line. The likely ones must not be omitted.
+	if len(some) > mostListed+1 { // Omitting a single series would save no line. The likely ones must not be omitted.
 		slices.SortStableFunc(some, func(a, b series) int { return cmp.Compare(b.amount, a.amount) })
-		some, a.omitted = some[:shown], lists.Map(some[shown:], series.name)
+		some, a.omitted = some[:mostListed], lists.Map(some[mostListed:], series.name)
 	}
 	for _, s := range some {
 		o := option{choice: choice{column: cmp.Or(s.name(), sum)}}

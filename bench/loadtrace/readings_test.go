@@ -201,6 +201,14 @@ func TestFieldsOfRequestsAreNotOfferedAsSeries(t *testing.T) {
 	}
 }
 
+func TestColumnsWithoutHeadingsAreNeitherOfferedNorAddedUp(t *testing.T) {
+	_, err := readAll([]byte(lines("", "#.0s 900.0 2.1 read\n#.0s 100.0 4.5 write", "", evenly(4, 1)...)))
+	message := fmt.Sprint(err)
+	if strings.Contains(message, " gives ") || !strings.Contains(message, tableAdvice) {
+		t.Errorf("got %q", message)
+	}
+}
+
 func TestReadingNamesItsColumnsAndCountsTheRequests(t *testing.T) {
 	_, r, err := readPart(lines("id,date,time,rps", "#,@,100", dateAndTime, 0, 15, 30), Selection{Length: time.Second, Scale: 2})
 	if err != nil || r.Times != "date+time" || r.Column != "rps" || r.Requests != 4500 {

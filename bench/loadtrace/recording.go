@@ -82,7 +82,7 @@ type recording struct {
 	counts    bool      // see [Trace.CountsRequests]
 	requests  *arrivals // of a log, whose rows then only serve to select a part
 
-	kinds        string // describes the kinds of its lines, if they are counted and have several
+	unlikeLines  string // says which lines differ, if they are counted and may not all be requests
 	canBeCounted bool   // it is a table whose headings leave open whether its rows are requests
 
 	early      int           // see [requestLog.earlyRequests]

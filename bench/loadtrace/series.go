@@ -47,8 +47,6 @@ type contents struct {
 	unordered bool     // the format does not keep the samples in order of time
 	warnings  []string // that the file itself has
 
-	linesOfKinds []sheet.Cell // those whose kinds are offered, if they are more than the lines that are counted
-
 	describesRequests bool  // a column has the methods, paths or status codes of requests
 	unusableRates     error // about a column without numbers that was meant to hold the rates, or nil
 }
@@ -85,6 +83,8 @@ func (c *contents) haveOneUnit() bool {
 
 func (s series) name() string { return strings.TrimSpace(s.label + " " + s.values.heading.Text) }
 
+func (s series) isUnnamed() bool { return strings.HasPrefix(s.values.heading.Text, unnamedSeries) }
+
 func (s series) isTotal() bool {
 	return s.label == locustTotal || summaryLabel.MatchString(s.name()) || allRequests.MatchString(s.name())
 }
@@ -103,6 +103,10 @@ func (c *contents) choose(name string) ([]series, error) {
 		if total := lists.Find(c.series, series.isTotal); total != nil && len(c.series) > 1 {
 			return nil, fileStart.Errorf("the series cannot be added up, because %q is already a total; "+
 				"name it with --rate-column", total.name())
+		}
+		if slices.ContainsFunc(c.series, series.isUnnamed) && otherQuantity.MatchString(c.title) {
+			return nil, fileStart.Errorf("the series cannot be added up, because the text above them names other quantities; %s",
+				tableAdvice)
 		}
 		return c.series, nil
 	}
@@ -167,15 +171,14 @@ func (c *contents) read(name string) (*recording, error) {
 	}
 	r.Times, r.Requests = c.timesName, rounded(r.total())
 	r.Warnings = slices.Concat(c.warnings, r.Warnings)
-	if log != nil && log.kinds.cells == nil && c.file != nil {
-		areRequests := c.log != nil || c.file.IsFiltered() // The format or the user says so.
-		lines, counted := log.times.cells, "each line"
-		if c.linesOfKinds != nil {
-			lines, counted = c.linesOfKinds, "each line with a time"
-		}
-		if r.kinds = describeKinds(c.file.Kinds(lines, areRequests)); r.kinds != "" {
-			r.Warnings = append(r.Warnings, counted+" was read as one request, but "+r.kinds)
-		}
+	isOfLoadGenerator := c.log != nil && !c.log.writtenAtEnd
+	if log == nil || isOfLoadGenerator || c.file.IsFiltered() { // The format or the user says which lines are requests.
+		return r, nil
+	}
+	if unlike := c.file.UnlikeLines(log.times.cells); unlike != nil {
+		r.unlikeLines = fmt.Sprintf("lines %d and %d have different words; unless each line is a request, select one line "+
+			"for each request with --rate-match and a word that only those lines have", unlike[0], unlike[1])
+		r.Warnings = append(r.Warnings, "each line was read as one request, but "+r.unlikeLines)
 	}
 	return r, nil
 }

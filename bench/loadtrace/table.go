@@ -80,7 +80,11 @@ func withoutOtherOutput(rows [][]sheet.Cell) (kept [][]sheet.Cell, warnings []st
 		return rows, nil
 	}
 	first, end := slices.IndexFunc(rows, isData), len(rows)
-	for i := end - 1; !isUsual(rows[i]); i-- {
+	repeatsHeader := func(i int) bool {
+		return first > 0 && i > first && rows[i][0].Text == rows[first-1][0].Text && hasNoValue(rows[i])
+	}
+	hasOwnHeader := func(i int) bool { return hasNoValue(rows[i-1]) && !repeatsHeader(i-1) }
+	for i := end - 1; i > first && (!isUsual(rows[i]) || hasOwnHeader(i)); i-- {
 		if hasNoValue(rows[i]) {
 			end = i
 		}
@@ -90,8 +94,7 @@ func withoutOtherOutput(rows [][]sheet.Cell) (kept [][]sheet.Cell, warnings []st
 	for i, row := range rows {
 		mayBeHeader := i == first-1 && sheet.Filled(row) == width
 		isMessage := i < first && !mayBeHeader && lists.Count(row, isValue) >= 2 && !isDamagedData(row, rows[first])
-		repeatsHeader := first > 0 && i > first && row[0].Text == rows[first-1][0].Text && hasNoValue(row)
-		if !isMessage && !repeatsHeader && i < end {
+		if !isMessage && !repeatsHeader(i) && i < end {
 			kept = append(kept, row)
 		} else if !hasNoValue(row) {
 			leftOut = append(leftOut, row[0].Line)

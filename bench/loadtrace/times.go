@@ -1,6 +1,7 @@
 package loadtrace
 
 import (
+	"fmt"
 	"math"
 	"regexp"
 	"slices"
@@ -160,6 +161,9 @@ func readDates(cells []sheet.Cell, hasClocks bool) ([]time.Time, func(string) (t
 				best, bestDate = times, date
 			}
 		}
+	}
+	if len(best) == 0 { // The columns may have been split wrongly.
+		return nil, nil, fmt.Errorf("%w; for a file of another layout, %s", notTime(cells[0]), tableAdvice)
 	}
 	if len(best) < len(cells) {
 		return nil, nil, notTime(cells[len(best)])

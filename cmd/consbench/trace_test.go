@@ -79,7 +79,7 @@ func TestRateMatchSelectsLines(t *testing.T) {
 	if err := os.WriteFile("app.log", []byte(log), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	runLine(t, 0, "run --rate-file app.log", "several kinds")
+	runLine(t, 0, "run --rate-file app.log", "different words")
 	runLine(t, 0, "run --rate-file app.log --rate-match began -o saved.json --threshold offered<=2", "lines that match")
 	runLine(t, 0, "run saved.json --threshold offered<=2")
 	runLine(t, 2, "run saved.json --rate-match ended", "add --rate-file")

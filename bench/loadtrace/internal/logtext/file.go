@@ -1,4 +1,4 @@
-// Package logtext finds the times, the named numbers and the kinds of the lines of a log, without knowing its format.
+// Package logtext finds the times and the named numbers in the lines of a log, without knowing its format.
 // Like package sheet for tables, it returns cells of text, and leaves their meaning to its caller.
 package logtext
 
@@ -79,21 +79,15 @@ type Log struct {
 	DateWarning string // says how numbers that may or may not be dates were read, if there are any
 }
 
-// FollowMostLines reports whether one of some entries, which are in order, follows nearly every other entry.
-func (l *Log) FollowMostLines(some []sheet.Cell) bool {
-	others, followed := len(l.Entries)-len(some), 0
-	followsOther := false
-	for _, entry := range l.Entries {
-		isOther := len(some) == 0 || some[0].Line != entry.Line
-		if !isOther {
-			some = some[1:]
-			if followsOther {
-				followed++
-			}
-		}
-		followsOther = isOther
-	}
-	return nearlyAll(followed, others)
+// figure matches a number with the marks that monitoring tools add, as in 41.0k, 0.4%, *0 and 2|0.
+var figure = regexp.MustCompile(`^\*?\d[\d.,|]*[\pL%]?$`)
+
+// HasOnlyFigures reports whether most lines of l have little but numbers beside their times.
+func (l *Log) HasOnlyFigures() bool {
+	return mostly(l.Sample, func(line string) bool {
+		fields := strings.Fields(pointInTime.ReplaceAllString(line, ""))
+		return 4*lists.Count(fields, figure.MatchString) > 3*len(fields)
+	})
 }
 
 const (
@@ -197,7 +191,8 @@ func (l *Log) hasHeader() bool {
 		}
 		for _, separator := range []string{",", ";", "\t", "|"} {
 			count := func(text string) int { return strings.Count(withinCell.ReplaceAllString(text, ""), separator) }
-			if n := count(line); n > 0 && mostly(l.Sample, func(row string) bool { return count(row) == n }) {
+			separatesHeadings := count(strings.TrimRight(line, separator+" ")) > 0 // A semicolon may only end a statement.
+			if n := count(line); separatesHeadings && mostly(l.Sample, func(row string) bool { return count(row) == n }) {
 				return true
 			}
 		}

@@ -2,7 +2,6 @@ package logtext
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/support/lists"
@@ -61,50 +60,4 @@ func (l *Log) Series(times []sheet.Cell) []*Series {
 		}
 	}
 	return lists.Filter(all, func(s *Series) bool { return 2*len(s.Times) >= len(times) })
-}
-
-// anyMethod is the one word that stands for all methods of HTTP.
-const anyMethod = "HTTP method"
-
-var (
-	methods       = strings.Fields("GET HEAD POST PUT PATCH DELETE OPTIONS")
-	calendarWords = strings.Fields("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun AM PM")
-
-	// token matches the name of a browser, an arrow, or a word, number, path or address.
-	token = regexp.MustCompile(`Mozilla/[^"\t]*|[\pL\w/.-]*[\pL\w/]|<-+|-+>|[<>]+`)
-)
-
-// A word is a part of a line that is no number, path, date or name of a browser.
-type word struct {
-	text     string
-	isDetail bool // It probably describes a request, as the name of a host or the status of a cache does.
-}
-
-// wordsOf returns the first different words of a line. After a method of HTTP, all are details but a word of prose
-// that follows the path. That does not hold for JSON, whose fields have no order.
-func wordsOf(line string) (words []word) {
-	const mostTokens = 120
-	method := mostTokens // the index of its token
-	for i, at := range token.FindAllStringIndex(line, mostTokens) {
-		text, before, after := line[at[0]:at[1]], line[:at[0]], line[at[1]:]
-		standsAlone := strings.HasSuffix(before, " ") && (after == "" || after[0] == ' ')
-		isProse := standsAlone && text == strings.ToLower(text)
-		isDetail := i > method && (i != method+2 || !isProse)
-		w := word{text, isDetail || strings.ContainsAny(text, ".-<>")}
-		if slices.Contains(methods, text) {
-			w.text = anyMethod
-			if line[0] != '{' {
-				method = min(method, i)
-			}
-		}
-		isWord := len(text) > 1 && !strings.ContainsAny(text, "0123456789/")
-		if strings.ContainsAny(text, "<>") {
-			isWord = standsAlone
-		}
-		isNew := !slices.ContainsFunc(words, func(other word) bool { return other.text == w.text })
-		if isWord && isNew && !slices.Contains(calendarWords, text) {
-			words = append(words, w)
-		}
-	}
-	return words
 }
