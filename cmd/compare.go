@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/comparereport"
@@ -401,10 +402,7 @@ func (k *comparing) rerun(c *invocation, sides []compare.Side) []string {
 // report shows anyway, and settings that other differences imply.
 func differences(sides []compare.Side) []result.Difference {
 	out := []result.Difference{}
-	selections := lists.Distinct(sides, func(side compare.Side) [5]string {
-		c := &side.Config
-		return [5]string{c.RateColumn, c.RateTime, c.RateMatch, c.RateFrom, c.RateScale}
-	})
+	selections := lists.Distinct(sides, func(side compare.Side) loadtrace.Selection { return side.Config.TraceSelection() })
 	for i := range config.RunSettings {
 		s := &config.RunSettings[i]
 		if slices.Contains([]string{"protocol", "dir", "listen", "repeat"}, s.Name) {

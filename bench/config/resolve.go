@@ -115,7 +115,7 @@ func (in *Input) checkLoad(r *refusals) {
 			r.refused[name] = true
 		}
 	}
-	for _, name := range traceSelectors {
+	for _, name := range TraceSelectors() {
 		if in.IsSet(name) && !in.IsSet("rate-file") {
 			r.add(name, errors.New("applies only to a recorded load; add --rate-file"))
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -91,42 +92,47 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Help: "the series of --rate-file to replay: its name or a unique part of it, 'sum' to add up all series, " +
 			"or 'count-rows' if each row is one request",
 		Kind: "name|sum", Example: "sum", DefaultHelp: "-",
-		Field:  func(c *Config) any { return &c.RateColumn },
-		Needs:  needsNothing,
-		Except: except(idleTrials, constantLoad, unswept("use --rate-column to replay the same series at every point")),
+		Field:   func(c *Config) any { return &c.RateColumn },
+		Selects: &TraceSelector{Worded: true, Apply: func(c *Config, s *loadtrace.Selection) { s.Column = c.RateColumn }},
+		Needs:   needsNothing,
+		Except:  except(idleTrials, constantLoad, unswept("use --rate-column to replay the same series at every point")),
 	},
 	{
 		Name: "rate-time", Group: "Workload", Key: "workload.rate-time",
 		Help: "the column of --rate-file that has the times: its heading or its number, or two columns as in 'date+time'",
 		Kind: "name", Example: "started", DefaultHelp: "-",
-		Field:  func(c *Config) any { return &c.RateTime },
-		Needs:  needsNothing,
-		Except: except(idleTrials, constantLoad, unswept("use --rate-time to replay the same times at every point")),
+		Field:   func(c *Config) any { return &c.RateTime },
+		Selects: &TraceSelector{Worded: true, Apply: func(c *Config, s *loadtrace.Selection) { s.Times = c.RateTime }},
+		Needs:   needsNothing,
+		Except:  except(idleTrials, constantLoad, unswept("use --rate-time to replay the same times at every point")),
 	},
 	{
 		Name: "rate-match", Group: "Workload", Key: "workload.rate-match",
 		Help: "a regular expression that a line of --rate-file must match to be read, such as '^REQUEST'",
 		Kind: "regexp", Example: "^REQUEST", DefaultHelp: "-",
-		Field:  func(c *Config) any { return &c.RateMatch },
-		Needs:  needsNothing,
-		Except: except(idleTrials, constantLoad, unswept("use --rate-match to replay the same lines at every point")),
+		Field:   func(c *Config) any { return &c.RateMatch },
+		Selects: &TraceSelector{Worded: true, Apply: func(c *Config, s *loadtrace.Selection) { s.Match = c.RateMatch }},
+		Needs:   needsNothing,
+		Except:  except(idleTrials, constantLoad, unswept("use --rate-match to replay the same lines at every point")),
 	},
 	{
 		Name: "rate-from", Group: "Workload", Key: "workload.rate-from",
 		Help: "where in --rate-file to start: an offset such as 90m or 2d12h, a time as the file writes it, " +
 			"or 'peak' for the busiest stretch of --duration",
 		Kind: "time|peak", Example: "peak", DefaultHelp: "the start",
-		Field:  func(c *Config) any { return &c.RateFrom },
-		Needs:  needsNothing,
-		Except: except(idleTrials, constantLoad),
+		Field:   func(c *Config) any { return &c.RateFrom },
+		Selects: &TraceSelector{Worded: true, Apply: func(c *Config, s *loadtrace.Selection) { s.From = c.RateFrom }},
+		Needs:   needsNothing,
+		Except:  except(idleTrials, constantLoad),
 	},
 	{
 		Name: "rate-scale", Group: "Workload", Key: "workload.rate-scale",
 		Help:    "multiply the rates of --rate-file by a factor such as 2, or a fraction such as 1/60",
 		Example: "2", Default: "1",
-		Field:  func(c *Config) any { return (*scaleValue)(&c.RateScale) },
-		Needs:  needsNothing,
-		Except: except(idleTrials, constantLoad),
+		Field:   func(c *Config) any { return (*scaleValue)(&c.RateScale) },
+		Selects: &TraceSelector{Worded: true, Apply: func(c *Config, s *loadtrace.Selection) { s.Scale = c.traceScale() }},
+		Needs:   needsNothing,
+		Except:  except(idleTrials, constantLoad),
 	},
 	{
 		Name: "protocol", Short: "p", Group: "Cluster", Key: "protocols",

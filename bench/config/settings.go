@@ -53,6 +53,9 @@ type Setting struct {
 	// they do not. It may be nil.
 	Unused func(*Config) string
 
+	// Selects is set if the setting only says what to take from --rate-file.
+	Selects *TraceSelector
+
 	Derive func(*Config, IsSet) // sets a default that depends on other settings; may be nil
 
 	// Applies reports whether the setting has any meaning in a configuration. It is nil if it always

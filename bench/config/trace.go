@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math"
-	"slices"
+	"reflect"
 
 	"github.com/consbench/consbench/bench/loadtrace"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -21,24 +21,49 @@ func (c *Config) SetRateTrace(t *loadtrace.Trace, file string) {
 	c.Rate, _ = t.Rates(0, c.Duration)
 }
 
-// traceSelectors are the settings that choose a part of --rate-file and scale it.
-var traceSelectors = []string{"rate-column", "rate-time", "rate-match", "rate-from", "rate-scale"}
+// A TraceSelector describes a setting that chooses a part of --rate-file or scales it. The setting's Field must return a
+// pointer, to a field whose JSON key is the setting's name with underscores.
+type TraceSelector struct {
+	Apply  func(*Config, *loadtrace.Selection) // passes the value to the reader
+	Worded bool                                // a report's description of the load states it; otherwise its flag is shown
+}
+
+// TraceSelectors returns the names of the settings that only say what to take from --rate-file.
+func TraceSelectors() (names []string) {
+	for i := range RunSettings {
+		if s := &RunSettings[i]; s.Selects != nil {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
 
 // SelectsTrace reports whether a setting only says what to take from --rate-file.
-func SelectsTrace(name string) bool { return slices.Contains(traceSelectors, name) }
+func SelectsTrace(name string) bool {
+	s := RunSettings.Find(name)
+	return s != nil && s.Selects != nil
+}
+
+// TraceSelection returns what the settings other than the duration take from --rate-file.
+func (c *Config) TraceSelection() (selection loadtrace.Selection) {
+	for _, name := range TraceSelectors() {
+		RunSettings.Find(name).Selects.Apply(c, &selection)
+	}
+	return selection
+}
 
 // HasTraceSelection reports whether a setting other than the duration has chosen or scaled the trace.
-func (c *Config) HasTraceSelection() bool {
-	return c.RateColumn+c.RateTime+c.RateMatch+c.RateFrom+c.RateScale != ""
-}
+func (c *Config) HasTraceSelection() bool { return c.TraceSelection() != new(Config).TraceSelection() }
 
 // forgetTraceSource keeps only the content of the trace, as if that had been typed.
 func (c *Config) forgetTraceSource() { c.copyTraceSource(new(Config)) }
 
 func (c *Config) copyTraceSource(from *Config) {
 	c.RateFile, c.RateReading = from.RateFile, from.RateReading
-	c.RateColumn, c.RateTime, c.RateMatch = from.RateColumn, from.RateTime, from.RateMatch
-	c.RateFrom, c.RateScale = from.RateFrom, from.RateScale
+	for _, name := range TraceSelectors() {
+		field := RunSettings.Find(name).Field
+		reflect.ValueOf(field(c)).Elem().Set(reflect.ValueOf(field(from)).Elem())
+	}
 }
 
 // traceScale returns the factor of --rate-scale.
@@ -87,9 +112,7 @@ func (in *Input) selectTrace(c *Config) (err error) {
 	if source == "" || (isTyped && !c.HasTraceSelection()) {
 		return nil
 	}
-	s := loadtrace.Selection{
-		Column: c.RateColumn, Times: c.RateTime, Match: c.RateMatch, From: c.RateFrom, Scale: c.traceScale(),
-	}
+	s := c.TraceSelection()
 	if in.IsSet("duration") {
 		s.Length = max(c.Duration, 0)
 	}
@@ -109,9 +132,10 @@ func (c *Config) selectSavedTrace(saved *Config, s loadtrace.Selection) (err err
 	}
 	length := saved.RateTrace.Length()
 	otherLength := s.Length != 0 && s.Length != saved.Duration
-	otherStart := s.From != saved.RateFrom || (s.From == loadtrace.Peak && otherLength)
-	otherReading := s.Column != saved.RateColumn || s.Times != saved.RateTime || s.Match != saved.RateMatch
-	if otherReading || otherStart || s.Length > length {
+	savedPart := saved.TraceSelection()
+	savedPart.Length, savedPart.Scale = s.Length, s.Scale // These two can be applied to the saved trace.
+	otherPart := s != savedPart || (s.From == loadtrace.Peak && otherLength)
+	if otherPart || s.Length > length {
 		return fmt.Errorf("the result holds only the %s that it replayed; to replay another part, add --rate-file %s",
 			workload.FormatDuration(length), Quote(saved.RateFile))
 	}

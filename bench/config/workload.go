@@ -10,12 +10,11 @@ import (
 )
 
 // workloadSettings are the settings that decide which commands are sent, from where and when.
-var workloadSettings = []string{
+var workloadSettings = append([]string{
 	"allow-lost-writes",
 	"mix", "read-ratio", "conflicts", "key-distribution", "phase", "client-regions", "propose", "rate", "clients", "arrival",
 	"inflight", "payload", "size", "check", "keys", "duration", "cold-start", "rate-file", "think-time",
-	"rate-column", "rate-time", "rate-match", "rate-from", "rate-scale",
-}
+}, TraceSelectors()...)
 
 // RegionalRate is the load that [OpenLoopAcrossRegions] chooses, in commands per second. It is close
 // to the throughput of the default closed loop in wan5.
@@ -143,13 +142,14 @@ func WorkloadDifferences(a, b *Config) (names []string) {
 	for _, name := range workloadSettings {
 		s := RunSettings.Find(name)
 		differs := s.Value(a).String() != s.Value(b).String()
+		if s.Selects != nil {
+			differs = differs && otherTrace
+		}
 		switch name {
 		case "mix":
 			differs = differs && a.Operations() != b.Operations()
 		case "rate-file":
 			differs = otherTrace
-		case "rate-column", "rate-time", "rate-match", "rate-from", "rate-scale":
-			differs = differs && otherTrace
 		case "duration":
 			differs = differs && len(a.Faults)+len(b.Faults) > 0
 		case "client-regions": // clients without a topology are in no region

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -124,7 +125,10 @@ func (s storedSettings) drop(keys ...string) {
 
 // name appends the settings that differ from reference to the fixed parts of a name.
 func (s storedSettings) name(fixed string, reference storedSettings) ConfigName {
-	s.drop("sync_file", "rate_file", "rate_column", "rate_time", "rate_match", "rate_from", "rate_scale", "rate_reading")
+	s.drop("sync_file", "rate_file", "rate_reading")
+	for _, selector := range config.TraceSelectors() {
+		s.drop(strings.ReplaceAll(selector, "-", "_"))
+	}
 	contents := map[string]string{"topology": "matrix", "cost": "cost_model", "sync_latency_ns": "sync_distribution"}
 	for path, content := range contents {
 		if s[content] != nil { // a file is identified by its content

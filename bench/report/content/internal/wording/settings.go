@@ -17,7 +17,7 @@ var wordedSettings = []string{
 	"network", "processes", "topology", "delay", "jitter", "loss", "bandwidth", "packets", "cost", "cores",
 	"interface", "storage", "fsync", "sync-latency", "phase", "rate", "rate-file", "arrival", "propose", "cold-start", "size",
 	"keys", "conflicts", "key-distribution", "mix", "read-ratio", "read-mode", "max-clock-drift", "apply-latency", "read",
-	"seed", "repeat", "duration", "fault", "rate-column", "rate-time", "rate-match", "rate-from", "rate-scale",
+	"seed", "repeat", "duration", "fault",
 }
 
 // accessSettings say where a system and its files are, and how to reach them. They do not describe the benchmark,
@@ -71,10 +71,11 @@ func otherSettings(c *config.Config) (flags []string) {
 	}
 	for _, f := range config.RerunFlags(*c) {
 		name := "--" + f.Setting.Name
+		isWordedSelector := f.Setting.Selects != nil && f.Setting.Selects.Worded // by [traceSource]
 		switch {
 		case name == "--delay" && c.Delay > 0 && c.Network == config.NetworkSim && c.ClientDelay == nil:
 			flags = append(flags, "no client delay") // Users who describe their network expect it to include the clients.
-		case slices.Contains(omitted, f.Setting.Name), f.Value == "":
+		case slices.Contains(omitted, f.Setting.Name), isWordedSelector, f.Value == "":
 		case f.Value == "true":
 			flags = append(flags, name)
 		case f.Value == "false":
