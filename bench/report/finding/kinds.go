@@ -32,7 +32,6 @@ var kinds = []kind{
 	{result.FindingLostWrites, lostWrites, detail},
 	{result.FindingUntestedLoss, untestedLoss, detail},
 	{result.FindingNoCommands, noCommands, func(f Finding) string { return nothingSent + ", because " + f.Detail }},
-	{result.FindingUntestedFault, untestedFaults, untestedFaultText},
 	{result.WarnSameVersion, promoted(result.WarnSameVersion), detail},
 	{result.WarnUnreplicated, promoted(result.WarnUnreplicated), detail},
 	{result.WarnGuessedLeader, promoted(result.WarnGuessedLeader), detail},
@@ -72,6 +71,7 @@ var kinds = []kind{
 		}
 		return text
 	}},
+	{result.FindingUntestedFault, untestedFaults, untestedFaultText},
 	{result.WarnOperation, incompleteOperations, func(f Finding) string {
 		return f.Subject + " did not complete: " + f.Detail
 	}},
