@@ -68,6 +68,8 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	flag, objective := k.objective()
 	o.Objective, errs = k.thresholds()
 	wrong(o.FindMin && len(k.findMax) > 0, "find-min", "cannot be used with --find-max: remove one of them")
+	wrong(len(objective) > 0 && base.IsRunning(), flag,
+		"would overload a running cluster, which may serve other users; give the values, as in --over rate=100,200,400")
 	wrong(k.jobs < 1 || k.jobs > 1024, "jobs", "%d is out of range: use 1 to 1024", k.jobs)
 	wrong(k.IsSet("precision") && len(objective) == 0, "precision", "applies only to --find-max and --find-min")
 	wrong(k.IsSet("precision") && !(k.precision >= 0.001 && k.precision <= 1), "precision", "%g%% is out of range: use 0.1%% to 100%%", 100*k.precision)
