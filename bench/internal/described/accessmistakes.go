@@ -126,7 +126,7 @@ func (f *Failure) explainLogin() string {
 	isUnauthorized := a.httpStatus() == http.StatusUnauthorized || isRedisError("NOAUTH")
 	hasHeader := r.protocol == byHTTP && r.head.sample.Header.Get("Authorization") != ""
 	hasLogin := hasCredentials(login) || hasHeader
-	keys := d.fix("user and password under "+r.protocol, "--user NAME:PASSWORD")
+	keys := d.fix("user and password under "+r.protocol, "--user")
 	switch {
 	case errors.Is(a.err, errNoToken):
 		return "answers the login without a token; correct http.login.token"
@@ -148,7 +148,7 @@ func (f *Failure) explainLogin() string {
 func (d *Description) sqlLoginAdvice(r *request) string {
 	advice := "correct user, password, database or settings under sql, or let the server allow them"
 	if d.access != nil {
-		advice = "correct --user NAME:PASSWORD or the database in the address (or the keys under sql in the description)"
+		advice = "correct --user or the database in the address (or the keys under sql in the description)"
 	}
 	if r.protocol == byMySQL && r.pool.login.TLS != nil { // MySQL has the same error for both.
 		advice += "; if the account requires a client certificate, check " + d.fix("tls.cert", "--cert")
