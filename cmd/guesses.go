@@ -51,6 +51,9 @@ var offValues = map[string]string{
 	"fsync": "off", "color": "never", "plot": "none", "fault": "none", "warmup": "0s", "jitter": "0s", "batch": "1",
 }
 
+// otherMeanings has the hints for flags that need a value, but that users take for a switch with another meaning.
+var otherMeanings = map[string]string{"live": "; for a run in real time, did you mean --network tcp?"}
+
 // guessHint returns the end of an error about an unknown flag, or "" if its name is not a common guess.
 func guessHint(c *cobra.Command, name string) string {
 	for _, prefix := range []string{"no-", "disable-"} {

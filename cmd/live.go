@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"strconv"
+	"strings"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
@@ -45,6 +46,9 @@ func (o *liveOutput) checkFile(in *config.Input) error {
 		return nil
 	}
 	wrong := func(msg string) error { return &config.FieldError{Flag: "live", Msg: msg} }
+	if strings.HasPrefix(o.path, "--") { // It has taken the next flag as its value.
+		return wrong("needs a value, such as --live " + exampleLiveFile + otherMeanings["live"])
+	}
 	if o.path == "" || o.path == "-" {
 		return wrong("needs a file or a named pipe, such as " + exampleLiveFile + ", because standard output has the report")
 	}

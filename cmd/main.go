@@ -361,7 +361,8 @@ func flagError(c *cobra.Command, err error) error {
 	case errors.As(err, &noValue):
 		flag := noValue.GetFlag()
 		if v, ok := flag.Value.(flagValue); ok {
-			return fmt.Errorf("--%s: needs a value, such as --%[1]s %s", v.setting.Name, config.Quote(v.setting.Example))
+			s := v.setting
+			return fmt.Errorf("--%s: needs a value, such as --%[1]s %s%s", s.Name, config.Quote(s.Example), otherMeanings[s.Name])
 		}
 		return fmt.Errorf("--%s: needs a value", flag.Name)
 	}
