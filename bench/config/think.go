@@ -50,10 +50,14 @@ func (c *Config) PausesByDefault() bool {
 // clientsCompeteForSyncs reports whether a closed loop has several commands in flight, and each entry waits for a
 // sync of its own.
 func (c *Config) clientsCompeteForSyncs() bool {
-	syncsEachEntry := c.Storage == StorageDisk && c.Policy() == wal.Always
-	syncsTakeTime := c.Network != NetworkSim || c.SyncsTakeTime()
 	hasSeveralCommands := c.Clients > 1 || c.Inflight > 1
-	return syncsEachEntry && syncsTakeTime && c.closedLoop() && hasSeveralCommands
+	return c.SyncsEachEntry() && c.closedLoop() && hasSeveralCommands
+}
+
+// SyncsEachEntry reports whether each log entry waits for a sync of its own, which takes time.
+func (c *Config) SyncsEachEntry() bool {
+	syncsTakeTime := c.Network != NetworkSim || c.SyncsTakeTime()
+	return c.Storage == StorageDisk && c.Policy() == wal.Always && syncsTakeTime
 }
 
 // SimultaneousWithFsyncAlways reports whether the clients send at the same instant, although --fsync always separates

@@ -32,6 +32,14 @@ func TestFsyncAlwaysSeparatesClientsOnARealDisk(t *testing.T) {
 	runLine(t, 0, run+" --think-time 0s", note)
 }
 
+func TestBusyInterfaceFillsEntries(t *testing.T) {
+	const note, flags = "as they do from a busy link", "--storage disk --sync-latency 2ms --interface 100Mbit/s -d 500ms"
+	runLine(t, 0, "run --fsync always "+flags, note)
+	runLine(t, 0, "compare raft:fsync=batch raft:fsync=always --pairs 2 "+flags, note)
+	lacks(t, runLine(t, 0, "run --fsync always --batch 1 "+flags), note)
+	lacks(t, runLine(t, 0, "run -d 500ms "+syncEachEntry), note)
+}
+
 // saveAsBefore removes the think time from the command in a file, as if that had been its default.
 func saveAsBefore(t *testing.T, path string) {
 	t.Helper()

@@ -32,6 +32,7 @@ const (
 	HiddenDisk                             // a fault slowed down the disk of a leader that does not wait for it
 	SimultaneousClients                    // the clients of a closed loop share their syncs, because they send together
 	SharedEntries                          // the same with --fsync always, whose cost they hide
+	QueuedEntries                          // commands of independent clients shared entries with --fsync always
 	DefaultPause                           // only some sides have the default pause, so their workloads differ
 	FreeWork                               // the sides differ in how much work they do, which takes no time
 	FreeGroupWork                          // the same with several groups, which rule out a cost model

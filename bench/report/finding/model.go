@@ -6,6 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -15,7 +16,7 @@ func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
 		FreeSyncs, IndependentSyncs, DrawnSyncs, SpreadSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
-		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause, SeparateLinks,
+		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause, SeparateLinks, QueuedEntries,
 	}, k)
 }
 
@@ -40,6 +41,7 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 	hitLeader := slices.ContainsFunc(sides, func(s result.Side) bool { return leaderHitsOf(&s).Hits > 0 })
 	add(HiddenDisk, hitLeader && !some(waitsForDisk) && some(func(c config.Config) bool { return c.SlowsDisks() }))
 	add(SharedEntries, some(SharesEntries))
+	add(QueuedEntries, slices.ContainsFunc(sides, sideFilledEntries))
 	add(SimultaneousClients, !some(SharesEntries) && slices.ContainsFunc(sides, sideSharedSyncs))
 	add(InstantRestarts, some(func(c config.Config) bool { return restartWithoutDuration(&c) != nil }))
 	add(SeparateLinks, RestsOnSeparateLinks(configs, lists.Map(lists.Pointers(sides), (*result.Side).Limit)))
@@ -59,6 +61,23 @@ func liveLimits(configs []config.Config) (out []Caveat) {
 // SharesEntries reports whether clients that send together hide the cost of --fsync always, because their commands
 // share an entry.
 func SharesEntries(c config.Config) bool { return c.SimultaneousWithFsyncAlways() && c.Batch > 1 }
+
+// FilledEntries reports whether commands shared entries in a run with --fsync always, although their clients were
+// independent. Its throughput is then no limit of the disk, because entries grow with the load.
+func FilledEntries(c *config.Config, r *result.Run) bool {
+	perEntry, _ := values.Of(r, "commands/entry")
+	return filledEntries(c, perEntry.Value)
+}
+
+func sideFilledEntries(side result.Side) bool {
+	c, _ := config.Read(side.Config)
+	return slices.ContainsFunc(side.Samples, func(s result.Sample) bool { return filledEntries(&c, s.Values["commands/entry"]) })
+}
+
+func filledEntries(c *config.Config, commandsPerEntry float64) bool {
+	const noticeable = 1.2
+	return c.SyncsEachEntry() && !SharesEntries(*c) && commandsPerEntry >= noticeable
+}
 
 // RestsOnSeparateLinks reports whether --bandwidth limited simulations that differ in their nodes or protocols, and
 // that could use --interface instead. A node then sends more for each further peer, which a real server cannot.

@@ -174,6 +174,8 @@ func syncModel(c *config.Config, r *result.Run) doc.Facts {
 	}
 	if finding.SharesEntries(*c) {
 		limits = append(limits, wording.SharedEntries)
+	} else if finding.FilledEntries(c, r) {
+		limits = append(limits, wording.QueuedEntries)
 	} else if finding.SharedSyncs(c, r) {
 		limits = append(limits, wording.SimultaneousClients)
 	}

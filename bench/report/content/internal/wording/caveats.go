@@ -47,6 +47,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.HiddenDisk:           HiddenDisk,
 	finding.SimultaneousClients:  SimultaneousClients,
 	finding.SharedEntries:        SharedEntries,
+	finding.QueuedEntries:        QueuedEntries,
 	finding.DefaultPause:         "Only the clients of {sides} have the default pause between commands. For equal loads, repeat those runs with --think-time 0s.",
 	finding.FreeWork:             "CPU time is not simulated here, so the cost of more messages or entries is missing. " + addCPUTime,
 	finding.FreeGroupWork:        "CPU time is not simulated for groups, so the cost of more messages and the gain from more CPUs are missing. Use --network tcp.",

@@ -14,6 +14,10 @@ const HiddenDisk = "These replicas keep working while they sync, so a quorum can
 const SimultaneousClients = "These clients send at the same instant and so share one sync. " +
 	"Independent clients would wait longer; add --think-time " + config.IndependentClients + "."
 
+// QueuedEntries is the note of every report for which [finding.FilledEntries] holds.
+const QueuedEntries = "Commands that arrived together, as they do from a busy link, shared an entry and its sync. The throughput " +
+	"with --fsync always therefore grows with the load. To sync each command, use --batch 1."
+
 // SharedEntries is the note of every report for which [finding.SharesEntries] holds.
 const SharedEntries = "These clients send at the same instant and so share one entry and its sync, which hides the " +
 	"cost of --fsync always. The verdict can change with independent clients; use --think-time " +
