@@ -86,6 +86,7 @@ func TestIntegrationRunningClusters(t *testing.T) {
 	}
 	for name, test := range map[string]func(*testing.T, *ordinaryUser){
 		"one address":            testOneAddress,
+		"an address that moves":  testMovedAddress,
 		"several addresses":      testSeveralAddresses,
 		"commands for faults":    testFaultCommands,
 		"TLS and a login":        testAccessFlags,
@@ -182,6 +183,46 @@ func testOneAddress(t *testing.T, u *ordinaryUser) {
 	if keys := replica.mustRun(redisCLI + " DBSIZE"); keys != "0\n" || r.EndState != nil {
 		t.Errorf("the run has left %q keys, and has the end state %+v", keys, r.EndState)
 	}
+}
+
+// New connections go to a promoted replica, while the open ones stay with the former primary, which still accepts writes.
+func testMovedAddress(t *testing.T, u *ordinaryUser) {
+	split := func(t *testing.T, status int, flags ...string) (r *result.Run, lacking int) {
+		t.Helper()
+		primary, replica := startRedisPair(t, u)
+		name := newForwarder(t, primary)
+		run := u.launch(t, append(flags, "--server=redis", "--endpoints="+name.address, "--read-ratio=0%", "-d=10m")...)
+		replica.mustRun(redisCLI + " REPLICAOF NO ONE")
+		name.target.Store(replica)
+		writes := func() (count int) {
+			_, _ = fmt.Sscanf(primary.mustRun(redisCLI+" INFO commandstats | grep cmdstat_hset:"), "cmdstat_hset:calls=%d", &count)
+			return count
+		}
+		before := writes()
+		eventually(t, "writes that the replica lacks", func() bool { return writes() > before+20 })
+		lacking = writes() - before
+		_ = run.cmd.Process.Signal(os.Interrupt)
+		r = run.result(status)
+		for _, s := range []*ownServer{primary, replica} {
+			if keys := s.mustRun(redisCLI + " DBSIZE"); keys != "0\n" || !r.Warned(result.WarnExternalCluster) {
+				t.Errorf("the run has left %q keys at %s, and has the warnings %q", keys, s.address, r.Warnings)
+			}
+		}
+		return r, lacking
+	}
+	t.Run("lost writes", func(t *testing.T) {
+		t.Parallel()
+		r, lacking := split(t, 130, "--allow-lost-writes")
+		if !r.LostWrites.Complete() || r.LostWrites.Worst().Lost < uint64(lacking) {
+			t.Errorf("the run has the losses %+v, want at least %d", r.LostWrites, lacking)
+		}
+	})
+	t.Run("linearizability", func(t *testing.T) {
+		t.Parallel()
+		if r, _ := split(t, 3); r.Outcome() != result.OutcomeIncorrect {
+			t.Errorf("the run has the verdict %+v", r.Verdict)
+		}
+	})
 }
 
 func testSeveralAddresses(t *testing.T, u *ordinaryUser) {

@@ -41,6 +41,10 @@ type cleanupStep struct {
 
 // CleanUp removes what the run has written. No other request may be in progress. It returns a failure if some data may be left.
 func (v *Visit) CleanUp(ctx context.Context, servers []*Server) *Failure {
+	kept := servers[0].write.pool.takeOldest()
+	if kept != nil {
+		defer kept.close()
+	}
 	if !v.hasWritten || v.foundData {
 		return nil
 	}
@@ -53,6 +57,14 @@ func (v *Visit) CleanUp(ctx context.Context, servers []*Server) *Failure {
 		}
 		steps = append(steps, lists.Map(keys, func(key string) cleanupStep { return cleanupStep{i, key} })...)
 	}
+	if f := v.cleanPatiently(ctx, servers, steps); f != nil || kept == nil {
+		return f
+	}
+	return v.cleanFormer(ctx, servers[0], kept, steps)
+}
+
+// cleanPatiently repeats [Visit.cleanLeaders] until that succeeds, or has made no progress for too long.
+func (v *Visit) cleanPatiently(ctx context.Context, servers []*Server, steps []cleanupStep) *Failure {
 	done := map[*Server]int{} // the number of steps
 	for progressed := time.Now(); ; {
 		before := maps.Clone(done)

@@ -33,12 +33,19 @@ type pool struct {
 	limit     error     // with which the server last rejected a login because of its limit on connections
 	nextLogin time.Time // when to try again after that
 
+	// The connections are numbered in the order of their dials. See [pool.retire].
+	numbers             map[connection]uint64
+	dials, firstCurrent uint64
+	keepsOldest         bool
+	oldest              connection // of the retired ones; nil if none is kept
+	isSealed            bool       // it opens no connection
+
 	hasShakenHands atomic.Bool   // a TLS handshake has succeeded
 	handshakes     chan struct{} // has an item for each one that a request has begun; nil for SQL and without TLS
 }
 
 func newPool(protocol, address string, login sqlclient.Login) *pool {
-	p := &pool{protocol: protocol, address: address, login: login, freed: make(chan struct{}, 1)}
+	p := &pool{protocol: protocol, address: address, login: login, freed: make(chan struct{}, 1), numbers: map[connection]uint64{}}
 	if login.TLS != nil && (protocol == byHTTP || protocol == byRedis) { // SQL has few connections anyway.
 		p.handshakes = make(chan struct{}, maxHandshakes)
 	}
@@ -128,14 +135,24 @@ var dial = new(net.Dialer).DialContext
 
 // open returns a new connection, which must be passed to put or discard.
 func (p *pool) open(ctx context.Context) (connection, error) {
+	if p.isSealed {
+		return nil, errSealed
+	}
 	if p.connectLimit > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, p.connectLimit)
 		defer cancel()
 	}
+	p.mu.Lock()
+	number := p.dials
+	p.dials++
+	p.mu.Unlock()
 	conn, err := p.connect(ctx)
 	if err == nil {
 		p.opened.Add(1)
+		p.mu.Lock()
+		p.numbers[conn] = number
+		p.mu.Unlock()
 	} else if exceedsConnections(err) {
 		err = p.abandoned.explain(err)
 		p.mu.Lock()
@@ -214,13 +231,22 @@ func (p *pool) close() {
 // discard closes a connection that is not idle.
 func (p *pool) discard(conn connection) {
 	conn.Close()
+	p.mu.Lock()
+	delete(p.numbers, conn)
+	p.mu.Unlock()
 	p.opened.Add(-1)
 	p.wake()
 }
 
 func (p *pool) put(conn connection) {
 	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.idle = append(p.idle, conn)
+	isRetired := p.numbers[conn] < p.firstCurrent
+	if !isRetired {
+		p.idle = append(p.idle, conn)
+	}
+	p.mu.Unlock()
+	if isRetired {
+		p.dismiss(conn)
+	}
 	p.wake()
 }

@@ -22,10 +22,14 @@ type Visit struct {
 	Endpoints []Endpoint
 	interval  time.Duration // between two paced requests
 
+	// FoundFormer is set by [Visit.CleanUp] if a connection of the clients led to another server than their address did.
+	FoundFormer bool
+
 	mu           sync.Mutex
 	nextTurn     time.Time
 	hasWritten   bool            // a request may have changed something
 	keys         map[string]bool // those that may have a value; nil unless the cleanup needs them
+	firstKey     string          // of the first acknowledged write
 	lastKey      string          // of the latest acknowledged write
 	unansweredAt time.Time       // when a write last ended without a reply
 	foundData    bool            // a read before the first write has returned a value
@@ -103,6 +107,7 @@ func (v *Visit) note(a Answer) {
 	key := a.operands.Key // It may refer to a buffer of the caller.
 	if a.Outcome == Done && key != v.lastKey {
 		v.lastKey = strings.Clone(key)
+		v.firstKey = cmp.Or(v.firstKey, v.lastKey)
 	}
 	if v.keys != nil && !v.keys[key] {
 		v.keys[strings.Clone(key)] = true

@@ -3,6 +3,7 @@ package servers
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -31,6 +32,8 @@ type running struct {
 	failedEarly atomic.Bool   // a request of the warm-up has failed
 	timeouts    atomic.Uint64 // the clients' requests that were sent and got no reply
 
+	reconnect sync.Once // before the first request after the load
+
 	leave    sync.Once
 	leftover string // see [result.Running.Leftover]
 }
@@ -49,7 +52,7 @@ func (n runningNode) Halt() {
 	n.session.cancel()
 	n.session.workers.dismiss()
 	n.session.running.Wait()
-	n.server.Disconnect()
+	n.server.Reconnect()
 	n.incarnation = incarnation{}
 }
 
@@ -125,6 +128,9 @@ func (c *Cluster) runningLimit() time.Duration {
 // performGently is [node.perform] for a running server.
 func (n *node) performGently(s *session, w *worker, j *job) gateway.Answer {
 	c, r := n.cluster, n.cluster.running
+	if j.isFinal { // The checks must see the server that a new client gets.
+		r.reconnect.Do(c.reconnect)
+	}
 	if j.isFinal && !r.AwaitTurn(s.ctx) || !c.acquireGently(s, j) {
 		return noConnection
 	}
@@ -149,6 +155,12 @@ func (n *node) performGently(s *session, w *worker, j *job) gateway.Answer {
 	}
 	n.countConnection(j, &a)
 	return answerOf(a)
+}
+
+func (c *Cluster) reconnect() {
+	for _, n := range c.nodes {
+		n.server.Reconnect()
+	}
 }
 
 // acquireGently is [Cluster.acquire] for a running server.
@@ -225,6 +237,7 @@ func (c *Cluster) reportRunning(o *cluster.Outcome) {
 		o.Warn(result.WarnExternalCluster, "the cleanup did not reach "+names+
 			", which may keep the data of run ID "+r.RunID+" unless it rejoins as a follower")
 	}
+	c.warnOfFormerServer(o)
 	if r.failedEarly.Load() {
 		o.Warn(result.WarnExternalCluster, "requests failed during the warm-up, and an outage at that time is in no figure; "+
 			"cause a failover only once consbench is measuring")
@@ -233,6 +246,21 @@ func (c *Cluster) reportRunning(o *cluster.Outcome) {
 		limit := workload.FormatDuration(c.runningLimit())
 		o.Warn(result.WarnOther, fmt.Sprintf("%s of the requests got no reply, and each held its connection for %s; "+
 			"a client that gives up sooner may see an outage that is shorter by up to that time", workload.Count(n), limit))
+	}
+}
+
+// warnOfFormerServer says what is known about a server to which the only address no longer leads.
+func (c *Cluster) warnOfFormerServer(o *cluster.Outcome) {
+	r, losses := c.running, c.LostWrites()
+	hasLoss := losses != nil && slices.ContainsFunc(losses.Leaders, func(at result.LostAt) bool { return at.Lost > 0 })
+	switch {
+	case len(c.nodes) > 1 || r.leftover != "":
+	case r.FoundFormer:
+		o.Warn(result.WarnExternalCluster, "the address led to another server at the end, while open connections stayed with the "+
+			"former one, which still served them; the final reads went to the new server, and the cleanup to both")
+	case hasLoss:
+		o.Warn(result.WarnExternalCluster, "the cleanup reached only the server that is now behind the address; "+
+			"the former one may keep the data of run ID "+r.RunID+" unless it rejoins as a follower")
 	}
 }
 
