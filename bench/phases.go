@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"runtime"
 	"time"
 
 	"github.com/consbench/consbench/bench/capability"
@@ -22,6 +23,9 @@ import (
 func (r *runner) runPhases(ctx context.Context) (measured period, end ending, err error) {
 	load, abort := context.WithCancelCause(ctx)
 	defer abort(nil)
+	if r.cfg.WantsOneProcessor() && r.options.Explore == nil { // The cases of a search share the process.
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	}
 	if err := r.start(ctx, abort); err != nil {
 		return measured, end, err
 	}

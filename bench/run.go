@@ -39,8 +39,8 @@ var ErrAllFailed = errors.New("no run succeeded")
 // external cluster unhealthy.
 //
 // Run changes the garbage collector's target percentage for the whole process until it returns. It
-// also changes GOMAXPROCS if logs are on disk or replicas use TCP. Live runs should therefore not
-// overlap.
+// also changes GOMAXPROCS if logs are on disk, replicas use TCP, or one client uses a single described
+// server. Live runs should therefore not overlap.
 func Run(ctx context.Context, cfg Config, known []smr.Protocol, progress Progress) (*result.File, error) {
 	return optionsOf(ctx).Run(ctx, cfg, known, progress)
 }

@@ -51,6 +51,14 @@ func (c Plan) Processors(has machine.Processors) int {
 	return n
 }
 
+// WantsOneProcessor reports whether one client sends one request at a time to a single described server. Nothing in this
+// process can then run in parallel. With an idle processor, the scheduler would wake a thread for each request, which
+// takes a fifth of the round trip to a fast server.
+func (c Plan) WantsOneProcessor() bool {
+	hasOneRequest := c.Rate == 0 && c.RateTrace == nil && c.Clients == 1 && c.Inflight <= 1
+	return c.IsDescribed() && c.Replicas() == 1 && hasOneRequest && os.Getenv("GOMAXPROCS") == ""
+}
+
 // CoreConfig returns the configuration that all protocol cores share.
 func (c Plan) CoreConfig() smr.Config {
 	layout := c.Layout()

@@ -125,3 +125,22 @@ func TestLoadGeneratorsAreSpreadOverLoops(t *testing.T) {
 		}
 	}
 }
+
+func TestOneProcessorOnlyWithoutParallelWork(t *testing.T) {
+	t.Setenv("GOMAXPROCS", "")
+	for name, change := range map[string]func(*config.Config){
+		"":            func(*config.Config) {},
+		"two clients": func(c *config.Config) { c.Clients = 2 },
+		"pipelined":   func(c *config.Config) { c.Inflight = 2 },
+		"open loop":   func(c *config.Config) { c.Rate = 100 },
+		"a proxy":     func(c *config.Config) { c.Nodes = 3 },
+		"a program":   func(c *config.Config) { c.Exec = "./node" },
+	} {
+		c := config.Defaults()
+		c.Exec, c.Nodes, c.Clients = config.Described("server.yaml"), 1, 1
+		change(&c)
+		if got := Of(&c).WantsOneProcessor(); got != (name == "") {
+			t.Errorf("%q: got %v", name, got)
+		}
+	}
+}
