@@ -86,7 +86,7 @@ var registry = func() []Metric {
 			"the cluster or did not answer; see end.leaders."),
 		define("lost.writes", Count, Lower, true, Other, FailedCommands, "Acknowledged writes of the whole run that the leader "+
 			"lacked at the end, with --allow-lost-writes. Of several leaders, the one that lacks the most counts. It is a "+
-			"lower bound if some keys could not be read."),
+			"lower bound if some keys could not be read, or if no other node took over from a failed leader."),
 		define("lost.window", Nanoseconds, Lower, true, Other, Detail, "Time from the first to the last acknowledgement of "+
 			"those writes. If writes survived between two losses that are more than a second apart, it is the longest such span."),
 		define("operation.not_done", Count, Lower, true, Other, Outage, "Transfers, membership changes, restarts and commands that failed, were refused, did not finish or did not start in the measured period."),

@@ -3,6 +3,8 @@ package result
 import (
 	"cmp"
 	"slices"
+
+	"github.com/consbench/consbench/bench/fault"
 )
 
 // CheckReadBack is the name of the check of a run with --allow-lost-writes that every acknowledged key was read.
@@ -20,8 +22,16 @@ type LostWrites struct {
 	Takeovers int `json:"takeovers"`
 	Isolated  int `json:"isolated"`
 
+	LastTakeover *Takeover `json:"last_takeover,omitempty"`
+
 	FirstWriter uint32 `json:"first_writer,omitempty"` // the node that acknowledged the first write
 	File        string `json:"file,omitempty"`         // lists the acknowledged keys; only with --keep
+}
+
+// Takeover is the first write that a node acknowledged in place of another one.
+type Takeover struct {
+	Node uint32 `json:"node"`
+	At   int64  `json:"at_ns"` // since the start of the measured period
 }
 
 // LostAt says which of the acknowledged writes one node lacks.
@@ -53,4 +63,63 @@ func (l *LostWrites) Complete() bool {
 // Worst returns the count of the leader that lacks the most writes. The keys must have been read back.
 func (l *LostWrites) Worst() LostAt {
 	return slices.MaxFunc(l.Leaders, func(a, b LostAt) int { return cmp.Compare(a.Lost, b.Lost) })
+}
+
+// TookOverSince reports whether another node began to lead after a time of the measured period.
+func (l *LostWrites) TookOverSince(since int64) bool {
+	last := l.LastTakeover
+	if last == nil {
+		if l.Takeovers > 0 { // The file does not say when.
+			return true
+		}
+		last = &Takeover{Node: l.FirstWriter, At: since}
+	}
+	// A node that took over after the last write of the clients is known only as a leader at the end.
+	isSuccessor := func(a LostAt) bool { return a.Node != last.Node }
+	return last.At > since || slices.ContainsFunc(l.Leaders, isSuccessor)
+}
+
+// LastFaultOfLeader returns the last fault that stopped the leader or cut it off, and left a node that could take over.
+// It returns nil if there was none.
+func (r *Run) LastFaultOfLeader() *Fault {
+	for i, f := range slices.Backward(r.Faults) {
+		if f.HitLeader != nil && *f.HitLeader && f.callsForFailover(r.Nodes) {
+			return &r.Faults[i]
+		}
+	}
+	return nil
+}
+
+// callsForFailover reports whether f disables the leader that it hits, but not all nodes.
+func (f *Fault) callsForFailover(nodes int) bool {
+	verbs := fault.Verbs()
+	i := slices.IndexFunc(verbs, func(v fault.Verb) bool { return v.String() == f.Action })
+	if i < 0 || nodes == 1 {
+		return false
+	}
+	switch verbs[i].Impact() {
+	case fault.Harmless, fault.Impairs:
+		return false
+	case fault.Drops:
+		return f.Amount == "100%"
+	case fault.Cuts:
+		return true
+	default:
+		for id := 1; id <= nodes; id++ {
+			if !slices.Contains(f.Nodes, uint32(id)) {
+				return true
+			}
+		}
+		return false
+	}
+}
+
+// FaultWithoutTakeover returns [Run.LastFaultOfLeader] if the lost writes were counted, but no other node took over after
+// that fault. The count is then that of the old leader, and a failover would lose at least as much.
+func (r *Run) FaultWithoutTakeover() *Fault {
+	f := r.LastFaultOfLeader()
+	if f == nil || !r.LostWrites.Counted() || r.LostWrites.TookOverSince(f.At) {
+		return nil
+	}
+	return f
 }

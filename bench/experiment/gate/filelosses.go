@@ -7,6 +7,8 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -38,4 +40,23 @@ func (p *filePair) judgeLosses(g *ledger) {
 		c.note = fmt.Sprintf("no old run lost a write, but %d of %s did", losing, doc.Plural(len(now), "new run"))
 	}
 	g.add(c)
+}
+
+// requireTakeovers leaves the check of a limit on lost writes undecided if a new run lacks the failover that its fault
+// called for. It keeps the failure of a loss that exceeds the limit even so.
+func (p *filePair) requireTakeovers(c *check, t stat.Threshold) {
+	lacking := lists.Count(p.runs[1], func(r *result.Run) bool { return r.FaultWithoutTakeover() != nil })
+	if lacking == 0 {
+		return
+	}
+	observed := p.valuesOf(1, t.Metric)
+	var base values.Figure
+	if t.Relative && c.old != nil {
+		base, observed = *c.old, []values.Figure{*c.new}
+	}
+	if slices.ContainsFunc(observed, func(f values.Figure) bool { return !values.Figure{Value: f.Value}.MeetsAgainst(base, t) }) {
+		return
+	}
+	c.change = nil
+	c.setUndecided(fmt.Sprintf("%s in %d of %s of %s", finding.NoTakeover, lacking, doc.Plural(len(p.runs[1]), "run"), p.New.Name))
 }

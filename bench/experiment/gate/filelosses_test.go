@@ -24,6 +24,16 @@ func TestFilesWithLostWrites(t *testing.T) {
 		s.File.Runs[runs-1].LostWrites.Leaders[0].Lost = lost
 		return s
 	}
+	t.Run("no takeover", func(t *testing.T) {
+		for lost, want := range []string{result.GateInconclusive, result.GateFail} {
+			o := gate.FileOptions{Old: losing("old.json", 10, 0), New: losing("new.json", 10, uint64(lost))}
+			r := &o.New.File.Runs[0]
+			r.Faults, r.LostWrites.FirstWriter = []result.Fault{{Action: "isolate", HitLeader: new(true)}}, 2
+			if g, err := gate.CheckFiles(o); err != nil || g.Verdict != want {
+				t.Errorf("with %d lost writes, the verdict is %s and the error is %v", lost, g.Verdict, err)
+			}
+		}
+	})
 	for name, test := range map[string]struct {
 		runs      int
 		old, now  uint64

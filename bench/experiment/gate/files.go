@@ -245,6 +245,9 @@ func (p *filePair) thresholdCheck(t stat.Threshold) *check {
 	if gap := p.missingValues(t.Metric, t.Relative); gap != "" {
 		c.withholdPass(gap)
 	}
+	if limitsLoss(t) {
+		p.requireTakeovers(c, t)
+	}
 	return c
 }
 

@@ -273,6 +273,9 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 			why = append(why, "availability has no value, because "+finding.MissingValue{Cause: finding.NoOpenLoop}.Text())
 		case !known || p.Values[p.StoredName(t.Metric.Name)].Count < p.Good:
 			why = append(why, t.Metric.Name+" has no value"+tooFew(t.Metric, p))
+		case !figure(t.Metric, m).Meets(t) && m.AtLeast && strings.HasPrefix(t.Metric.Name, "lost."):
+			// A run with unread keys is UNDECIDED, so this is the only reason for a lower bound.
+			why = append(why, t.Metric.Name+" is unknown, because "+finding.NoTakeover)
 		case !figure(t.Metric, m).Meets(t):
 			why = append(why, t.Metric.Name+" "+show(t, m))
 		case limitsLag(t) && mostlyLags(p):

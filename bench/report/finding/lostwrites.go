@@ -2,6 +2,7 @@ package finding
 
 import (
 	"fmt"
+	"math"
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
@@ -13,6 +14,9 @@ import (
 
 // lossMetrics show the findings of a run with --allow-lost-writes.
 var lossMetrics = []string{"lost.writes", "lost.window"}
+
+// NoTakeover is the reason why the lost writes of a run with a [result.Run.FaultWithoutTakeover] meet no limit.
+const NoTakeover = "a fault hit the leader and no other node took over"
 
 // lostWrites finds the acknowledged writes that a leader lacked at the end.
 func lostWrites(_ *config.Config, r *result.Run) []Finding {
@@ -63,15 +67,21 @@ func originOfLoss(at result.LostAt) string {
 func whyLossIsUntested(r *result.Run) string {
 	l := r.LostWrites
 	switch {
+	case r.FaultWithoutTakeover() != nil && l.Takeovers > 0:
+		return "no other node took over after the last fault of the leader, so the run does not show what that failover loses"
 	case r.Nodes == 1, l.Isolated > 0: // The nodes behind a single address are not known.
 		return ""
 	case l.Takeovers > 0 && awaitsFaultsByHand(r): // Neither is the fault.
 		return ""
-	case l.Takeovers == 0:
+	case !l.TookOverSince(math.MinInt64):
 		return "no other node took over, so the run does not show what a failover loses"
 	}
-	return fmt.Sprintf("a failover can lose more, because the old leader could deliver all that it had sent; to test the worst "+
-		"case, cut it off before it crashes, as in 'isolate node %d at 2s; crash node %[1]d at 3s'", l.FirstWriter)
+	schedule := fmt.Sprintf("'isolate node %d at 2s; crash node %[1]d at 3s'", l.FirstWriter)
+	if r.LastFaultOfLeader() == nil {
+		return "a failover can lose more, because no fault stopped the old leader or cut it off; to test the worst case, use " + schedule
+	}
+	return "a failover can lose more, because the old leader could deliver all that it had sent; to test the worst " +
+		"case, cut it off before it crashes, as in " + schedule
 }
 
 func noneLost(l *result.LostWrites) string {

@@ -48,6 +48,8 @@ func whyLowerBound(r *result.Run, metric string) string {
 		return WhyMembershipIsUnknown(r.EndState)
 	case name == "end.leaders" && r.EndState != nil:
 		return doc.And(r.EndState.Names(result.NodeSilent)) + " did not answer the request status"
+	case family == "lost" && r.FaultWithoutTakeover() != nil:
+		return NoTakeover
 	case family == "lost":
 		return "some of the acknowledged keys could not be read back"
 	case family == "operation" && notDone != nil:

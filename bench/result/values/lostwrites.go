@@ -8,7 +8,7 @@ func lostWrites(r *result.Run) (Figure, bool) {
 	if !l.Counted() {
 		return Figure{}, false
 	}
-	return Figure{Value: float64(l.Worst().Lost), AtLeast: !l.Complete()}, true
+	return Figure{Value: float64(l.Worst().Lost), AtLeast: mayLoseMore(r)}, true
 }
 
 // lostWindow returns the longest time that the lost writes of any leader span.
@@ -21,5 +21,10 @@ func lostWindow(r *result.Run) (Figure, bool) {
 	for _, at := range l.Leaders {
 		longest = max(longest, at.Window())
 	}
-	return Figure{Value: float64(longest), AtLeast: !l.Complete()}, true
+	return Figure{Value: float64(longest), AtLeast: mayLoseMore(r)}, true
+}
+
+// mayLoseMore reports whether some keys were not read back, or the failover that a fault called for did not happen.
+func mayLoseMore(r *result.Run) bool {
+	return !r.LostWrites.Complete() || r.FaultWithoutTakeover() != nil
 }

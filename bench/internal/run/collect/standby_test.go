@@ -52,7 +52,11 @@ func TestOutputIsQuotedOnlyWithoutRecovery(t *testing.T) {
 		run  result.Run
 		want bool
 	}{
-		"it has recovered":    {result.Run{Operations: []result.Operation{typo}}, false},
+		"it has recovered": {result.Run{Operations: []result.Operation{typo}}, false},
+		"no node took over": {result.Run{
+			Nodes: 2, Operations: []result.Operation{typo}, Faults: []result.Fault{{Action: "isolate", HitLeader: new(true)}},
+			LostWrites: &result.LostWrites{FirstWriter: 1, Leaders: []result.LostAt{{Node: 1}}},
+		}, true},
 		"the outage lasts":    {result.Run{Operations: []result.Operation{unending}}, true},
 		"no write at the end": {result.Run{Operations: []result.Operation{typo}, Verdict: openProof}, true},
 		"a node is missing":   {result.Run{Operations: []result.Operation{typo}, EndState: missing}, true},

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -77,11 +79,12 @@ func (g *report) tooFewRuns(r *result.GateRow) string {
 
 // undecidedFiles returns the opening of an inconclusive gate of two files. r is its first undecided row.
 func (g *report) undecidedFiles(r *result.GateRow) string {
-	if g.Repeat != nil || g.RepeatOld != nil {
-		return g.tooFewRuns(r)
-	}
 	question := "Undecided: the gate cannot tell whether " + r.Metric + " of " + RunName(r) + " is within its limit"
 	switch {
+	case strings.HasPrefix(r.Note, finding.NoTakeover):
+		return question + ", because " + r.Note + "."
+	case g.Repeat != nil || g.RepeatOld != nil:
+		return g.tooFewRuns(r)
 	case r.Redefined:
 		return question + ", because the files define it differently. Save both with one version of consbench."
 	case r.Old == nil || r.New == nil:

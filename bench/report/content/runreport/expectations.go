@@ -149,10 +149,11 @@ const noValue, unknownValue = "no value", "unknown"
 // foundValue is like [Found], but gives no reason, so that it fits in a table. r may be nil.
 func foundValue(r *result.Run, x *result.Expectation) string {
 	countsNodes := strings.HasPrefix(x.Metric, "end.")
+	isEmptyBound := strings.HasPrefix(x.Metric, "lost.") && x.Value != nil && *x.Value == 0 // ">0" would claim a loss.
 	switch {
 	case x.Value == nil:
 		return noValue
-	case finding.WhyUnknown(r, x) != "" && (countsNodes || finding.IsPlaceholder(r, x.Metric)):
+	case finding.WhyUnknown(r, x) != "" && (countsNodes || isEmptyBound || finding.IsPlaceholder(r, x.Metric)):
 		return unknownValue
 	case countsNodes && x.AtLeast: // The sign > would claim one more node.
 		return "at least " + doc.Count(uint64(*x.Value))

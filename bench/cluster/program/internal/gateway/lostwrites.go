@@ -40,6 +40,9 @@ func (c *Gateway) LostWrites() *result.LostWrites {
 		return l
 	}
 	l.FirstWriter = uint32(k.writeOf(k.acknowledged[0]).by)
+	if k.takeovers > 0 {
+		l.LastTakeover = &result.Takeover{Node: uint32(k.writer.ID), At: int64(k.tookOverAt - c.Opts.Measured.From())}
+	}
 	for _, g := range k.readings() {
 		l.Leaders = append(l.Leaders, k.lostAt(g, c.Opts.Measured.From()))
 	}

@@ -26,8 +26,9 @@ type newKeys struct {
 
 	acknowledged []uint32 // the keys, in the order of their acknowledgements
 
-	writer              *Node // acknowledged the last write as the leader
-	takeovers, isolated int   // see [result.LostWrites]
+	writer              *Node    // acknowledged the last write as the leader
+	takeovers, isolated int      // see [result.LostWrites]
+	tookOverAt          smr.Time // the last takeover
 	cuts                map[fault.Link]cut
 
 	foreign      uint64 // the reads that returned a value which does not belong to their key
@@ -154,6 +155,7 @@ func (k *newKeys) follow(n *Node) {
 		return
 	}
 	k.takeovers++
+	k.tookOverAt = n.cluster.Now()
 	link := k.cuts[fault.Link{From: former.ID, To: n.ID}]
 	if link.faults > 0 && former.servedAt > link.since+shortestIsolation {
 		k.isolated++
