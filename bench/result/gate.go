@@ -26,6 +26,8 @@ type Gate struct {
 
 	// PossibleHarm is the largest harm to clients that a gate which passed has not ruled out, unless that is small.
 	PossibleHarm *GateRow `json:"possible_harm,omitempty"`
+	// RisenLoss has the mean numbers of lost writes of two files, if they rose noticeably and no limit judged that.
+	RisenLoss *GateRow `json:"risen_loss,omitempty"`
 	// MissedDefaults are the live metrics that break a default limit which --threshold replaced. They are not among
 	// Rows, and do not affect the verdict.
 	MissedDefaults []GateRow `json:"missed_defaults,omitempty"`

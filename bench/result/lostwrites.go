@@ -10,6 +10,9 @@ import (
 // CheckReadBack is the name of the check of a run with --allow-lost-writes that every acknowledged key was read.
 const CheckReadBack = "writes read back"
 
+// AdviceToCountLosses is part of the detail of a check that has found a lost write, if the run could have counted them.
+const AdviceToCountLosses = "if writes may be lost by design, count them with consbench run --allow-lost-writes"
+
 // LostWrites is the count of a run with --allow-lost-writes. It covers the whole run, including the warm-up.
 type LostWrites struct {
 	Acknowledged uint64 `json:"acknowledged"` // the writes of the clients that a node acknowledged

@@ -126,6 +126,13 @@ var seriesWarnings = []result.WarningCode{
 	result.WarnGuessedLeader, result.WarnUnreplicated,
 }
 
+// needsPromotion is the warning about an unfinished trial of servers that have no quorum.
+var needsPromotion = result.Warning{
+	Code: result.WarnOther,
+	Text: "the description has quorum: none, so a standby may need a command to take over, and trials run no commands; " +
+		"to measure such a failover, use consbench run --fault 'crash leader at 2s; run COMMAND on node 2 at 3s'",
+}
+
 // add adds the first failovers of a run. It returns an error instead if the run violated a correctness check.
 func (s *series) add(run *result.Run, count int, giveUp time.Duration) error {
 	outcome := run.Outcome()
@@ -152,6 +159,9 @@ func (s *series) add(run *result.Run, count int, giveUp time.Duration) error {
 			return fmt.Errorf("%s: nothing was measured: no write succeeded within %s of a crash, and the crashed node was only "+
 				"guessed to be the leader; use the extension status to name it (see docs/your-system/node-protocol.md)",
 				run.Protocol, workload.FormatDuration(giveUp))
+		}
+		if inTime(f.FirstCommit) == smr.Never && run.QuorumRule == result.QuorumNone && !slices.Contains(s.warnings, needsPromotion) {
+			s.warnings = append(s.warnings, needsPromotion)
 		}
 		missedPhase := f.FirstCommit != nil && (f.Detected == nil || f.Elected == nil || f.Announced == nil)
 		s.OnlyFirstCommit = s.OnlyFirstCommit || missedPhase || !run.Covers(result.AspectElections)

@@ -26,12 +26,17 @@ func limitsLoss(t stat.Threshold) bool {
 // that rule, and it holds for any number of runs.
 func (p *filePair) judgeLosses(g *ledger) {
 	old, now := p.valuesOf(0, noLoss.Metric), p.valuesOf(1, noLoss.Metric)
-	if old == nil || slices.ContainsFunc(p.Thresholds, limitsLoss) {
+	if old == nil || p.hasThreshold(noLoss.Metric) {
+		return
+	}
+	if slices.ContainsFunc(p.Thresholds, limitsLoss) { // It limits only the window.
+		p.noteRisenLoss(g, old, now)
 		return
 	}
 	hasLoss := func(f values.Figure) bool { return f.Value > 0 }
 	if slices.ContainsFunc(old, hasLoss) {
-		const why = "the old runs lost writes too, so there is no default limit; add one, such as --threshold 'lost.window<=2s'"
+		const why = "the old runs lost writes too, so there is no default limit; add one, such as --threshold 'lost.writes<=+50%'"
+		p.noteRisenLoss(g, old, now)
 		g.Skipped = append(g.Skipped, p.newCheck(noLoss.Metric).skip("", why))
 		return
 	}
@@ -40,6 +45,20 @@ func (p *filePair) judgeLosses(g *ledger) {
 		c.note = fmt.Sprintf("no old run lost a write, but %d of %s did", losing, doc.Plural(len(now), "new run"))
 	}
 	g.add(c)
+}
+
+// noteRisenLoss sets [result.Gate.RisenLoss]. It takes the means, because a median would hide a loss in a few runs.
+func (p *filePair) noteRisenLoss(g *ledger, old, now []values.Figure) {
+	if now == nil {
+		return
+	}
+	before, after := values.Mean(old), values.Mean(now)
+	if after.Value > before.Value*(1+leastPossibleHarm) {
+		c := p.newCheck(noLoss.Metric)
+		c.setFigures(figures{old: &before, new: &after})
+		c.setUndecided("no limit")
+		g.RisenLoss = new(c.row())
+	}
 }
 
 // requireTakeovers leaves the check of a limit on lost writes undecided if a new run lacks the failover that its fault

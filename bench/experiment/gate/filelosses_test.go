@@ -46,6 +46,7 @@ func TestFilesWithLostWrites(t *testing.T) {
 		"another threshold":              {runs: 1, now: 1, threshold: "p50<=1s", fails: true},
 		"a threshold that allows it":     {runs: 10, now: 5, threshold: "lost.writes<=5"},
 		"a threshold holds for each run": {runs: 10, old: 1, now: 6, threshold: "lost.writes<=5", fails: true},
+		"a limit of the window only":     {runs: 1, now: 9, threshold: "lost.window<=1s"},
 		"the old runs lost writes too":   {runs: 10, old: 1, now: 9},
 	} {
 		o := gate.FileOptions{Old: losing("old.json", test.runs, test.old), New: losing("new.json", test.runs, test.now)}
@@ -57,6 +58,10 @@ func TestFilesWithLostWrites(t *testing.T) {
 			o.Thresholds = []stat.Threshold{limit}
 		}
 		g, errs := gate.CheckFiles(o)
+		isUnjudgedRise := test.old > 0 && test.threshold == "" || test.threshold == "lost.window<=1s"
+		if (g.RisenLoss != nil) != isUnjudgedRise {
+			t.Errorf("%s: the unjudged rise is %+v", name, g.RisenLoss)
+		}
 		failsForLoss := slices.ContainsFunc(g.Rows, func(r result.GateRow) bool { return r.Metric == "lost.writes" && r.Outcome != "pass" })
 		if errs != nil || failsForLoss != test.fails || (g.Verdict == result.GateFail) != test.fails {
 			t.Errorf("%s: the verdict is %s, with the errors %v and the rows %+v", name, g.Verdict, errs, g.Rows)

@@ -47,7 +47,8 @@ var aboutEndState = []result.WarningCode{
 }
 
 // Assess returns the findings of a run of c in the order of their harm to users, followed by the run's warnings.
-// The figures of a run that is not valid show nothing, so it has only its warnings and its end state.
+// The figures of a run that is not valid show nothing, so it has only its warnings, its end state and its failed
+// commands.
 func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 	add := func(code result.WarningCode, f Finding) {
 		f.Code, f.Severity = code, code.Severity()
@@ -55,8 +56,12 @@ func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 		findings = append(findings, f)
 	}
 	isValid := r.Error == "" && r.Verdict.Correct
+	hasFailedCommand := slices.ContainsFunc(r.Operations, func(o result.Operation) bool {
+		return o.Command != "" && o.Status == result.OperationFailed
+	})
 	for _, k := range kinds {
-		if !isValid && !slices.Contains(aboutEndState, k.code) {
+		mayExplainEnd := slices.Contains(aboutEndState, k.code) || k.code == result.WarnOperation && hasFailedCommand
+		if !isValid && !mayExplainEnd {
 			continue
 		}
 		for _, f := range k.detect(c, r) {

@@ -68,8 +68,8 @@ func rank(figures []Figure, k int) Figure {
 	return f
 }
 
-// mean returns the mean of figures, which must not be empty.
-func mean(figures []Figure) Figure {
+// Mean returns the mean of figures, which must not be empty.
+func Mean(figures []Figure) Figure {
 	sum := lists.SumOf(figures, func(f Figure) float64 { return f.Value })
 	return Figure{Value: sum / float64(len(figures)), AtLeast: AnyAtLeast(figures)}
 }

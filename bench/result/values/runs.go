@@ -118,7 +118,7 @@ var ofRuns = func() map[string]ofRun {
 	for name, read := range ofOperations {
 		m[name] = worstOperation(read)
 	}
-	m["election.rounds"] = summary("election.rounds", 0, mean)
+	m["election.rounds"] = summary("election.rounds", 0, Mean)
 	addGroups(m)
 	addLag(m)
 	return m
@@ -490,7 +490,7 @@ func summary(metric string, needs float64, statistic func([]Figure) Figure) ofRu
 func spread(m map[string]ofRun, name string) {
 	m[name] = summary(name, 0, nearestRank(500))
 	m[name+".min"] = summary(name, 0, nearestRank(0))
-	m[name+".mean"] = summary(name, 0, mean)
+	m[name+".mean"] = summary(name, 0, Mean)
 	m[name+".max"] = summary(name, 0, nearestRank(1000))
 	for suffix, thousandths := range map[string]int{".p90": 900, ".p99": 990, ".p99.9": 999} {
 		m[name+suffix] = summary(name, float64(thousandths)/1000, nearestRank(thousandths))

@@ -138,7 +138,7 @@ func (r *Run) explainMisfit(covered *coverage) result.Check {
 	}
 	c.Detail += r.Clients.StaleAdvice(odd)
 	if isProgram := r.Clients.Observed != nil; isProgram && r.HasFolder && covered.lostWrite(r.Outcome.EndState) != "" {
-		c.Detail += "; if writes may be lost by design, count them with consbench run --allow-lost-writes"
+		c.Detail += "; " + result.AdviceToCountLosses
 	}
 	path, err := r.Explain(consistency.DiagramFile, odd.Draw)
 	if err != nil {

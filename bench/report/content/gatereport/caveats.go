@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/consbench/consbench/bench/internal/harm"
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
@@ -13,7 +14,18 @@ import (
 
 // caveats returns the sentences about the harms that the verdict does not reflect.
 func (g *report) caveats() []string {
-	return lists.Filter([]string{g.missedDefaults(), g.possibleHarm()}, func(text string) bool { return text != "" })
+	return lists.Filter([]string{g.risenLoss(), g.missedDefaults(), g.possibleHarm()}, func(text string) bool { return text != "" })
+}
+
+// risenLoss states [result.Gate.RisenLoss], or returns "".
+func (g *report) risenLoss() string {
+	r := g.RisenLoss
+	if r == nil || r.Old == nil || r.New == nil {
+		return ""
+	}
+	text := "The lost writes per run rose from " + wording.LostCount(*r.Old, r.OldAtLeast) + " to " +
+		wording.LostCount(*r.New, r.NewAtLeast) + ", which the gate did not judge."
+	return text + " To limit that, add " + doc.Keep("--threshold 'lost.writes<=+50%'") + "."
 }
 
 // withinMargins returns the opening of a pass that has not ruled out a harm. It leaves out a lower cost, which would

@@ -30,6 +30,9 @@ func withProgramName(g *result.Gate) *result.Gate {
 	if g.PossibleHarm != nil {
 		named.PossibleHarm = new(renameRow(*g.PossibleHarm))
 	}
+	if g.RisenLoss != nil {
+		named.RisenLoss = new(renameRow(*g.RisenLoss))
+	}
 	named.Skipped = lists.Map(g.Skipped, func(s result.GateSkip) result.GateSkip {
 		s.Run = rename(s.Run)
 		return s

@@ -218,5 +218,9 @@ func whyInvalid(r *namedRun) string {
 	if failed := failedChecks(r.Run); len(failed) > 0 {
 		text += " It did not pass " + doc.Plural(len(failed), "check") + ": " + doc.And(failed) + "."
 	}
+	foundLoss := func(c result.Check) bool { return strings.Contains(c.Detail, result.AdviceToCountLosses) }
+	if slices.ContainsFunc(r.Verdict.Checks, foundLoss) {
+		text += " An acknowledged write was lost; " + result.AdviceToCountLosses + "."
+	}
 	return text
 }

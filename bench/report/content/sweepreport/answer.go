@@ -36,6 +36,22 @@ func missingRuns(s *result.Sweep, f *finding.Sweep) string {
 	return failed
 }
 
+// lostWrites returns the sentence about the lost writes of the points, or "" if they were not counted.
+func lostWrites(s *result.Sweep) string {
+	var sides []result.Side
+	var names []string
+	for _, c := range lists.Pointers(s.Curves) {
+		for _, p := range lists.Pointers(c.Points) {
+			name := s.Over[0].Setting + " " + p.Value
+			if len(s.Curves) > 1 {
+				name = finding.CurveName(s, c) + " at " + name
+			}
+			sides, names = append(sides, p.Side()), append(names, name)
+		}
+	}
+	return wording.LostWrites(sides, func(i int) string { return names[i] })
+}
+
 // sweepConclusion returns the sentences that state the result of a sweep, or "" if a ranking does. hasAsked says that a
 // sentence about the user's own metric precedes them.
 func sweepConclusion(s *result.Sweep, f *finding.Sweep, hasAsked bool) string {

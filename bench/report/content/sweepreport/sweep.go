@@ -46,6 +46,7 @@ func Sweep(s *result.Sweep, metrics []measure.Metric, verbose bool, rerun []stri
 	if len(s.Objective) == 0 {
 		opening = wording.WithAsked(opening, &f.Comparison, metrics, !s.Exact)
 	}
+	opening[0] = doc.Finding(wording.Sentences(string(opening[0].(doc.Finding)), lostWrites(s)))
 	top.Add(wording.StartWith(opening, missingRuns(s, f))...)
 	if len(metrics) == 0 {
 		metrics = curveMetrics(s)
