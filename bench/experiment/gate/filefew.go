@@ -39,6 +39,9 @@ func (p *filePair) judgeFewRuns(g *ledger) {
 	undecided := lists.Map(p.shownMetrics(), func(name string) *check {
 		c := p.newCheck(measure.Lookup(name))
 		c.setUndecided("too few runs")
+		if name == "unavailable" && p.hasFailoversByHand() {
+			c.note = result.NoteFewFailovers
+		}
 		return c
 	})
 	if len(p.Thresholds) == 0 || p.KeepDefaults {
@@ -48,6 +51,9 @@ func (p *filePair) judgeFewRuns(g *ledger) {
 	}
 	why := fmt.Sprintf("only --threshold and the failed commands were checked, because the default limits need "+
 		"at least %d runs; use --repeat %d", stat.MinPairs, p.advisedRepeat())
+	if p.hasFailoversByHand() {
+		why += ", and cause a failover in each run"
+	}
 	g.Skipped = append(g.Skipped, result.GateSkip{Source: p.Old.Name, Run: p.id.title, Why: why, Reason: result.SkipFewRuns})
 	for _, c := range undecided {
 		if !p.hasThreshold(c.metric) {
@@ -84,5 +90,6 @@ func (p *filePair) repeatCommand(side int) []string {
 	s := p.sides()[side]
 	repeated := s.Config
 	repeated.Repeat = p.advisedRepeat()
-	return append(config.Command("run", config.RerunFlags(repeated)), "-o "+config.Quote(s.Name))
+	command := append(config.Command("run", config.RerunFlags(repeated)), s.accessFlags()...)
+	return append(command, "-o "+config.Quote(s.Name))
 }

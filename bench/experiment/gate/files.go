@@ -334,7 +334,7 @@ func (c *check) withholdPass(note string) {
 // failureChecks returns the check of the commands that failed, if their share may have risen. Errors can make a
 // system look fast, so this does not depend on the thresholds.
 func (p *filePair) failureChecks() []*check {
-	test := failureTest{afterFault: len(p.configs[0].Faults) > 0}
+	test := failureTest{afterFault: len(p.configs[0].Faults) > 0 || p.hasFailoversByHand()}
 	for i := range p.pairs() {
 		for side, runs := range p.runs {
 			test.outage[side] = outageShare(p.configs[side], runs[i])

@@ -10,11 +10,22 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
+// fewFailovers returns the opening of a gate of two files with too few failovers by hand. r is the row of their outage.
+func fewFailovers(r *result.GateRow) string {
+	before, now := Values(r)
+	return "Undecided: in these runs, " + subjectOf(r) + " is " + now + " instead of " + before + ", but failovers vary. " +
+		"Set your own limit, such as " + doc.Keep("--threshold 'unavailable<=+50%'") + ". The default limits need at least " +
+		strconv.Itoa(stat.MinPairs) + " runs in each file, and you would have to cause a failover in each run."
+}
+
 // undecided returns the opening of an inconclusive gate: what is unknown, and what would decide it. It states no
 // change as a fact.
 func (g *report) undecided() string {
 	open := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool { return r.Outcome == stat.Inconclusive.String() })
+	outage := slices.IndexFunc(open, func(r *result.GateRow) bool { return r.Note == result.NoteFewFailovers })
 	switch {
+	case outage >= 0 && open[outage].Old != nil && open[outage].New != nil:
+		return fewFailovers(open[outage])
 	case g.comparesFiles() && len(open) > 0:
 		return g.undecidedFiles(open[0])
 	case g.Expired:
