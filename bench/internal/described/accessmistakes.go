@@ -38,7 +38,7 @@ func (f *Failure) explainTLS(ctx context.Context) string {
 	case d.access != nil:
 		fix = "add --cacert with the authority of its certificate, or for a public authority begin the address with tls://"
 	}
-	return fmt.Sprintf("expects TLS on {%s}; %s", r.port, fix)
+	return fmt.Sprintf("expects TLS on %s; %s", f.port(), fix)
 }
 
 // lacksTLS reports whether a request without TLS has failed because the server wants it.
@@ -79,7 +79,7 @@ func (f *Failure) explainHandshake(ctx context.Context) string {
 		if d.flags().wantsTLS() {
 			fix = "to connect without encryption, remove the flags for TLS and a scheme such as tls://"
 		}
-		return fmt.Sprintf("has no TLS on {%s}; turn it on at the server, or %s", f.answer.request.port, fix)
+		return fmt.Sprintf("has no TLS on %s; turn it on at the server, or %s", f.port(), fix)
 	}
 	return ""
 }
@@ -99,7 +99,7 @@ func (f *Failure) explainCertificate(e *tls.CertificateVerificationError) string
 		}
 		fix := "set tls.server-name to a name in it"
 		if d.access != nil {
-			fix = "use a name from it in --endpoints (or as tls.server-name in the description)"
+			fix = "use a name from it in " + d.fix("as tls.server-name", "--endpoints")
 		}
 		return fmt.Sprintf("has a certificate for %q, and not for %q; %s", show(strings.Join(names, ", ")), show(wrong.Host), fix)
 	}
@@ -116,6 +116,9 @@ func (f *Failure) explainCertificate(e *tls.CertificateVerificationError) string
 	return fmt.Sprintf("has a certificate from the authority %q, and not from the given one; correct %s", issuer, ca)
 }
 
+// etcdRejectsCommonName is a part of etcd's reply, whose status is that of a wrong password.
+const etcdRejectsCommonName = "CommonName of client sending a request against gateway"
+
 // explainLogin returns what is wrong with the login of a failed request, or "" if that is not the cause.
 func (f *Failure) explainLogin() string {
 	a, d := f.answer, f.server.Description
@@ -128,6 +131,9 @@ func (f *Failure) explainLogin() string {
 	hasLogin := hasCredentials(login) || hasHeader
 	keys := d.fix("user and password under "+r.protocol, "--user")
 	switch {
+	case strings.Contains(a.rawText(), etcdRejectsCommonName):
+		return "rejects a client certificate with a common name, as the HTTP gateway of etcd does if it requires a login; " +
+			"give one without a common name with " + d.fix("tls.cert and tls.key", "--cert and --key")
 	case errors.Is(a.err, errNoToken):
 		return "answers the login without a token; correct http.login.token"
 	case rejectsLogin(a.err) && r.isSQL():
@@ -148,7 +154,7 @@ func (f *Failure) explainLogin() string {
 func (d *Description) sqlLoginAdvice(r *request) string {
 	advice := "correct user, password, database or settings under sql, or let the server allow them"
 	if d.access != nil {
-		advice = "correct --user or the database in the address (or the keys under sql in the description)"
+		advice = "correct " + d.fix("the keys under sql", "--user or the database in the address")
 	}
 	if r.protocol == byMySQL && r.pool.login.TLS != nil { // MySQL has the same error for both.
 		advice += "; if the account requires a client certificate, check " + d.fix("tls.cert", "--cert")

@@ -24,6 +24,7 @@ type Failure struct {
 	// Final is set if waiting cannot help, so that the start ends at once.
 	Final bool
 
+	Rejected bool // the server of a built-in description has replied with an error, which says more than What
 	Starting bool // the servers had not yet acknowledged a write
 	Late     bool // the step was not repeated because [Patience.Deadline] had passed
 	OldData  bool // the servers have data from an earlier run
@@ -35,12 +36,20 @@ type Failure struct {
 	answer *Answer // nil if no single request has failed
 }
 
-func (f *Failure) Error() string { return fmt.Sprintf("%s: %v %s", f.Origin, f.Node, f.What) }
+func (f *Failure) Error() string {
+	if f.server != nil && f.server.Description.isBuiltin() {
+		return fmt.Sprintf("%v %s", f.Node, f.What)
+	}
+	return fmt.Sprintf("%s: %v %s", f.Origin, f.Node, f.What)
+}
 
 func (s *Server) failure(a *Answer, what string) *Failure {
 	f := &Failure{
 		Node: s.ID, Origin: a.request.origin, What: what, Request: a.request.describe(a.operands), Reply: a.Text(),
 		Passing: (a.err != nil || a.Outcome == Refused) && !rejectsLogin(a.err), server: s, answer: a,
+	}
+	if s.Description.isBuiltin() {
+		f.adviseForBuiltin()
 	}
 	f.blameSetting()
 	return f

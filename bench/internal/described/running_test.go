@@ -79,6 +79,37 @@ func TestRulesOfRunningDescriptions(t *testing.T) {
 	}
 }
 
+func TestBuiltinDescriptionsGiveNoAdviceAboutKeys(t *testing.T) {
+	endpoints, _ := ParseEndpoints([]string{"127.0.0.1:1"})
+	for _, c := range []struct {
+		name, reply string
+		outcome     Outcome
+		want        string
+	}{
+		{"postgres", "ERROR 42501: permission denied for schema public", Unknown, "may create a table"},
+		{"postgres", "ERROR 25006: cannot execute CREATE TABLE in a read-only transaction", Refused, primaryAdvice},
+		{"redis", "ERR The user executing the script can't run this command", Unknown, "HDEL"},
+		{"etcd", etcdRejectsCommonName + " will be ignored", Unknown, "give one without a common name"},
+	} {
+		d, err := LoadRunning(c.name, endpoints, Access{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := d.Server(new(NewVisit(endpoints, 100).Layout()), 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := Answer{Outcome: c.outcome, request: s.read, reply: &reply{failed: true, body: []byte(c.reply)}}
+		f := s.failure(&a, "did not accept the request; correct its key ok")
+		f.endsAtOnce(t.Context())
+		text := f.Error()
+		namesFile := !strings.HasPrefix(text, "n1 ") || strings.Contains(text, "key ok") || strings.Contains(text, "description")
+		if namesFile || !strings.Contains(text, c.want) || !f.Rejected || f.port() != "127.0.0.1:1" {
+			t.Errorf("%s on %s: got %q, want %q", c.reply, f.port(), text, c.want)
+		}
+	}
+}
+
 func TestTurnsArePaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v := NewVisit(nil, 200)

@@ -46,7 +46,7 @@ func (f *Failure) examine(ctx context.Context, goesOn bool) (isAboutTLS bool) {
 		return true
 	}
 	a := f.answer
-	port, wrongLogin := "{"+a.request.port+"}", f.explainLogin()
+	port, wrongLogin := f.port(), f.explainLogin()
 	_, isSQLError := errors.AsType[*sqlclient.Error](a.err)
 	_, isLoginError := errors.AsType[*loginError](a.err)
 	switch {
@@ -66,6 +66,9 @@ func (f *Failure) examine(ctx context.Context, goesOn bool) (isAboutTLS bool) {
 			advice = " yet, and may still be starting; if it is not, pass that address to the server, or correct the key port"
 		}
 		f.What = "does not listen on " + port + advice
+	case f.server.Description.isBuiltin():
+		f.What = fmt.Sprintf("closes the connection, or does not speak %s on %s; correct --endpoints or --server",
+			protocolNames[a.request.protocol], port)
 	default:
 		f.What = fmt.Sprintf("closes the connection, or does not speak %s on %s; "+
 			"check that the request belongs on this port, and that every node serves it",

@@ -138,6 +138,9 @@ func (d *Description) fix(key, flag string) string {
 	if d.access == nil {
 		return key
 	}
+	if d.isBuiltin() {
+		return flag
+	}
 	return flag + " (or " + key + " in the description)"
 }
 

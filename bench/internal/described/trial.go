@@ -253,7 +253,7 @@ func (s *Server) refusal(a *Answer, requests string) *Failure {
 		fix = "it appears to lead, so correct the key leads or leader of the status"
 	}
 	if s.visit != nil && len(s.visit.Endpoints) == 1 {
-		fix = "give the address of the primary, one that always leads to it, or the addresses of all nodes"
+		fix = primaryAdvice
 	}
 	if a.Rule != "" {
 		fix += "; if the reply is no refusal, correct refused in " + a.Rule

@@ -144,6 +144,9 @@ func (c *Cluster) exchange(f *described.Failure) string {
 
 // explainStart returns the error of a start that has failed.
 func (c *Cluster) explainStart(f *described.Failure) error {
+	if _, advice, _ := strings.Cut(f.What, ";"); f.Rejected {
+		return fmt.Errorf("%v replied: %s\nTo fix this,%s.\nRequest: %s", f.Node, c.quote(f.Reply), advice, c.quote(f.Request))
+	}
 	text := c.exchange(f)
 	if c.running != nil { // The rest is about starting servers.
 		return fmt.Errorf("%w%s", f, text)
