@@ -351,6 +351,8 @@ func flagError(c *cobra.Command, err error) error {
 	switch {
 	case errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() != "":
 		return fmt.Errorf("unknown flag -%s%s", unknown.GetSpecifiedName(), orHelp(guessHint(c, unknown.GetSpecifiedName()), c))
+	case errors.As(err, &unknown) && unknown.GetSpecifiedName() == "endpoints" && c.Flags().Lookup("server") != nil:
+		return errOnlyStartedServers
 	case errors.As(err, &unknown):
 		name := unknown.GetSpecifiedName()
 		hint := guessHint(c, name)

@@ -75,7 +75,7 @@ var kinds = []kind{
 	{result.WarnOperation, incompleteOperations, func(f Finding) string {
 		return f.Subject + " did not complete: " + f.Detail
 	}},
-	{result.WarnLagUnknown, promoted(result.WarnLagUnknown), detail},
+	{result.WarnLagUnknown, unknownLag, detail},
 	{result.WarnDiskMeasurement, unreliableMeasurement, func(Finding) string { return uncertain + unreliableDisk }},
 	{result.WarnTooShort, tooShort, func(f Finding) string {
 		return uncertain + missesStalls + ". It needs -d " + doc.Short(int64(f.Value.Value))

@@ -307,6 +307,9 @@ func (w *Watch) Report(o *cluster.Outcome) {
 		return
 	}
 	since := phrase.InSeconds(time.Duration(w.state.SinceFaults)) + " after the last fault or operation"
+	if w.disturbedAt.Load() == 0 { // A failover by hand may leave no trace.
+		since = "at the end of the run"
+	}
 	if leaders := w.state.Leaders(); len(leaders) > 1 {
 		contest := "the run was interrupted before they had been tested"
 		if w.stage != contesting {
