@@ -27,8 +27,7 @@ func (c *Config) MaxNewKeys() int { return min(maxNewKeys, maxNewBytes/max(c.Siz
 
 // PlannedNewKeys returns how many keys an open loop with [Config.AllowLostWrites] is expected to write.
 func (c *Config) PlannedNewKeys() float64 {
-	commands := float64(c.OpeningRate())*c.Warmup.Seconds() + c.Rate*c.Duration.Seconds()
-	return commands * (1 - c.ReadRatio)
+	return float64(c.plannedCommands() * (1 - c.ReadRatio))
 }
 
 func (c *Config) validateLostWrites(v *validation) {

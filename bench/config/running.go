@@ -46,11 +46,16 @@ type WritePlan struct {
 	Bytes        uint64 // of all writes, because many servers keep old versions for some time
 }
 
-// PlannedWrites returns what an open loop writes in one run, including its warm-up.
-func (c *Config) PlannedWrites() WritePlan {
+// plannedCommands returns how many commands an open loop is expected to send in one run, including its warm-up.
+func (c *Config) plannedCommands() float64 {
 	measured := float64(c.Rate * c.Duration.Seconds())
 	warmup := float64(float64(c.OpeningRate()) * c.Warmup.Seconds())
-	writes := math.Ceil(float64((measured + warmup) * (1 - c.Operations().Reads)))
+	return measured + warmup
+}
+
+// PlannedWrites returns what an open loop writes in one run, including its warm-up.
+func (c *Config) PlannedWrites() WritePlan {
+	writes := math.Ceil(float64(c.plannedCommands() * (1 - c.Operations().Reads)))
 	keys := writes + ownKeys
 	if !c.AllowLostWrites {
 		keys = min(float64(c.Keys), writes) + ownKeys
