@@ -11,8 +11,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/capability"
 	nodes "github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -71,9 +73,13 @@ func checkDescriptions(settings *config.Input, p *smr.Protocol, cfg *config.Conf
 		schedule = nil
 	}
 	options := nodes.Options{UpgradeTo: p.Upgrade, Running: nodes.RunningOf(cfg)}
+	if cfg.IsRunning() { // The validation of cfg refuses the rest, and no key of a description would help.
+		options.UpgradeTo = ""
+		schedule = slices.DeleteFunc(schedule, func(f fault.Fault) bool { return !f.Verb.Needs().On(capability.RunningServers) })
+	}
 	err = options.LoadDescriptions(p.Description, schedule, cfg.Nodes)
 	if wrong, ok := errors.AsType[*config.FieldError](err); ok && wrong.Flag == "endpoints" && !takesEndpoints(settings) {
-		return errOnlyStartedServers
+		return refuseRunning("server")
 	}
 	return err
 }

@@ -352,7 +352,7 @@ func flagError(c *cobra.Command, err error) error {
 	case errors.As(err, &unknown) && unknown.GetSpecifiedShortnames() != "":
 		return fmt.Errorf("unknown flag -%s%s", unknown.GetSpecifiedName(), orHelp(guessHint(c, unknown.GetSpecifiedName()), c))
 	case errors.As(err, &unknown) && unknown.GetSpecifiedName() == "endpoints" && c.Flags().Lookup("server") != nil:
-		return errOnlyStartedServers
+		return refuseRunning("endpoints")
 	case errors.As(err, &unknown):
 		name := unknown.GetSpecifiedName()
 		hint := guessHint(c, name)

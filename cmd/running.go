@@ -32,7 +32,7 @@ func missingDescription(settings *config.Input, flag, name string) error {
 	fix := "give a description such as examples/servers/etcd.yaml"
 	switch {
 	case isNearBuiltin && name == builtin && !takesEndpoints(settings):
-		return errOnlyStartedServers
+		return refuseRunning("server")
 	case isNearBuiltin && name == builtin:
 		return &config.FieldError{Flag: "endpoints", Msg: "is required, because the built-in description " + name +
 			" is for a running cluster; give its address (see docs/guides/running.md)"}
@@ -51,8 +51,11 @@ func takesEndpoints(settings *config.Input) bool {
 	return s != nil && !s.Hidden
 }
 
-var errOnlyStartedServers = &config.FieldError{Flag: "server", Msg: "this command injects faults of its own, so it refuses " +
-	"a running cluster; use run, or a description with the key start"}
+// refuseRunning returns the error of a command that needs servers of its own, for the flag that asks for running ones.
+func refuseRunning(flag string) error {
+	return &config.FieldError{Flag: flag, Msg: "this command injects faults of its own, so it refuses a running cluster; " +
+		"use run, or let consbench start the servers"}
+}
 
 // builtinServerCommand returns the command that prints a built-in description.
 func builtinServerCommand() command {

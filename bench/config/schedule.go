@@ -28,7 +28,7 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 		return nil, err
 	}
 	nodes := c.Nodes
-	if len(c.Endpoints) > 0 && len(c.Protocols) == 1 { // the run checks again when the cluster has listed its members
+	if len(c.Endpoints) > 0 && !c.IsRunning() && len(c.Protocols) == 1 { // the run checks again when the cluster has listed its members
 		nodes = smr.MaxNodes
 	}
 	widest := *c

@@ -50,6 +50,10 @@ type column struct {
 
 const etcdDescription = "../../examples/servers/etcd.yaml"
 
+// existingServers are the flags for three servers that already run, and for their faults.
+const existingServers = "--endpoints {servers} " +
+	"--kill {kill} --restart {start} --pause {pause} --resume {resume} --disconnect {pause} --reconnect {resume}"
+
 func columns() []column {
 	all := []column{
 		{"live-inproc", "raft", capability.InProcess, "--network inproc"},
@@ -59,9 +63,9 @@ func columns() []column {
 		{"exec-sim", smr.ExecName, capability.SimulatedProgram, "--network sim --exec " + pythonNode},
 		{"exec-live", smr.ExecName, capability.LiveProgram, "--exec " + pythonNode},
 		{"described-etcd", smr.ExecName, capability.DescribedServers, "--server " + etcdDescription},
+		{"described-running", smr.ExecName, capability.RunningServers, "--server etcd " + existingServers},
 		{"servers-start", "etcd-server", capability.StartedServers, "--start etcd:3 --election-timeout 300ms-600ms --heartbeat 30ms"},
-		{"servers-endpoints", "etcd-server", capability.ExistingServers, "--system etcd --endpoints {servers} " +
-			"--kill {kill} --restart {start} --pause {pause} --resume {resume} --disconnect {pause} --reconnect {resume}"},
+		{"servers-endpoints", "etcd-server", capability.ExistingServers, "--system etcd " + existingServers},
 	}
 	for _, p := range allProtocols() {
 		switch backend := capability.Simulated(&p).Backend; backend {
@@ -197,11 +201,16 @@ func newWalk(t *testing.T, c column, ran map[string]bool) *walk {
 		program = smr.Exec(config.Described(etcdDescription))
 		program.Upgrade = etcdDescription
 	}
+	unused := []string{unusedAddress(t), unusedAddress(t), unusedAddress(t)}
+	if c.backend == capability.RunningServers {
+		program = smr.Exec(config.Described("etcd"))
+		program.Upgrade, program.Endpoints = etcdDescription, unused
+	}
 	w := &walk{column: c, ran: ran, known: append(allProtocols(), program)}
 	w.system = capability.System{Protocol: config.Find(w.known, c.protocol), Backend: c.backend}
-	unused := unusedAddress(t) + "," + unusedAddress(t) + "," + unusedAddress(t)
+	addresses := strings.Join(unused, ",")
 	w.places = map[string]string{
-		"{dir}": t.TempDir(), "{listen}": freeAddress(t), "{nodes}": unused, "{servers}": unused, "{generator}": unusedAddress(t),
+		"{dir}": t.TempDir(), "{listen}": freeAddress(t), "{nodes}": addresses, "{servers}": addresses, "{generator}": unusedAddress(t),
 		"{kill}": "exit 1", "{start}": "exit 1", "{pause}": "exit 1", "{resume}": "exit 1", "{program}": program.Upgrade,
 	}
 	if !*runAllCells {
@@ -229,7 +238,7 @@ func newWalk(t *testing.T, c column, ran map[string]bool) *walk {
 // takesRun reports whether this column starts a run with flags, and records it.
 func (w *walk) takesRun(flags string) bool {
 	if *runAllCells {
-		return w.backend != capability.DescribedServers // The tests of the examples run those servers.
+		return !w.backend.In(capability.DescribedServers | capability.RunningServers) // The tests of the examples run those servers.
 	}
 	if w.backend != capability.Simulation || w.ran[flags] {
 		return false
@@ -296,6 +305,9 @@ func (w *walk) command(flags string) (args []string, in *config.Input) {
 		}
 		for place, actual := range w.places {
 			value = strings.ReplaceAll(value, place, actual)
+		}
+		if name == "endpoints" && w.backend == capability.RunningServers && in.Text("nodes") == "2" { // Each node has one.
+			value = value[:strings.LastIndex(value, ",")]
 		}
 		args = append(args, "--"+name+"="+value)
 		if in.Settings.Find(name) != nil || name == "server" {
