@@ -116,7 +116,7 @@ var (
 	verbatim  = regexp.MustCompile(`(?s)<(style|script)>.*?</(style|script)>`)
 	allowed   = strings.Fields(`a article body button caption circle code dd desc details div dl doctype dt figcaption figure footer g h1 h2 h3 head header html
 		li line link main meta nav noscript ol p path pre rect script section small span strong style summary svg table tbody td text th thead title tr ul`)
-	attributes = strings.Fields(`aria-describedby aria-hidden aria-label aria-labelledby charset class colspan content cx cy d data-e data-l data-m data-n data-x height href html http-equiv id lang name
+	attributes = strings.Fields(`aria-describedby aria-hidden aria-label aria-labelledby charset class colspan content cx cy d data-e data-l data-m data-n data-s data-x height href html http-equiv id lang name
 		preserveAspectRatio r rel role scope tabindex text-anchor viewBox width x x1 x2 y y1 y2`)
 )
 

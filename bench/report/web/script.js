@@ -33,8 +33,11 @@
   const curves = (svg) => {
     if (!svg.known) {
       let places = [];
+      const earlier = [];
       svg.known = [...svg.querySelectorAll("path[data-l]")].map((path) => {
         if (path.dataset.x !== undefined) places = path.dataset.x.split("|");
+        if (path.dataset.s !== undefined) places = earlier[Number(path.dataset.s) - 1];
+        earlier.push(places);
         return { name: path.dataset.n || path.closest("g[data-n]")?.dataset.n || "", at: points(path.getAttribute("d")), values: path.dataset.l.split("|"), places, path };
       });
     }

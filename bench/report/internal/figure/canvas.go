@@ -20,8 +20,8 @@ type canvas struct {
 	H           float64
 	Left, Top   float64 // the margins before the origin
 	Items       []item
-	places      string // the formatted x values of the last curve
-	note        string // see Drawing.Note
+	places      []string // the formatted x values of each curve so far
+	note        string   // see Drawing.Note
 }
 
 // item is one element of the drawing.
@@ -33,7 +33,8 @@ type item struct {
 	D      string // of a path
 	Text   string // the content of a text, or the name of a curve or of all curves in a group
 	Label  string // the tooltips of marks or of a group, or the formatted values of a curve
-	XLabel string // the formatted x values of a curve; empty if they equal those of the previous curve
+	XLabel string // the formatted x values of a curve; empty if they equal those of the previous curve, or of SameAs
+	SameAs int    // the earlier curve, counted from 1, that has the same x values; 0 if XLabel decides
 	Anchor string // of a text
 	Link   string // of a group: see doc.Panel
 }
@@ -192,7 +193,7 @@ var svg = template.Must(template.New("svg").Parse(`<svg class="{{.Size}}" viewBo
 {{- else if eq .Kind "rect"}}<rect class="{{.Class}}" x="{{.X}}" y="{{.Y}}" width="{{.X2}}" height="{{.Y2}}"/>
 {{- else if eq .Kind "path"}}<path class="{{.Class}}" d="{{.D}}"/>
 {{- else if eq .Kind "marks"}}<path class="{{.Class}}" d="{{.D}}" data-e="{{.Label}}"/>
-{{- else if eq .Kind "curve"}}<path class="{{.Class}}" d="{{.D}}" data-n="{{.Text}}" data-l="{{.Label}}"{{with .XLabel}} data-x="{{.}}"{{end}}/>
+{{- else if eq .Kind "curve"}}<path class="{{.Class}}" d="{{.D}}" data-n="{{.Text}}" data-l="{{.Label}}"{{with .XLabel}} data-x="{{.}}"{{end}}{{with .SameAs}} data-s="{{.}}"{{end}}/>
 {{- else if eq .Kind "open"}}<g class="{{.Class}}"{{with .Text}} data-n="{{.}}"{{end}}{{with .Label}} data-m="{{.}}"{{end}}{{with .Link}} data-link="{{.}}"{{end}}>
 {{- else}}</g>
 {{- end}}{{end}}</svg>`))

@@ -64,13 +64,10 @@ func (p *panel) curve(c *canvas, k int, x, y *axis) (e end, ok bool) {
 	if v.Faint {
 		kind = "curve faint"
 	}
-	where := strings.Join(places, "|")
-	if where == c.places { // the same as for the previous curve, which may be in another panel
-		where = ""
-	} else {
-		c.places = where
-	}
-	c.Items = append(c.Items, item{Kind: "curve", Class: class(kind, v.style), D: line, Text: v.Name, Label: strings.Join(values, "|"), XLabel: where})
+	where, sameAs := c.labelPlaces(strings.Join(places, "|"))
+	c.Items = append(c.Items, item{
+		Kind: "curve", Class: class(kind, v.style), D: line, Text: v.Name, Label: strings.Join(values, "|"), XLabel: where, SameAs: sameAs,
+	})
 	switch {
 	case v.Texts != nil:
 		for _, at := range points { // enlarge a marker that later markers would cover
@@ -261,4 +258,19 @@ func Reduce(v *doc.Curve, most int) float64 {
 	}
 	v.X, v.Y = x, y
 	return x[1] - x[0]
+}
+
+// labelPlaces returns [item.XLabel] and [item.SameAs] for the next curve, which has the given formatted x values.
+func (c *canvas) labelPlaces(places string) (label string, sameAs int) {
+	const worthSharing = 100 // bytes
+	earlier := slices.Index(c.places, places)
+	isAsPrevious := earlier >= 0 && c.places[len(c.places)-1] == places // That curve may be in another panel.
+	c.places = append(c.places, places)
+	switch {
+	case isAsPrevious:
+		return "", 0
+	case earlier >= 0 && len(places) > worthSharing:
+		return "", earlier + 1
+	}
+	return places, 0
 }

@@ -10,5 +10,6 @@
 // that are not finite or that a logarithmic axis cannot show.
 //
 // The tooltips of a curve are stored in attributes of its path: data-l has the formatted value of each
-// point, and data-x has its formatted position.
+// point, and data-x has its formatted position. Without data-x, the positions are those of the curve whose number
+// is in data-s, or else those of the previous curve.
 package figure

@@ -353,3 +353,16 @@ func TestAxisWithoutRange(t *testing.T) {
 		t.Error(zeros)
 	}
 }
+
+func TestCurvesShareLongPlaces(t *testing.T) {
+	first, second := strings.Repeat("1|", 100), strings.Repeat("2|", 100)
+	var c canvas
+	for i, want := range []struct {
+		places, label string
+		sameAs        int
+	}{{first, first, 0}, {first, "", 0}, {second, second, 0}, {first, "", 1}, {first, "", 0}, {second, "", 3}} {
+		if label, sameAs := c.labelPlaces(want.places); label != want.label || sameAs != want.sameAs {
+			t.Errorf("curve %d has %d bytes and refers to curve %d, want %d and %d", i+1, len(label), sameAs, len(want.label), want.sameAs)
+		}
+	}
+}
