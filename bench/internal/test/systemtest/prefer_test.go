@@ -122,6 +122,9 @@ func (c *preferCase) checkTarget(t *testing.T, r *result.Run, statuses []coreSta
 }
 
 func TestPreferredLeaderReturnsOnceAndSafely(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	transfers := 0
 	for _, seed := range sample.Seeds(sample.Size(6, 100)) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
