@@ -27,7 +27,7 @@ func TestLongBottleneckOfTheWorstPeriod(t *testing.T) {
 			"BOTTLENECK none apart from the outage", []result.Resource{"rate", "outage"},
 		},
 		{
-			"--rate 500/s -d 4s --fault 'crash majority at 1s; delay 1ms all at 2s'",
+			"--rate 500/s -d 4s --fault 'crash majority at 1s; disk slow 1ms all at 2s'",
 			"BOTTLENECK none apart from the outage", []result.Resource{"rate", "outage", "outage"},
 		},
 		{

@@ -24,8 +24,8 @@ func TestLongReportedFacts(t *testing.T) {
 	for _, test := range []struct{ command, want, not string }{
 		{command: distant, want: `COMMIT share count RESPONSE share count 70.4-71.2ms 100% \d+ #+ 141-142.5ms 100% 100 #+`},
 		{command: distant + "-v", want: `COMMIT share count 70.4-71.2ms .* RESPONSE share count 141-142.5ms`},
-		{command: distant + "-p raft,multipaxos", want: `COMMIT raft multipaxos 70.4-71.2ms`, not: "RESPONSE"},
-		{command: distant + "--repeat 2", want: `COMMIT raft 70.4-71.2ms`, not: "RESPONSE"},
+		{command: distant + "-p raft,multipaxos", want: `RESPONSE raft multipaxos 141-142.5ms`, not: "COMMIT raft"},
+		{command: distant + "--repeat 2", want: `RESPONSE raft 141-142.5ms`, not: "COMMIT raft"},
 		{command: distant + "--repeat 2 -v", want: `COMMIT raft 70.4-71.2ms .* RESPONSE raft 141-142.5ms`},
 		{command: distant + "--html -", want: `Buckets.*>Commit<.*70.4.71.2.*>Response<.*141.142.5`},
 		{command: run + "--read-mode lease", want: `RESPONSE share`, not: "COMMIT share"},
