@@ -25,7 +25,7 @@ export CGO_ENABLED ?= 0
 .PHONY: accuracy help run build install test long integration examples short race lint lint-python api vuln fuzz
 .PHONY: bench soak speed prerelease kill conformance overlay mutants gate-trial exec-trial library-trial live-trial table
 .PHONY: docs cluster browser pages peers failover etcd groups disk pictures everywhere dist clean
-.PHONY: check gofmt concurrent-packages program figures figures-unchanged drivers timed nightly release-files
+.PHONY: check gofmt concurrent-packages program figures figures-unchanged drivers timed nightly release-files reference
 
 # The comment of a target starts with its group, as in "## slow: ...". Those without a group are the everyday ones.
 help:
@@ -218,7 +218,11 @@ endif
 accuracy: ## slow: compare the cost model with live runs of all protocols (6 minutes)
 	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run TestAccuracy ./bench/experiment/calibrate -calibrate.accuracy
 
-docs: pictures ## regenerate the output and pictures shown in the docs
+reference: ## regenerate the reference of settings, metrics and warnings
+	$(GO) test -vet=off -count=1 ./bench/internal/test/reference -update
+	$(GO) test -vet=off -count=1 ./bench/config/scenario -run SchemaIsFresh -update
+
+docs: reference pictures ## regenerate that, and the output and pictures in the docs
 	$(GO) test -vet=off -tags long -count=1 ./cmd/consbench -run 'TestLongDocs|TestIntegrationGuides' -update
 	$(GO) test -C cmd/consbench-peers -vet=off -count=1 -run TestManualTable . -update
 
