@@ -206,7 +206,7 @@ kill: ## slow: kill and restart replica processes 1,000 times for each protocol 
 # TEST_SERVERS may name a directory that already has etcd and nats-server.
 SERVERS := $(abspath $(or $(TEST_SERVERS),bin/servers))
 
-conformance: ## slow: test against real etcd, NATS, ZooKeeper, Patroni, Galera and repmgr clusters (30 minutes)
+conformance: ## slow: test against real etcd, NATS, ZooKeeper, Patroni, Galera, MariaDB and repmgr clusters (30 minutes)
 ifndef TEST_SERVERS
 	cd tools/servers && $(GO) build -o '$(SERVERS)/etcd' go.etcd.io/etcd/server/v3
 	cd tools/servers && $(GO) build -o '$(SERVERS)/nats-server' github.com/nats-io/nats-server/v2

@@ -45,6 +45,9 @@ func TestLongEverySettingReachesEveryCommand(t *testing.T) {
 			if !isExcluded {
 				line += " " + companions[s.Name]
 			}
+			if !isExcluded && s.Selects != nil {
+				line += " --rate-file 'every 1s: 5 9'"
+			}
 			for label, source := range sources {
 				if source == config.FromFile && s.Key == "" {
 					continue

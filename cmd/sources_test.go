@@ -51,9 +51,7 @@ var companions = map[string]string{
 	"max-clock-drift": "--read-mode lease --read-ratio 50%", "maelstrom": "--exec true",
 	"upgrade-to": "--exec true --fault 'restart leader at 1s'",
 	"processes":  "--network tcp", "listen": "--network tcp", "keep": "--network tcp --storage disk",
-	"cluster": "--insecure", "rate-column": "--rate-file 'every 1s: 5 9'", "rate-scale": "--rate-file 'every 1s: 5 9'",
-	"rate-from": "--rate-file 'every 1s: 5 9' -d 1s", "rate-time": "--rate-file 'every 1s: 5 9'",
-	"rate-match": "--rate-file 'every 1s: 5 9'", "allow-lost-writes": "--exec true",
+	"cluster": "--insecure", "rate-from": "-d 1s", "allow-lost-writes": "--exec true",
 }
 
 // attempted runs a command line without measuring anything. It returns the configurations that the command tried to

@@ -221,7 +221,8 @@ also overrides the variables of alternative settings: --clients overrides
 CONSBENCH_RATE, and --over rate=1k,2k overrides CONSBENCH_CLIENTS. Variables do
 not affect runs that are repeated from a baseline or a result file.
 
-NO_COLOR, CLICOLOR, CLICOLOR_FORCE and COLUMNS have their usual meanings.`,
+docs/runs/settings.md lists the variable of each setting of a run. NO_COLOR,
+CLICOLOR, CLICOLOR_FORCE and COLUMNS have their usual meanings.`,
 	}
 }
 

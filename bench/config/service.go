@@ -111,26 +111,26 @@ var serviceSettings = Settings{
 		Except: except(idleTrials, onlySimulated),
 	},
 	{
-		Name: "key-prefix", Help: "write all keys below this prefix (default " + defaultKeyPrefix + "); each run adds a random component and deletes only its own keys",
-		Kind: "prefix", Example: "team/bench/",
+		Name: "key-prefix", Help: "write all keys below this prefix; each run adds a random component and deletes only its own keys",
+		Kind: "prefix", Example: "team/bench/", DefaultHelp: defaultKeyPrefix,
 		Field:  func(c *Config) any { return &c.Service.KeyPrefix },
 		Needs:  needs(capability.DriverOptions),
 		Except: except(simpleTrials, onlySimulated),
 	},
 	{
-		Name: "probe-interval", Help: "shortest time between the small requests that detect outages when the load does not (default 10ms with faults; otherwise at most one per second or 1% of the load)",
-		Kind: "duration", Example: "50ms",
+		Name: "probe-interval", Help: "shortest time between the small requests that detect outages when the load does not",
+		Kind: "duration", Example: "50ms", DefaultHelp: "10ms with faults; otherwise at most one per second or 1% of the load",
 		Field:  func(c *Config) any { return &c.ProbeInterval },
 		Needs:  needs(capability.DriverOptions),
 		Except: except(simpleTrials, onlySimulated),
 	},
 	{
-		Name: "storage-limit", Help: "with --server, the most that a run may plan to write (default " + workload.Size(defaultWriteLimit).String() + "). " +
+		Name: "storage-limit", Help: "with --server, the most that a run may plan to write. " +
 			"With --system, how much each server can hold; the load stops at 80% of it; replaces the limit that is assumed for a cluster that reports none",
-		Example: "4GiB",
-		Field:   func(c *Config) any { return (*workload.Size)(&c.Service.StorageLimit) },
-		Needs:   needs(capability.StorageLimits),
-		Except:  except(simpleTrials, onlySimulated),
+		Example: "4GiB", DefaultHelp: workload.Size(defaultWriteLimit).String() + " with --server; with --system, the cluster's limit",
+		Field:  func(c *Config) any { return (*workload.Size)(&c.Service.StorageLimit) },
+		Needs:  needs(capability.StorageLimits),
+		Except: except(simpleTrials, onlySimulated),
 	},
 	hook("kill", "crash", "kills a server; {node} is the server's name and {host} is the host of its endpoint", "docker kill {node}", func(c *Config) *string { return &c.Service.Kill }),
 	hook("restart", "crash", "restarts a killed server", "docker start {node}", func(c *Config) *string { return &c.Service.Restart }),
@@ -180,7 +180,7 @@ var serviceSettings = Settings{
 		Needs:  needs(capability.DriverOptions),
 		Except: except(simpleTrials, onlySimulated),
 	},
-}.With(func(s *Setting) { s.Group, s.DefaultHelp = GroupService, "-" })
+}.With(func(s *Setting) { s.Group, s.DefaultHelp = GroupService, cmp.Or(s.DefaultHelp, "-") })
 
 // hook returns the setting for a shell command that injects or undoes a fault.
 func hook(name, verb, does, example string, field func(*Config) *string) Setting {
