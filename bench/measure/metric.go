@@ -70,13 +70,13 @@ const (
 	Maximum
 )
 
-// Metric is an entry in the registry, which defines each metric name for the whole program.
+// Metric describes one name in the registry, which defines each metric for the whole program.
 type Metric struct {
 	Name   string
 	Unit   string
 	Better Direction
 	Exact  bool   // in simulation, the seed alone determines the value; otherwise it is measured even there
-	Doc    string // the definition
+	Doc    string // the definition, as plain text
 
 	Kind      Kind
 	Concern   Concern

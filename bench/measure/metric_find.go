@@ -13,15 +13,14 @@ import (
 	"unicode"
 )
 
-// aliases are other names of a metric. A bare quantile is one of response latency.
+// aliases are other names of a metric. A bare statistic is one of response latency.
 var aliases = func() map[string]string {
 	a := map[string]string{
-		"min": "response.min", "mean": "response.mean", "max": "response.max",
 		"commits/s": "throughput", "failover": "election.first_commit",
 		"tps": "throughput", "qps": "throughput", "rps": "throughput", "ops/s": "throughput",
 	}
-	for _, q := range quantiles {
-		a[q.name] = "response." + q.name
+	for _, s := range latencyStatistics {
+		a[s.name] = "response." + s.name
 	}
 	for _, phase := range []string{"detected", "elected", "announced", "first_commit", "unavailable"} {
 		a["election."+phase+".p50"] = "election." + phase
@@ -118,7 +117,7 @@ func named(name string) (m Metric, known bool) {
 	}
 	m.Name = family + ".p" + number
 	m.Quantile = percent / 100
-	m.Doc = strings.Replace(m.Doc, "95th percentile", "Percentile "+number, 1)
+	m.Doc = strings.Replace(m.Doc, "the 95th percentile", "percentile "+number, 1)
 	return m, true
 }
 

@@ -2,6 +2,7 @@ package measure
 
 import (
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +37,22 @@ func TestRegistry(t *testing.T) {
 	Metrics()[0].Name = "x"
 	if registry[0].Name == "x" {
 		t.Error("the registry can be changed from outside")
+	}
+}
+
+// TestDocsArePlainText checks that no definition has markup that a terminal would show. Names such as read.* are fine.
+func TestDocsArePlainText(t *testing.T) {
+	markup := regexp.MustCompile("`|\\]\\(|\\*\\w|\n")
+	for _, m := range Metrics() {
+		if markup.MatchString(m.Doc) {
+			t.Errorf("the definition of %s has emphasis, a line break or other markup: %s", m.Name, m.Doc)
+		}
+	}
+}
+
+func TestUnlistedPercentileHasItsOwnDoc(t *testing.T) {
+	if Lookup("commit.p75").Doc == Lookup("commit.p95").Doc {
+		t.Error("commit.p75 has the definition of commit.p95")
 	}
 }
 

@@ -67,8 +67,8 @@ const (
 // Definition describes a histogram or a counter of a [Set].
 type Definition struct {
 	Name string // in metrics and in results
-	// Doc defines the metrics of that name, and there are none if it is empty. For a histogram, it
-	// continues the words "The time". For a counter, it is a sentence.
+	// Doc defines the metrics of that name, and there are none if it is empty. It has complete sentences in
+	// Markdown, like the definition of an [Entry]. After a change, run make reference.
 	Doc string
 	// Dedicated is set if results and a node's metrics have a dedicated place for it. Otherwise they
 	// list it under its name.
@@ -79,11 +79,23 @@ type Definition struct {
 
 // Histograms defines the histograms. One that is not dedicated must hold times.
 var Histograms = [numHistograms]Definition{
-	CommitLatency:    {Name: "commit", Kind: ReplicaLatency, Dedicated: true, Doc: "from the proposing replica taking the command from its queue to that replica learning that it is chosen"},
-	ExecutionLatency: {Name: "execution", Kind: ReplicaLatency, Dedicated: true, Doc: "from the proposing replica taking the command from its queue to that replica applying it or answering it out of order, for a protocol in which a chosen command may wait for others"},
-	SyncTime:         {Name: "sync", Dedicated: true, Doc: "from the first log write that a sync covers to the end of that sync"},
-	SyncRecords:      {Name: "sync_records", Dedicated: true},
-	SyncBytes:        {Name: "sync_bytes", Dedicated: true},
+	CommitLatency: {
+		Name: "commit", Kind: ReplicaLatency, Dedicated: true,
+		Doc: "The time from when the proposing replica took a command from its queue until that replica learned that " +
+			"the command was committed. It covers the commands that were taken in the measured period.",
+	},
+	ExecutionLatency: {
+		Name: "execution", Kind: ReplicaLatency, Dedicated: true,
+		Doc: "The time from when the proposing replica took a command from its queue until that replica applied the " +
+			"command, or answered it early with `--out-of-order`. Only Mencius and EPaxos have it, because there a " +
+			"committed command may have to wait for other commands before it can be applied.",
+	},
+	SyncTime: {
+		Name: "sync", Dedicated: true,
+		Doc: "The time from the first log write that a disk sync covers until the end of that sync.",
+	},
+	SyncRecords: {Name: "sync_records", Dedicated: true},
+	SyncBytes:   {Name: "sync_bytes", Dedicated: true},
 }
 
 // Counters defines the counters.

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/exposition"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/markdown"
 )
 
 // metricsPage is the page of a node.
@@ -91,12 +92,12 @@ func (e *metricsPage) recorded(s *measure.Set) {
 	e.Distribution("replica_sync_seconds", "Duration of log syncs during measured periods.", s.Histograms[measure.SyncTime])
 	for id, d := range measure.Histograms {
 		if !d.Dedicated {
-			e.Distribution("replica_"+d.Name+"_seconds", "The time "+d.Doc+".", s.Histograms[id])
+			e.Distribution("replica_"+d.Name+"_seconds", markdown.Plain(d.Doc), s.Histograms[id])
 		}
 	}
 	for id, d := range measure.Counters {
 		if !d.Dedicated {
-			e.Single("replica_"+d.Name+"_total", "counter", d.Doc, float64(s.Counters[id]))
+			e.Single("replica_"+d.Name+"_total", "counter", markdown.Plain(d.Doc), float64(s.Counters[id]))
 		}
 	}
 }
