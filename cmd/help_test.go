@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/consbench/consbench/bench/report/export"
+	"github.com/consbench/consbench/bench/smr"
 )
 
 // TestHelpKeepsTheOrderOfSettings: the flags that matter most come first, not those that begin with a.
@@ -135,5 +136,15 @@ func TestBriefHelp(t *testing.T) {
 	visit(root, nil)
 	if listed != len(commonFlags) {
 		t.Errorf("only %d of the %d entries in commonFlags name a command", listed, len(commonFlags))
+	}
+}
+
+func TestHelpExplainsACodeAfterTheTopicOfTheSameName(t *testing.T) {
+	p := protocols[0]
+	p.Name, p.Guide = "router", "This is the guide."
+	var stdout, stderr bytes.Buffer
+	status := Main([]smr.Protocol{p}, []string{"help", "router"}, &stdout, &stderr)
+	if want := p.Guide + "\n\nrouter  (warning)\n"; status != exitGood || !strings.HasPrefix(stdout.String(), want) {
+		t.Errorf("got status %d and %q, want a text that starts with %q\n%s", status, &stdout, want, &stderr)
 	}
 }

@@ -231,7 +231,7 @@ func checkHostile(t *testing.T, nth int) {
 		if _, err := export.Write(&b, "markdown", docs, export.Options{}); err != nil {
 			t.Errorf("%q: markdown: %v", name, err)
 		}
-		markdown(t, name, b.String())
+		harmlessMarkdown(t, name, b.String())
 	}
 }
 
@@ -255,8 +255,8 @@ func cells(t *testing.T, name, text string) {
 	}
 }
 
-// markdown fails if text has markup of somebody else.
-func markdown(t *testing.T, name, text string) {
+// harmlessMarkdown fails if text has markup of somebody else.
+func harmlessMarkdown(t *testing.T, name, text string) {
 	t.Helper()
 	harmless(t, name, text)
 	columns := 0

@@ -300,28 +300,6 @@ The manual starts at docs/README.md in a release or in the source tree.
 {{- end}}
 `
 
-func newHelp(root *cobra.Command, protocols []smr.Protocol) *cobra.Command {
-	return &cobra.Command{
-		Use:   "help [command|topic|metric]",
-		Short: "show help for a command, a topic or a metric",
-		RunE: func(help *cobra.Command, args []string) error {
-			c, rest, err := root.Find(args)
-			if err != nil || len(rest) > 0 {
-				if p := config.Find(protocols, args[0]); p != nil {
-					return fmt.Errorf("help: protocol %s has no help page (smr.Protocol.Guide); to see what its replicas do, use consbench run -p %s --transcript -", p.Name, p.Name)
-				}
-				if metrics, err := chosen(args); err == nil {
-					return writeMetrics(help.OutOrStdout(), metrics)
-				}
-				return fmt.Errorf("help: unknown command %q%s", args[len(args)-1], orHelp(suggest.Hint(args[len(args)-1], commandNames(root)), root))
-			}
-			c.InitDefaultHelpFlag()
-			return c.Help()
-		},
-		ValidArgsFunction: cobra.NoFileCompletions,
-	}
-}
-
 // refuseUnknown and showHelp are the argument check and the action of a command that has
 // subcommands.
 

@@ -73,6 +73,8 @@ PERIODS      The figures before, during and after each fault or phase.
 FAULTS       The time from each fault until the followers detected it, elected a
              leader, that leader announced itself, and it first committed.
 CORRECT      No command was lost or applied twice, and the replicas agree.
+WARNING      Something that may have distorted the figures. For the codes, run
+             consbench help warnings. consbench help CODE explains one of them.
 EXPECTED     Whether each --threshold was met.
 GAIN, LOSS   The largest changes for the better and for the worse in a comparison.
 LEADER HIT   In how many runs of a comparison a fault hit or deposed the leader.

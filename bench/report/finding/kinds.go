@@ -113,6 +113,16 @@ var kinds = []kind{
 	}},
 }
 
+// PromotedWarnings returns the codes of the warnings that a report also states in its opening sentences.
+func PromotedWarnings() (codes []result.WarningCode) {
+	for _, k := range kinds {
+		if !k.code.IsFinding() {
+			codes = append(codes, k.code)
+		}
+	}
+	return codes
+}
+
 // changeText words a figure of a period that differs from the one before the faults.
 func changeText(f Finding) string {
 	family, _, _ := strings.Cut(f.Metrics[0], ".")
