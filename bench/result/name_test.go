@@ -66,7 +66,11 @@ func TestConfigNamesAreFixed(t *testing.T) {
 func TestEverySettingChangesTheName(t *testing.T) {
 	run := config.Defaults()
 	run.Network = config.NetworkTCP
-	eachFieldChanges(t, run, "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs SyncFile RateFile RateColumn RateTime RateMatch RateFrom RateScale RateReading", func(c config.Config) ConfigName {
+	ignored := "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs SyncFile RateFile RateReading"
+	for _, selector := range config.TraceSelectors() {
+		ignored += " " + strings.ReplaceAll(selector, "-", "")
+	}
+	eachFieldChanges(t, run, ignored, func(c config.Config) ConfigName {
 		return NameOfRun("raft", c.Network, c.Nodes, c.JSON())
 	})
 	eachFieldChanges(t, ElectionConfig{}, "Trials Seed SyncFile", func(c ElectionConfig) ConfigName { return c.ConfigName() })
@@ -99,7 +103,7 @@ func eachFieldChanges[T any](t *testing.T, base T, ignored string, name func(T) 
 			t.Fatalf("%s: %v", field.Name, err)
 		}
 		got := name(c)
-		if slices.Contains(strings.Fields(ignored), field.Name) {
+		if slices.Contains(strings.Fields(strings.ToLower(ignored)), strings.ToLower(field.Name)) {
 			if got != name(base) {
 				t.Errorf("%s changes the name to %s", field.Name, got)
 			}
