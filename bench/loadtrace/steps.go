@@ -71,7 +71,7 @@ func (a *arrivals) hiddenBurst(rows []row, step time.Duration) string {
 	part := max(a.resolution, step/10)
 	most, start := 0, time.Duration(0)
 	for _, w := range rows {
-		expected := w.rate * part.Seconds()
+		expected := float64(w.rate * part.Seconds())
 		byChance := expected + float64(deviations*(math.Sqrt(expected)+1))
 		for at := w.from; w.rate > 0 && at < w.to; at += part {
 			if n := a.before(at+part) - a.before(at); float64(n) > byChance && n > most {

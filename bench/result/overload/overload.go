@@ -286,7 +286,7 @@ func acknowledgesTooFew(run *result.Run, cfg *config.Config, from, to int64) str
 	}
 	// The number of commands that were due in a share of the run has a binomial distribution.
 	share := float64(counted) / float64(run.Measured)
-	chance := noise * math.Sqrt((1-share)/(share*float64(run.Commands.Offered)))
+	chance := float64(noise * math.Sqrt((1-share)/(share*float64(run.Commands.Offered))))
 	lag := (1 - rate/offered) * float64(counted)
 	if rate < (KeepsUp-chance)*offered && hadBacklog(run, start, to, lag) && !mayBePause(run, cfg, lag) {
 		return shortfall(rate, offered)

@@ -104,7 +104,7 @@ func Sum[N number](list []N) N { return SumOf(list, func(n N) N { return n }) }
 // SumOf adds the results of f in order.
 func SumOf[T any, N number](list []T, f func(T) N) (sum N) {
 	for _, v := range list {
-		sum += f(v)
+		sum += N(f(v)) // The conversion keeps arm64 from fusing a product in f with this addition.
 	}
 	return sum
 }

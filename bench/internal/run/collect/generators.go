@@ -26,7 +26,7 @@ const pauseTolerance = 0.1
 // lateness returns a warning if the named load generator did not keep its schedule, and otherwise "".
 func (r *Run) lateness(who string, late, response *measure.Histogram) string {
 	if pause := smr.Time(r.Config.MeanPause()); pause > 0 {
-		tolerated := pauseTolerance * float64(pause)
+		tolerated := float64(pauseTolerance * float64(pause))
 		if r.Config.OnlySeparatesClients() { // No timer is that precise, and the length of such a pause is not the point.
 			tolerated += float64(pauseTolerance * response.Mean())
 		}
