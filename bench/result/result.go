@@ -50,7 +50,7 @@ type File struct {
 	// Cases is the number of cases of consbench check that the gate runs for each protocol.
 	Cases map[string]int `json:"cases,omitempty"`
 	// Follows holds the parts of a scenario that the gate reads again each time. A file is relative to the directory
-	// of the baseline, and has forward slashes.
+	// of the baseline unless it is on another drive, and has forward slashes.
 	Follows []string `json:"follows_scenario,omitempty"`
 }
 

@@ -45,11 +45,11 @@ func (s *Scenario) partsFrom(dir string) ([]string, error) {
 			continue
 		}
 		path, err := filepath.Abs(part)
-		if err == nil {
-			path, err = filepath.Rel(dir, path)
-		}
 		if err != nil {
 			return nil, err
+		}
+		if relative, err := filepath.Rel(dir, path); err == nil { // On Windows, no relative path leads to another drive.
+			path = relative
 		}
 		parts[i] = filepath.ToSlash(asFile(path))
 	}
@@ -75,15 +75,21 @@ func (s *Source) readScenario(o *Options, name string) (Scenario, error) {
 	return now, err
 }
 
+// followedScenario returns the name of the scenario that s follows, as a command line would have it.
+func (s *Source) followedScenario() string {
+	parts := lists.Map(s.File.Follows, func(part string) string {
+		path := filepath.FromSlash(part)
+		if scenario.Builtin(part) != nil || filepath.IsAbs(path) {
+			return path
+		}
+		return asFile(filepath.Join(filepath.Dir(s.Name), path))
+	})
+	return strings.Join(parts, scenario.Separator)
+}
+
 // followScenario gives s the current settings and expectations of its scenario.
 func (s *Source) followScenario(o *Options) error {
-	parts := lists.Map(s.File.Follows, func(part string) string {
-		if scenario.Builtin(part) != nil {
-			return part
-		}
-		return asFile(filepath.Join(filepath.Dir(s.Name), filepath.FromSlash(part)))
-	})
-	name := strings.Join(parts, scenario.Separator)
+	name := s.followedScenario()
 	now, err := s.readScenario(o, name)
 	if err != nil {
 		return fmt.Errorf("%s needs its scenario %s; restore or correct that, or delete the baseline:\n%w", s.Name, name, err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -115,7 +116,8 @@ func TestSearchSaysAtOnceThatAFailoverOutlastedItsWait(t *testing.T) {
 func TestShortCasesReplaceTheLeader(t *testing.T) {
 	s := newSearch()
 	for seed := range uint64(60) {
-		a := &abilities{verbs: fault.Basic, operations: fault.Operations, disks: true, heavy: true, election: 20 * time.Second}
+		a := &abilities{verbs: fault.Basic, operations: fault.Operations, heavy: true, election: 20 * time.Second}
+		a.disks = runtime.GOOS == "linux"
 		a.length = swarm.ShortestSchedule(a.election) * time.Duration(1+seed%4)
 		c := s.draw(a, seed)
 		cfg, err := c.config(s.Base)
