@@ -83,7 +83,7 @@ func TestReportsWithoutALeader(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, d := range []*doc.Document{text, page} {
-			report := strings.ReplaceAll(oneLine(t, d), "and election messages", "") // in the definitions of metrics
+			report := strings.ReplaceAll(oneLine(t, d), "replication and election", "") // in the definitions of metrics
 			if found := leaderWords.FindString(report); found != "" {
 				t.Errorf("%s %v: the report says %q", c.protocol, c.flags, found)
 			}
