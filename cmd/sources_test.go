@@ -92,7 +92,7 @@ func give(t *testing.T, s *config.Setting, value string, source config.Source) (
 		name = config.Variable(s.Name)
 		t.Setenv(name, value)
 	default:
-		if kind := s.Value(new(config.Config)).Type(); slices.Contains([]string{"list", "phase", "proposal", "fault"}, kind) {
+		if s.IsList() {
 			value = "[" + value + "]"
 		} else {
 			value = fmt.Sprintf("%q", value)

@@ -460,8 +460,8 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "inflight", Group: "Workload", Key: "workload.inflight",
-		Help: "maximum number of commands in flight per client, from 1 to 64. In an open loop, new commands wait when all clients are at this limit",
-		Min:  1, Max: 64, Example: "8", Default: "1", DefaultHelp: "1, or 64 if --rate is set",
+		Help: "maximum number of commands in flight per client, from 1 to 64. An open loop has 1,024 clients, or more for a high rate, and new commands wait when all of them are at this limit",
+		Min:  1, Max: 64, Example: "8", Default: "1", DefaultHelp: "1, or 64 in an open loop",
 		Field:  func(c *Config) any { return &c.Inflight },
 		Needs:  needsNothing,
 		Derive: defaultInflight,

@@ -139,6 +139,11 @@ func (s *Setting) Value(c *Config) Value {
 // IsSwitch reports whether the flag needs no value.
 func (s *Setting) IsSwitch() bool { return s.Value(new(Config)).Type() == "bool" }
 
+// IsList reports whether a scenario gives the value as a YAML list.
+func (s *Setting) IsList() bool {
+	return slices.Contains([]string{"list", "phase", "proposal", "fault"}, s.Value(new(Config)).Type())
+}
+
 // InWords returns the value of the setting in c as text, without secrets. If the setting is not
 // set, it returns a description of the default.
 func (s *Setting) InWords(c *Config) string {

@@ -21,9 +21,9 @@ var warningRows = []Explanation{
 	},
 	{
 		Code: WarnUnsent, Category: CategoryFigures, Severity: SeverityQualifies,
-		Meaning: "Some commands were never sent to a replica, because there were too few clients or the rate " +
-			"exceeded the cluster's capacity.",
-		Advice: "Lower `--rate`, or raise `--clients`.",
+		Meaning: "Some commands were never sent to a replica, because the rate exceeded the cluster's capacity, " +
+			"or because all clients had as many commands in flight as `--inflight` allows.",
+		Advice: "Lower the rate. If you have set `--inflight`, raise it.",
 	},
 	{
 		Code: WarnImprecise, Category: CategoryFigures, Severity: SeverityQualifies,

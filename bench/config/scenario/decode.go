@@ -184,13 +184,13 @@ func (d *decoder) setting(n *yaml.Node, s *config.Setting, path string) {
 	add := func(n *yaml.Node, path, text string, names []Name) {
 		d.Settings = append(d.Settings, Setting{s.Name, text, path, n.Line, n.Column, names})
 	}
-	kind := s.Value(new(config.Config)).Type()
-	if !slices.Contains([]string{"list", "phase", "proposal", "fault"}, kind) {
+	if !s.IsList() {
 		if text, ok := d.value(n, s, path); ok {
 			add(n, path, text, nil)
 		}
 		return
 	}
+	kind := s.Value(new(config.Config)).Type()
 	if n.Kind == yaml.SequenceNode && len(n.Content) == 0 && kind != "fault" {
 		d.At(n, path, "the list is empty")
 		return

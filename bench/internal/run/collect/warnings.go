@@ -169,7 +169,8 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		run.Warn(result.WarnLoadGenerator, r.lateness("the load generator", l.Lateness, l.Response.Answered))
 	}
 	if n := run.Commands.TimedOut; n > 0 {
-		warn(result.WarnUnsent, "%s commands were never sent to a replica: there were too few clients, or the offered rate exceeded the cluster's capacity", workload.Count(n))
+		warn(result.WarnUnsent, "%s commands were never sent to a replica: the offered rate exceeded the cluster's capacity, "+
+			"or --inflight was too low", workload.Count(n))
 	}
 	if elsewhere := len(run.Machines) > 0; live && r.Wall > 0 && !elsewhere { // time of other processors is in r.CPU, and their load is unknown
 		share, processors := r.utilization()

@@ -38,7 +38,10 @@ func namesOf(s *config.Setting) string {
 	if !s.FlagOnly {
 		names = append(names, code(config.Variable(s.Name)))
 	}
-	if s.Key != "" {
+	switch {
+	case s.Key != "" && s.IsList():
+		names = append(names, code(s.Key)+" (a list)")
+	case s.Key != "":
 		names = append(names, code(s.Key))
 	}
 	return strings.Join(names, "<br>")
