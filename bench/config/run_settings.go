@@ -211,7 +211,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "q1", Group: "Cluster", Key: "cluster.q1",
-		Help: "election (phase 1) quorum size, for protocols with flexible quorums",
+		Help: "election (phase 1) quorum size, for protocols with flexible quorums, such as multipaxos and paxos",
 		Kind: "number", Min: 1, Max: 128, Example: "4", DefaultHelp: "majority",
 		Field: func(c *Config) any { return &c.Q1 },
 		Needs: needs(capability.FlexibleQuorums),

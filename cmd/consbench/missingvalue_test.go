@@ -24,6 +24,10 @@ func TestWhyValueIsMissing(t *testing.T) {
 			"response.p50@paris":   {Cause: finding.NoSuchRegion},
 			"sync.p50":             {Cause: finding.NotMeasured},
 		},
+		"-d 1s --rate 100/s --groups 4 --fault 'crash node 1 at 200ms'": {
+			"election.elected": {Cause: finding.SeveralGroups},
+			"leader_changes":   {Cause: finding.SeveralGroups},
+		},
 		"-d 20ms --rate 0.1/s": {
 			"availability": {Cause: finding.NoCommands},
 			"response.p50": {Cause: finding.NoCommands},

@@ -34,6 +34,7 @@ const (
 	CoarseClock                            // a latency is too short for the clock of the machine
 	NoExecution                            // the protocol has no execution latency
 	NoObservedFailover                     // no failover was observed up to the phase of the metric
+	SeveralGroups                          // each group holds its own elections, which the run does not record
 	TooFewFailovers                        // a percentile over failovers needs more of them
 	NoOperation                            // the schedule has no operation
 	NoOperationSamples                     // no operation has enough samples for its p99
@@ -68,6 +69,8 @@ func WhyMissing(r *result.Run, metric string) MissingValue {
 		return because(NoPreference)
 	case family == "end":
 		return because(NoEndState)
+	case r.Groups != nil && (m.Kind == measure.PerFailover || name == "leader_changes"):
+		return because(SeveralGroups)
 	case m.Kind == measure.PerFailover:
 		return whyNoFailoverValue(r, m)
 	case family == "operation" && len(r.Operations) == 0:
@@ -143,6 +146,7 @@ var missingTexts = map[MissingCause]string{
 	CoarseClock:        "the clock of this machine is too coarse for such short times",
 	NoExecution:        "the protocol has only commit latency",
 	NoObservedFailover: "no fault caused a failover that was observed",
+	SeveralGroups:      "each group holds its own elections; limit groups.recovery.last instead",
 	NoOperation:        "the run had no operation",
 	NoOperationSamples: "no operation had 1,000 samples",
 	NoRestart:          "no replica restarted",
