@@ -4,7 +4,7 @@ package measure
 // below a whole table of the manual.
 const (
 	overFailovers = "The statistics cover all failovers that faults caused in a run, or all trials of " +
-		"[`consbench elections`](../experiments/elections.md)."
+		"[`consbench elections`](../experiments/elections.md). A run with several groups has `groups.recovery.*` instead."
 
 	unfinishedFailover = "An unfinished failover counts with the time that it had taken so far, as a lower bound."
 

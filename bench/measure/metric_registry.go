@@ -79,9 +79,9 @@ var entries = slices.Concat(
 		define("downtime", Nanoseconds, Lower, true, Other, Detail,
 			"The total length of the outages of [the worst-served clients](#the-worst-served-clients): all clients, "+
 				"the readers, the writers, or those of one region, group or replica. An [outage](#outages) is a gap "+
-				"above `--outage-limit`, or one in which a fault had stopped the leader or removed the quorum. By "+
-				"default, the limit is five times the typical response time of the slowest clients, at least 50 ms, "+
-				"and normally at most `--timeout`."),
+				"above five times the typical response time of the slowest clients, which is a limit of at least 50 ms "+
+				"and normally at most `--timeout`. A shorter gap also counts if a fault had stopped the leader or "+
+				"removed the quorum. With `--outage-limit`, only the gaps above that limit count."),
 		define("availability", Fraction, Higher, true, Other, Detail,
 			"The share of the offered commands that were [acknowledged within `--timeout`](#availability), as in "+
 				"`availability>=99.9%`. Commands that waited in an unfinished outage count as unanswered, which can "+

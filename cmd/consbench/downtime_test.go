@@ -38,6 +38,25 @@ func TestAvailabilityIsExactIfEveryTimeoutHasPassed(t *testing.T) {
 	}
 }
 
+// A leader needs only the quorum for commits, but basic Paxos also needs that for elections.
+func TestLostElectionQuorumIsNoOutageUnderALeader(t *testing.T) {
+	const cluster = "-n 5 --q1 4 --q2 2 --leader 1 --rate 500/s -d 2s "
+	for flags, wantOutages := range map[string]int{
+		"-p multipaxos --fault 'crash {4,5} at 1s for 500ms'":         0,
+		"-p multipaxos --fault 'partition {1,2} at 1s for 500ms'":     0,
+		"-p multipaxos --fault 'disk stall {3,4,5} at 1s for 500ms'":  0,
+		"-p multipaxos --fault 'pause {2,3,4,5} at 1s for 20ms'":      1,
+		"-p multipaxos --fault 'disk stall {2,3,4,5} at 1s for 20ms'": 1,
+		"-p multipaxos --fault 'isolate leader at 1s for 20ms'":       1,
+		"-p multipaxos --fault 'pause {1,5} at 1s for 20ms'":          1,
+		"-p paxos --fault 'pause {4,5} at 1s for 20ms'":               1,
+	} {
+		if run, _ := runWithReport(t, cluster+flags); run.Downtime.Outages != wantOutages {
+			t.Errorf("%s: the downtime is %+v, want %d outages", flags, *run.Downtime, wantOutages)
+		}
+	}
+}
+
 func TestOutageLimitReplacesTheRule(t *testing.T) {
 	const crash = "--rate 200/s -d 2s --fault 'crash leader at 1s' "
 	if run, _ := runWithReport(t, crash+"--outage-limit 1s"); *run.Downtime != (result.Downtime{Limit: 1e9, HighestLimit: 1e9}) {

@@ -70,6 +70,9 @@ var redefinitions = []redefinition{
 	{version: 10, affects: isOfPeriod, only: periodsDependOnFactor},
 	{version: 10, affects: dependsOnFinalOutage, only: mayEndInLocalOutage},
 	{version: 10, affects: hasPrefix("restart.catch_up"), only: changesMembers},
+
+	// A short gap is no outage if the leader has lost only the quorum for elections.
+	{version: 11, affects: inFamily("downtime"), only: mayLackOnlyElectionQuorum},
 }
 
 // Redefined reports whether a metric of r, which was recorded with the given version of
@@ -192,6 +195,14 @@ func mayEndInLocalOutage(r *result.Run) bool {
 	}
 	hasLocalSets := len(r.Regions) > 1 || !r.Routing().HasLeader()
 	return hasLocalSets && slices.ContainsFunc(r.Faults, mayKeepWaiting)
+}
+
+// mayLackOnlyElectionQuorum reports whether r counted a short gap as an outage, and lost a quorum that was large enough to
+// allow a smaller one for commits.
+func mayLackOnlyElectionQuorum(r *result.Run) bool {
+	allowsSmallerQuorum := func(g result.Gap) bool { return 2*g.LostQuorum.Size > g.LostQuorum.Voters+1 }
+	hasShortOutage := r.Downtime != nil && r.Downtime.BelowLimit > 0
+	return hasShortOutage && r.Routing().HasLeader() && slices.ContainsFunc(r.Gaps, allowsSmallerQuorum)
 }
 
 func changesMembers(r *result.Run) bool {

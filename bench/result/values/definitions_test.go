@@ -33,6 +33,25 @@ func TestMeasuredOutageLimitRedefinesOnlyWhatItAffects(t *testing.T) {
 	}
 }
 
+func TestQuorumForCommitsRedefinesOnlyShortOutagesOfLargeQuorums(t *testing.T) {
+	for _, c := range []struct {
+		lost       result.Quorum
+		belowLimit int
+		want       bool
+	}{
+		{result.Quorum{Voters: 5, Size: 4}, 1, true},
+		{result.Quorum{Voters: 4, Size: 3}, 1, true},
+		{result.Quorum{Voters: 5, Size: 4}, 0, false},
+		{result.Quorum{Voters: 5, Size: 3}, 1, false},
+		{result.Quorum{}, 1, false},
+	} {
+		run := &result.Run{Downtime: &result.Downtime{BelowLimit: c.belowLimit}, Gaps: []result.Gap{{LostQuorum: c.lost}}}
+		if got := Redefined(run, 10, "downtime"); got != c.want || Redefined(run, 10, "unavailable") {
+			t.Errorf("%+v: downtime is redefined: %v; no other metric may be", c, got)
+		}
+	}
+}
+
 func TestOneOutageLimitRedefinesOnlyWhatItAffects(t *testing.T) {
 	failover := result.Run{
 		Measured: 5e9, Faults: []result.Fault{{At: 1e9}}, Downtime: &result.Downtime{HighestLimit: 50e6},

@@ -2,9 +2,11 @@ package collect
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/measure"
@@ -52,7 +54,8 @@ func (r *Run) findInterruptions() *interruptions {
 		if nodes := r.takenOutBy(f); len(nodes) > 0 {
 			in.stops = append(in.stops, stop{measure.Gap{From: at, To: f.Until}, nodes, f.Leader != smr.None})
 		}
-		if r.hasQuorum(at) || r.Outcome.QuorumRule == result.QuorumWitnesses { // A leader may serve without its witnesses.
+		mayServeWithoutWitnesses := r.Outcome.QuorumRule == result.QuorumWitnesses
+		if r.hasQuorum(at) || r.lacksOnlyElectionQuorum(at) || mayServeWithoutWitnesses {
 			continue
 		}
 		lost := measure.Gap{From: at, To: smr.Never}
@@ -71,10 +74,32 @@ func (r *Run) findInterruptions() *interruptions {
 	return in
 }
 
-// takenOutBy returns the voters that a fault stopped, or that could no longer reach a quorum because of it.
+// commitObstaclesAt is like [Run.obstaclesAt], with the quorum that a commit needs. With flexible quorums, a leader goes on
+// committing although too few voters are left for an election.
+func (r *Run) commitObstaclesAt(at smr.Time) obstacles {
+	o := r.obstaclesAt(at)
+	if r.Protocol.Routing().HasLeader() {
+		o.quorum = measure.VotersAt(r.memberships(), r.From+at).Q2
+	}
+	return o
+}
+
+// lacksOnlyElectionQuorum reports whether the voters that could write at a time were too few for an election, but enough
+// for a commit.
+func (r *Run) lacksOnlyElectionQuorum(at smr.Time) bool {
+	election, commit := r.obstaclesAt(at), r.commitObstaclesAt(at)
+	maps.Copy(commit.down, commit.stalled)
+	return commit.quorum < election.quorum && commit.hub() != smr.None
+}
+
+// takenOutBy returns the voters that a fault stopped, or that could no longer reach a quorum for commits because of it.
 func (r *Run) takenOutBy(f *inject.Applied) []smr.NodeID {
-	before, after := r.obstaclesAt(smr.Time(f.Record.At)-1), r.obstaclesAt(smr.Time(f.Record.At))
+	before, after := r.commitObstaclesAt(smr.Time(f.Record.At)-1), r.commitObstaclesAt(smr.Time(f.Record.At))
 	out := f.Effect.Out(f.Action.Fault.Verb, after.voters) // A failed disk stops its replica only at the next write.
+	minorityCanCommit := after.quorum <= len(after.voters)/2
+	if minorityCanCommit && f.Action.Fault.Verb.Impact() == fault.Cuts {
+		out = nil // It lists the replicas that lack a majority.
+	}
 	return lists.Filter(after.voters, func(id smr.NodeID) bool {
 		return slices.Contains(out, id) || before.reachesQuorum(id) && !after.reachesQuorum(id)
 	})
