@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Clients leave an endpoint as soon as it fails a write, so they would not notice its stale reads. When a fault
@@ -40,11 +41,16 @@ const firstAimedPause = 25 * time.Millisecond
 // markerSession returns the session whose keys the markers use. It belongs to no client.
 func (c *Cluster) markerSession() uint32 { return c.probeSession() + 1 }
 
-// auditLevel returns the consistency of the audits, which is linearizable if the system has such reads.
-func (c *Cluster) auditLevel() smr.Consistency {
+// auditLevel returns the consistency of the audits at a member, which is linearizable if the system has such reads. A
+// member without a vote gets weaker reads if there are any, because an etcd learner serves no others.
+func (c *Cluster) auditLevel(id smr.NodeID) smr.Consistency {
 	level, _ := (&smr.ServiceType{Reads: c.opts.Reads}).Consistency("")
 	if !level.Linearizable {
 		return c.readLevel()
+	}
+	weaker := lists.Find(c.opts.Reads, func(level smr.Consistency) bool { return !level.Linearizable })
+	if weaker != nil && c.opts.Roster.members[id-1].nonVoter {
+		return *weaker
 	}
 	return level
 }
@@ -70,7 +76,7 @@ func (c *Cluster) aimAt(target int, id smr.NodeID) {
 		if err != nil {
 			continue
 		}
-		if !c.auditLevel().Linearizable {
+		if !c.auditLevel(id).Linearizable {
 			return
 		}
 		c.running.Go(func() { _ = c.auditKey(c.endpoints[target].probe, id, marker) }) // A faulty member may fail.
@@ -113,7 +119,7 @@ func (c *Cluster) writeMarker(e *endpoint) (storedKey, error) {
 func (c *Cluster) auditKey(to connection, id smr.NodeID, key storedKey) error {
 	ctx, cancel := context.WithTimeout(c.ctx, c.withTrips(requestLimit))
 	defer cancel()
-	level := c.auditLevel()
+	level := c.auditLevel(id)
 	item, err := to.Read(ctx, key.name, level.Name)
 	to.sent.read(err)
 	switch {

@@ -45,3 +45,13 @@ func TestListLimit(t *testing.T) {
 		})
 	}
 }
+
+// An etcd learner refuses linearizable reads, so the final proof would never end there.
+func TestMemberWithoutAVoteGetsWeakerAudits(t *testing.T) {
+	linearizable, serializable := smr.Consistency{Name: "linearizable", Linearizable: true}, smr.Consistency{Name: "serializable"}
+	roster := Roster{members: []identity{{}, {nonVoter: true}}}
+	c := Cluster{opts: Options{Roster: roster, Reads: []smr.Consistency{linearizable, serializable}}}
+	if voter, learner := c.auditLevel(1), c.auditLevel(2); voter != linearizable || learner != serializable {
+		t.Errorf("the voter gets %+v, and the learner %+v", voter, learner)
+	}
+}
