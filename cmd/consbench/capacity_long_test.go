@@ -34,17 +34,22 @@ func TestIntegrationLiveCapacity(t *testing.T) {
 func TestLongPeakCanBeSustained(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const rareLarge = "--bandwidth 100Mbit/s --size 200B=99.9%,1MiB=0.1%"
-	for flags, want := range map[string]float64{
-		rareLarge:               10_000, // The link carries 12.5 MB/s, and the mean size is 1,248 B.
-		rareLarge + " --seed 4": 10_000,
+	for _, c := range []struct {
+		name, flags string
+		want        float64
+	}{
+		{"rare large commands", rareLarge, 10_000}, // The link carries 12.5 MB/s, and the mean size is 1,248 B.
+		{"another seed", rareLarge + " --seed 4", 10_000},
 		// Snapshots take half of the bandwidth, and half of the commands are writes.
-		"--disk-bandwidth 20MB/s --mix ycsb-a --keys 100000 --size 1KB --sync-latency 1ms": 20_000,
-		"--apply-latency 1ms --think-time 1s":                                              1000,
+		{"snapshots", "--disk-bandwidth 20MB/s --mix ycsb-a --keys 100000 --size 1KB --sync-latency 1ms", 20_000},
+		{"pauses", "--apply-latency 1ms --think-time 1s", 1000},
 	} {
-		if got := runPeak(t, flags, "peak.json").Throughput; math.Abs(got/want-1) > 0.1 {
-			t.Errorf("%s: the peak is %.0f/s, want %.0f/s within 10%%", flags, got, want)
-		}
-		checkOutput(t, words("report peak.json"), "Peak throughput", "!UNCERTAIN", "!UNSTEADY")
+		t.Run(c.name, func(t *testing.T) {
+			if got := runPeak(t, c.flags, "peak.json").Throughput; math.Abs(got/c.want-1) > 0.1 {
+				t.Errorf("%s: the peak is %.0f/s, want %.0f/s within 10%%", c.flags, got, c.want)
+			}
+			checkOutput(t, words("report peak.json"), "Peak throughput", "!UNCERTAIN", "!UNSTEADY")
+		})
 	}
 }
 
