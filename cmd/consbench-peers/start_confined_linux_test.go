@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -153,7 +154,8 @@ func TestStartPreVote(t *testing.T) {
 func TestStartIsolatedFollower(t *testing.T) {
 	onlyInConformance(t)
 	r := measured(t, arguments("run --start etcd:3 --rate 50/s -d 12s", "--fault=isolate follower at 1s for 6s")...)[0]
-	if outage := time.Duration(r.Unavailable); outage >= time.Second || !strings.HasSuffix(r.Setup[0], "s, pre-vote") {
+	hasPreVote := slices.ContainsFunc(r.Setup, func(line string) bool { return strings.HasSuffix(line, "s, pre-vote") })
+	if outage := time.Duration(r.Unavailable); outage >= time.Second || !hasPreVote {
 		t.Errorf("the cluster was down for %v, with the setup %q", outage, r.Setup)
 	}
 }

@@ -25,8 +25,17 @@ const (
 	fastEtcd     = " --start etcd:3 --election-timeout 500ms-1s --heartbeat 50ms "
 )
 
-// arguments splits words at spaces, and adds arguments that contain spaces.
-func arguments(words string, more ...string) []string { return append(strings.Fields(words), more...) }
+// arguments splits words at the spaces outside single quotes, and adds further arguments.
+func arguments(words string, more ...string) (all []string) {
+	for i, part := range strings.Split(words, "'") {
+		if isQuoted := i%2 != 0; isQuoted {
+			all = append(all, part)
+		} else {
+			all = append(all, strings.Fields(part)...)
+		}
+	}
+	return append(all, more...)
+}
 
 func onlyInConformance(t *testing.T) {
 	if !*full {
