@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -35,6 +36,10 @@ func TestScripts(t *testing.T) { runScripts(t, false) }
 
 // runScripts runs either the slow scripts in testdata or all others.
 func runScripts(t *testing.T, slow bool) {
+	// A shell's background jobs ignore SIGINT, and so would the processes of the scripts. They do not inherit a handler.
+	if signal.Ignored(os.Interrupt) {
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	}
 	dir, err := filepath.Abs("testdata")
 	if err != nil {
 		t.Fatal(err)
