@@ -218,11 +218,11 @@ endif
 accuracy: ## slow: compare the cost model with live runs of all protocols (6 minutes)
 	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run TestAccuracy ./bench/experiment/calibrate -calibrate.accuracy
 
-reference: ## regenerate the reference of settings, metrics and warnings
+reference: ## other: regenerate the reference of settings, metrics and warnings
 	$(GO) test -vet=off -count=1 ./bench/internal/test/reference -update
 	$(GO) test -vet=off -count=1 ./bench/config/scenario -run SchemaIsFresh -update
 
-docs: reference pictures ## regenerate that, and the output and pictures in the docs
+docs: reference pictures ## regenerate the reference, output and pictures in the docs
 	$(GO) test -vet=off -tags long -count=1 ./cmd/consbench -run 'TestLongDocs|TestIntegrationGuides' -update
 	$(GO) test -C cmd/consbench-peers -vet=off -count=1 -run TestManualTable . -update
 

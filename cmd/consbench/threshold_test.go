@@ -29,7 +29,7 @@ func TestAnyPercentileInOtherCommands(t *testing.T) {
 	const fixed = " -d 200ms --jitter 0 --quiet"
 	mustMatch(t, runLine(t, 0, "sweep --over nodes=3,5 --metrics p75 -o sweep.json"+fixed), `p75`, `5 2\.00ms`)
 	runLine(t, 0, "export --to csv sweep.json", "response.p75")
-	runLine(t, 0, "metrics p75", "response.p75", "Percentile 75")
+	runLine(t, 0, "metrics p75", "response.p75", "This metric is percentile 75")
 
 	runLine(t, 0, "run --store store"+fixed)
 	runLine(t, 0, "run -o run.json --store store"+fixed)
