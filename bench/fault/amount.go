@@ -61,11 +61,11 @@ func (t token) unsigned() (abs token, sign int) {
 	return abs, 1
 }
 
-// Limits of amounts.
-const (
-	maxDelay = smr.Time(time.Minute)    // of a message or a write, as of --delay
-	maxJump  = smr.Time(24 * time.Hour) // of a clock, forward or back
-)
+// MaxDelay is the longest time by which a fault can delay a message or a write. It is also the limit of --delay.
+const MaxDelay = smr.Time(time.Minute)
+
+// maxJump is the longest jump of a clock, forward or back.
+const maxJump = smr.Time(24 * time.Hour)
 
 // percent reads a number above 0 with a percent sign.
 func (p *parser) percent(t token, where, example string) (float64, error) {

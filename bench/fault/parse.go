@@ -223,8 +223,8 @@ func (p *parser) amount(info verbInfo) (a Amount, err error) {
 		return a, p.errorAt(t, "a probability cannot exceed 100%%")
 	case info.amount == aSignedPercent && math.Abs(a.Percent) >= 100:
 		return a, p.errorAt(t, "clock drift must be less than 100%%")
-	case (info.amount == aTime || info.amount == aTimeRange) && a.Max > maxDelay:
-		return a, p.errorAt(t, "%s: a delay cannot exceed %s", t.text, formatTime(maxDelay))
+	case (info.amount == aTime || info.amount == aTimeRange) && a.Max > MaxDelay:
+		return a, p.errorAt(t, "%s: a delay cannot exceed %s", t.text, formatTime(MaxDelay))
 	case info.amount == aSignedTime && max(a.Min, -a.Min) > maxJump:
 		return a, p.errorAt(t, "%s: a clock jump cannot exceed %s", t.text, formatTime(maxJump))
 	}

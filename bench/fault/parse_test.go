@@ -307,14 +307,14 @@ func random(r *rand.Rand) Fault {
 	info := verbs[f.Verb]
 	switch info.amount {
 	case aTime:
-		f.Amount.Min = min(long(), maxDelay)
+		f.Amount.Min = min(long(), MaxDelay)
 		f.Amount.Max = f.Amount.Min
 	case aSignedTime:
 		f.Amount.Min = min(long(), maxJump) * smr.Time(1-2*r.IntN(2))
 		f.Amount.Max = f.Amount.Min
 	case aTimeRange:
-		f.Amount.Min = min(long(), maxDelay)
-		f.Amount.Max = min(f.Amount.Min+long()*smr.Time(r.IntN(2)), maxDelay)
+		f.Amount.Min = min(long(), MaxDelay)
+		f.Amount.Max = min(f.Amount.Min+long()*smr.Time(r.IntN(2)), MaxDelay)
 	case aPercent:
 		f.Amount.Percent = 100 * (1 - r.Float64())
 	case aSignedPercent:

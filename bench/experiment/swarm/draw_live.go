@@ -122,8 +122,11 @@ func wholeMilliseconds[T Time | smr.Time](t T) smr.Time {
 	return smr.Time((Time(t) + ms - 1) / ms * ms)
 }
 
-// keep adds f to the schedule if the cluster supports it.
+// keep adds f to the schedule if the cluster supports it. Delays grow with the election timeout, so those of a slow
+// cluster are cut to the longest that a fault may have.
 func (d *liveDrawer) keep(f fault.Fault) {
+	f.Amount.Min = min(f.Amount.Min, fault.MaxDelay)
+	f.Amount.Max = min(f.Amount.Max, fault.MaxDelay)
 	for _, t := range []*smr.Time{&f.At, &f.For, &f.Amount.Min, &f.Amount.Max} {
 		*t = wholeMilliseconds(*t)
 	}
@@ -143,8 +146,13 @@ func scripted(action string, at, length Time) fault.Fault {
 	return f
 }
 
-// add adds a scripted fault if the cluster supports it.
+// add adds a scripted fault if the cluster supports it. An argument of type Time is a delay, which is cut as in keep.
 func (d *liveDrawer) add(at, length Time, format string, args ...any) {
+	for i, arg := range args {
+		if delay, isDelay := arg.(Time); isDelay {
+			args[i] = min(delay, Time(fault.MaxDelay))
+		}
+	}
 	d.keep(scripted(fmt.Sprintf(format, args...), at, length))
 }
 

@@ -41,9 +41,11 @@ func encode(c *Case) []byte {
 func TestCasesAreValid(t *testing.T) {
 	s := newSearch()
 	sets := [][]fault.Verb{{fault.Crash, fault.Pause}, fault.Basic, fault.Basic[1:], {fault.Pause}}
-	elections := []time.Duration{10 * time.Millisecond, 400 * time.Millisecond, maxFailover}
-	for seed := range uint64(60) {
-		a := &abilities{verbs: sets[seed%4], election: elections[seed%3], disks: seed%4 < 2 && runtime.GOOS == "linux"}
+	elections := []time.Duration{
+		10 * time.Millisecond, 400 * time.Millisecond, maxFailover, 2 * maxServerFailover, 10 * time.Minute,
+	}
+	for seed := range uint64(200) {
+		a := &abilities{verbs: sets[seed%4], election: elections[seed%5], disks: seed%4 < 2 && runtime.GOOS == "linux"}
 		a.heavy = true
 		c := s.draw(a, seed)
 		cfg, err := c.config(s.Base)
