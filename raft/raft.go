@@ -164,8 +164,12 @@ func (c *core) StepParts(now smr.Time, from smr.NodeID, frame, body []byte) erro
 		if err == nil {
 			err = c.handleAppend(now, i, &m, c.scratch)
 		}
+		if err != nil {
+			window.Reject(c.log.w.Memory(), c.scratch)
+			return err
+		}
 		window.Drop(c.scratch)
-		return err
+		return nil
 	case typeAppendReply:
 		m := appendReply{gaps: c.gaps[:0]}
 		if err := m.decode(flags, frame); err != nil {

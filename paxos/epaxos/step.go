@@ -21,10 +21,12 @@ func (c *replica) StepParts(now smr.Time, sender smr.NodeID, head, body []byte) 
 	}
 	defer m.release()
 	if m.n != c.n {
+		m.reject(&c.peerMemory)
 		return malformed("the message is from a cluster of %d replicas, not %d", m.n, c.n)
 	}
 	for i := range m.items {
 		if it := &m.items[i]; it.op == opPreAccept && it.id.Owner(c.n) != from {
+			m.reject(&c.peerMemory)
 			return malformed("%v does not own instance %s", sender, it.id.Name(c.cfg.Peers))
 		}
 	}

@@ -230,13 +230,13 @@ func (m *message) decode(head, body []byte, isRecord bool, memory *arena.Arena) 
 		m.entries = append(m.entries, e)
 		body = rest
 		if err != nil || e.Index != uint64(it.id) || e.Ballot != 0 || e.Membership {
-			m.release()
+			m.reject(memory)
 			return malformed("the entry of instance %d is missing or corrupt", it.id)
 		}
 		it.entry = &m.entries[len(m.entries)-1]
 	}
 	if len(body) > 0 {
-		m.release()
+		m.reject(memory)
 		return malformed("%d bytes follow the last entry", len(body))
 	}
 	return nil
@@ -264,6 +264,12 @@ func (m *message) decodeItems(items []byte) error {
 		m.items = append(m.items, it)
 	}
 	return nil
+}
+
+// reject releases the entries of an invalid message.
+func (m *message) reject(memory *arena.Arena) {
+	window.Reject(memory, m.entries)
+	m.entries = m.entries[:0]
 }
 
 // release releases the entries that no instance has kept.

@@ -35,12 +35,14 @@ func (c *replica) StepParts(now smr.Time, from smr.NodeID, head, body []byte) er
 	if err == nil {
 		err = c.validateEntries(m)
 	}
-	if err == nil {
-		c.now = now
-		c.step(i, m)
+	if err != nil {
+		window.Reject(&c.slots.memory, m.entries)
+		return err
 	}
+	c.now = now
+	c.step(i, m)
 	window.Drop(m.entries)
-	return err
+	return nil
 }
 
 // validateSpans checks what the decoder cannot, because it knows neither the cluster nor the sender.

@@ -233,6 +233,14 @@ func (a *Arena) Take(n int) Place {
 	return Place{a.block, a.used - n}
 }
 
+// Undo lets the next Take reuse the n bytes at p, if they are the last that were taken. Nobody may read them
+// afterwards. The caller must still release its reference.
+func (a *Arena) Undo(p Place, n int) {
+	if p.Block == a.block && p.Offset+n == a.used {
+		a.used = p.Offset
+	}
+}
+
 // Rewind restarts allocation at the beginning of the current block if all ranges taken from
 // it have been released. That memory is likely to be in the CPU cache.
 func (a *Arena) Rewind() {

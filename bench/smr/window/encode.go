@@ -107,6 +107,7 @@ func (e *Encoded) decode(memory *arena.Arena, run []byte) (rest []byte, err erro
 	*(*[HeaderSize]byte)(to) = header
 	zeroPadding(to, end)
 	if crc32c.Copy(to[HeaderSize:], e.Data) != e.Sum {
+		memory.Undo(at, size)
 		at.Block.Release()
 		return nil, ErrChecksum
 	}
@@ -131,6 +132,17 @@ func Drop(entries []Encoded) {
 		}
 		entries[i] = Encoded{}
 	}
+}
+
+// Reject is [Drop] for the entries of an invalid message. It also returns their space to memory, as far as it lies in
+// the current block. A gap there would divide the later entries into more messages and records.
+func Reject(memory *arena.Arena, entries []Encoded) {
+	for _, e := range slices.Backward(entries) {
+		if e.Place.Block != nil {
+			memory.Undo(e.Place, EncodedSize(len(e.Data)))
+		}
+	}
+	Drop(entries)
 }
 
 // Peek is like Decode, but does not verify the checksum of the data. It is meant for

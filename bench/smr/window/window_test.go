@@ -229,3 +229,35 @@ func TestDecodeAllStopsAtDamageAndLeaksNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestRejectedEntriesLeaveNoGap(t *testing.T) {
+	run := Append(Append(Append(nil, 1, 1, []byte("first")), 1, 2, nil), 2, 3, []byte("the third entry"))
+	for damaged := range len(run) + 1 {
+		data := bytes.Clone(run)
+		if damaged < len(run) {
+			data[damaged] ^= 4
+		}
+		const held = 8
+		var memory arena.Arena
+		memory.Take(held)
+		entries, _ := DecodeAll(nil, &memory, data) // An undamaged run can be rejected too.
+		Reject(&memory, entries)
+		if got := memory.Take(1).Offset; got != held {
+			t.Fatalf("byte %d is damaged: the next entry is at offset %d, want %d", damaged, got, held)
+		}
+	}
+}
+
+func TestRejectSparesBytesThatAreInUse(t *testing.T) {
+	var memory arena.Arena
+	entries, err := DecodeAll(nil, &memory, Append(nil, 1, 1, []byte("first")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const size = 8
+	inUse := memory.Take(size)
+	Reject(&memory, entries)
+	if got, want := memory.Take(1).Offset, inUse.Offset+size; got != want {
+		t.Errorf("the next entry is at offset %d, want %d", got, want)
+	}
+}

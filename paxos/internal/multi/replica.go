@@ -175,9 +175,18 @@ func (m *MultiPaxos) StepParts(now smr.Time, from smr.NodeID, frame, body []byte
 	}
 	in := &m.in
 	defer in.drop()
-	if err := in.parse(frame, body, m.win.Memory()); err != nil {
-		return err
+	err := in.parse(frame, body, m.win.Memory())
+	if err == nil {
+		err = m.stepMessage(now, from, pos, in)
 	}
+	if err != nil {
+		window.Reject(m.win.Memory(), in.entries)
+	}
+	return err
+}
+
+// stepMessage handles a parsed message from the peer at position pos.
+func (m *MultiPaxos) stepMessage(now smr.Time, from smr.NodeID, pos int, in *message) error {
 	if in.changes {
 		if err := m.checkMemberships(in.entries...); err != nil {
 			return err
