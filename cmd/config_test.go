@@ -140,6 +140,23 @@ func TestDependentDefaults(t *testing.T) {
 	}
 }
 
+// TestRerunOfPartOfATrace checks the parts whose selection depends on the duration, which is one of the last flags.
+func TestRerunOfPartOfATrace(t *testing.T) {
+	for _, c := range []struct{ trace, selection string }{
+		{"every 1s: 100 2500 300", "--rate-from peak --duration 1s"},
+		{"every 1s: 100 100 200000", "--rate-from 1s --duration 1s"},
+		{"every 1s: 100 100 100000", "--rate-scale 2 --duration 1s"},
+	} {
+		want, err := parse(t, append([]string{"--rate-file", c.trace}, strings.Fields(c.selection)...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, command := rerun(t, want); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: %s gives another configuration", c.selection, command)
+		}
+	}
+}
+
 // TestRerun reads random command lines, and the commands that repeat them give
 // the same configuration.
 func TestRerun(t *testing.T) { checkReruns(t, 1, 700) }

@@ -39,6 +39,9 @@ func rerunFlags(c Config, usable func(*Setting) bool) (flags []Flag) {
 	for _, text := range c.Faults { // the defaults of earlier flags depend on the replicas that they add
 		in.AssignFlag("fault", text)
 	}
+	if c.replaysPart() { // The duration selects the part of the trace, on which the defaults of earlier flags depend.
+		in.AssignFlag("duration", c.Duration.String())
+	}
 	so, _ := in.Resolve()
 	for i := range RunSettings {
 		s := &RunSettings[i]
