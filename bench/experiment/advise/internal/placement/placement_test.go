@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/bench/topology"
 )
 
@@ -33,8 +34,14 @@ func random(rng *rand.Rand, regions int) *topology.Matrix {
 // TestBestAgainstBruteForce: of all sets of regions that can be with a leader in a region, none
 // that is as fast as the fastest does better once the leader's region is lost.
 func TestBestAgainstBruteForce(t *testing.T) {
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	for _, seed := range sample.Seeds(1) {
+		t.Logf("replay with -sample.first %d -sample.seeds 1", seed)
+		checkBest(t, seed)
+	}
+}
+
+// checkBest compares the best places of random worlds with an exhaustive search.
+func checkBest(t *testing.T, seed uint64) {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	for range 300 {
 		regions, nodes := 1+rng.IntN(8), 1+2*rng.IntN(3)
