@@ -40,7 +40,8 @@
 //     value that Little's law predicts.
 //   - In an open loop without faults, throughput is more than 2% below the offered rate, and a gap is longer than 2%
 //     of L.
-//   - Throughput is more than 2% above what --bandwidth lets one link carry, and S exceeds 2% of L.
+//   - Throughput is more than 2% above what --bandwidth lets one link carry, and S exceeds 2% of L. With mixed sizes,
+//     the number of commands that a link carries varies, so it is enough that a link is saturated.
 //
 // # Bottlenecks
 //

@@ -32,11 +32,17 @@ func (r *Run) warnOfEdges(run *result.Run, l *client.Ledger) {
 	run.Warn(result.WarnFirstRound, firstRound)
 }
 
-// aboveCapacity warns if throughput exceeds what a link can carry, and the responses that are counted
+// aboveCapacity warns if throughput may exceed what a link can carry, and the responses that are counted
 // after the end of the period can explain it.
 func (r *Run) aboveCapacity(run *result.Run) string {
+	if r.Config.Bandwidth == 0 || r.Config.Nodes == 1 || r.changesMembers() || r.Groups.Many() {
+		return ""
+	}
 	capacity := float64(r.Config.Bandwidth) / r.Config.MeanSize()
-	if r.Config.Bandwidth == 0 || r.Config.Nodes == 1 || r.changesMembers() || r.Groups.Many() || writeThroughput(run) <= (1+throughputTolerance)*capacity {
+	exceeds := writeThroughput(run) > (1+throughputTolerance)*capacity
+	// The sizes that a run draws can be larger than their mean, so a full link may carry fewer commands than that.
+	mayExceed := r.Config.Sizes != "" && run.Limit.Is(result.ResourceLink) && run.Limit.Saturated
+	if !exceeds && !mayExceed {
 		return ""
 	}
 	var shift smr.Time
@@ -49,8 +55,12 @@ func (r *Run) aboveCapacity(run *result.Run) string {
 	if share <= throughputTolerance {
 		return ""
 	}
-	return fmt.Sprintf("throughput may be off by %.0f%%, because responses up to %v after the measured period are counted, and one link carries only %.1f commands/s: raise --duration",
-		math.Ceil(100*share), rounded(shift), capacity)
+	link := "a link is saturated"
+	if exceeds {
+		link = fmt.Sprintf("one link carries only %.1f commands/s", capacity)
+	}
+	return fmt.Sprintf("throughput may be off by %.0f%%, because responses up to %v after the measured period are counted, "+
+		"and %s: raise --duration", math.Ceil(100*share), rounded(shift), link)
 }
 
 // fewBatches warns if an open loop without faults or operations is answered in a few large batches.
