@@ -260,7 +260,10 @@ func checkBlame(t *testing.T, d drawnRun, a assessed) {
 	}
 	d.faults = []string{d.faults[1], d.faults[0]}
 	b := d.run(t, "")
-	if b.Commands != a.Commands || b.Unavailable != a.Unavailable {
+	skipped := func(a assessed) int {
+		return len(lists.Filter(a.Faults, func(f result.Fault) bool { return f.Skipped != "" }))
+	}
+	if b.Commands != a.Commands || b.Unavailable != a.Unavailable || skipped(b) != skipped(a) {
 		return // The order has changed what the faults did.
 	}
 	subjects := func(a assessed) []string {

@@ -26,6 +26,25 @@ func TestFaultWithoutCommandsWasNotTested(t *testing.T) {
 	}
 }
 
+func TestUntestedFaultsThatBeganTogetherAreAllNamed(t *testing.T) {
+	const load = "run --phase 'steady 500/s for 200ms; pause for 1s; steady 500/s for 200ms' --leader 1"
+	const pause, crash = " --fault 'pause node 2 at 300ms for 50ms'", " --fault 'crash node 3 at 300ms for 20ms'"
+	for _, faults := range []string{pause + crash, crash + pause} {
+		runLine(t, 0, load+faults, "starting with crash n3 and pause n2 at")
+	}
+}
+
+func TestSaturatedLinkWithMixedSizesIsImprecise(t *testing.T) {
+	// The counted commands hold 2.3% more bytes than the link carries, although their number is below its mean capacity.
+	const flags = "--seed 47380400466 --retain 1MiB --topology wan5 --bandwidth 662169B/s --clients 60 --warmup 1.753s " +
+		"--fault 'cut follower -> leader at 9.784s for 368ms' --size 1B=1,2B-16384B=2,49152B=1"
+	for duration, isImprecise := range map[string]bool{"16.315s": true, "120s": false} {
+		if r, _ := runWithReport(t, flags+" -d "+duration); r.Warned(result.WarnImprecise) != isImprecise {
+			t.Errorf("-d %s: the warnings are %q, want an imprecise throughput: %v", duration, r.Warnings, isImprecise)
+		}
+	}
+}
+
 func hasFinding(r *result.Run, code result.WarningCode) bool {
 	return (&result.Sample{Findings: r.Findings}).Found(code)
 }

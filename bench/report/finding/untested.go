@@ -10,21 +10,22 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// untestedFaults finds the faults that no command met, and names the first.
+// untestedFaults finds the faults that no command met, and names those that began first.
 func untestedFaults(_ *config.Config, r *result.Run) []Finding {
 	untested := lists.Filter(r.Faults, func(f result.Fault) bool { return isUntested(r, &f) })
 	if len(untested) == 0 || r.Commands.Offered == 0 || r.Interrupted {
 		return nil
 	}
-	first := &untested[0]
-	f := Finding{Metrics: []string{"unavailable"}, From: first.At, Until: endOf(r, first)}
-	f.Count, f.Subject = len(untested), FaultAt(first)
+	first := lists.Filter(untested, func(f result.Fault) bool { return f.At == untested[0].At })
+	ends := lists.Map(first, func(f result.Fault) int64 { return endOf(r, &f) })
+	f := Finding{Metrics: []string{"unavailable"}, From: first[0].At, Until: slices.Max(ends)}
+	f.Count, f.Subject = len(untested), faultsAt(first)
 	return []Finding{f}
 }
 
 func untestedFaultText(f Finding) string {
 	if f.Count > 1 {
-		return fmt.Sprintf("%s during %d faults (the first was %s), so their effect on clients was not tested",
+		return fmt.Sprintf("%s during %d faults (starting with %s), so their effect on clients was not tested",
 			nothingSent, f.Count, f.Subject)
 	}
 	return fmt.Sprintf("%s during the fault (%s), so its effect on clients was not tested", nothingSent, f.Subject)
