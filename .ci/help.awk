@@ -23,7 +23,7 @@ BEGIN {
 }
 
 END {
-  printf "  %-13s %s\n", ".ci/run", "run the checks of a pull request (30 minutes; 40 the first time)"
+  printf "  %-13s %s\n", ".ci/run", "run the checks of a pull request (30 to 45 minutes)"
   print ""
   for (i = 1; i <= groups; i++) print heading[order[i]] ":" text[order[i]]
   if (!all) print "\nmake help ALL=1 describes each target."
