@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 
 	"github.com/consbench/consbench/bench/support/child"
 )
@@ -14,6 +15,10 @@ type guard struct {
 	*shell
 	input *os.File
 }
+
+// unreleased has every guard as a key until it is released. The garbage collector closes a file that nothing refers
+// to, which would start the cleanup while its fault or its servers are still in use.
+var unreleased sync.Map
 
 // guardScript waits until the cleanup may start. The last line of its input is the process ID of a
 // command that [guard.run] has started and that may still be running. The cleanup must come after
@@ -37,7 +42,9 @@ func newGuard(command string) (*guard, error) {
 	if err != nil {
 		return nil, errors.Join(err, w.Close())
 	}
-	return &guard{s, w}, nil
+	g := &guard{s, w}
+	unreleased.Store(g, nil)
+	return g, nil
 }
 
 // run runs the command that the cleanup undoes, and waits for it.
@@ -53,6 +60,7 @@ func (g *guard) run(command string) error {
 
 // release runs the cleanup command and waits for it.
 func (g *guard) release() error {
+	unreleased.Delete(g)
 	g.input.Close()
 	return g.wait((*os.Process).Kill) // a timeout spares a server that the command has started
 }

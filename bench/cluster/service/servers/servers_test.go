@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -41,6 +42,7 @@ func TestMain(m *testing.M) {
 	if err := hooks(dir).Strike(cluster.ReplicaCrash, 1, "it's"); err != nil {
 		panic(err)
 	}
+	runtime.GC() // Nothing refers to the hooks any more, and their fault must last nevertheless.
 	l, err := Start(sleeper, Options{Nodes: 2, Dir: dir})
 	if err != nil {
 		panic(err)
