@@ -14,7 +14,7 @@ SOAK    ?= # flags of tools/soak, such as -long or -only flow
 BASE    ?= # the revision from which make check counts changes, such as main (default: HEAD)
 RACE    ?= # the packages of make race, such as ./bench/wal (default: all with concurrency)
 ALL     ?= # 1 adds the tests in .ci/variants, all releases to make api, and all descriptions to make help
-AGAINST ?= 0afd7068
+AGAINST ?= f0af4a1f
 SPEED   ?= # flags of tools/speed, such as -budget 40m
 
 # All targets compile as a release and the gate do, so that they share their compiled packages with each other, with
