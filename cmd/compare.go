@@ -206,10 +206,10 @@ If the only argument is a scenario or a file, each of its protocols is a side.
 `
 
 const compareEnding = `
-Exit status: 0 success, 1 a run was UNDECIDED or nothing could be compared,
+Exit status: 0 success, 1 a run was UNDECIDED or all runs of a side failed,
 2 usage error, 3 a run was INCORRECT, 130 interrupted (the completed pairs are
 still compared). A run is UNDECIDED if a correctness check could not be
-completed. If only some runs fail, the status is 0, or 1 with --fail-on-error.
+completed. With --fail-on-error, a single failed run makes the status 1.
 With an external cluster: 1 a run was ABORTED to protect the cluster, 5 a run
 left the cluster UNHEALTHY.
 `
@@ -365,18 +365,19 @@ func namedSides(c *result.Comparison) []result.Side {
 	return sides
 }
 
-// addUncompared reports a comparison in which no pair of runs succeeded, with the first error of each side.
+// addUncompared reports each side of which no run succeeded, with its first error, and a comparison without any pair.
 func (p problems) addUncompared(c *result.Comparison) {
-	if slices.ContainsFunc(c.Against, func(a result.Against) bool { return a.Pairs > 0 }) {
-		return
-	}
+	hasPairs := slices.ContainsFunc(c.Against, func(a result.Against) bool { return a.Pairs > 0 })
 	failed := func(s result.Sample) bool { return s.Status == result.Failed && !s.Aborted && s.Unhealthy == "" }
 	for _, s := range namedSides(c) {
-		if i := slices.IndexFunc(s.Samples, failed); i >= 0 {
+		isUncompared := s.Good == 0 || !hasPairs
+		if i := slices.IndexFunc(s.Samples, failed); i >= 0 && isUncompared {
 			p.add(result.OutcomeFailed, "%s: %s", s.Name, strings.TrimPrefix(s.Samples[i].Detail, s.Name+": "))
 		}
 	}
-	p.add(result.OutcomeFailed, "nothing could be compared")
+	if !hasPairs {
+		p.add(result.OutcomeFailed, "nothing could be compared")
+	}
 }
 
 // rerunOfSaved returns the command that repeats a comparison of saved results.

@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/electionreport"
 	"github.com/consbench/consbench/bench/report/content/runreport"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
@@ -37,7 +38,7 @@ func (v *limitsValue) Set(s string) error {
 func (v *limitsValue) setting() config.Setting {
 	return config.Setting{
 		Name: "threshold", Group: "Output", FlagOnly: true,
-		Help:    "limit that every run must meet, such as 'p99<=5ms' (repeatable); the exit status is 99 if one does not",
+		Help:    "limit that every run must meet, such as 'p99<=5ms' (repeatable); the exit status is 99 if one misses it, and 4 if a run cannot show that it holds",
 		Example: "p99<=5ms",
 		Var:     v,
 	}
@@ -66,6 +67,7 @@ func evaluate(expected []scenario.Expected, file *result.File) (out []result.Exp
 			out = append(out, x)
 		}
 	}
+	finding.WithholdDoubted(file, out)
 	return out
 }
 
@@ -90,10 +92,10 @@ func appliesTo(e scenario.Expected, protocol string) bool {
 	return len(e.Protocols) == 0 || slices.Contains(e.Protocols, protocol)
 }
 
-// missed returns an error for each expectation that was not met.
+// missed returns an error for each expectation that was missed.
 func missed(cfg *config.Config, file *result.File) (errs []error) {
 	for _, x := range lists.Pointers(file.Expectations) {
-		if !x.Met {
+		if x.IsMissed() {
 			errs = append(errs, fmt.Errorf("%s, seed %d: expected %s, found %s",
 				cfg.NameOf(x.Protocol), x.Seed, x.Threshold, runreport.Found(file, x)))
 		}
@@ -101,7 +103,18 @@ func missed(cfg *config.Config, file *result.File) (errs []error) {
 	return errs
 }
 
-// explainBuiltinLimits says which of the missed expectations are not the user's, if flags or variables have changed a
+// doubted returns an error for each expectation that is inconclusive.
+func doubted(cfg *config.Config, file *result.File) (errs []error) {
+	for _, x := range lists.Pointers(file.Expectations) {
+		if x.IsInconclusive() {
+			errs = append(errs, fmt.Errorf("%s, seed %d: %s is inconclusive: found %s",
+				cfg.NameOf(x.Protocol), x.Seed, x.Threshold, runreport.FoundButDoubted(file, x)))
+		}
+	}
+	return errs
+}
+
+// explainBuiltinLimits says which of the unmet expectations are not the user's, if flags or variables have changed a
 // built-in scenario. Otherwise it returns nil.
 func (in *invocation) explainBuiltinLimits(file *result.File) error {
 	if in.scenario == nil || !in.scenario.Builtin || len(in.RunFlags()) == 0 {

@@ -60,8 +60,8 @@ const runExamples = `  consbench run
 const runEnding = `
 Write sizes, times and rates with a unit: 256B, 64KiB, 150ms, 2s, 10k/s.
 Exit status: 0 success, 1 the run failed, 2 usage error, 3 INCORRECT,
-5 an external cluster was left unhealthy, 99 a threshold or a scenario's
-expectation was missed, 130 interrupted.
+4 the run cannot show that a limit holds, 5 an external cluster was left
+unhealthy, 99 a threshold or an expectation was missed, 130 interrupted.
 `
 
 func (p program) runCommand() command {
@@ -244,7 +244,7 @@ func (in *invocation) executeRun(
 		}
 	}
 	o.status, o.messages = judge(file, interrupted, ex.status())
-	if o.status == exitGate {
+	if o.status == exitGate || o.status == exitInconclusive {
 		o.messages = append(o.messages, in.explainBuiltinLimits(file))
 	}
 	return o, nil
@@ -325,6 +325,9 @@ func judge(file *result.File, interrupted bool, signalled int) (int, []error) {
 	}
 	if len(p) == 0 && (interrupted || file.Interrupted) {
 		p.add(result.OutcomeInterrupted, "interrupted: the result covers only the time before the interruption")
+	}
+	if errs := doubted(&cfg, file); len(p) == 0 && len(errs) > 0 {
+		return exitInconclusive, errs
 	}
 	return p.exit(signalled)
 }

@@ -90,9 +90,9 @@ less than 98% of that rate, so that the backlog grows. Simulated runs are
 deterministic and run in parallel. Live runs execute one at a time.
 
 Exit status: 0 success, 1 failure, 2 usage error, 3 a run was INCORRECT,
-130 interrupted (completed runs are kept). A sweep fails if all of its runs fail
-or if no value meets the objective. Without an objective, it also fails if a run
-is UNDECIDED, which means that a correctness check could not be completed.
+130 interrupted (completed runs are kept). A sweep fails if all runs of a curve
+fail, or if no value meets the objective. Without an objective, it also fails if
+a run is UNDECIDED, which means that a correctness check could not be completed.
 With --fail-on-error, it fails if any run fails or is UNDECIDED.
 With an external cluster: 1 a run was ABORTED to protect the cluster, 5 a run
 left the cluster UNHEALTHY.
@@ -250,6 +250,8 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 		}
 		if c.Found != nil && c.Found.Value == "" && c.Found.Missed() != "" && c.Found.Unfinished == "" {
 			none = append(none, fmt.Errorf("%s: no tested value of %s meets the objective", name, s.Over[0].Setting))
+		} else if why := whyAllFailed(&c); why != "" {
+			none = append(none, fmt.Errorf("%s: all runs failed: %s", finding.CurveName(s, &c), why))
 		}
 	}
 	if n := count[result.Undecided]; n > 0 && (len(s.Objective) == 0 || count[result.Good] == 0) {
@@ -266,6 +268,15 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 		p[result.OutcomeFailed] = none
 	}
 	return p.exit(signalled)
+}
+
+// whyAllFailed returns the error of the first run of a curve if all its runs have failed, and otherwise "".
+func whyAllFailed(c *result.SweepCurve) string {
+	samples := lists.FlatMap(c.Points, func(p result.SweepPoint) []result.SweepSample { return p.Samples })
+	if len(samples) == 0 || slices.ContainsFunc(samples, func(s result.SweepSample) bool { return s.Status != result.Failed }) {
+		return ""
+	}
+	return samples[0].Detail
 }
 
 // sweep shows the progress of a sweep.

@@ -282,9 +282,10 @@ measured from the time at which it was due.
 Expectations are thresholds on metrics (see consbench metrics). They apply to
 every protocol, or to those listed first (raft, multipaxos: election.rounds<=2).
 Every repetition must meet them, and a run that lacks the metric fails. The exit
-status is 99 if an expectation is not met. With a topology, a metric can name a
-region, as in p99@eu-west-1<=250ms. With faults or phases, it can name a period,
-as in p50@after<=5ms. The periods are before, during, after, phase1 and so on.
+status is 99 if an expectation is missed, and 4 if the run cannot show that it
+holds. With a topology, a metric can name a region, as in p99@eu-west-1<=250ms.
+With faults or phases, it can name a period, as in p50@after<=5ms. The periods
+are before, during, after, phase1 and so on.
 
 With a topology (wan5, wan9 or a file of round-trip times), replicas are assigned
 to the regions in round-robin order. Clients run in each region that has a

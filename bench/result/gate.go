@@ -219,6 +219,9 @@ type GateRow struct {
 	Redefined  bool `json:"redefined,omitempty"`    // Old has an older definition of the metric, so Change is null
 	Disturbed  bool `json:"disturbed,omitempty"`    // inconclusive, because the machine was busy and the interval includes the limit
 
+	// Doubted marks a row that is inconclusive although it meets its limit, for the reason in Note; see [Expectation].
+	Doubted bool `json:"doubted,omitempty"`
+
 	// OrdinaryGap is the highest [Run.OrdinaryGap] of the two sides. Only the rows of gaps have it.
 	OrdinaryGap int64 `json:"ordinary_gap_ns,omitempty"`
 

@@ -61,9 +61,18 @@ type Expectation struct {
 	Metric    string   `json:"metric"`
 	Threshold string   `json:"threshold"`
 	Value     *float64 `json:"value"`              // in the metric's unit; null if the run has no value for the metric
-	Met       bool     `json:"met"`                // false also if the run was not correct
+	Met       bool     `json:"met"`                // false also if the run was not correct, or if there are Doubts
 	AtLeast   bool     `json:"at_least,omitempty"` // Value is only a lower bound
+
+	// Doubts are the reasons why the run does not show that the limit holds, although Value is within it.
+	Doubts []string `json:"doubts,omitempty"`
 }
+
+// IsInconclusive reports whether the value is within the limit, but the run cannot support it.
+func (x *Expectation) IsInconclusive() bool { return len(x.Doubts) > 0 }
+
+// IsMissed reports whether the expectation is neither met nor inconclusive.
+func (x *Expectation) IsMissed() bool { return !x.Met && !x.IsInconclusive() }
 
 // RunOf returns the run that x refers to, or nil if f does not have it.
 func (f *File) RunOf(x *Expectation) *Run {
@@ -259,6 +268,11 @@ type Run struct {
 	Verdict      Verdict       `json:"verdict"`
 	Warnings     []string      `json:"warnings"`
 	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning; see [Run.CodedWarnings]
+
+	// ThroughputError is the largest share by which a warning says that the throughput may be off. MeanShortfall is the
+	// share by which [WarnFirstRound] says that the mean response time is too low. Older files lack both.
+	ThroughputError float64 `json:"throughput_error,omitempty"`
+	MeanShortfall   float64 `json:"mean_shortfall,omitempty"`
 
 	// Findings is set by the run command, for other programs. Reports ignore it and assess the run themselves.
 	Findings []Finding `json:"findings,omitempty"`

@@ -318,5 +318,4 @@ func TestLongSkippedFaultsAreNotRanked(t *testing.T) {
 	runLine(t, 0, "compare raft multipaxos --pairs 6"+load, "Compared with raft", "and multipaxos skipped")
 	const skipped = "The run skipped 1 scheduled fault (crash leader at 1.05s: "
 	runLine(t, 0, "run --format markdown"+load, skipped)
-	runLine(t, 0, "run --threshold 'downtime<=1s'"+load, skipped, "met, but uncertain")
 }

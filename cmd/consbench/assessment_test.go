@@ -74,8 +74,12 @@ func TestDowntimeFollowsTheDelaysInForce(t *testing.T) {
 // Each fault raises the limit of an outage above the length of the failover.
 func TestFailoverOfASlowClusterIsDowntime(t *testing.T) {
 	const run = "run -d 3s --leader 1 --delay 3ms --rate 200/s --fault 'crash node 1 at 1s' --threshold 'downtime>=100ms' "
-	for _, slow := range []string{"delay 90ms node 1 at 1s", "delay 90ms node 1 at 500ms", "disk slow 2s all at 900ms for 1us"} {
-		runLine(t, 0, run+"--fault '"+slow+"'", "the longest time without an acknowledgement")
+	for slow, status := range map[string]int{
+		"delay 90ms node 1 at 1s":           4, // The crash makes the run skip it, so the limit is met but inconclusive.
+		"delay 90ms node 1 at 500ms":        0,
+		"disk slow 2s all at 900ms for 1us": 0,
+	} {
+		runLine(t, status, run+"--fault '"+slow+"'", "the longest time without an acknowledgement")
 	}
 }
 

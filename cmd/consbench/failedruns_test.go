@@ -27,20 +27,24 @@ func TestSearchNamesFailedRunsFirst(t *testing.T) {
 func TestComparisonNamesFailedRunsFirst(t *testing.T) {
 	const failed = `\AAll \d runs of raft:delay=100ms failed\.`
 	const notEqual = `raft:delay=100ms\s+could\s+not\s+be\s+ranked`
-	prints(t, 0, "compare raft raft:delay=100ms multipaxos"+briefLoad, failed, notEqual)
-	prints(t, 0, "compare raft raft:delay=100ms multipaxos --metrics p50"+briefLoad, failed)
+	prints(t, 1, "compare raft raft:delay=100ms multipaxos"+briefLoad, failed, notEqual)
+	prints(t, 1, "compare raft raft:delay=100ms multipaxos --metrics p50"+briefLoad, failed)
+}
+
+func TestSideWithoutValidRunsFails(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeScenario(t, "workload: {rate: 100/s}")
+	prints(t, 1, "compare raft raft:delay=100ms multipaxos --pairs 1 --scenarios s.yaml"+briefLoad)
+	prints(t, 1, "sweep --over size=64B,128B --delay 100ms -p raft,epaxos --repeat 1"+briefLoad, "raft: all runs failed")
 }
 
 func TestFailOnError(t *testing.T) {
 	t.Chdir(t.TempDir())
-	writeScenario(t, "workload: {rate: 100/s}")
 	const flag, named = " --fail-on-error", `--fail-on-error: raft\b.*100ms.*: 1 of 1 runs`
 	for _, command := range []string{
 		"sweep --over delay=1ms,100ms --repeat 1 -o a.json" + briefLoad,
 		"compare a.json a.json",
 		"sweep --over delay=50ms..100ms --find-max max<=1s --precision 50% --repeat 1" + briefLoad,
-		"compare raft raft:delay=100ms multipaxos --pairs 1" + briefLoad,
-		"compare raft raft:delay=100ms multipaxos --pairs 1 --scenarios s.yaml" + briefLoad,
 	} {
 		prints(t, 0, command)
 		prints(t, 1, command+flag, named)

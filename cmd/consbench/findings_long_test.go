@@ -97,8 +97,6 @@ func TestLongOpeningOfRuns(t *testing.T) {
 		"sparse recording": {"--rate-file 'every 1s: 0.1 0.2'",
 			`^No command was sent, .* raise --rate-scale`, []string{"No command was acknowledged", "--diagnose"}},
 		"sparse phases": {"--phase 'steady 0.1/s for 2s'", `^No command was sent, .* in --phase`, nil},
-		"threshold without commands": {"--rate 0.1/s --threshold 'refused<=0'",
-			`uncertain, because no command was sent`, []string{"--diagnose"}},
 		"outage that keeps clients from sending": {"--clients 1 --think-time 1us -d 1s --fault 'crash all at 0s'",
 			`had not recovered`, []string{"No command was sent"}},
 		"changed settings": {"-d 100ms --clients 2 --batch 1 --pre-vote=false --gogc 200",

@@ -80,7 +80,7 @@ func TestLongLagInLimitsAndExperiments(t *testing.T) {
 	const flags = " --quiet -d 3s " + slowFollower
 	runLine(t, 99, "run --threshold 'lag.max<=500ms'"+flags, "lag.max<=500ms, found 1.0")
 	runLine(t, 99, "run --threshold 'at_risk@after<=1s'"+flags, "at_risk@after<=1s, found 1.8")
-	runLine(t, 0, "run --threshold 'lag.max@before<=10ms' --threshold 'lag.end<=2s'"+flags, "lag grows with the length")
+	runLine(t, 4, "run --threshold 'lag.max@before<=10ms' --threshold 'lag.end<=2s'"+flags, "lag grows with the length")
 	runLine(t, 0, "compare raft mencius --pairs 6 --quiet -d 3s --leader 1 --rate 2k/s --size 1KiB "+
 		"--fault 'slow 1MB/s node 1 -> node 3 at 1s'", "keeps falling behind", "lag.max", "at_risk")
 	runLine(t, 0, "compare raft raft:retain=256KiB --pairs 6 --quiet --rate 2k/s -d 6s --bandwidth 1MB/s "+

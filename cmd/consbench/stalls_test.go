@@ -25,14 +25,12 @@ func checkOutput(t *testing.T, args []string, patterns ...string) {
 func withDisk(command, syncs string) []string { return append(words(command), "--sync-latency", syncs) }
 
 func TestRunTooShortForStalls(t *testing.T) {
-	checkOutput(t, withDisk("run --rate 1k/s --threshold p99<=1h", "p0=1ms p99=3ms p99.9=20ms p100=2s"),
-		`figures are uncertain, because the run is too short.* It needs -d 7m17s\..*THROUGHPUT`,
-		`met, but uncertain raft response.p99`)
+	checkOutput(t, withDisk("run --rate 1k/s", "p0=1ms p99=3ms p99.9=20ms p100=2s"),
+		`figures are uncertain, because the run is too short.* It needs -d 7m17s\..*THROUGHPUT`)
 
 	const disk = "p0=1ms p99=2ms p100=40ms"
 	checkOutput(t, withDisk("run -p raft,multipaxos --rate 50/s -d 1s", disk),
 		`^With raft and multipaxos, the figures are uncertain.* It needs -d 5s\. In these 2 simulated runs.*SIDE BY SIDE`)
-	checkOutput(t, withDisk("run --rate 50/s -d 1s --threshold messages/commit<=100", disk), "expectation was met", "!met, but")
 	checkOutput(t, withDisk("run --rate 50/s -d 5s --threshold p50<=1s", disk), "!uncertain|stalls")
 	checkOutput(t, withDisk("run --rate 50/s -d 1s", "10ms-20ms"), "!uncertain|stalls")
 }
@@ -46,11 +44,6 @@ func TestExperimentsAreLengthenedForStalls(t *testing.T) {
 	const sweep = "sweep --over nodes=1,3 --clients 2 --repeat 1"
 	checkOutput(t, withDisk(sweep+" --format json", disk), `"duration_ns": ?15000000000`, "!too_short")
 	checkOutput(t, withDisk(sweep+" -d 1s", disk), "use -d 15s")
-}
-
-func TestThresholdOfOverloadedRunIsUncertain(t *testing.T) {
-	checkOutput(t, words("run --apply-latency 2ms --rate 1k/s -d 1s --warmup 0s --threshold p50<=1h"),
-		"uncertain, because the latencies grow", "met, but uncertain")
 }
 
 // writeFewSyncs returns the name of a file with a histogram of three slow syncs.
@@ -70,8 +63,7 @@ etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"} 3
 func TestUnreliableMeasurementOfDisk(t *testing.T) {
 	few := writeFewSyncs(t)
 	const warning = "the number of measured syncs is only 3,"
-	checkOutput(t, withDisk("run --rate 50/s -d 1s --threshold p50<=1s", few),
-		"measurement of the disk is unreliable.*THROUGHPUT", warning, "met, but uncertain")
+	checkOutput(t, withDisk("run --rate 50/s -d 1s", few), "measurement of the disk is unreliable.*THROUGHPUT", warning)
 	checkOutput(t, withDisk("compare raft multipaxos --clients 1 --pairs 1 -d 1s", few), warning)
 	checkOutput(t, withDisk("elections --trials 1", few), warning)
 }

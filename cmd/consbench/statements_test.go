@@ -11,7 +11,7 @@ import (
 // These tests check statements of a report that would be false or misleading in a special case.
 
 func TestFaultWithoutCommandsWasNotTested(t *testing.T) {
-	report := runLine(t, 0, "run --threshold unavailable<=50ms "+untestedCrash, "was not tested", "met, but uncertain")
+	report := runLine(t, 0, "run "+untestedCrash, "was not tested")
 	lacks(t, report, "no command was acknowledged for", "kept responding")
 
 	for flags, isUntested := range map[string]bool{
@@ -64,8 +64,8 @@ func TestPauseOfAnOperationThatDelayedNobody(t *testing.T) {
 }
 
 func TestRoomIsJudgedByTheRequestedRate(t *testing.T) {
-	r, report := runWithReport(t, "--rate 1000/s --apply-latency 1.03ms --threshold p99<=200ms",
-		"about 971/s", "offered only 956/s", "met, but uncertain", "lower --apply-latency")
+	r, report := runWithReport(t, "--rate 1000/s --apply-latency 1.03ms",
+		"about 971/s", "offered only 956/s", "lower --apply-latency")
 	lacks(t, report, "kept up")
 	if math.Abs(r.Limit.BusyAtRate-1.03) > 0.001 {
 		t.Errorf("the state machine would be busy for %g of the time, want 1.03", r.Limit.BusyAtRate)

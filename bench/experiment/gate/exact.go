@@ -263,7 +263,13 @@ func (s *Source) checks(fresh *result.File, thresholds []stat.Threshold) (checks
 			}
 			f.allowForAge(&s.File.Environment, m.Name)
 			c := check{run: run, metric: m, ordinaryGap: max(old.OrdinaryGap, fresh.Runs[i].OrdinaryGap)}
-			checks = append(checks, judgeExact(c, f, allocLimit(old, m.Name), thresholds)...)
+			for _, judged := range judgeExact(c, f, allocLimit(old, m.Name), thresholds) {
+				// Some standard workloads overload the cluster by design, and users cannot change them.
+				if judged.limit.kind == result.LimitAbsolute && expectedWarnings(s, old) == nil {
+					judged.withholdIfDoubted(doubtsOf(&s.Config, &fresh.Runs[i], judged.limit.threshold))
+				}
+				checks = append(checks, judged)
+			}
 		}
 	}
 	return append(checks, s.expectationChecks(fresh)...)

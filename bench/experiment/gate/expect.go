@@ -24,7 +24,7 @@ func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
 	for _, x := range s.evaluate(fresh) {
 		t, err := stat.ParseLimit(x.Threshold)
 		run := fresh.RunOf(&x)
-		c := &check{run: s.runID(run), metric: t.Metric, limit: limitOf(t), outcome: passIf(err == nil && x.Met)}
+		c := &check{run: s.runID(run), metric: t.Metric, limit: limitOf(t), outcome: passIf(err == nil && !x.IsMissed())}
 		c.ordinaryGap = run.OrdinaryGap
 		if c.failed() {
 			c.note = "an expectation of the scenario was not met"
@@ -44,6 +44,7 @@ func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
 			f.redefined = values.Redefined(old, s.File.Environment.Definitions, x.Metric)
 		}
 		c.setFigures(f)
+		c.withholdIfDoubted(x.Doubts)
 		checks = append(checks, c)
 	}
 	return checks
@@ -78,5 +79,6 @@ func (s *Source) evaluate(fresh *result.File) (list []result.Expectation) {
 			list = append(list, Expect(run, t))
 		}
 	}
+	finding.WithholdDoubted(fresh, list)
 	return list
 }

@@ -119,6 +119,7 @@ func (p *filePair) judgeLimit(t *Trial, l stat.Threshold) *check {
 	if missing != "" {
 		c.withholdPass(missing)
 	}
+	c.withholdIfDoubted(p.doubtsOf(l).ofMedian())
 	return &c
 }
 

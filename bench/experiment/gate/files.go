@@ -201,11 +201,11 @@ func (p *filePair) countWarnings(g *ledger) {
 	}
 }
 
-// missedExpectations returns a failed check for each expectation of its scenario that the new file has missed.
+// missedExpectations returns a check for each expectation of its scenario that the new file has not met.
 func (p *filePair) missedExpectations() (missed []*check) {
 	for _, c := range p.New.expectationChecks(p.New.File) {
-		isListed := slices.ContainsFunc(missed, func(other *check) bool { return other.limit == c.limit })
-		if c.run.protocol != p.id.protocol || !c.failed() || isListed {
+		isListed := slices.ContainsFunc(missed, func(other *check) bool { return other.limit == c.limit && other.outcome == c.outcome })
+		if c.run.protocol != p.id.protocol || c.outcome == outcomePass || isListed {
 			continue
 		}
 		c.run, c.change = p.id, nil
@@ -248,7 +248,13 @@ func (p *filePair) thresholdCheck(t stat.Threshold) *check {
 	if limitsLoss(t) {
 		p.requireTakeovers(c, t)
 	}
+	c.withholdIfDoubted(slices.Concat(p.doubtsOf(t)...))
 	return c
+}
+
+// doubtsOf returns the doubts of a threshold in each new run.
+func (p *filePair) doubtsOf(t stat.Threshold) runDoubts {
+	return lists.Map(p.runs[1], func(r *result.Run) []string { return doubtsOf(p.configs[1], r, t) })
 }
 
 // Why a metric was not compared.

@@ -97,6 +97,8 @@ type series struct {
 	redefined              bool    // at least one old value has an older definition
 	precision              float64 // relative error of each value
 	ordinaryGap            int64   // the highest [result.Run.OrdinaryGap] of the runs
+
+	doubts map[stat.Threshold]runDoubts // of the absolute thresholds on the metric, in the new runs
 }
 
 // add appends the values of more.
@@ -152,6 +154,11 @@ func (t Trial) checks(ctx context.Context) ([]*check, error) {
 	}
 	for _, s := range x.streams[:n] {
 		t.judgeReplaced(s)
+		for _, c := range s.checks {
+			if values := s.values[c.metric.Name]; values != nil {
+				c.withholdIfDoubted(values.doubts[c.limit.threshold].ofMedian())
+			}
+		}
 	}
 	checks := lists.FlatMap(x.streams[:n], func(s *stream) []*check { return s.checks })
 	return lists.Filter(checks, func(c *check) bool { return c.outcome != outcomePending }), err
@@ -197,10 +204,15 @@ func (t *Trial) pair(ctx context.Context, i int, seed uint64, protocol string, i
 			continue
 		}
 		if into[name] == nil {
-			into[name] = &series{}
+			into[name] = &series{doubts: map[stat.Threshold]runDoubts{}}
 		}
 		pair.redefined = redefinedLive(files[0], files[1], name)
 		into[name].add(pair)
+	}
+	for _, l := range t.Thresholds {
+		if s := into[l.Metric.Name]; s != nil && !l.Relative {
+			s.doubts[l] = append(s.doubts[l], doubtsOf(&c, &files[1].Runs[0], l))
+		}
 	}
 	return nil
 }

@@ -231,8 +231,11 @@ func (x *exactLayer) complete(ctx context.Context, g *ledger, all []*renewal) (f
 			}
 		}
 		for _, e := range lists.Filter(r.next.Expectations, func(e result.Expectation) bool { return !e.Met }) {
-			g.Warnings = append(g.Warnings, fmt.Sprintf("In %s, %s misses the expectation %s, so the gate will fail.",
-				cmp.Or(r.next.Scenario, r.path), e.Protocol, e.Threshold))
+			format := "In %s, %s misses the expectation %s, so the gate will fail."
+			if e.IsInconclusive() {
+				format = "In %s, the run of %s cannot show that %s holds, so the gate will be inconclusive."
+			}
+			g.Warnings = append(g.Warnings, fmt.Sprintf(format, cmp.Or(r.next.Scenario, r.path), e.Protocol, e.Threshold))
 		}
 		if err := x.compareRuns(ctx, g, r.source, r.next, nil); err != nil {
 			return i, err

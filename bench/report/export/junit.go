@@ -255,6 +255,8 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 		}
 		if t := one("expected " + x.Threshold); !r.Verdict.Correct {
 			t.Skipped = skippedBecause("the run is " + r.Verdict.Word() + ", so its figures are not valid")
+		} else if x.IsInconclusive() {
+			t.Failure = problem(inconclusive, "expected "+x.Threshold+", found "+runreport.FoundButDoubted(d.Result, x))
 		} else if !x.Met {
 			t.Failure = problem("expectation", "expected "+x.Threshold+", found "+runreport.Found(d.Result, x))
 		}

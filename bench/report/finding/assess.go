@@ -3,10 +3,8 @@ package finding
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 )
@@ -114,37 +112,6 @@ func (f Finding) Text() string {
 		return f.Detail
 	}
 	return kinds[f.Rank()].text(f)
-}
-
-// Doubts returns the reason why the run of f cannot support its figure for a metric, or "" if f gives none.
-func (f Finding) Doubts(m measure.Metric) string {
-	isRate := m.Kind == measure.CommandRate
-	isElapsedTime := m.Unit == measure.Nanoseconds && !m.IsCost()
-	dependsOnDisk := isRate || isElapsedTime || m.Kind == measure.FailureCount
-	dependsOnOutages := m.Kind == measure.LongestGap || m.Name == "downtime" || m.Name == "availability"
-	switch {
-	case f.Code == result.FindingNoCommands:
-		return nothingSent
-	case f.Code == result.FindingUntestedFault && (dependsOnOutages || m.Kind == measure.ClientLatency):
-		return nothingSent + " during a fault"
-	case f.Code == result.FindingOverCapacity && (isRate || m.Kind == measure.ClientLatency):
-		return "the requested rate exceeds the capacity"
-	case f.Code == result.WarnDiskMeasurement && dependsOnDisk:
-		return unreliableDisk
-	case f.Code == result.WarnTooShort && dependsOnDisk:
-		return missesStalls
-	case f.Code == result.FindingOverloaded && m.Kind == measure.ClientLatency:
-		return "the latencies grow with the length of the run"
-	case f.Code == result.FindingSkippedFault && dependsOnOutages:
-		return "a scheduled fault was skipped"
-	case f.Code == result.FindingLaggingReplica && strings.HasPrefix(m.Name, "lag."):
-		return "the lag grows with the length of the run"
-	case (f.Code == result.WarnImprecise || f.Code == result.WarnLittlesLaw) && isRate:
-		return "a warning applies to the throughput"
-	case f.Code == result.WarnFirstRound && m.Kind == measure.ClientLatency && m.Statistic == measure.Mean:
-		return "the mean response time is too low in so short a run"
-	}
-	return ""
 }
 
 // unreliableMeasurement promotes [result.WarnDiskMeasurement] to the opening of a report.

@@ -8,7 +8,6 @@
 // The statistical verdicts come from the result file. This package selects and summarizes them.
 //
 // An election timeout is too short for a delay fault if round trips could reach its minimum, and there was a livelock
-// or an election with more than two rounds. A threshold is met, but uncertain, if the simulated disk has a warning,
-// if the run is overloaded so that its latencies grow with its length, or if the throughput is imprecise. In a
-// comparison, a change of 10% or more in an outage that ended comes before any other gain or loss.
+// or an election with more than two rounds. In a comparison, a change of 10% or more in an outage that ended comes before
+// any other gain or loss.
 package finding

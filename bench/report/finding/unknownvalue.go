@@ -15,7 +15,7 @@ import (
 // Otherwise it returns "". r may be nil.
 func WhyUnknown(r *result.Run, x *result.Expectation) string {
 	t, err := stat.ParseLimit(x.Threshold)
-	if r == nil || err != nil || x.Met || x.Value == nil || !x.AtLeast {
+	if r == nil || err != nil || !x.IsMissed() || x.Value == nil || !x.AtLeast {
 		return ""
 	}
 	exceedsMaximum := !t.AtLeast && !values.Figure{Value: *x.Value}.Meets(t)

@@ -3,6 +3,7 @@ package collect
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
 	"time"
@@ -197,7 +198,12 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	}
 	// A command is in flight from when a client sends it, so Little's law applies to the service time.
 	mean := l.Service.Observed().Mean()
-	run.Warn(result.WarnLittlesLaw, measure.LittlesLaw(r.inFlight, run.Throughput, mean, run.Commands.Acknowledged))
+	if unsteady := measure.LittlesLaw(r.inFlight, run.Throughput, mean, run.Commands.Acknowledged); unsteady != "" {
+		run.Warn(result.WarnLittlesLaw, unsteady)
+		if expected := run.Throughput * mean / float64(time.Second); expected > 0 {
+			run.ThroughputError = math.Abs(r.inFlight/expected - 1)
+		}
+	}
 	r.warnOfEdges(run, l)
 	run.Warn(result.WarnSuspended, r.suspensions(smr.Time(run.Unavailable))...)
 	run.Warn(result.WarnLateFault, r.lateFaults())

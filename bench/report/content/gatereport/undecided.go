@@ -23,7 +23,11 @@ func fewFailovers(r *result.GateRow) string {
 func (g *report) undecided() string {
 	open := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool { return r.Outcome == stat.Inconclusive.String() })
 	outage := slices.IndexFunc(open, func(r *result.GateRow) bool { return r.Note == result.NoteFewFailovers })
+	doubted := slices.IndexFunc(open, func(r *result.GateRow) bool { return r.Doubted })
 	switch {
+	case doubted >= 0:
+		r := open[doubted]
+		return "Undecided: the runs of " + RunName(r) + " cannot show that " + r.Metric + r.Limit + " holds: " + r.Note + "."
 	case outage >= 0 && open[outage].Old != nil && open[outage].New != nil:
 		return fewFailovers(open[outage])
 	case g.comparesFiles() && len(open) > 0:

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -36,20 +35,21 @@ func expectations(file *result.File) []doc.Block {
 		t.Columns = append(t.Columns, doc.Column{Name: "seed", Optional: 1})
 	}
 	runs := nameRuns([]RunFile{{File: file, config: c}})
-	missed, void := 0, 0
-	var uncertain []string // the reasons to doubt the expectations that were met
+	missed, void, doubted := 0, 0, 0
+	var doubts []string
 	for i := range list {
 		x := &list[i]
 		first := doc.Cell{Text: "met", Tone: doc.Good}
 		if unjudged(file, x) {
 			void++
 			first = doc.Cell{Text: "not valid", Tone: doc.Bad}
-		} else if !x.Met {
+		} else if x.IsMissed() {
 			missed++
 			first = doc.Cell{Text: "MISSED", Tone: doc.Bad}
-		} else if reasons := doubtsAbout(x, runs); len(reasons) > 0 {
-			uncertain = append(uncertain, reasons...)
-			first = doc.Cell{Text: "met, but uncertain", Tone: doc.Doubt}
+		} else if x.IsInconclusive() {
+			doubted++
+			doubts = append(doubts, x.Doubts...)
+			first = doc.Cell{Text: "INCONCLUSIVE", Tone: doc.Doubt}
 		}
 		row := []doc.Cell{first, doc.Words(c.NameOf(x.Protocol)), doc.Words(x.Threshold), doc.Words(foundValue(file.RunOf(x), x))}
 		if several {
@@ -61,6 +61,8 @@ func expectations(file *result.File) []doc.Block {
 	f := doc.Fact{Label: "Expected", Tone: doc.Bad}
 	switch n := len(list); {
 	case missed == 0 && void > 0:
+	case missed == 0 && doubted > 0:
+		f.Tone = doc.Doubt
 	case missed == 0 && len(invalid) > 0: // no expectation applies to those runs, but the scenario did not pass
 		f.Items = []string{fmt.Sprintf("%d of %s met, but the run of %s is %s", n, doc.Plural(n+len(file.Unjudged), "expectation"), invalid[0].name, verdictWord(invalid[0].Run).Text)}
 	case missed == 0 && len(unchecked) > 0:
@@ -79,9 +81,9 @@ func expectations(file *result.File) []doc.Block {
 	if void > 0 {
 		f.Items = append(f.Items, fmt.Sprintf("%d of %s cannot be judged, because a run did not pass the correctness checks", void, doc.Plural(len(list), "expectation")))
 	}
-	if len(uncertain) > 0 {
-		f.Tone = max(f.Tone, doc.Doubt)
-		f.Items = append(f.Items, "uncertain, because "+doc.And(lists.Unique(uncertain)))
+	if doubted > 0 {
+		f.Items = append(f.Items, fmt.Sprintf("%d of %s cannot be decided, because %s",
+			doubted, doc.Plural(len(list), "expectation"), doc.And(lists.Unique(doubts))))
 	}
 	f.Items = slices.Concat(f.Items, countedGaps(&c, list, runs), unansweredCommands(&c, list, runs), missingValues(file), unknownValues(file), unchecked)
 	return []doc.Block{doc.Facts{f}, t}
@@ -160,17 +162,17 @@ func foundValue(r *result.Run, x *result.Expectation) string {
 	case countsNodes:
 		return doc.Count(uint64(*x.Value))
 	}
-	return doc.Bound(wording.Judged(x.Metric, x.Threshold, *x.Value, x.Met), x.AtLeast)
+	return doc.Bound(wording.Judged(x.Metric, x.Threshold, *x.Value, !x.IsMissed()), x.AtLeast)
 }
 
-// missed returns an alarm that lists the scenario expectations that were not met.
+// missed returns an alarm that lists the scenario expectations that were missed.
 func missed(files []RunFile) doc.Facts {
 	var what []string
 	n := 0
 	for i := range files {
 		for k := range files[i].Expectations {
 			x := &files[i].Expectations[k]
-			if n++; !x.Met && !unjudged(files[i].File, x) {
+			if n++; x.IsMissed() && !unjudged(files[i].File, x) {
 				name := files[i].config.NameOf(x.Protocol)
 				what = append(what, name+" "+x.Threshold+", found "+Found(files[i].File, x)+tooLittleLoad(&files[i], x))
 			}
@@ -203,16 +205,25 @@ func tooLittleLoad(f *RunFile, x *result.Expectation) string {
 	return " (the load offered only " + rate(r, offered) + "/s)"
 }
 
-// doubtsAbout returns the reasons why the run of an expectation cannot support the figure that it judged.
-func doubtsAbout(x *result.Expectation, runs []namedRun) (reasons []string) {
-	r := runOf(x, runs)
-	if r == nil {
-		return nil
-	}
-	for _, f := range r.findings {
-		if reason := f.Doubts(measure.Lookup(x.Metric)); reason != "" {
-			reasons = append(reasons, reason)
+// FoundButDoubted is like [Found] for an inconclusive expectation, and adds its doubts.
+func FoundButDoubted(file *result.File, x *result.Expectation) string {
+	return Found(file, x) + ", but " + doc.And(x.Doubts)
+}
+
+// inconclusive returns an alarm that describes the first inconclusive expectation, or nil if there is none.
+func inconclusive(files []RunFile) doc.Facts {
+	var what []string
+	for _, f := range files {
+		for _, x := range lists.Pointers(f.Expectations) {
+			if x.IsInconclusive() {
+				what = append(what, f.config.NameOf(x.Protocol)+" "+x.Threshold+", found "+FoundButDoubted(f.File, x))
+			}
 		}
 	}
-	return reasons
+	if len(what) == 0 {
+		return nil
+	}
+	total := lists.SumOf(files, func(f RunFile) int { return len(f.Expectations) })
+	text := fmt.Sprintf("%d of %s: %s", len(what), doc.Plural(total, "expectation"), what[0])
+	return doc.Facts{{Label: "Inconclusive", Tone: doc.Doubt, Alarm: true, Items: []string{text}}}
 }

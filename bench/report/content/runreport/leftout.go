@@ -48,7 +48,7 @@ func countedGaps(c *config.Config, list []result.Expectation, runs []namedRun) [
 // protocol that leave them out for the same reason.
 func unansweredCommands(c *config.Config, list []result.Expectation, runs []namedRun) []string {
 	judged := judgedRuns(list, runs, func(x *result.Expectation, r *namedRun) bool {
-		return x.Met && measure.Lookup(x.Metric).IsLatency() && unansweredShare(r) > 0
+		return !x.IsMissed() && measure.Lookup(x.Metric).IsLatency() && unansweredShare(r) > 0
 	})
 	type reason struct {
 		protocol                 string

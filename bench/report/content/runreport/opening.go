@@ -110,6 +110,9 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	for _, f := range missed(files) {
 		alarms = append(alarms, subject+" missed "+f.Items[0]+".")
 	}
+	for _, f := range inconclusive(files) {
+		alarms = append(alarms, subject+" could not decide "+f.Items[0]+".")
+	}
 	s := opening(runs, alarms, seeWarnings(runs))
 	s.Add(interruption(files, runs), notRun(files), followed(files))
 	s.Add(wording.LinkModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...))

@@ -52,7 +52,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		d.Title += ": " + doc.And(names)
 	}
 	top := doc.Section{Summary: true}
-	invalid, unmet := invalidRuns(runs), missed(files)
+	invalid, unmet := invalidRuns(runs), slices.Concat(missed(files), inconclusive(files))
 	top.Add(slices.Concat(invalid, unmet), safetyFacts(runs))
 	top.Add(opening(runs, nil, "").Blocks...)
 	top.Add(interruption(files, runs), notRun(files), followed(files))

@@ -1,0 +1,66 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/consbench/consbench/bench/result"
+)
+
+const overloadedRun = "--apply-latency 1ms --rate 1200/s -d 2s"
+
+func TestDoubtedLimitsAreInconclusive(t *testing.T) {
+	const (
+		skippedCrash = "--rate 200/s -d 2s --fault 'crash leader at 1s for 500ms; crash leader at 1050ms for 500ms'"
+		rareStalls   = "--rate 50/s -d 1s --sync-latency 'p0=1ms p99=2ms p100=40ms'"
+	)
+	for name, test := range map[string]struct{ flags, doubted, holds string }{
+		"overload":        {overloadedRun, "p99<=1s", "p99>=100ms"},
+		"late answers":    {flags: overloadedRun, doubted: "goodput>=900/s"},
+		"backlog":         {overloadedRun, "availability>=99%", "throughput>=500/s"},
+		"over capacity":   {"--rate 1000/s --apply-latency 1.03ms", "p99<=200ms", "throughput>=500/s"},
+		"skipped fault":   {skippedCrash, "p90<=1s", "p50@before<=1s"},
+		"untested fault":  {untestedCrash, "unavailable<=50ms", "messages/commit<=100"},
+		"no commands":     {flags: "--rate 0.1/s", doubted: "refused<=0"},
+		"rare stalls":     {rareStalls, "p50<=50ms", "p50<=1s"},
+		"unreliable disk": {"--rate 50/s -d 1s --sync-latency '" + writeFewSyncs(t) + "'", "p50<=1s", "messages/commit<=100"},
+		"empty queues":    {"--clients 150 --apply-latency 10ms", "response.mean<=1.4s", "response.mean<=1.6s"},
+		"few rounds":      {"--clients 8 --client-delay 150ms -d 1s", "throughput>=30/s", "throughput>=10/s"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runLine(t, 4, "run --quiet "+test.flags+" --threshold "+test.doubted)
+			if test.holds != "" {
+				runLine(t, 0, "run --quiet "+test.flags+" --threshold "+test.holds)
+			}
+		})
+	}
+}
+
+func TestInconclusiveLimitInEveryFormat(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("GITHUB_ACTIONS", "")
+	const run = "run --quiet " + overloadedRun
+	runLine(t, 99, run+" --threshold p99<=1s --threshold p50<=1ms")
+	runLine(t, 4, run+" --threshold p99<=1s -o doubted.json")
+	file, err := result.Load("doubted.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if x := file.Expectations[0]; x.Met || !x.IsInconclusive() {
+		t.Errorf("the stored expectation is %+v", x)
+	}
+	runLine(t, 0, "export --to junit doubted.json", `failures="1"`, `type="inconclusive"`)
+}
+
+func TestGateDoubtsLimitsAsRunDoes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("GITHUB_ACTIONS", "")
+	const run = "run --quiet " + overloadedRun
+	runLine(t, 0, run+" -o plain.json")
+	runLine(t, 4, run+" -o limited.json --threshold p99<=1s")
+	for _, sides := range []string{"plain.json plain.json", "--baseline plain.json"} {
+		runLine(t, 0, "gate --quiet "+sides+" --threshold p99<=+5%")
+		runLine(t, 4, "gate --quiet "+sides+" --threshold p99<=1s --inconclusive warn")
+	}
+	runLine(t, 4, "gate --quiet plain.json limited.json")
+	runLine(t, 4, "gate --quiet --baseline limited.json")
+}
