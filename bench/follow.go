@@ -24,10 +24,12 @@ type Second struct {
 
 	// Responses has the response times of the commands that were acknowledged in it. It is valid only during the call.
 	Responses *measure.Histogram
+	// Failed is the number of commands that ended in it with an error or a timeout, and without an acknowledgement.
+	Failed uint64
 
 	// The rest is the state at its end.
 	Leader  smr.NodeID    // as in [Update]
-	Gap     time.Duration // how long the clients had been waiting without an acknowledgement
+	Gap     time.Duration // how long the clients had been waiting or failing without an acknowledgement
 	Outages time.Duration // the length of all outages of the run so far, including one that had not ended
 }
 
@@ -87,8 +89,8 @@ func (r *runner) reportSecond(p *period, end smr.Time) {
 	f.outages = max(f.outages, outages) // A counter must not fall if the first responses change the limit of an outage.
 	r.options.Follower.Second(Second{
 		At: time.Duration(f.reported), Time: r.timeOfDay(f.reported), Length: time.Duration(end - f.reported),
-		Responses: f.responses, Leader: r.report.knownLeader(p.leaderAt(end)),
-		Gap: time.Duration(gap), Outages: time.Duration(f.outages),
+		Responses: f.responses, Failed: r.clients.FailedIn(int(f.reported / smr.Time(time.Second))),
+		Leader: r.report.knownLeader(p.leaderAt(end)), Gap: time.Duration(gap), Outages: time.Duration(f.outages),
 	})
 	f.reported = end
 }

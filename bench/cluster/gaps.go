@@ -57,7 +57,7 @@ func (g *GapWatch) Inspect(now smr.Time) (ended []measure.Gap, waitingSince smr.
 	}
 	records := make([]*measure.Availability, len(l.workers))
 	for i, w := range l.workers {
-		l.driver.Do(l.first+i, func() { records[i] = w.CommitGaps().Since(g.seen, g.least) })
+		l.driver.Do(l.first+i, func() { records[i] = w.CommitGaps().Since(g.seen, now, g.least) })
 	}
 	for _, gap := range measure.NewOutages(measure.Gap{From: g.seen, To: smr.Never}, records...).Gaps(g.least) {
 		if gap.To == smr.Never {
@@ -85,6 +85,15 @@ func (g *GapWatch) pollRemote(now smr.Time) (ended []measure.Gap) {
 		g.served, g.acknowledged = now, acknowledged
 	}
 	return ended
+}
+
+// FailedIn returns the number of commands of the local workers that failed in a second of the measured period, which
+// counts from 0.
+func (l *Clients) FailedIn(second int) (failed uint64) {
+	for i, w := range l.workers {
+		l.driver.Do(l.first+i, func() { failed += w.FailedIn(second) })
+	}
+	return failed
 }
 
 // AdvanceSeries makes the local workers hand over the intervals of the time series that end by the given time, which

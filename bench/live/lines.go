@@ -35,6 +35,7 @@ type secondLine struct {
 	head
 	Length       int64       `json:"length_ns"`
 	Acknowledged uint64      `json:"acknowledged"`
+	Failed       uint64      `json:"failed"`
 	P50          *smr.Time   `json:"response.p50_ns"`
 	P99          *smr.Time   `json:"response.p99_ns"`
 	Longest      *smr.Time   `json:"response.max_ns"`
@@ -81,7 +82,7 @@ func (l *Lines) Event(e bench.Event) {
 // Second implements [bench.Follower].
 func (l *Lines) Second(s bench.Second) {
 	line := secondLine{
-		head: l.head("second", s.Time, s.At), Length: int64(s.Length), Acknowledged: s.Responses.Count(),
+		head: l.head("second", s.Time, s.At), Length: int64(s.Length), Acknowledged: s.Responses.Count(), Failed: s.Failed,
 		P50: quantile(s.Responses, .5), P99: quantile(s.Responses, .99), Gap: int64(s.Gap), Outages: int64(s.Outages),
 	}
 	if line.Acknowledged > 0 {

@@ -19,6 +19,7 @@ type Metrics struct {
 	name      string
 	measuring bool
 	responses *measure.Histogram
+	failed    uint64
 	measured  time.Duration
 	faults    int
 	outages   int           // that have ended
@@ -54,6 +55,7 @@ func (m *Metrics) Second(s bench.Second) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.responses.Merge(s.Responses)
+	m.failed += s.Failed
 	m.measured += s.Length
 	m.latest = s
 }
@@ -75,6 +77,7 @@ func (m *Metrics) page() (p exposition.Page) {
 	p.Single("measured_seconds_total", "counter", "Time that the other counters cover.", m.measured.Seconds())
 	p.Single("acknowledged_total", "counter", "Commands that were acknowledged.", float64(m.responses.Count()))
 	p.Distribution("response_seconds", "Response time of those commands.", m.responses)
+	p.Single("failed_total", "counter", "Commands that ended with an error or a timeout.", float64(m.failed))
 	p.Single("faults_total", "counter", "Scheduled faults that have begun.", float64(m.faults))
 	p.Single("outages_total", "counter", "Outages that have ended.", float64(m.outages))
 	outageTime := m.earlier + m.latest.Outages

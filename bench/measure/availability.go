@@ -22,7 +22,7 @@ const (
 // show that the outage of another worker was one of the whole cluster.
 const alwaysKept = smr.Time(50 * time.Millisecond)
 
-// Gap is an interval in which clients were waiting but no command was acknowledged.
+// Gap is an interval in which no command was acknowledged, while clients were waiting or their commands kept failing.
 type Gap struct{ From, To smr.Time }
 
 // Length is To - From.
@@ -37,7 +37,7 @@ type quiet struct {
 }
 
 // Availability records the availability of the cluster as one worker saw it. The worker reports
-// whether it has commands in flight and when one is acknowledged, with non-decreasing times. Only
+// whether it has commands in flight and when one is acknowledged or fails, with non-decreasing times. Only
 // the longest quiet intervals and those that may be outages are stored, so memory use does not grow with the load.
 type Availability struct {
 	last   smr.Time // time of the last acknowledgement
@@ -46,6 +46,8 @@ type Availability struct {
 	since  smr.Time // start of the current waiting span
 	first  Gap      // with more, the completed waiting spans since last
 	more   []Gap
+
+	failure firstFailure
 
 	limit  smr.Time // a longer gap may be an outage; at most alwaysKept
 	shared bool     // there are other workers
@@ -106,10 +108,13 @@ func (a *Availability) Acknowledged(now smr.Time) {
 		if a.asking {
 			a.span(Gap{max(a.since, a.last), now})
 		}
+		latest := a.latestSpan()
+		latest.To = min(latest.To, now)
 		a.keep(quiet{Gap{max(a.last, 0), now}, a.first, a.more})
 	}
 	a.opened = min(a.opened, now)
 	a.last, a.first, a.more = now, Gap{}, a.more[:0]
+	a.failure = firstFailure{}
 }
 
 // keep stores a copy of q, unless it is neither needed nor among the longest.
@@ -131,17 +136,32 @@ func (a *Availability) rank(q quiet) smr.Time {
 	return q.Length()
 }
 
-// Waited returns for how long the worker has been waiting for an acknowledgement at now.
-func (a *Availability) Waited(now smr.Time) smr.Time {
-	if !a.asking {
-		return 0
+// waitingSince returns the start of the gap that is open at now, or Never.
+func (a *Availability) waitingSince(now smr.Time) smr.Time {
+	since := smr.Never
+	if a.asking {
+		since = max(a.since, a.last)
 	}
-	return now - max(a.since, a.last)
+	if latest := a.latestSpan(); latest.Length() > 0 && latest.To >= min(since, now) {
+		since = min(since, latest.From)
+	}
+	return since
 }
 
-// Since returns a copy of a for [NewOutages], with the gaps of at least the given length that ended after t.
-func (a *Availability) Since(t, least smr.Time) *Availability {
-	part := &Availability{last: a.last, asking: a.asking, since: a.since, first: a.first, more: slices.Clone(a.more)}
+// Waited returns the length of the longest gap between the latest acknowledgement and now.
+func (a *Availability) Waited(now smr.Time) smr.Time {
+	longest := max(now-min(a.waitingSince(now), now), min(a.first.To, now)-a.first.From)
+	for _, g := range a.more {
+		longest = max(longest, min(g.To, now)-g.From)
+	}
+	return longest
+}
+
+// Since returns a copy of a for [NewOutages], with the gaps of at least the given length that ended after t, and the one
+// that is open at now. It leaves out any other gap after the latest acknowledgement, because a failure may yet extend it.
+func (a *Availability) Since(t, now, least smr.Time) *Availability {
+	since := a.waitingSince(now)
+	part := &Availability{last: a.last, asking: since != smr.Never, since: since}
 	stored := a.kept
 	if n := len(a.settled); n > 0 { // The latest gaps may have been settled just now.
 		stored = slices.Concat(a.settled[n-1], a.kept)
@@ -153,15 +173,23 @@ func (a *Availability) Since(t, least smr.Time) *Availability {
 // FirstAcknowledged returns the time of the first acknowledgement, or Never if there was none.
 func (a *Availability) FirstAcknowledged() smr.Time { return a.opened }
 
+// latestSpan returns the latest of the completed waiting spans, which is empty if there is none.
+func (a *Availability) latestSpan() *Gap {
+	if n := len(a.more); n > 0 {
+		return &a.more[n-1]
+	}
+	return &a.first
+}
+
 func (a *Availability) span(g Gap) {
-	switch {
+	switch latest := a.latestSpan(); {
 	case g.To <= g.From:
 	case a.first == Gap{}:
 		a.first = g
-	case len(a.more) < askSpans:
+	case g.From > latest.To && len(a.more) < askSpans:
 		a.more = append(a.more, g)
-	default: // too many spans: extend the last one over the pause
-		a.more[askSpans-1].To = g.To
+	default: // They overlap, or there are too many spans and the last one is extended over the pause.
+		*latest = Gap{min(latest.From, g.From), max(latest.To, g.To)}
 	}
 }
 

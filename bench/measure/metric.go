@@ -131,7 +131,7 @@ func (m Metric) IsShare() bool {
 
 // Definitions is the version of the metric definitions, and is stored in results. The table in
 // result/values/definitions.go says what each version changed.
-const Definitions = 11
+const Definitions = 12
 
 // Metrics returns a copy of the registry, in the order used by reports.
 func Metrics() []Metric { return slices.Clone(registry) }

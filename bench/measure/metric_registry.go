@@ -72,8 +72,9 @@ var entries = slices.Concat(
 	),
 	inTable("unavailability",
 		define("unavailable", Nanoseconds, Lower, true, LongestGap, Outage,
-			"The length of the longest gap, which is a time in which clients were waiting but no command was "+
-				"acknowledged. A late acknowledgement also ends a gap, because it counts towards throughput. An "+
+			"The length of the longest gap, which is a time in which no command was acknowledged, while clients were "+
+				"waiting or their commands failed one after another. A late acknowledgement also ends a gap, because "+
+				"it counts towards throughput. An "+
 				"unfinished gap makes the value a lower bound. With several groups, it is the longest gap of any one "+
 				"group. The tables of faults, reads and endpoints have it under `longest gap`."),
 		define("downtime", Nanoseconds, Lower, true, Other, Detail,

@@ -239,8 +239,10 @@ func (c *Cluster) count(e *endpoint, began, now smr.Time, likeProbe bool, err er
 		if period.Has(now) {
 			e.available.Acknowledged(now - period.From())
 		}
-		e.available.Asking(max(now-period.From(), 0), e.open > 0) // after an error, the wait continues
+	} else if period.Has(now) {
+		e.available.Failed(began-period.From(), now-period.From(), smr.Never) // The probes never pause.
 	}
+	e.available.Asking(max(now-period.From(), 0), e.open > 0)
 	if err != nil && !errors.Is(err, smr.ErrNotApplied) {
 		e.unanswered = true
 	}

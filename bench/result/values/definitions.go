@@ -73,6 +73,9 @@ var redefinitions = []redefinition{
 
 	// A short gap is no outage if the leader has lost only the quorum for elections.
 	{version: 11, affects: inFamily("downtime"), only: mayLackOnlyElectionQuorum},
+
+	// While commands fail one after another, the gap lasts until the next acknowledgement.
+	{version: 12, affects: dependsOnGaps, only: mayHaveFailedInTurn},
 }
 
 // Redefined reports whether a metric of r, which was recorded with the given version of
@@ -115,6 +118,19 @@ func isFirstPercentile(metric string) bool {
 
 func isOfFailovers(metric string) bool {
 	return strings.HasPrefix(metric, "election.") && metric != "election.split_votes"
+}
+
+// dependsOnGaps reports whether a metric is the length of gaps, or belongs to a period that an outage may end.
+func dependsOnGaps(metric string) bool {
+	isOfGaps := hasPrefix("unavailable", "read.unavailable", "write.unavailable", "election.unavailable", "downtime",
+		"operation.pause", "quorum.recovery")
+	return isOfGaps(metric) || isOfPeriod(metric)
+}
+
+// mayHaveFailedInTurn reports whether several commands of r may have failed. Only programs and servers fail commands, and
+// consbench cannot see inside those.
+func mayHaveFailedInTurn(r *result.Run) bool {
+	return r.Commands.Unknown > 1 && !r.Covers(result.AspectInternals)
 }
 
 func isAvailability(metric string) bool { return metric == "availability" }

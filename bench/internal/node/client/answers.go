@@ -1,6 +1,8 @@
 package client
 
 import (
+	"cmp"
+
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -40,11 +42,14 @@ func (w *Worker) endWait(gaps *measure.Availability, at smr.Time) {
 
 // CommitGaps returns the gaps of the writes in a workload with reads and writes, and otherwise those of all commands.
 // Only the worker's own goroutine may use them.
-func (w *Worker) CommitGaps() *measure.Availability {
+func (w *Worker) CommitGaps() *measure.Availability { return cmp.Or(w.gapsOfWrites(), w.Gaps) }
+
+// gapsOfWrites returns nil unless the workload has reads and writes, and their gaps are recorded separately.
+func (w *Worker) gapsOfWrites() *measure.Availability {
 	if w.kinds != nil && w.Mix.ReadShare() < 1 {
 		return w.kinds.Write.Gaps
 	}
-	return w.Gaps
+	return w.writeGaps
 }
 
 // process processes responses to g, and reports whether any command was acknowledged
@@ -187,7 +192,7 @@ func (w *Worker) abandon(g *group, now smr.Time, n int, session uint32, seq uint
 		w.kinds.giveUp(false, now, o.intended, o.first)
 		g.stats.giveUp(now, o.intended)
 	}
-	w.answered(g, now, g.slots[n].intended, false, 1, false)
+	w.recordFailure(&g.slots[n], now)
 	if w.writeGaps != nil {
 		w.writeEnded(g.slots[n].op, now, false)
 	}

@@ -213,6 +213,7 @@ type Worker struct {
 	writeGaps  *measure.Availability // nil unless Parts.WatchWrites applies
 	openWrites int                   // counted only for writeGaps
 
+	failures    failures
 	replicaGaps []ReplicaGaps // by route; see [Worker.newReplicaGaps]
 	moves       []Move
 }
@@ -232,6 +233,7 @@ func NewWorker(o Options, p Parts) *Worker {
 		shortest:  smr.Never,
 		ledger:    newLedger(p.Histogram),
 		members:   allMembers(nodes),
+		failures:  failures{pauses: pausesOf(o.Phases)},
 	}
 	if o.Sizes != nil {
 		w.Recent = false // Otherwise the timing of the responses would decide the IDs, and so the sizes, of the arrivals.

@@ -78,15 +78,13 @@ func (g *group) asked(get bool, n int, intended smr.Time) {
 	}
 }
 
-// answered records that n requests of g were acknowledged or abandoned. The last of them was due at intended.
-func (w *Worker) answered(g *group, now, intended smr.Time, get bool, n int, acknowledged bool) {
+// answered records that n requests of g were acknowledged. The last of them was due at intended.
+func (w *Worker) answered(g *group, now, intended smr.Time, get bool, n int) {
 	for _, class := range classesOf(get) {
 		gap := &g.gaps[class]
 		gap.requests -= n
-		if acknowledged || gap.requests == 0 {
-			w.endGap(g, class, now, acknowledged)
-		}
-		if acknowledged && (gap.shortest == 0 || now-intended < gap.shortest) {
+		w.endGap(g, class, now, true)
+		if gap.shortest == 0 || now-intended < gap.shortest {
 			gap.shortest = now - intended
 		}
 	}
@@ -128,5 +126,5 @@ func (w *Worker) countInGroup(g *group, now smr.Time, due []measure.Batch) {
 			g.stats.add(now-d.Start, d.N)
 		}
 	}
-	w.answered(g, now, due[len(due)-1].Start, w.streak.get, n, true)
+	w.answered(g, now, due[len(due)-1].Start, w.streak.get, n)
 }

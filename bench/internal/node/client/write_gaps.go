@@ -50,15 +50,18 @@ func (w *Worker) writeOpened(op command.Op, intended, now smr.Time) {
 	}
 }
 
-// writeEnded records the end of such a command. If its client has given up, the gap lasts until another write is
-// acknowledged.
+// writeEnded records the end of such a command.
 func (w *Worker) writeEnded(op command.Op, now smr.Time, acknowledged bool) {
 	if op == command.Read {
 		return
 	}
 	w.openWrites--
-	if from := w.Measured.From(); acknowledged && now >= from {
-		w.writeGaps.Acknowledged(now - from)
-		w.writeGaps.Asking(now-from, w.openWrites > 0)
+	at := now - w.Measured.From()
+	if at < 0 {
+		return
 	}
+	if acknowledged {
+		w.endWait(w.writeGaps, at)
+	}
+	w.writeGaps.Asking(at, w.openWrites > 0)
 }
