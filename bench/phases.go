@@ -86,25 +86,26 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 		return err
 	}
 	setup := &launch.Setup{
-		Plan:         r.cfg,
-		Protocol:     r.protocol,
-		Schedule:     r.schedule,
-		Logs:         r.logs.Path(),
-		Version:      ProgramVersion(),
-		Lean:         r.cfg.Network == NetworkSim && r.heap == nil, // Baselines record the heap with buffers of full size.
-		MeasuresHeap: r.heap != nil,
-		Measured:     r.measured,
-		Series:       r.series,
-		Evidence:     r.evidence,
-		Connections:  &r.connections,
-		Trace:        r.options.Trace,
-		Explore:      r.options.Explore != nil,
-		Notify:       r.options.Notify,
-		Waiting:      r.options.Waiting,
-		Announce:     r.options.Announce,
-		Abort:        func(reason error) { abort(abortError{reason}) },
-		Interrupted:  ctx.Done(),
-		Rehearse:     func(start launch.Func, j launch.Journal) error { return r.rehearse(ctx, start, j) },
+		Plan:           r.cfg,
+		Protocol:       r.protocol,
+		Schedule:       r.schedule,
+		Logs:           r.logs.Path(),
+		Version:        ProgramVersion(),
+		Lean:           r.cfg.Network == NetworkSim && r.heap == nil, // Baselines record the heap with buffers of full size.
+		MeasuresHeap:   r.heap != nil,
+		TimesElections: r.options.Failovers != nil,
+		Measured:       r.measured,
+		Series:         r.series,
+		Evidence:       r.evidence,
+		Connections:    &r.connections,
+		Trace:          r.options.Trace,
+		Explore:        r.options.Explore != nil,
+		Notify:         r.options.Notify,
+		Waiting:        r.options.Waiting,
+		Announce:       r.options.Announce,
+		Abort:          func(reason error) { abort(abortError{reason}) },
+		Interrupted:    ctx.Done(),
+		Rehearse:       func(start launch.Func, j launch.Journal) error { return r.rehearse(ctx, start, j) },
 	}
 	r.system, err = r.backend.start(setup)
 	if err != nil {

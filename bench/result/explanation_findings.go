@@ -16,6 +16,19 @@ var findingRows = []Explanation{
 			"then crash it.",
 	},
 	{
+		Code: FindingNoFailover, Category: CategoryFindings, Severity: SeverityQualifies,
+		Meaning: "The lost writes of a running cluster were counted, but [no failover was " +
+			"seen](../your-system/lost-writes.md#if-no-other-node-takes-over), so a limit on them is inconclusive.",
+		Advice: "Cause the failover while consbench is measuring, or add `--fault none` if you expect none.",
+	},
+	{
+		Code: FindingSecondLeader, Category: CategoryFindings, Severity: SeverityQualifies,
+		Meaning: "A described server claimed to lead for at least half a second while another one kept serving " +
+			"[the clients](../your-system/server-description.md#which-node-the-clients-use).",
+		Advice: "Make the cluster stop or demote its old leader before it promotes a new one, and before the old " +
+			"one returns. Otherwise the writes to one of them can be lost.",
+	},
+	{
 		Code: FindingNoCommands, Category: CategoryFindings, Severity: SeverityQualifies,
 		Meaning: "The load was so light that no command was sent.",
 		Advice:  "Raise the rate or `--duration`.",

@@ -14,6 +14,8 @@ const (
 	FindingSmallPart         WarningCode = "small_part"
 	FindingLostWrites        WarningCode = "lost_writes"
 	FindingUntestedLoss      WarningCode = "untested_loss"
+	FindingNoFailover        WarningCode = "no_failover"
+	FindingSecondLeader      WarningCode = "second_leader"
 	FindingNoLostWrites      WarningCode = "no_lost_writes"
 	FindingUnrecovered       WarningCode = "unrecovered"
 	FindingLivelock          WarningCode = "livelock"

@@ -2,6 +2,7 @@ package result
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/consbench/consbench/bench/fault"
@@ -9,6 +10,9 @@ import (
 
 // CheckReadBack is the name of the check of a run with --allow-lost-writes that every acknowledged key was read.
 const CheckReadBack = "writes read back"
+
+// CheckOnePrimary is the name of the check of such a run that fails if several nodes still acknowledge writes at the end.
+const CheckOnePrimary = "one primary at the end"
 
 // AdviceToCountLosses is part of the detail of a check that has found a lost write, if the run could have counted them.
 const AdviceToCountLosses = "if writes may be lost by design, count them with consbench run --allow-lost-writes"
@@ -115,6 +119,19 @@ func (f *Fault) callsForFailover(nodes int) bool {
 		}
 		return false
 	}
+}
+
+// LacksFailover reports whether the lost writes of a running cluster were counted although its user was to cause a
+// failover, and none was seen. With one address, any disturbance counts as one.
+func (r *Run) LacksFailover() bool {
+	hasFault := slices.ContainsFunc(r.Faults, func(f Fault) bool { return f.Skipped == "" })
+	if r.Running == nil || r.Running.NoFailoverExpected || hasFault || !r.LostWrites.Counted() {
+		return false
+	}
+	if r.Nodes == 1 {
+		return r.Running.Undisturbed
+	}
+	return !r.LostWrites.TookOverSince(math.MinInt64)
 }
 
 // FaultWithoutTakeover returns [Run.LastFaultOfLeader] if the lost writes were counted, but no other node took over after

@@ -174,6 +174,8 @@ type Run struct {
 	QuorumRule QuorumRule `json:"quorum_rule,omitempty"`
 	// EndState is the state of described servers after a run with a schedule, or after a node has exited by itself.
 	EndState *EndState `json:"end_state,omitempty"`
+	// SecondLeader is the longest time with two leaders among described servers. It is nil if none lasted half a second.
+	SecondLeader *SecondLeader `json:"second_leader,omitempty"`
 	// LostWrites is nil without --allow-lost-writes.
 	LostWrites *LostWrites `json:"lost_writes,omitempty"`
 

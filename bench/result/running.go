@@ -9,6 +9,11 @@ type Running struct {
 	// LeaderChanges lists the changes that the polls showed after the measured period had begun, whatever caused them.
 	// With one address, or without a status that finds the leader, they are unknown.
 	LeaderChanges []LeaderChange `json:"leader_changes,omitempty"`
+	// Undisturbed says that no request of the clients failed, that no server closed a connection, and that the clients'
+	// address did not move.
+	Undisturbed bool `json:"undisturbed,omitempty"`
+	// NoFailoverExpected is set by --fault none.
+	NoFailoverExpected bool `json:"no_failover_expected,omitempty"`
 }
 
 // LeaderChange is a change of leader that a poll has shown.

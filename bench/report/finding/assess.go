@@ -41,7 +41,7 @@ type Evidence struct {
 
 // aboutEndState are the findings that describe or explain the state in which a run has left described servers.
 var aboutEndState = []result.WarningCode{
-	result.WarnTwoLeaders, result.WarnNoLeader, result.WarnNotRejoined, result.WarnCommandOutput,
+	result.WarnTwoLeaders, result.FindingSecondLeader, result.WarnNoLeader, result.WarnNotRejoined, result.WarnCommandOutput,
 }
 
 // Assess returns the findings of a run of c in the order of their harm to users, followed by the run's warnings.

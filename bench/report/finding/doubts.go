@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
@@ -62,6 +63,8 @@ func (f Finding) Doubts(l MetLimit) string {
 		return nothingSent + " during a fault"
 	case f.Code == result.FindingSkippedFault && dependsOnFaults:
 		return "a scheduled fault was skipped"
+	case f.Code == result.FindingNoFailover && slices.Contains(lossMetrics, m.Name):
+		return UnseenFailover
 	case f.Code == result.FindingOverCapacity && (suffersFromBacklog || isRate && !l.holdsAtCapacity(f.Value)):
 		return "the requested rate exceeds the capacity"
 	case f.Code == result.FindingOverloaded && suffersFromBacklog:

@@ -31,6 +31,8 @@ var kinds = []kind{
 	{result.WarnTwoLeaders, promoted(result.WarnTwoLeaders), detail},
 	{result.FindingLostWrites, lostWrites, detail},
 	{result.FindingUntestedLoss, untestedLoss, detail},
+	{result.FindingNoFailover, noFailover, detail},
+	{result.FindingSecondLeader, secondLeader, detail},
 	{result.FindingNoCommands, noCommands, func(f Finding) string { return nothingSent + ", because " + f.Detail }},
 	{result.WarnSameVersion, promoted(result.WarnSameVersion), detail},
 	{result.WarnUnreplicated, promoted(result.WarnUnreplicated), detail},

@@ -18,6 +18,9 @@ var lossMetrics = []string{"lost.writes", "lost.window"}
 // NoTakeover is the reason why the lost writes of a run with a [result.Run.FaultWithoutTakeover] meet no limit.
 const NoTakeover = "a fault hit the leader and no other node took over"
 
+// UnseenFailover is the reason why a limit on the lost writes of a run that [result.Run.LacksFailover] is inconclusive.
+const UnseenFailover = "no failover was seen"
+
 // lostWrites finds the acknowledged writes that a leader lacked at the end.
 func lostWrites(_ *config.Config, r *result.Run) []Finding {
 	l := r.LostWrites
@@ -34,6 +37,9 @@ func lostWrites(_ *config.Config, r *result.Run) []Finding {
 			return fmt.Sprintf("n%d lacks %s, %s", at.Node, doc.Count(at.Lost), originOfLoss(at))
 		})
 		text = "of " + all + " acknowledged writes, " + strings.Join(counts, "; ")
+	}
+	if r.Running != nil && r.Running.Undisturbed && l.Takeovers == 0 && len(l.Leaders) == 1 {
+		text += "; no request failed, so a possible cause is that the server evicted the keys"
 	}
 	evidence := Evidence{Value: values.Figure{Value: float64(worst.Lost)}, Detail: text}
 	return []Finding{{Metrics: lossMetrics, From: worst.From, Until: worst.Until, Evidence: evidence}}
@@ -69,6 +75,8 @@ func whyLossIsUntested(r *result.Run) string {
 	switch {
 	case r.FaultWithoutTakeover() != nil && l.Takeovers > 0:
 		return "no other node took over after the last fault of the leader, so the run does not show what that failover loses"
+	case r.LacksFailover(), r.Running != nil && r.Running.NoFailoverExpected:
+		return ""
 	case r.Nodes == 1, l.Isolated > 0: // The nodes behind a single address are not known.
 		return ""
 	case l.Takeovers > 0 && awaitsFaultsByHand(r): // Neither is the fault.
@@ -101,10 +109,34 @@ func untestedLoss(_ *config.Config, r *result.Run) []Finding {
 	return []Finding{{Metrics: lossMetrics, Evidence: Evidence{Detail: text}}}
 }
 
-// noLostWrites finds a count of 0 that [untestedLoss] does not state.
+// noFailover finds a count of a drill in which nothing happened.
+func noFailover(_ *config.Config, r *result.Run) []Finding {
+	if !r.LacksFailover() || !r.LostWrites.Complete() {
+		return nil
+	}
+	text := UnseenFailover + ", so the run does not show what one loses; if you expected none, add --fault none"
+	if r.LostWrites.Worst().Lost == 0 {
+		text = noneLost(r.LostWrites) + ", but " + text
+	}
+	return []Finding{{Metrics: lossMetrics, Evidence: Evidence{Detail: text}}}
+}
+
+// secondLeader finds a node that claimed to lead while another one kept serving the clients.
+func secondLeader(_ *config.Config, r *result.Run) []Finding {
+	s := r.SecondLeader
+	if s == nil {
+		return nil
+	}
+	length := float64(s.Length())
+	text := fmt.Sprintf("n%d claimed to lead for %s from %s, while n%d kept serving the clients",
+		s.Node, doc.Duration(length), doc.Seconds(s.From), s.Serving)
+	return []Finding{{From: s.From, Until: s.Until, Evidence: Evidence{Value: values.Figure{Value: length}, Detail: text}}}
+}
+
+// noLostWrites finds a count of 0 that neither [untestedLoss] nor [noFailover] states.
 func noLostWrites(_ *config.Config, r *result.Run) []Finding {
 	l := r.LostWrites
-	if !l.Complete() || l.Worst().Lost > 0 || whyLossIsUntested(r) != "" {
+	if !l.Complete() || l.Worst().Lost > 0 || whyLossIsUntested(r) != "" || r.LacksFailover() {
 		return nil
 	}
 	return []Finding{{Metrics: lossMetrics, Evidence: Evidence{Detail: noneLost(l)}}}

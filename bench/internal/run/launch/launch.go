@@ -30,6 +30,7 @@ type Setup struct {
 	Version  string // of this program, which remote nodes compare with theirs
 
 	Lean, MeasuresHeap bool // see [cluster.Options]
+	TimesElections     bool // the run is a series of election trials
 
 	// The system reports to these.
 	Measured    *measure.Period

@@ -65,6 +65,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		if err := c.ValidateFaults(run.Schedule, c.Nodes); err != nil { // The number of witnesses is now known.
 			return nil, &config.FieldError{Flag: "fault", Msg: err.Error()}
 		}
+		o.FollowsClaims = run.Explore || run.TimesElections
 		o.HasSchedule = len(run.Schedule) > 0 || c.IsRunning() // The user may cause faults.
 	}
 	if c.NeedsSizedValues() || isDescribed {

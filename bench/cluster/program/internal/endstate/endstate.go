@@ -27,6 +27,7 @@ type Watch struct {
 	cuts    map[fault.Link]int // the number of active faults that let nothing pass
 
 	disturbedAt atomic.Int64 // when a fault or an operation last began or ended
+	newClaimAt  smr.Time     // when a node last began to claim to lead
 	beganAt     smr.Time     // of the stage settling
 	rivalsSince smr.Time     // since when several nodes have claimed to lead in that stage; 0 if they do not
 
@@ -85,6 +86,10 @@ func (w *Watch) ids() []smr.NodeID { return cluster.Members(len(w.nodes)) }
 
 // Disturb gives the cluster its whole time to settle from now. It is safe for concurrent use.
 func (w *Watch) Disturb() { w.disturbedAt.Store(int64(w.cluster.Now())) }
+
+// NoteClaim is called when a node has begun to claim to lead. The cluster then has its whole time to settle, because it may
+// have yet to demote another leader.
+func (w *Watch) NoteClaim() { w.newClaimAt = w.cluster.Now() }
 
 // FaultChanged is called when a fault has begun (change is 1) or ended (-1).
 func (w *Watch) FaultChanged(f cluster.Fault, change int) {
@@ -182,7 +187,8 @@ func (w *Watch) Advance() (left smr.Time, done bool) {
 // deadline returns when the cluster has had its time to settle.
 func (w *Watch) deadline() smr.Time {
 	limit := w.opts.StartLimit
-	return max(smr.Time(w.disturbedAt.Load())+limit, w.beganAt+min(limit, leastSettling))
+	claimedAt := min(w.newClaimAt, w.beganAt+limit) // A leader that keeps changing must not prevent the end.
+	return max(smr.Time(w.disturbedAt.Load())+limit, claimedAt+limit, w.beganAt+min(limit, leastSettling))
 }
 
 // keepsWaiting reports whether the stage settling goes on. rivals is nil unless several nodes claim to lead.

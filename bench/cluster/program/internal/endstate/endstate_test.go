@@ -159,3 +159,15 @@ func TestInterruptedContestBlamesNoNode(t *testing.T) {
 		t.Errorf("after %d requests, the warning is: %s", len(c.requests), text)
 	}
 }
+
+func TestTimeToSettleCountsFromTheLastNewClaim(t *testing.T) {
+	c := newFakeCluster()
+	c.load(2 * startLimit)
+	c.node(2).Leads = true
+	c.watch.NoteClaim()
+	if c.wait(startLimit - second) {
+		t.Fatal("the watch has not waited for the demotion")
+	}
+	c.node(1).Leads = false
+	wantConditions(t, c.finish(t), result.NodeFollows, result.NodeLeads, result.NodeFollows)
+}

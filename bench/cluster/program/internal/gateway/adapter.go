@@ -36,6 +36,8 @@ type Traits struct {
 	// Polled says that the nodes are asked for their status. Their terms then prove nothing, and a leader that is
 	// announced again need not have lost its requests.
 	Polled bool
+	// ClientsStay keeps the clients with a node that serves them. Otherwise they follow the newest claim to lead.
+	ClientsStay bool
 
 	NoErrorCodes     bool   // the adapter has chosen the codes of the errors
 	NoMajorityNeeded bool   // a minority of the nodes may be able to serve the final proof

@@ -83,11 +83,13 @@ func (n *Node) Settle(now smr.Time, r Request, a *Answer) error {
 		c.countError(&r, a)
 		n.keepError(now, r, a, a.isDefinite())
 		n.reject(now, &r)
+		c.noteFailed(&r)
 		return nil
 	default:
 		c.countError(&r, a)
 		n.keepError(now, r, a, false)
 		n.giveUp(&r)
+		c.noteFailed(&r)
 		return nil
 	}
 	if r.Op == command.CompareAndSwap && r.Found != 0 {
@@ -97,6 +99,7 @@ func (n *Node) Settle(now smr.Time, r Request, a *Answer) error {
 		}
 	}
 	r.Return = c.tick(now)
+	c.noteServed(&r)
 	if c.isFinal(&r) {
 		n.finalAnswered(&r)
 		return nil

@@ -19,6 +19,7 @@ type errorAnswers struct {
 	codes      []errorCount // in the order of their first occurrence
 	others     uint64       // the errors whose codes did not fit into codes
 	unusual    bool         // some code was not codeUnavailable, which every follower may use
+	ofClients  bool         // some error answered the command of a client
 	persisting bool         // a command or a probe has failed since the last one succeeded
 
 	// The commands of the measured period that got an error: those that are still open, and the number of those that
@@ -68,6 +69,7 @@ func (c *Gateway) countError(r *Request, a *Answer) {
 func (e *errorAnswers) add(r *Request, a *Answer) {
 	e.unusual = e.unusual || a.Code != CodeUnavailable
 	e.persisting = e.persisting || !r.isAudit()
+	e.ofClients = e.ofClients || r.IsFromClient()
 	i := slices.IndexFunc(e.codes, func(c errorCount) bool { return c.code == a.Code && c.codeText == string(a.CodeText) })
 	switch {
 	case i >= 0:
@@ -106,6 +108,9 @@ func (c *Gateway) ErrorAnswers() string {
 	}
 	return "the nodes answered with errors: " + strings.Join(parts, ", ")
 }
+
+// ClientsGotErrors reports whether any request of a client has failed or was refused.
+func (c *Gateway) ClientsGotErrors() bool { return c.failed.ofClients }
 
 // Failing reports whether the nodes have answered a command or a probe with an error since the last success.
 func (c *Gateway) Failing() (failing bool) {

@@ -1,8 +1,6 @@
 package gateway
 
 import (
-	"slices"
-
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
@@ -17,30 +15,66 @@ type leadership struct {
 	servedIn      uint64     // the last term whose leader has served a client
 	FirstLeader   smr.NodeID // the leader when the measured period began
 
+	service service // of that leader
+
+	// OnMove is called when a status without a term has moved the clients to another node. It may be nil, and so may from.
+	OnMove func(from, to *Node)
+
 	Termless bool // a status had no term, so the cluster numbers the leaders itself
 	Inferred bool // there are no status messages, but the traffic has shown a leader
 }
 
-// SetRole processes a status that has no term. The latest claim to lead counts, because a deposed leader may not know
-// about its successor. If that claim ends, an earlier one that still stands counts again.
+// SetRole processes a status that has no term.
 func (n *Node) SetRole(role smr.Role, leader smr.NodeID) {
 	c := n.cluster
-	changed := role != n.Status.Role
-	if changed {
+	isNewClaim := role == smr.Leader && !n.claims()
+	if role != n.Status.Role {
 		c.Record("%v is a %v", n.ID, role)
 	}
 	n.Status.Role, n.Status.Leader = role, leader
-	leads := func(other *Node) bool { return other != nil && other.Status.Role == smr.Leader }
-	successor := n
-	if isNewClaim := changed && leads(n); !isNewClaim {
-		i := slices.IndexFunc(c.Nodes, leads)
-		if leads(c.CurrentLeader) || i < 0 {
-			return
-		}
-		successor = c.Nodes[i]
+	if isNewClaim {
+		n.ClaimedAt = c.Now()
 	}
-	successor.Status.Term = c.Term + 1
-	c.Announce(successor, c.Term+1)
+	if isNewClaim && !c.traits.ClientsStay { // A deposed leader may not know about its successor.
+		c.moveTo(n)
+		return
+	}
+	c.chooseLeader()
+	if isNewClaim && n != c.CurrentLeader { // These reads show whether it acts independently.
+		n.audit = c.written
+		n.Suspect()
+	}
+}
+
+// claims reports whether a node claims to lead. n may be nil.
+func (n *Node) claims() bool { return n != nil && n.Status.Role == smr.Leader }
+
+// chooseLeader moves the clients to the newest claim of another node, if their own node no longer claims to lead or
+// no longer serves them.
+func (c *Gateway) chooseLeader() {
+	var successor *Node
+	for _, n := range c.Nodes {
+		if n == c.CurrentLeader || !n.claims() {
+			continue
+		}
+		isWanted := !c.CurrentLeader.claims() || c.traits.ClientsStay && c.leavesFor(n)
+		if isWanted && (successor == nil || n.ClaimedAt > successor.ClaimedAt) {
+			successor = n
+		}
+	}
+	if successor != nil {
+		c.moveTo(successor)
+	}
+}
+
+// moveTo makes a node that claims to lead the leader of a new term.
+func (c *Gateway) moveTo(n *Node) {
+	former := c.CurrentLeader
+	n.Status.Term = c.Term + 1
+	c.Announce(n, c.Term+1)
+	if c.OnMove != nil && former != n {
+		c.OnMove(former, n)
+	}
 }
 
 // Announce sends the clients to a node.
@@ -52,7 +86,7 @@ func (c *Gateway) Announce(n *Node, term uint64) {
 		c.ledSince = term
 	}
 	c.CurrentLeader, c.Term, c.announcedAt = n, term, c.Now()
-	n.servesSince = c.announcedAt
+	n.servesSince, c.service = c.announcedAt, service{}
 	if c.announcedAt < c.Opts.Measured.From() {
 		c.FirstLeader = n.ID
 	}

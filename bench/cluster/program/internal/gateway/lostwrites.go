@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/program/internal/phrase"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -83,7 +84,14 @@ func (c *Gateway) ReportLostWrites(o *cluster.Outcome) {
 		return
 	}
 	o.Skip("linearizability", "--allow-lost-writes counts the lost writes instead; each read must return no value or that of its key")
-	o.Checks = append(o.Checks, k.checkReadBack(c.LostWrites()))
+	losses := c.LostWrites()
+	o.Checks = append(o.Checks, k.checkReadBack(losses))
+	if writers := c.rivalWriters(); len(writers) > 1 {
+		names := phrase.AndList(lists.Map(writers, func(g *reading) string { return g.node.ID.String() }))
+		detail := names + " still acknowledged writes when the cluster had had its time to settle; " + countsOf(losses)
+		o.Checks = append(o.Checks, result.Check{Name: result.CheckOnePrimary, Detail: detail})
+		o.ViolatedAt[result.CheckOnePrimary] = k.recount.firstWriteAt
+	}
 	if k.foreign > 0 {
 		detail := fmt.Sprintf("%s of the reads returned a value that was not written to their key; first, %s",
 			workload.Count(k.foreign), k.firstForeign)
@@ -92,10 +100,17 @@ func (c *Gateway) ReportLostWrites(o *cluster.Outcome) {
 	}
 }
 
-// checkReadBack leaves the verdict undecided unless the count is complete.
-func (k *newKeys) checkReadBack(l *result.LostWrites) result.Check {
-	check := result.Check{Name: result.CheckReadBack, OK: l.Complete(), Undecided: !l.Complete()}
-	all := workload.Count(l.Acknowledged)
+// rivalWriters returns the readings of the nodes that competed to lead after the faults, and then acknowledged a write.
+func (c *Gateway) rivalWriters() []*reading {
+	if c.Contest == nil {
+		return nil
+	}
+	rivals := c.Contest.Rivals()
+	return lists.Filter(c.newKeys.readings(), func(g *reading) bool { return g.wrote && slices.Contains(rivals, g.node.ID) })
+}
+
+// countsOf says how many writes each leader lacks.
+func countsOf(l *result.LostWrites) string {
 	counts := lists.Map(l.Leaders, func(at result.LostAt) string {
 		text := fmt.Sprintf("n%d lacks %s", at.Node, workload.Count(at.Lost))
 		if at.Unread > 0 {
@@ -103,13 +118,20 @@ func (k *newKeys) checkReadBack(l *result.LostWrites) result.Check {
 		}
 		return text
 	})
+	return "of the " + workload.Count(l.Acknowledged) + " writes that were acknowledged in the whole run, " + strings.Join(counts, "; ")
+}
+
+// checkReadBack leaves the verdict undecided unless the count is complete.
+func (k *newKeys) checkReadBack(l *result.LostWrites) result.Check {
+	check := result.Check{Name: result.CheckReadBack, OK: l.Complete(), Undecided: !l.Complete()}
+	all := workload.Count(l.Acknowledged)
 	switch {
 	case l.Acknowledged == 0:
 		check.Detail = "no write of a client was acknowledged, so none could be lost"
 	case !l.Counted():
 		check.Detail = "the " + all + " acknowledged writes were not read back at a leader, so it is unknown how many were lost"
 	default:
-		check.Detail = "of the " + all + " writes that were acknowledged in the whole run, " + strings.Join(counts, "; ")
+		check.Detail = countsOf(l)
 	}
 	if !check.OK && k.recount != nil && k.recount.lastError != "" {
 		check.Detail += " (" + k.recount.lastError + ")"

@@ -184,8 +184,13 @@ var lossCases = map[string]struct {
 		p.Nodes[1].SetRole(smr.Leader, smr.None)
 		p.write(20, false)
 	}, want: []count{{1, 20, 0, 190 * ms}, {2, 50, 0, 490 * ms}}},
+	"two primaries after the time to settle": {play: func(p *pair, _ []uint32) {
+		p.Nodes[1].SetRole(smr.Leader, smr.None)
+		p.Contest = bothCompete{}
+	}, want: []count{{node: 1}, {2, 50, 0, 490 * ms}}, verdict: "INCORRECT"},
 	"a rival that accepts no write": {play: func(p *pair, _ []uint32) {
 		p.Nodes[1].SetRole(smr.Leader, smr.None)
+		p.Contest = bothCompete{}
 		p.n1.fails = failing(command.Write, CodeIndefinite)
 	}, want: []count{{node: 1}, {2, 50, 0, 490 * ms}}},
 	"no status": {play: func(p *pair, _ []uint32) {
@@ -223,6 +228,11 @@ var lossCases = map[string]struct {
 		p.n1.values[keys[0]] = p.n1.values[keys[1]]
 	}, want: []count{{node: 1}}, verdict: "INCORRECT"},
 }
+
+// bothCompete is the contest of a pair whose nodes both claimed to lead when it had had its time to settle.
+type bothCompete struct{ Contender }
+
+func (bothCompete) Rivals() []smr.NodeID { return []smr.NodeID{1, 2} }
 
 func failing(op command.Op, code uint64) func(Request) uint64 {
 	return func(r Request) uint64 {

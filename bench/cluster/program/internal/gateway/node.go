@@ -49,6 +49,8 @@ type incarnation struct {
 	Asked       bool       // it has said nothing since a request, or has not answered init
 	Status      smr.Status // as reported or presumed
 	ReportedAt  smr.Time   // when a described server was asked for the count in applied
+	PolledTerm  uint64     // that a described server has last reported
+	ClaimedAt   smr.Time   // when a status without a term first showed its latest claim to lead
 
 	servesSince smr.Time // when it was last announced as the leader
 	probeAt     smr.Time // the earliest time of its next probe
@@ -120,6 +122,7 @@ func (n *Node) Crash() {
 // SetPaused pauses or resumes a node that is up.
 func (n *Node) SetPaused(paused bool) {
 	n.Paused = paused && n.Up
+	n.notePaused()
 	switch {
 	case !n.Up:
 	case paused:

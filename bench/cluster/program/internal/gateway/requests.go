@@ -198,6 +198,7 @@ func (n *Node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 		r.Expect = c.expected(key)
 	}
 	c.newKeys.sent(&r)
+	c.noteAsked(&r)
 	n.Adapter.Send(now, r, seenSize)
 	c.pending[r.ID], n.Asked = r, true
 	c.forget(len(c.sent) + maxAbandoned)

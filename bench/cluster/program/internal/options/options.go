@@ -63,6 +63,9 @@ type Options struct {
 	NeedsStatus   bool
 	NeedsTimers   bool
 
+	// FollowsClaims makes the clients of described servers move to each new leader, even if the old one still serves them.
+	FollowsClaims bool
+
 	// HasSchedule is set if described servers will get faults or operations.
 	HasSchedule bool
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/cluster/program/internal/endstate"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -16,6 +17,8 @@ type rivalClaims struct {
 	since    smr.Time // when a poll first showed the present claims of several nodes; 0 if there are none
 	excused  bool     // a fault or an operation has begun, after which a deposed leader may keep its claim
 	rivalled string   // the nodes whose claims lasted
+
+	longest result.SecondLeader // of the claims beside a leader that served the clients
 }
 
 // compareClaims is called after a poll has set the role of its node.
@@ -35,6 +38,32 @@ func (c *Cluster) compareClaims() {
 	case !slices.ContainsFunc(claimants, isUnconfirmed):
 		r.rivalled = strings.Join(lists.Map(claimants, func(n *node) string { return n.ID.String() }), ", ")
 	}
+}
+
+// timeSecondClaim is called after a poll has set the role of n. If n claims to lead beside the node that the clients use, it
+// measures for how long that node has gone on serving them.
+func (n *node) timeSecondClaim() {
+	c := n.cluster
+	leader := c.CurrentLeader
+	if n.Status.Role != smr.Leader || n.Node == leader {
+		return
+	}
+	from := max(n.ClaimedAt, leader.ReplicaStatus().View.Serving)
+	until := min(n.ReportedAt, c.ServedUntil())
+	if leader.Status.Role == smr.Leader && int64(until-from) > c.claims.longest.Length() {
+		start := c.Opts.Measured.From()
+		c.claims.longest = result.SecondLeader{
+			Node: uint32(n.ID), Serving: uint32(leader.ID), From: int64(from - start), Until: int64(until - start),
+		}
+	}
+}
+
+// secondLeader returns [result.Run.SecondLeader].
+func (r *rivalClaims) secondLeader() *result.SecondLeader {
+	if r.rivalled != "" || r.longest.Length() < int64(endstate.RivalLimit) {
+		return nil
+	}
+	return &r.longest
 }
 
 // warning returns what to say about the claims, or "". path is that of the description.

@@ -64,6 +64,7 @@ func New(h *host.Host) (*Cluster, error) {
 		shared.Adapter = n
 		c.nodes = append(c.nodes, n)
 	}
+	c.OnMove = c.clientsMoved
 	c.watchEnding()
 	c.declareDescribed()
 	if err := c.Err(); err != nil {
@@ -153,7 +154,7 @@ func (c *Cluster) declareDescribed() {
 		}
 	}
 	slices.Sort(c.Extensions)
-	traits := gateway.Traits{Polled: true, NoErrorCodes: true, NoMajorityNeeded: true}
+	traits := gateway.Traits{Polled: true, ClientsStay: d.FindsLeader && !o.FollowsClaims, NoErrorCodes: true, NoMajorityNeeded: true}
 	if !d.HasCAS {
 		traits.WhyNoSwaps = "the description has no cas"
 	}

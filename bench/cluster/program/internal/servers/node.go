@@ -34,7 +34,7 @@ type node struct {
 type incarnation struct {
 	session    *session // nil while it is down
 	followedAt smr.Time // when it was last asked for a status in which it did not lead
-	polledTerm uint64   // that it has last reported
+	hasClaimed bool     // it led by its latest poll, with whatever term
 }
 
 // Greet implements [gateway.Adapter]. The server's commands and files take the place of init.

@@ -80,7 +80,7 @@ func (n *node) polled(p poll) {
 		return
 	}
 	if !p.failed {
-		n.ReportedAt, n.polledTerm = n.session.polledAt, p.Term
+		n.ReportedAt, n.PolledTerm = n.session.polledAt, p.Term
 		n.SetApplied(p.Applied)
 		interval, _ := c.pollIntervals()
 		took := c.Now() - n.ReportedAt
@@ -90,18 +90,20 @@ func (n *node) polled(p poll) {
 	if !p.failed && !p.Leads {
 		n.followedAt = n.session.polledAt
 	}
+	claims := p.Leads && !p.failed
+	if claims && !n.hasClaimed && c.CurrentLeader != nil {
+		c.ending.NoteClaim()
+	}
+	n.hasClaimed = claims
 	isOutdated := c.CurrentLeader != nil && c.CurrentLeader != n.Node && c.CurrentLeader.Status.Role == smr.Leader &&
-		p.Term < c.nodes[c.CurrentLeader.ID-1].polledTerm
+		p.Term < c.CurrentLeader.PolledTerm
 	role := smr.Follower
-	if p.Leads && !p.failed && !isOutdated {
+	if claims && !isOutdated {
 		role = smr.Leader
 	}
 	if c.Uses(extension.Status) {
-		former := c.CurrentLeader
 		n.SetRole(role, smr.None)
-		if former != n.Node && c.CurrentLeader == n.Node {
-			n.recordSuccession()
-		}
 		c.compareClaims()
+		n.timeSecondClaim()
 	}
 }

@@ -3,23 +3,28 @@ package servers
 import (
 	"slices"
 
+	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// succession is a change of leader that a poll has shown. It happened between earliest and seen.
+// succession is a change of leader that a poll has shown, and that the clients have followed. It happened between earliest
+// and seen.
 type succession struct {
 	leader         smr.NodeID
 	earliest, seen smr.Time
 	planned        bool // an operation asked for it
 }
 
-// recordSuccession is called when a poll has shown that n leads in place of another server.
-func (n *node) recordSuccession() {
-	c := n.cluster
-	planned := c.order != nil && c.order.step == described.Transfer
-	c.successions = append(c.successions, succession{n.ID, n.followedAt, c.Now(), planned})
+// clientsMoved is [gateway.Gateway.OnMove].
+func (c *Cluster) clientsMoved(from, to *gateway.Node) {
+	n := c.nodes[to.ID-1]
+	s := succession{n.ID, n.followedAt, n.ClaimedAt, c.order != nil && c.order.step == described.Transfer}
+	if last := len(c.successions) - 1; last >= 0 && s.seen <= c.successions[last].seen { // They return to an earlier claim.
+		s.earliest, s.seen = c.Now(), c.Now()
+	}
+	c.successions = append(c.successions, s)
 }
 
 // AddFacts adds the changes of leader to the faults of the result.
@@ -27,6 +32,7 @@ func (c *Cluster) AddFacts(run *result.Run) {
 	if c.running != nil {
 		c.addRunningFacts(run)
 	}
+	run.SecondLeader = c.claims.secondLeader()
 	addNewLeaders(run, c.successions, c.Opts.Measured.From(), c.Opts.Replica.Core.ElectionMax)
 }
 
