@@ -35,7 +35,9 @@ func (n *Node) SetRole(role smr.Role, leader smr.NodeID) {
 	if isNewClaim {
 		n.ClaimedAt = c.Now()
 	}
-	if isNewClaim && !c.traits.ClientsStay { // A deposed leader may not know about its successor.
+	// The clients must hear that their own node is back. Unless they stay, they take any other new claim too, because a
+	// deposed leader may not know about its successor.
+	if isNewClaim && (n == c.CurrentLeader || !c.traits.ClientsStay) {
 		c.moveTo(n)
 		return
 	}
