@@ -39,6 +39,7 @@ type gating struct {
 	inconclusive string
 
 	unlikeMachines bool
+	allowWeaker    []string // the guarantees of --allow
 }
 
 func (p program) gateCommand() command {
@@ -93,6 +94,9 @@ func (p program) gateCommand() command {
 
 // prepare validates the command line, and returns the action of its mode.
 func (k *gating) prepare(out *output) (action, error) {
+	if err := errors.Join(k.checkAllowApplies()...); err != nil {
+		return nil, err
+	}
 	if k.comparesFiles(k.args) {
 		return k.prepareFiles(out)
 	}
@@ -186,15 +190,16 @@ func (k *gating) settings() config.Settings {
 		},
 		{
 			Name:    "threshold",
-			Help:    "limit on a metric, such as 'p99<=+5%' or 'p99<=2ms' (repeatable). Without this flag, the gate applies default limits. In live runs, your thresholds replace all of those limits. In simulation, a threshold replaces only the default limit of its own metric. Add --threshold default to keep the default limits beside yours",
+			Help:    "limit on a metric, such as 'p99<=+5%' or 'p99<=2ms' (repeatable). It replaces the default limit of its own metric, and the other default limits still apply. Add --threshold default to keep that limit too",
 			Example: "p99<=+5%",
 			Var:     &gateThresholdsValue{(*thresholdsValue)(&k.options.Thresholds), &k.options.KeepDefaults},
 		},
 		{
-			Name:    "allow",
-			Help:    "accept a trade-off in live runs: replace the default limit of one metric, and keep all others (repeatable)",
+			Name: "allow",
+			Help: "accept a trade-off (repeatable): replace a default limit of live runs, or name a guarantee that may be weaker " +
+				"in the second of two results: " + strings.Join(result.GuaranteeNames(), ", "),
 			Example: "unavailable<=+150%",
-			Var:     (*thresholdsValue)(&k.options.Allow),
+			Var:     &allowValue{(*thresholdsValue)(&k.options.Allow), &k.allowWeaker},
 		},
 		switchSetting(&k.unlikeMachines, "unlike-machines", "compare two live results even if they come from different machines"),
 		switchSetting(&k.options.Update, "update", "rerun the baselines, show the changes and overwrite the files that changed"),

@@ -39,7 +39,7 @@ func (k *gating) prepareFiles(out *output) (action, error) {
 	}
 	options := gate.FileOptions{
 		Old: old, New: now, Thresholds: k.options.Thresholds, Allow: k.options.Allow, UnlikeMachines: k.unlikeMachines,
-		KeepDefaults: k.options.KeepDefaults,
+		KeepDefaults: k.options.KeepDefaults, AllowWeaker: k.allowWeaker,
 	}
 	if k.HasFlag("protocol") && !k.allProtocols {
 		cfg, _ := k.Resolve()
@@ -64,8 +64,6 @@ func (k *gating) checkFileFlags() (errs flagErrors) {
 			"does not apply to two saved results, because the gate runs nothing")
 	}
 	errs.addIf(k.HasFlag("changes") && k.changes != "warn", "changes", "two saved results fail only for a change for the worse")
-	replacesDefaults := len(k.options.Thresholds) > 0 && !k.options.KeepDefaults
-	errs.addIf(len(k.options.Allow) > 0 && replacesDefaults, "allow", allowNeedsDefaults)
 	return append(errs, k.checkAllowedLimits()...)
 }
 

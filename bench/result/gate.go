@@ -26,10 +26,10 @@ type Gate struct {
 
 	// PossibleHarm is the largest harm to clients that a gate which passed has not ruled out, unless that is small.
 	PossibleHarm *GateRow `json:"possible_harm,omitempty"`
-	// RisenLoss has the mean numbers of lost writes of two files, if they rose noticeably and no limit judged that.
-	RisenLoss *GateRow `json:"risen_loss,omitempty"`
-	// MissedDefaults are the live metrics that break a default limit which --threshold replaced. They are not among
-	// Rows, and do not affect the verdict.
+
+	// Only older files have these fields, and [Gate.Upgrade] states them as warnings. RisenLoss has the mean numbers of
+	// lost writes, if they rose and no limit judged that. MissedDefaults break a default limit that --threshold replaced.
+	RisenLoss      *GateRow  `json:"risen_loss,omitempty"`
 	MissedDefaults []GateRow `json:"missed_defaults,omitempty"`
 
 	Program string `json:"program,omitempty"` // what reports call the protocol exec: the file of --exec or --server
@@ -284,6 +284,25 @@ type SeedFigures struct {
 // Progress is the metric of a row without values, whose simulated run is stuck although the old side completed it.
 const Progress = "progress"
 
+// The guarantees that the gate of two files compares. Each is the metric of a row without values, whose note says how
+// it became weaker. --allow takes the same names.
+const (
+	GuaranteeDurability = "durability"
+	GuaranteeFailures   = "fault_tolerance"
+	GuaranteeReads      = "read_consistency"
+)
+
+// GuaranteeNames returns the names of those guarantees.
+func GuaranteeNames() []string {
+	return []string{GuaranteeDurability, GuaranteeFailures, GuaranteeReads}
+}
+
+// IsGuarantee reports whether r is the row of a guarantee.
+func (r *GateRow) IsGuarantee() bool { return slices.Contains(GuaranteeNames(), r.Metric) }
+
+// NoteLossMayBeChance is the note of a row whose lost writes rose beyond their limit, but not significantly.
+const NoteLossMayBeChance = "the rise may be chance"
+
 // FailedShare is the metric of a row that compares the shares of commands that a program did not acknowledge
 // in runs without faults. Only a gate has this metric.
 const FailedShare = "failed_share"
@@ -309,7 +328,7 @@ const (
 	SkipLowerBounds = "lower bounds" // both values are the same lower bound
 	SkipNoValgrind  = "no valgrind"  // instructions were not counted, because valgrind is not installed
 	SkipNoHeap      = "no heap"      // one side did not measure retained memory; listed once for all runs
-	SkipFewRuns     = "few runs"     // two files have too few runs for the default limits, so only thresholds were checked
+	SkipFewRuns     = "few runs"     // two files have too few runs for a statistical test, so only their figures were compared
 
 	SkipSavedSuite      = "saved suite"        // live faults were not run, because baselines judge the outages
 	SkipAfterRegression = "after a regression" // the check could no longer change the verdict

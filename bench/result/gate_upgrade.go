@@ -1,6 +1,7 @@
 package result
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -21,6 +22,16 @@ func (g *Gate) Upgrade() {
 		if t.Row != nil {
 			t.Row.upgrade()
 		}
+	}
+	if r := g.RisenLoss; r != nil && r.Old != nil && r.New != nil {
+		g.Warnings = append(g.Warnings,
+			fmt.Sprintf("The lost writes per run rose from %.1f to %.1f, which the gate did not judge.", *r.Old, *r.New))
+	}
+	for _, r := range g.MissedDefaults {
+		g.Warnings = append(g.Warnings, r.Run+" broke the default limit "+r.Metric+r.Limit+", which --threshold replaced.")
+	}
+	if g.RisenLoss != nil || g.MissedDefaults != nil {
+		g.Warnings = lists.Unique(g.Warnings) // The file may have been upgraded before.
 	}
 }
 

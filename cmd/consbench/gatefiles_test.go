@@ -27,7 +27,7 @@ func TestGateOfTwoFiles(t *testing.T) {
 	expect(0, run+"-o a.json --loss 0.1%")
 	expect(0, run+"-o b.json --loss 0.1%")
 	expect(4, "gate a.json b.json --inconclusive warn", "TO REPEAT consbench run ", "--repeat 10", "-o b.json")
-	expect(0, "gate a.json b.json --threshold p50<=+10%", "only your thresholds and the failed commands were checked")
+	expect(0, "gate a.json b.json --threshold p50<=+10%", "too few runs to test the default limits")
 	expect(4, "gate a.json b.json --threshold p50<=+10% --threshold default", "-o a.json", "-o b.json")
 	expect(4, "gate a.json b.json --threshold default --format json", `"--threshold default"`)
 
@@ -35,12 +35,28 @@ func TestGateOfTwoFiles(t *testing.T) {
 	expect(2, "gate old.json light.json", "have different loads: --clients (64 and 8)")
 	expect(2, "gate old.json light.json --format junit", "<error message=\"nothing was compared, old.json and light.json have different")
 	expect(2, "gate old.json missing.json --format junit", "<error message=\"nothing was compared, missing.json: no such file")
-	expect(2, "gate old.json same.json --allow p50<=+9% --threshold p99<=+5%", "add --threshold default")
+	expect(2, "gate old.json same.json --allow p50<=+9% --threshold p50<=+5%", "--threshold already replaces")
+	expect(2, "gate old.json same.json --allow speed", "durability")
+	expect(2, "gate --baseline old.json --allow durability", "only to two saved results")
 	expect(2, "gate old.json missing.json --rate 1k/s --budget 1m --threshold q99<=+5%",
 		"missing.json: no such file", "--rate: does not apply", "--budget: does not apply", `unknown metric "q99"`)
 	expect(2, "gate old.json gate.json", "needs results of consbench run")
 	expect(2, "gate old.json same.json slow.json", `unexpected argument "slow.json"`)
 	expect(2, "gate --baseline old.json --unlike-machines", "--unlike-machines: applies only to two saved results")
+}
+
+func TestGateNamesAWeakerGuarantee(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("GITHUB_ACTIONS", "")
+	const run = "run -d 400ms --warmup 20ms --rate 10k/s --storage disk --sync-latency 1ms --keys 100 --read-ratio 90% "
+	runLine(t, 0, run+"--read-mode index -o old.json")
+	for flag, guarantee := range map[string]string{
+		"--read-mode index --fsync off": "durability", "--read-mode stale": "read_consistency",
+	} {
+		runLine(t, 0, run+flag+" -o new.json")
+		runLine(t, 99, "gate old.json new.json", "The new result promises less", "--allow "+guarantee)
+		runLine(t, 0, "gate old.json new.json --allow "+guarantee)
+	}
 }
 
 func TestGateReproducesElections(t *testing.T) {

@@ -160,7 +160,7 @@ var changes = []change{
 		what:  "`Propose` does 50,000 additions, which short live runs must show",
 		pairs: loop(50_000, inMencius),
 		// The fault prevents the instruction count, whose failure would skip the live runs.
-		gate: "--against HEAD~1 -p mencius --duration 100ms --warmup 50ms --pairs 6 --threshold 'throughput>=-3%' " +
+		gate: "--against HEAD~1 -p mencius --duration 400ms --warmup 50ms --pairs 6 " +
 			"--fault 'delay 1us node 3 at 0s for 1ms'",
 		fails: []string{"mencius/3/inproc"},
 	},

@@ -31,35 +31,78 @@ func (p *filePair) advisedRepeat() int {
 	return min(4*p.pairs(), config.MaxRepeat)
 }
 
-// judgeFewRuns judges runs that are too few for the default limits. Only the user's thresholds and the failed
-// commands are checked. If the default limits apply, it leaves the main metrics undecided.
+// judgeFewRuns judges runs that are too few for a statistical test. It leaves the main metrics undecided, unless the
+// user's thresholds show that the figures alone are to count. A metric without a threshold is then undecided only if its
+// figure breaks its default limit.
 func (p *filePair) judgeFewRuns(g *ledger) {
 	g.add(p.failureChecks()...)
 	p.checkThresholds(g)
-	undecided := lists.Map(p.shownMetrics(), func(name string) *check {
-		c := p.newCheck(measure.Lookup(name))
-		c.setUndecided("too few runs")
-		if name == "unavailable" && p.hasFailoversByHand() {
-			c.note = result.NoteFewFailovers
-		}
-		return c
-	})
-	if len(p.Thresholds) == 0 || p.KeepDefaults {
-		g.add(undecided...)
+	unjudged := p.shownMetrics()
+	undecided := unjudged
+	if len(p.Thresholds) > 0 && !p.KeepDefaults {
+		unjudged = lists.Filter(unjudged, func(name string) bool { return !p.isReplaced(measure.Lookup(name)) })
+		undecided = p.beyondDefaultLimits(g, unjudged)
+	}
+	if len(undecided) > 0 {
+		g.add(lists.Map(undecided, p.undecidedCheck)...)
 		g.RepeatOld, g.Repeat = p.repeatCommand(0), p.repeatCommand(1)
 		return
 	}
-	why := fmt.Sprintf("only --threshold and the failed commands were checked, because the default limits need "+
-		"at least %d runs; use --repeat %d", stat.MinPairs, p.advisedRepeat())
+	why := fmt.Sprintf("the figures got no statistical test, which needs at least %d runs; use --repeat %d",
+		stat.MinPairs, p.advisedRepeat())
 	if p.hasFailoversByHand() {
 		why += ", and cause a failover in each run"
 	}
 	g.Skipped = append(g.Skipped, result.GateSkip{Source: p.Old.Name, Run: p.id.title, Why: why, Reason: result.SkipFewRuns})
-	for _, c := range undecided {
-		if !p.hasThreshold(c.metric) {
-			g.noteUnjudged(c)
-		}
+	for _, name := range unjudged {
+		g.noteUnjudged(p.undecidedCheck(name))
 	}
+}
+
+// undecidedCheck returns the check of a metric that has too few runs.
+func (p *filePair) undecidedCheck(metric string) *check {
+	c := p.newCheck(measure.Lookup(metric))
+	c.setUndecided("too few runs")
+	if metric == "unavailable" && p.hasFailoversByHand() {
+		c.note = result.NoteFewFailovers
+	}
+	return c
+}
+
+// beyondDefaultLimits returns the metrics without a threshold whose figures break their default limits. In simulations,
+// it considers only the given metrics, and the limit is the margin of a metric that does not vary between seeds.
+func (p *filePair) beyondDefaultLimits(g *ledger, simulated []string) []string {
+	if !p.New.isLive() {
+		return lists.Filter(simulated, p.exceedsLeastMargin)
+	}
+	limits := chooseLimits(p.Thresholds, p.liveLayer().defaultLimits(g, p.driftLimits()), false).defaults
+	known := p.measured(limits)
+	broken := lists.Filter(limits, func(l stat.Threshold) bool { return !isRedundant(l, known) && p.breaksLimit(l) })
+	return lists.Map(broken, func(l stat.Threshold) string { return l.Metric.Name })
+}
+
+// exceedsLeastMargin reports whether the simulated figure of a metric is worse by more than that, or is no longer known.
+func (p *filePair) exceedsLeastMargin(metric string) bool {
+	m := measure.Lookup(metric)
+	f := p.figures(m)
+	if !f.bothKnown() {
+		return f.old != nil
+	}
+	j := judgement{metric: m, change: stat.Difference{Mean: f.new.Value - f.old.Value}}
+	becameBound := f.newIsBound() && !f.oldIsBound()
+	return becameBound || j.harm() > p.reference().leastMargin(m)
+}
+
+// breaksLimit reports whether the live figure of a metric breaks a default limit, or is no longer known. A short run can
+// lack a metric that has a floor.
+func (p *filePair) breaksLimit(l stat.Threshold) bool {
+	f := p.figures(l.Metric)
+	floor := float64(liveFloors[l.Metric.Name])
+	if !f.bothKnown() {
+		return f.old != nil && floor == 0
+	}
+	f.old.Value = max(f.old.Value, floor)
+	return f.new.Value >= floor && !f.new.MeetsAgainst(*f.old, l)
 }
 
 // shownMetrics returns the metrics that describe undecided runs. The maximum stands in for a p99 that a file lacks.

@@ -20,7 +20,7 @@ var buildDriftLimits = []string{"throughput>=-25%", "response.p50<=+25%", "respo
 
 // noTailLimit says how to check the tail latency of a program.
 const noTailLimit = "the tail latency of a program or server has no default limit; " +
-	"to check it, add --threshold default --threshold 'p99<=+100%'"
+	"to check it, add --threshold 'p99<=+100%'"
 
 // disturbances are the warnings of a run that has lost processor time.
 var disturbances = []result.WarningCode{result.WarnDisturbed, result.WarnThrottled, result.WarnSuspended}
@@ -37,27 +37,31 @@ func (p *filePair) wasDisturbed() bool {
 // driftLimits returns the default limits of live runs.
 func (p *filePair) driftLimits() []stat.Threshold {
 	c := p.configs[0]
-	if c.RunsProgram() {
-		return steadyLimits(c)
-	}
 	limits := mustParse(buildDriftLimits...)
-	if len(c.Faults) > 0 {
+	if c.RunsProgram() {
+		limits = mustParse(programLimits...)
+	}
+	if len(c.Faults) > 0 || p.hasFailoversByHand() {
 		limits = append(limits, mustParse(outageLimitOf(c))...)
 	}
 	return limits
 }
 
+// liveLayer returns the layer that chooses the default limits of the runs.
+func (p *filePair) liveLayer() liveLayer {
+	return liveLayer{&Options{Against: p.Old.Name, Config: *p.configs[0], Allow: p.Allow}}
+}
+
 // judgeLive judges live runs as one batch of pairs. The runs are independent, so their order in the files can pair them.
 func (p *filePair) judgeLive(g *ledger) {
-	layer := liveLayer{&Options{Against: p.Old.Name, Config: *p.configs[0], Allow: p.Allow}}
+	layer := p.liveLayer()
 	defaults := layer.defaultLimits(g, p.driftLimits())
 	known := p.measured(defaults)
 	limits := chooseLimits(p.Thresholds, defaults, p.KeepDefaults)
 	limits.defaults = layer.knownLimits(g, limits.defaults, known)
-	limits.warnOfReplaced(g)
 	trial := Trial{Config: *p.configs[0], limits: limits, floors: liveFloors, disturbed: p.wasDisturbed()}
 	tail := measure.Lookup("response.p99")
-	if p.configs[0].RunsProgram() && len(limits.replaced) == 0 && !p.hasThreshold(tail) {
+	if p.configs[0].RunsProgram() && !limitsMetric(p.Thresholds, tail) {
 		g.Skipped = append(g.Skipped, p.newCheck(tail).skip("", noTailLimit))
 	}
 	for _, l := range limits.applied() {
@@ -68,11 +72,6 @@ func (p *filePair) judgeLive(g *ledger) {
 			g.Skipped = append(g.Skipped, c.skip(result.SkipRedefined, otherFiles))
 		default:
 			g.add(c)
-		}
-	}
-	for _, l := range limits.replaced {
-		if !isRedundant(l, known) {
-			g.noteReplaced(p.judgeLimit(&trial, l))
 		}
 	}
 	g.add(p.failureChecks()...)

@@ -22,22 +22,19 @@ func limitsLoss(t stat.Threshold) bool {
 	return t.Metric == noLoss.Metric || t.Metric == measure.Lookup("lost.window")
 }
 
-// judgeLosses fails the gate if the old runs lost no write and a new one does. Only a threshold on lost writes replaces
-// that rule, and it holds for any number of runs.
+// lossRise is the limit of new runs whose predecessors lost writes too. It applies to the means, because a median would
+// hide a loss in a few runs.
+var lossRise = mustParse("lost.writes<=+50%")[0]
+
+// judgeLosses applies the default limit on lost writes. If the old runs lost none, a single new one that does fails the gate.
 func (p *filePair) judgeLosses(g *ledger) {
 	old, now := p.valuesOf(0, noLoss.Metric), p.valuesOf(1, noLoss.Metric)
-	if old == nil || p.hasThreshold(noLoss.Metric) {
-		return
-	}
-	if slices.ContainsFunc(p.Thresholds, limitsLoss) { // It limits only the window.
-		p.noteRisenLoss(g, old, now)
+	if old == nil || p.isReplaced(noLoss.Metric) {
 		return
 	}
 	hasLoss := func(f values.Figure) bool { return f.Value > 0 }
 	if slices.ContainsFunc(old, hasLoss) {
-		const why = "the old runs lost writes too, so there is no default limit; add one, such as --threshold 'lost.writes<=+50%'"
-		p.noteRisenLoss(g, old, now)
-		g.Skipped = append(g.Skipped, p.newCheck(noLoss.Metric).skip("", why))
+		g.add(p.checkLossRise(old, now))
 		return
 	}
 	c := p.thresholdCheck(noLoss)
@@ -47,18 +44,31 @@ func (p *filePair) judgeLosses(g *ledger) {
 	g.add(c)
 }
 
-// noteRisenLoss sets [result.Gate.RisenLoss]. It takes the means, because a median would hide a loss in a few runs.
-func (p *filePair) noteRisenLoss(g *ledger, old, now []values.Figure) {
-	if now == nil {
-		return
+// checkLossRise checks [lossRise]. A larger rise fails if it is significant, and is otherwise undecided.
+func (p *filePair) checkLossRise(old, now []values.Figure) *check {
+	c := p.newCheck(lossRise.Metric)
+	c.limit, c.outcome = limitOf(lossRise), outcomePass
+	if now != nil {
+		c.setFigures(figures{old: new(values.Mean(old)), new: new(values.Mean(now))})
+		counts := func(all []values.Figure) []float64 {
+			return lists.Map(all, func(f values.Figure) float64 { return f.Value })
+		}
+		isSignificant := stat.UnpairedDifference(counts(old), counts(now), stat.DefaultConfidence).P <= significance
+		hasRisen := !values.Figure{Value: c.new.Value}.MeetsAgainst(*c.old, lossRise)
+		switch {
+		case hasRisen && isSignificant && !c.oldIsBound():
+			c.outcome = outcomeFail
+		case hasRisen:
+			c.setUndecided(result.NoteLossMayBeChance)
+		case c.newIsBound():
+			c.setUndecided(c.valueNote())
+		}
 	}
-	before, after := values.Mean(old), values.Mean(now)
-	if after.Value > before.Value*(1+leastPossibleHarm) {
-		c := p.newCheck(noLoss.Metric)
-		c.setFigures(figures{old: &before, new: &after})
-		c.setUndecided("no limit")
-		g.RisenLoss = new(c.row())
+	if gap := p.missingValues(c.metric, true); gap != "" {
+		c.withholdPass(gap)
 	}
+	p.requireTakeovers(c, lossRise)
+	return c
 }
 
 // requireTakeovers leaves the check of a limit on lost writes undecided if a new run lacks the failover that its fault

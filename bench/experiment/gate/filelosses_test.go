@@ -34,6 +34,32 @@ func TestFilesWithLostWrites(t *testing.T) {
 			}
 		}
 	})
+	t.Run("the old runs lost writes too", func(t *testing.T) {
+		withLosses := func(name string, losses []uint64) *gate.Source {
+			s := losing(name, len(losses), 0)
+			for i, lost := range losses {
+				s.File.Runs[i].LostWrites.Leaders[0].Lost = lost
+			}
+			return s
+		}
+		usual := []uint64{12, 20, 17, 25, 11, 17}
+		for name, test := range map[string]struct {
+			old, now []uint64
+			want     string
+		}{
+			"a significant rise":     {usual, []uint64{290, 310, 280, 305, 300, 297}, result.GateFail},
+			"a rise below the limit": {usual, []uint64{22, 24, 23, 25, 24, 26}, result.GatePass},
+			"a rise in a single run": {usual, []uint64{12, 20, 17, 25, 11, 297}, result.GateInconclusive},
+			"too few runs":           {[]uint64{17}, []uint64{297}, result.GateInconclusive},
+			"few runs, and no rise":  {[]uint64{17}, []uint64{17}, result.GatePass},
+		} {
+			o := gate.FileOptions{Old: withLosses("old.json", test.old), New: withLosses("new.json", test.now)}
+			o.Thresholds = parse(t, "p50<=1s")
+			if g := expectVerdict(t, name, o, test.want); g.HasUndecidedChange() != (test.want == result.GateInconclusive) {
+				t.Errorf("%s: the rows are %+v", name, g.Rows)
+			}
+		}
+	})
 	for name, test := range map[string]struct {
 		runs      int
 		old, now  uint64
@@ -46,8 +72,7 @@ func TestFilesWithLostWrites(t *testing.T) {
 		"another threshold":              {runs: 1, now: 1, threshold: "p50<=1s", fails: true},
 		"a threshold that allows it":     {runs: 10, now: 5, threshold: "lost.writes<=5"},
 		"a threshold holds for each run": {runs: 10, old: 1, now: 6, threshold: "lost.writes<=5", fails: true},
-		"a limit of the window only":     {runs: 1, now: 9, threshold: "lost.window<=1s"},
-		"the old runs lost writes too":   {runs: 10, old: 1, now: 9},
+		"a limit of the window only":     {runs: 1, now: 9, threshold: "lost.window<=1s", fails: true},
 	} {
 		o := gate.FileOptions{Old: losing("old.json", test.runs, test.old), New: losing("new.json", test.runs, test.now)}
 		if test.threshold != "" {
@@ -58,10 +83,6 @@ func TestFilesWithLostWrites(t *testing.T) {
 			o.Thresholds = []stat.Threshold{limit}
 		}
 		g, errs := gate.CheckFiles(o)
-		isUnjudgedRise := test.old > 0 && test.threshold == "" || test.threshold == "lost.window<=1s"
-		if (g.RisenLoss != nil) != isUnjudgedRise {
-			t.Errorf("%s: the unjudged rise is %+v", name, g.RisenLoss)
-		}
 		failsForLoss := slices.ContainsFunc(g.Rows, func(r result.GateRow) bool { return r.Metric == "lost.writes" && r.Outcome != "pass" })
 		if errs != nil || failsForLoss != test.fails || (g.Verdict == result.GateFail) != test.fails {
 			t.Errorf("%s: the verdict is %s, with the errors %v and the rows %+v", name, g.Verdict, errs, g.Rows)

@@ -27,6 +27,7 @@ type FileOptions struct {
 	Thresholds     []stat.Threshold
 	KeepDefaults   bool // --threshold default
 	Allow          []stat.Threshold
+	AllowWeaker    []string // the guarantees that --allow names, from [result.GuaranteeNames]
 	Only           []string // the protocols to compare; nil means all
 	UnlikeMachines bool
 }
@@ -46,14 +47,14 @@ func CheckFiles(o FileOptions) (*result.Gate, []error) {
 		return g.finish(), []error{err}
 	}
 	g.RunWarnings = g.runWarnings.Counts()
-	g.warnOfThresholds(o.Thresholds, o.KeepDefaults)
+	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds)...)
 	g.Coverage = o.coverage(g.checks)
 	return g.finish(), nil
 }
 
-// hasThreshold reports whether the user has limited a metric.
-func (o *FileOptions) hasThreshold(m measure.Metric) bool {
-	return slices.ContainsFunc(o.Thresholds, func(t stat.Threshold) bool { return t.Metric == m })
+// isReplaced reports whether a threshold replaces the default limit of a metric.
+func (o *FileOptions) isReplaced(m measure.Metric) bool {
+	return limitsMetric(o.Thresholds, m) && !o.KeepDefaults
 }
 
 // judge adds the checks of all protocols to g.
@@ -178,6 +179,7 @@ func (p *filePair) judge(g *ledger) error {
 	}
 	p.countWarnings(g)
 	g.add(p.missedExpectations()...)
+	p.judgeGuarantees(g)
 	p.judgeLosses(g)
 	g.AdvisedRepeat = max(g.AdvisedRepeat, p.advisedRepeat())
 	hasStatistics := p.pairs() >= stat.MinPairs
@@ -378,7 +380,7 @@ func (o *FileOptions) checkThresholdsApply(checks []*check) error {
 // checkAllow returns an error if --allow names a metric without a default limit.
 func (p *filePair) checkAllow() error {
 	if len(p.Allow) > 0 && !p.New.isLive() {
-		return errors.New("--allow: applies only to live results; in a simulation, --threshold replaces one default limit")
+		return errors.New("--allow: a limit applies only to live results; in a simulation, use --threshold")
 	}
 	defaults := liveLayer{&Options{Config: *p.configs[0]}}.defaultLimits(nil, p.driftLimits())
 	limited := lists.Map(defaults, func(t stat.Threshold) string { return t.Metric.Name })

@@ -73,23 +73,23 @@ func TestFilesOfSimulations(t *testing.T) {
 		"six runs, faster":          {sixSlower, six, nil, result.GatePass},
 		"six runs against one":      {six, slower, nil, result.GateFail},
 		"loss":                      {lossy, lossy, nil, result.GateInconclusive},
-		"loss, within a threshold":  {lossy, lossySlower, []string{"p50<=+50%"}, result.GatePass},
+		"loss, within a threshold":  {lossy, lossy, []string{"p50<=+50%"}, result.GatePass},
+		"loss, other figures worse": {lossy, lossySlower, []string{"p50<=+50%"}, result.GateInconclusive},
+		"loss, all within thresholds": {
+			lossy, lossySlower, []string{"p50<=+50%", "p99<=+50%", "throughput>=-50%"}, result.GatePass,
+		},
 		"loss, beyond a threshold":  {lossy, lossySlower, []string{"p50<=+10%"}, result.GateFail},
 		"a threshold without value": {one, one, []string{"failover<=+10%"}, result.GateMisused},
 	} {
 		o := gate.FileOptions{Old: test.old, New: test.now, Thresholds: parse(t, test.thresholds...)}
 		g := expectVerdict(t, name, o, test.want)
 		needsRuns := test.want == result.GateInconclusive
-		if slices.Contains(g.Repeat, "--repeat 10") != needsRuns || needsRuns && !g.HasUndecidedChange() {
+		if test.want != result.GateFail && slices.Contains(g.Repeat, "--repeat 10") != needsRuns || needsRuns && !g.HasUndecidedChange() {
 			t.Errorf("%s: the advice is %q, and an undecided change is %v", name, g.Repeat, g.HasUndecidedChange())
 		}
-		if test.thresholds == nil || test.want == result.GateMisused {
-			continue
-		}
-		onlyThresholds := slices.ContainsFunc(g.Skipped, func(s result.GateSkip) bool { return s.Reason == result.SkipFewRuns })
-		replacesOneLimit := strings.Contains(strings.Join(g.Warnings, " "), "replaces the default limit")
-		if onlyThresholds != (test.old == lossy) || replacesOneLimit == onlyThresholds {
-			t.Errorf("%s: the gate skipped %+v, and has the warnings %q", name, g.Skipped, g.Warnings)
+		lacksStatistics := slices.ContainsFunc(g.Skipped, func(s result.GateSkip) bool { return s.Reason == result.SkipFewRuns })
+		if lacksStatistics != (test.old == lossy && test.want == result.GatePass) {
+			t.Errorf("%s: the gate skipped %+v", name, g.Skipped)
 		}
 	}
 }
@@ -116,6 +116,10 @@ func TestFilesOfLiveRuns(t *testing.T) {
 	expectVerdict(t, "one run", gate.FileOptions{Old: old, New: single}, result.GateInconclusive)
 	expectVerdict(t, "one run with a threshold",
 		gate.FileOptions{Old: old, New: single, Thresholds: parse(t, "p50<=+10%")}, result.GatePass)
+	slow := liveFile(base, "slow", 5)
+	slow.File.Runs, slow.Config.Repeat = slow.File.Runs[:1], 1
+	expectVerdict(t, "one slow run with a threshold on another metric",
+		gate.FileOptions{Old: old, New: slow, Thresholds: parse(t, "unavailable<=1s")}, result.GateInconclusive)
 }
 
 // Live runs sample the lag, so a short run can lack it. That says nothing about a lag far below the floor.

@@ -7,8 +7,11 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -32,11 +35,11 @@ func withOutages(s *gate.Source, name string, outages ...float64) *gate.Source {
 func TestFilesNameThePossibleHarm(t *testing.T) {
 	base := simulatedFile(t)
 	old := withOutages(base, "old", slices.Repeat([]float64{200, 300, 700}, 10)...)
-	now := withOutages(base, "new", slices.Repeat([]float64{330, 770, 220}, 10)...)
+	now := withOutages(base, "new", slices.Repeat([]float64{340, 240, 740}, 10)...)
 	g := expectVerdict(t, "a longer outage", gate.FileOptions{Old: old, New: now}, result.GatePass)
 	h := g.PossibleHarm
-	if h == nil || h.Metric != "unavailable" || math.Abs(*h.Change-0.1) > 0.001 || math.Abs(*h.High-0.473) > 0.001 {
-		t.Errorf("got the possible harm %+v, want an outage that is 10%% longer, and at most 47.3%%", h)
+	if h == nil || h.Metric != "unavailable" || math.Abs(*h.Change-0.1) > 0.001 || math.Abs(*h.High-0.178) > 0.001 {
+		t.Errorf("got the possible harm %+v, want an outage that is 10%% longer, and at most 17.8%%", h)
 	}
 	if g.AdvisedRepeat != 120 {
 		t.Errorf("the advice is --repeat %d, want 120", g.AdvisedRepeat)
@@ -53,9 +56,8 @@ func TestFilesNameThePossibleHarm(t *testing.T) {
 		"live, 15% slower":   {gate.FileOptions{Old: live, New: liveFile(base, "current", 1.15)}, "throughput"},
 		"within a threshold": {gate.FileOptions{Old: old, New: single, Thresholds: parse(t, "unavailable<=+60%")}, "unavailable"},
 		"within a maximum":   {gate.FileOptions{Old: old, New: single, Thresholds: parse(t, "unavailable<=1s")}, "unavailable"},
-		"too few runs":       {gate.FileOptions{Old: old, New: single, Thresholds: parse(t, "p50<=+10%")}, "unavailable"},
-		"a replaced limit": {
-			gate.FileOptions{Old: live, New: liveFile(base, "current", 1.15), Thresholds: parse(t, "p99<=+80%")}, "throughput",
+		"too few runs": {
+			gate.FileOptions{Old: old, New: withOutages(base, "new", 440), Thresholds: parse(t, "p50<=+10%")}, "unavailable",
 		},
 	} {
 		got := ""
@@ -68,21 +70,63 @@ func TestFilesNameThePossibleHarm(t *testing.T) {
 	}
 }
 
+func TestFilesMustRuleOutALongerOutage(t *testing.T) {
+	base := simulatedFile(t)
+	files := func(runs int, outages ...float64) gate.FileOptions {
+		return gate.FileOptions{
+			Old: withOutages(base, "old", slices.Repeat([]float64{200, 300, 700}, runs/3+1)[:runs]...),
+			New: withOutages(base, "new", slices.Repeat(outages, runs/3+1)[:runs]...),
+		}
+	}
+	for want, outages := range map[string][]float64{result.GatePass: {330, 770, 220}, result.GateFail: {390, 910, 260}} {
+		g := expectVerdict(t, "30 runs", files(30, outages...), result.GateInconclusive)
+		if !g.HasUndecidedChange() {
+			t.Error("--inconclusive warn would excuse the outage")
+		}
+		expectVerdict(t, "the advised runs", files(g.AdvisedRepeat, outages...), want)
+	}
+	limited := files(30, 330, 770, 220)
+	limited.Thresholds = parse(t, "unavailable<=+50%")
+	expectVerdict(t, "a threshold", limited, result.GatePass)
+}
+
+func TestFilesWithWeakerGuarantees(t *testing.T) {
+	base := simulatedFile(t, func(c *bench.Config) { c.Nodes, c.Storage = 5, config.StorageDisk })
+	base.Config.Keys, base.Config.ReadRatio = 10, 0.5
+	for name, test := range map[string]struct {
+		weaken    func(*bench.Config)
+		guarantee string
+	}{
+		"no syncs":     {func(c *bench.Config) { c.Fsync = "off" }, result.GuaranteeDurability},
+		"fewer voters": {func(c *bench.Config) { c.Nodes = 3 }, result.GuaranteeFailures},
+		"lease reads":  {func(c *bench.Config) { c.ReadMode = smr.ReadLease }, result.GuaranteeReads},
+		"stale reads":  {func(c *bench.Config) { c.ReadMode = smr.ReadStale }, result.GuaranteeReads},
+	} {
+		weaker := &gate.Source{Name: "weaker", File: base.File, Config: base.Config}
+		test.weaken(&weaker.Config)
+		o := gate.FileOptions{Old: base, New: weaker}
+		g := expectVerdict(t, name, o, result.GateFail)
+		if first := finding.ExplainGate(g).Harm; first == nil || first.Row.Metric != test.guarantee {
+			t.Errorf("%s: the gate names %+v first", name, first)
+		}
+		o.AllowWeaker = lists.Filter(result.GuaranteeNames(), func(other string) bool { return other != test.guarantee })
+		expectVerdict(t, name+", others allowed", o, result.GateFail)
+		o.AllowWeaker = []string{test.guarantee}
+		expectVerdict(t, name+", allowed", o, result.GatePass)
+		expectVerdict(t, name+", reversed", gate.FileOptions{Old: weaker, New: base}, result.GatePass)
+	}
+}
+
 func TestFilesWithThresholdsAndDefaults(t *testing.T) {
 	base := simulatedFile(t)
-	o := gate.FileOptions{Old: liveFile(base, "old", 1), New: liveFile(base, "current", 1.5), Thresholds: parse(t, "p99<=+80%")}
-	g := expectVerdict(t, "replaced", o, result.GatePass)
-	if missed := metricsOf(g.MissedDefaults); !slices.Equal(missed, []string{"throughput", "response.p50"}) {
-		t.Errorf("these metrics break a replaced limit: %q", missed)
-	}
+	o := gate.FileOptions{Old: liveFile(base, "old", 1), New: liveFile(base, "current", 5), Thresholds: parse(t, "unavailable<=1s")}
+	expectVerdict(t, "a threshold on another metric", o, result.GateFail)
+	o.New, o.Thresholds = liveFile(base, "current", 1.5), parse(t, "p50<=+60%")
+	expectVerdict(t, "one of two broken limits is replaced", o, result.GateFail)
+	o.Allow = parse(t, "throughput>=-40%")
+	expectVerdict(t, "the other is relaxed", o, result.GatePass)
 	o.KeepDefaults = true
-	if g := expectVerdict(t, "kept", o, result.GateFail); len(g.MissedDefaults) > 0 || len(g.Warnings) > 0 {
-		t.Errorf("nothing was replaced, but got %+v and %q", g.MissedDefaults, g.Warnings)
-	}
-	o.Allow = parse(t, "p50<=+60%", "throughput>=-40%")
-	expectVerdict(t, "kept and relaxed", o, result.GatePass)
-	o.Thresholds = parse(t, "p99<=+20%")
-	expectVerdict(t, "the threshold still applies", o, result.GateFail)
+	expectVerdict(t, "the replaced limit is kept", o, result.GateFail)
 
 	simulated := gate.FileOptions{Old: withOutages(base, "old", 200), New: withOutages(base, "new", 400), KeepDefaults: true}
 	simulated.Thresholds = parse(t, "unavailable<=1s")

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/experiment/internal/onerun"
 	"github.com/consbench/consbench/bench/measure"
@@ -22,14 +23,18 @@ func (p *filePair) simulations() onerun.Sides {
 	}}
 }
 
+// reference returns the old simulations, which determine the tolerances and the margins.
+func (p *filePair) reference() *reference {
+	return &reference{config: p.configs[0], run: p.runs[0][0], samples: lists.Map(p.runs[0], sampleOf)}
+}
+
 // judgeSimulated judges the main metrics as those of a changed baseline. A threshold replaces the default limit
 // of its metric, unless the user keeps that.
 func (p *filePair) judgeSimulated(g *ledger) {
 	g.add(lostSwaps(p.id, failuresOf(p.runs[0][0]), failuresOf(p.runs[1][0]))...)
 	p.checkThresholds(g)
-	old := &reference{config: p.configs[0], run: p.runs[0][0], samples: lists.Map(p.runs[0], sampleOf)}
 	checks := p.mainChecks(g)
-	judgements := p.judgeMetrics(old, lists.Map(checks, func(c *check) measure.Metric { return c.metric }))
+	judgements := p.judgeMetrics(p.reference(), lists.Map(checks, func(c *check) measure.Metric { return c.metric }))
 	for _, c := range checks {
 		i := slices.IndexFunc(judgements, func(j *judgement) bool { return j.metric == c.metric })
 		switch {
@@ -55,7 +60,8 @@ func (p *filePair) mainChecks(g *ledger) (checks []*check) {
 	for _, m := range judgedMetrics {
 		c := p.newCheck(m)
 		switch {
-		case p.hasThreshold(m) && !p.KeepDefaults, c.old == nil && c.new == nil:
+		case p.isReplaced(m), c.old == nil && c.new == nil:
+		case strings.HasPrefix(m.Name, "stale") && p.readsDiffer(): // Only stale reads have it; see [filePair.judgeGuarantees].
 		case m.Name == heapGrowth: // Only a longer run can tell a leak from a buffer that grows late.
 		case c.tooNew:
 			g.Skipped = append(g.Skipped, c.skip(result.SkipNewMetric, notYetMeasured))
@@ -92,7 +98,12 @@ func (p *filePair) judgeMetrics(old *reference, metrics []measure.Metric) []*jud
 // record stores a judgement in c. Only a change for the worse fails.
 func (p *filePair) record(g *ledger, c *check, j *judgement) {
 	if p.pairs() >= stat.MinPairs {
+		wasEqual := j.verdict == result.JudgedEqual
+		j.narrowOutageMargin(g, c.ordinaryGap)
 		j.store(c)
+		if wasEqual && j.verdict == result.JudgedInconclusive {
+			c.interval = j.intervalOfDifference(c)
+		}
 		g.notePossibleHarm(*c, j)
 	} else {
 		c.meaning, c.seeds, c.margin = j.verdict, p.pairs(), &j.limit

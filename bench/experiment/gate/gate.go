@@ -151,7 +151,7 @@ func Check(parent context.Context, o *Options, baselines []Baseline) (_ *result.
 	if g.Interrupted && parent.Err() == nil && errors.Is(context.Cause(ctx), errDeadline) {
 		errs = exact.expire(parent, g, errs)
 	}
-	g.warnOfThresholds(o.Thresholds, o.KeepDefaults)
+	g.Warnings = append(g.Warnings, thresholdWarnings(o.Thresholds)...)
 	return g.conclude(o), errs
 }
 

@@ -15,8 +15,7 @@ type ledger struct {
 	*result.Gate
 	checks []*check
 
-	possibleHarms  []*check // see [ledger.notePossibleHarm]
-	missedDefaults []*check // see [result.Gate.MissedDefaults]
+	possibleHarms []*check // see [ledger.notePossibleHarm]
 
 	used        []featureUse         // by the runs that have been compared
 	unrun       []result.GateFeature // the workloads that the old side lacks
@@ -49,7 +48,6 @@ func (g *ledger) skipAfterRegression(source, stage, run string) {
 // finish turns the checks into rows, and returns the result with its verdict.
 func (g *ledger) finish() *result.Gate {
 	g.Rows = append([]result.GateRow{}, rowsOf(g.checks)...)
-	g.MissedDefaults = rowsOf(g.missedDefaults)
 	Conclude(g.Gate)
 	if g.Verdict == result.GatePass {
 		g.PossibleHarm = g.largestPossibleHarm()

@@ -39,11 +39,7 @@ func (l liveLayer) liveLimits(g *ledger, defaults []stat.Threshold) liveLimits {
 		}
 		own = append(own, t)
 	}
-	limits := chooseLimits(own, l.defaultLimits(g, defaults), l.KeepDefaults)
-	if l.Config.Network != bench.NetworkSim {
-		limits.warnOfReplaced(g)
-	}
-	return limits
+	return chooseLimits(own, l.defaultLimits(g, defaults), l.KeepDefaults)
 }
 
 // trial returns a trial of the gate's configuration, without a deadline.
@@ -58,7 +54,7 @@ func (l liveLayer) trial(old, now Program, thresholds []stat.Threshold) Trial {
 // has not chosen their length.
 func (l liveLayer) measureSteady(ctx context.Context, g *ledger, t Trial, limits liveLimits) ([]*check, error) {
 	t.mayLengthen = !slices.Contains(l.Named, "duration") && !t.Config.LoadVaries() && len(t.Config.Faults) == 0
-	t.limits, t.noteReplaced = limits, g.noteReplaced
+	t.limits = limits
 	t.narrow = func(pair batch) []stat.Threshold {
 		return slices.Concat(limits.own, l.knownLimits(g, limits.defaults, pair))
 	}
@@ -92,9 +88,9 @@ func LiveMetrics(program bool) []string {
 	return append(names, "read.p50", "write.p50")
 }
 
-// ReplacesLiveLimits reports whether the user's thresholds replace the default limits of live runs.
+// ReplacesLiveLimits reports whether the user's thresholds replace a default limit that --allow names too.
 func (o *Options) ReplacesLiveLimits() bool {
-	return !o.KeepDefaults && slices.ContainsFunc(o.Thresholds, func(t stat.Threshold) bool { return !VirtualOnly(t.Metric.Name) })
+	return !o.KeepDefaults && slices.ContainsFunc(o.Allow, func(t stat.Threshold) bool { return limitsMetric(o.Thresholds, t.Metric) })
 }
 
 // skipsLiveRuns reports whether a regression has been confirmed, and then lists the live runs as skipped.

@@ -68,8 +68,7 @@ type Trial struct {
 
 	known []smr.Protocol // decides which options each protocol gets
 
-	limits       liveLimits   // says which of Thresholds are default limits, and which default limits they replace
-	noteReplaced func(*check) // receives the check of each replaced limit, from the pairs that the other limits needed
+	limits liveLimits // says which of Thresholds are default limits
 
 	// disturbed says that the machine was busy during runs which were not interleaved. The noise then has no known
 	// bounds, so an interval that includes its limit decides nothing.
@@ -153,7 +152,6 @@ func (t Trial) checks(ctx context.Context) ([]*check, error) {
 		}
 	}
 	for _, s := range x.streams[:n] {
-		t.judgeReplaced(s)
 		for _, c := range s.checks {
 			if values := s.values[c.metric.Name]; values != nil {
 				c.withholdIfDoubted(values.doubts[c.limit.threshold].ofMedian())
@@ -162,15 +160,6 @@ func (t Trial) checks(ctx context.Context) ([]*check, error) {
 	}
 	checks := lists.FlatMap(x.streams[:n], func(s *stream) []*check { return s.checks })
 	return lists.Filter(checks, func(c *check) bool { return c.outcome != outcomePending }), err
-}
-
-// judgeReplaced checks the replaced default limits on the first batch of a protocol.
-func (t *Trial) judgeReplaced(s *stream) {
-	for _, l := range t.limits.replaced {
-		if values := s.values[l.Metric.Name]; values != nil && !isRedundant(l, s.values) {
-			t.noteReplaced(new(t.judge(s.protocol, l, *values, stat.DefaultConfidence)))
-		}
-	}
 }
 
 // floor returns the time below which a limit counts all values as equal, or 0.
@@ -195,11 +184,10 @@ func (t *Trial) pair(ctx context.Context, i int, seed uint64, protocol string, i
 		files[side] = file
 	}
 	t.responses = min(files[0].Runs[0].Latency.Response.Count, files[1].Runs[0].Latency.Response.Count)
-	limits := slices.Concat(t.Thresholds, t.limits.replaced)
-	for k, l := range limits {
+	for k, l := range t.Thresholds {
 		name := l.Metric.Name
 		pair := seriesOfPair(&files[0].Runs[0], &files[1].Runs[0], name, t.floor(l))
-		added := slices.ContainsFunc(limits[:k], func(o stat.Threshold) bool { return o.Metric == l.Metric })
+		added := limitsMetric(t.Thresholds[:k], l.Metric)
 		if pair == nil || added {
 			continue
 		}

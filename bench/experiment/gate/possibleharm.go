@@ -22,16 +22,20 @@ func (j *judgement) mayHarmClients() bool {
 	return isVisible && j.verdict == result.JudgedEqual && j.harm()+j.change.HalfWidth > j.leastMargin
 }
 
-// notePossibleHarm remembers c, which has the figures of j, if j has not ruled out a harm. The copy gets the interval
-// of the difference, which the judgement has compared with the margin.
+// notePossibleHarm remembers c, which has the figures of j, if j has not ruled out a harm.
 func (g *ledger) notePossibleHarm(c check, j *judgement) {
 	if !j.mayHarmClients() || !c.bothKnown() || c.old.Value <= 0 {
 		return
 	}
-	low, high := max(0, c.new.Value-j.change.HalfWidth), c.new.Value+j.change.HalfWidth
-	c.interval = interval{relative(low / c.old.Value), relative(high / c.old.Value), j.confidence}
+	c.interval = j.intervalOfDifference(&c)
 	c.outcome = outcomePass
 	g.possibleHarms = append(g.possibleHarms, &c)
+}
+
+// intervalOfDifference returns the interval that j has compared with its margin, as a change. c has the figures of j.
+func (j *judgement) intervalOfDifference(c *check) interval {
+	low, high := max(0, c.new.Value-j.change.HalfWidth), c.new.Value+j.change.HalfWidth
+	return interval{relative(low / c.old.Value), relative(high / c.old.Value), j.confidence}
 }
 
 // mayBeNoticeable reports whether the worse end of the interval of c exceeds [leastPossibleHarm]. Without an interval,

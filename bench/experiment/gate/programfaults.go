@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster/program"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
@@ -34,8 +35,6 @@ func (p *programGate) chooseFaults(g *ledger, saved []*Source) []liveFault {
 	switch {
 	case len(c.Faults) > 0:
 		return nil
-	case p.ReplacesLiveLimits():
-		why = "--threshold also replaces the runs with faults; to keep them, add --threshold default"
 	case hasScenario:
 		why = "the scenario has no fault"
 	case slices.Contains(p.Named, "fault"):
@@ -125,6 +124,7 @@ func longestOutage(r *result.Run) values.Figure {
 }
 
 // failoverTrial returns the trial of a fault, and the runs of the revision and of the working tree that it uses.
+// Of the user's thresholds, only those on outages apply to it.
 func (p *programGate) failoverTrial(g *ledger, f liveFault) (t Trial, old, now *failovers) {
 	duration := max(shortestFailover, p.config.ElectionMax*3/2)
 	old = &failovers{run: p.sides.old, duration: duration}
@@ -135,7 +135,9 @@ func (p *programGate) failoverTrial(g *ledger, f liveFault) (t Trial, old, now *
 	runNew := func(ctx context.Context, c bench.Config) (*result.File, error) {
 		return now.measure(ctx, c, 4*old.duration) // A lower bound of this size already exceeds the limit.
 	}
-	t = p.trial(runOld, runNew, p.defaultLimits(g, mustParse(outageLimitOf(&p.config))))
+	own := lists.Filter(p.Thresholds, func(t stat.Threshold) bool { return t.Metric.Kind == measure.LongestGap })
+	defaults := p.defaultLimits(g, mustParse(outageLimitOf(&p.config)))
+	t = p.trial(runOld, runNew, chooseLimits(own, defaults, p.KeepDefaults).applied())
 	t.Config = p.config
 	t.Config.Faults = []string{f.fault + " at 100ms"}
 	t.Config.Duration = duration

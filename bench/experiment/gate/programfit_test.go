@@ -108,6 +108,12 @@ func exitsInPartition(c *bench.Config, _ *result.Run) error {
 	return nil
 }
 
+// ordinaryGaps gives the runs without a fault a longest gap, as real runs have.
+func ordinaryGaps(_ *bench.Config, r *result.Run) error {
+	r.Unavailable = max(r.Unavailable, int64(time.Millisecond))
+	return nil
+}
+
 // longWriteOutage is the outage of a node that serves stale reads meanwhile.
 func longWriteOutage(length time.Duration) trait {
 	return func(_ *bench.Config, r *result.Run) error {
@@ -164,6 +170,7 @@ func gateWith(t *testing.T, old, now Program, flags ...string) (g *result.Gate, 
 
 func TestGateFitsTheNodes(t *testing.T) {
 	const pass, fail, undecided = result.GatePass, result.GateFail, result.GateInconclusive
+	withGaps, tripledWithGaps := nodeWith(ordinaryGaps), nodeWith(tripledOutage, ordinaryGaps)
 	const outage = "unavailable write.unavailable"
 	usual, tripled := nodeWith(), nodeWith(tripledOutage)
 	direct, slow := nodeWith(ownTransport), nodeWith(slowStart)
@@ -190,16 +197,24 @@ func TestGateFitsTheNodes(t *testing.T) {
 		{name: "the user's harmless fault", old: usual, now: usual, flags: crash, verdict: pass, omits: "failover"},
 		{
 			name: "a threshold on the outage", old: usual, now: usual, flags: append(crash, "threshold", "unavailable<=+10%"),
-			verdict: pass, says: "replaces all default limits", omits: "failover",
+			verdict: pass, says: "node_cpu/op", omits: "failover",
 		},
 		{
 			name: "a threshold beside a fault", old: usual, now: tripled, flags: append(crash, "threshold", "p50<=+10%"),
-			verdict: pass, noFailover: true, says: "breaks the replaced default limit unavailable<=+50%",
+			verdict: fail, fails: outage,
 		},
-		{name: "a threshold alone", old: usual, now: tripled, flags: []string{"threshold", "p50<=+10%"}, verdict: pass, noFailover: true, says: "--threshold default"},
+		{name: "a threshold alone", old: usual, now: tripled, flags: []string{"threshold", "p50<=+10%"}, verdict: fail, fails: outage},
 		{
-			name: "a threshold and the default limits", old: usual, now: tripled,
-			flags: []string{"threshold", "p50<=+10%", "threshold", "default"}, verdict: fail, fails: outage, omits: "replaces all",
+			name: "a wider limit on the outage", old: withGaps, now: tripledWithGaps,
+			flags: []string{"threshold", "unavailable<=+400%"}, verdict: fail, fails: "write.unavailable",
+		},
+		{
+			name: "a maximum for the outage", old: tripledWithGaps, now: tripledWithGaps,
+			flags: []string{"threshold", "unavailable<=300ms"}, verdict: fail, fails: "unavailable",
+		},
+		{
+			name: "a threshold and the default limit", old: withGaps, now: tripledWithGaps,
+			flags: []string{"threshold", "unavailable<=+400%", "threshold", "default"}, verdict: fail, fails: outage,
 		},
 		{
 			name: "a threshold has no floor", old: usual, now: nodeWith(doubledReads),

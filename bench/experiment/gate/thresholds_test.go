@@ -1,13 +1,8 @@
 package gate
 
 import (
-	"context"
 	"strings"
 	"testing"
-
-	"github.com/consbench/consbench/bench"
-	"github.com/consbench/consbench/bench/measure"
-	"github.com/consbench/consbench/bench/result"
 )
 
 func TestReversedThresholds(t *testing.T) {
@@ -26,7 +21,7 @@ func TestReversedThresholds(t *testing.T) {
 		"p99<=2ms":           nil,
 		"commands/sync>=-5%": nil,
 	} {
-		got := strings.Join(thresholdWarnings(mustParse(threshold), nil), "\n")
+		got := strings.Join(thresholdWarnings(mustParse(threshold)), "\n")
 		if want == nil && got != "" {
 			t.Errorf("%s: %s", threshold, got)
 		}
@@ -35,25 +30,5 @@ func TestReversedThresholds(t *testing.T) {
 				t.Errorf("%s: %q lacks %q", threshold, got, part)
 			}
 		}
-	}
-}
-
-func TestReplacedLimits(t *testing.T) {
-	checks := []*check{
-		{run: runID{layer: result.LayerExact}, metric: measure.Lookup("response.p99")},
-		{run: runID{layer: result.LayerMeasured}, metric: measure.Lookup("cpu/commit")},
-	}
-	got := thresholdWarnings(mustParse("p99<=+5%", "p99<=2ms", "cpu/commit<=+5%"), checks)
-	if len(got) != 1 || !strings.HasSuffix(got[0], "replaces the default limit of response.p99.") {
-		t.Errorf("simulated runs: %q", got)
-	}
-
-	o := Options{Thresholds: mustParse("p99<=+5%")}
-	o.Config.Network = bench.NetworkInproc
-	g := newLedger()
-	g.add(&check{outcome: outcomeFail}) // so that nothing runs
-	err := liveLayer{&o}.compareLive(context.Background(), g, nil, nil, Defaults(), o.Budget)
-	if err != nil || len(g.Warnings) != 1 || !strings.Contains(g.Warnings[0], "all default limits: throughput>=-3%") {
-		t.Errorf("live runs: %q, %v", g.Warnings, err)
 	}
 }

@@ -11,6 +11,9 @@ import (
 // metricOf returns the metric of a row of a gate. Some kinds of rows have none in the registry.
 func metricOf(r *result.GateRow) measure.Metric {
 	m := measure.Lookup(r.Metric)
+	if r.IsGuarantee() {
+		m.Concern = measure.MissingRun
+	}
 	switch m.Name {
 	case "run", result.CheckCompareAndSet, result.Progress:
 		m.Concern = measure.MissingRun
@@ -40,7 +43,7 @@ func OfRow(r *result.GateRow) Harm {
 	m := metricOf(r)
 	h := Of(m, value, ratio, r.OrdinaryGap)
 	switch {
-	case r.Metric == result.Progress:
+	case r.Metric == result.Progress, r.IsGuarantee():
 		h.Severity = Tenfold
 	case r.Seeds > 0 && h.Severity == Doubled && h.Factor >= 10 && m.Quantile <= 0.5:
 		h.Severity = Tenfold

@@ -203,7 +203,7 @@ func SideOf(c *result.Comparison, i int) Side {
 	side := Side{
 		Name:       SideName(c, i),
 		Incorrect:  s.Incorrect > 0,
-		Guarantees: GuaranteesOf(&cfg),
+		Guarantees: GuaranteesOf(&cfg).observed(s.Hides(result.AspectStorage), has(s, "stale_reads")),
 		Runs:       s.Good,
 		LeaderHits: leaderHitsOf(s),
 		gaps:       gapsOfRuns(s),
@@ -221,12 +221,6 @@ func SideOf(c *result.Comparison, i int) Side {
 		}
 	}
 	side.Leader, _ = leaderRegion(&cfg, s.Nearest)
-	if s.Hides(result.AspectStorage) {
-		side.Guarantees.Durability = ""
-	}
-	if has(s, "stale_reads") { // the default of some external systems
-		side.Guarantees.Reads = Stale
-	}
 	return side
 }
 

@@ -1,9 +1,12 @@
 package finding
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -67,6 +70,59 @@ func GuaranteesOf(c *config.Config) Guarantees {
 		g.Regions = regionsTolerated(c, g.Failures)
 	}
 	return g
+}
+
+// GuaranteesOfRuns is like [GuaranteesOf], and adds what the runs of c show.
+func GuaranteesOfRuns(c *config.Config, runs []*result.Run) Guarantees {
+	hidesStorage := slices.ContainsFunc(runs, func(r *result.Run) bool { return !r.Covers(result.AspectStorage) })
+	countsStaleReads := slices.ContainsFunc(runs, func(r *result.Run) bool {
+		_, known := values.Of(r, "stale_reads")
+		return known
+	})
+	return GuaranteesOf(c).observed(hidesStorage, countsStaleReads)
+}
+
+// observed corrects g for a system whose storage is unknown, or whose reads may be stale by default.
+func (g Guarantees) observed(hidesStorage, countsStaleReads bool) Guarantees {
+	if hidesStorage {
+		g.Durability = ""
+	}
+	if countsStaleReads {
+		g.Reads = Stale
+	}
+	return g
+}
+
+// Weakening is a guarantee that became weaker.
+type Weakening struct {
+	Name   string // one of [result.GuaranteeNames]
+	Change string // a clause, such as "the log is not durable instead of durable"
+}
+
+// WeakerThan returns the guarantees of g that are known to be weaker than the old ones.
+func (g Guarantees) WeakerThan(old Guarantees) (all []Weakening) {
+	add := func(name, format string, now, before any) {
+		all = append(all, Weakening{name, fmt.Sprintf(format, now, before)})
+	}
+	if isBelow(g.Durability, old.Durability, InMemory, Unsynced, Synced) {
+		add(result.GuaranteeDurability, "the log is %s instead of %s", g.Durability, old.Durability)
+	}
+	switch {
+	case g.Failures != Unknown && g.Failures < old.Failures:
+		add(result.GuaranteeFailures, "the number of tolerated failures is %d instead of %d", g.Failures, old.Failures)
+	case g.Regions != Unknown && g.Regions < old.Regions:
+		add(result.GuaranteeFailures, "the number of tolerated region failures is %d instead of %d", g.Regions, old.Regions)
+	}
+	becameStale := g.Reads == Stale && old.Reads != Stale && old.Reads != "" // The old name may be an external system's.
+	if becameStale || isBelow(g.Reads, old.Reads, Leased, Linearizable) {
+		add(result.GuaranteeReads, "reads are %s instead of %s", g.Reads, old.Reads)
+	}
+	return all
+}
+
+// isBelow reports whether both values are among the levels, and a comes before b.
+func isBelow[T comparable](a, b T, levels ...T) bool {
+	return slices.Contains(levels, a) && slices.Index(levels, a) < slices.Index(levels, b)
 }
 
 // knowsQuorums reports whether all nodes of c are known to be the voters of one cluster with the quorums of c.

@@ -4,29 +4,10 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/consbench/consbench/bench/internal/harm"
-	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/lists"
 )
-
-// caveats returns the sentences about the harms that the verdict does not reflect.
-func (g *report) caveats() []string {
-	return lists.Filter([]string{g.risenLoss(), g.missedDefaults(), g.possibleHarm()}, func(text string) bool { return text != "" })
-}
-
-// risenLoss states [result.Gate.RisenLoss], or returns "".
-func (g *report) risenLoss() string {
-	r := g.RisenLoss
-	if r == nil || r.Old == nil || r.New == nil {
-		return ""
-	}
-	text := "The lost writes per run rose from " + wording.LostCount(*r.Old, r.OldAtLeast) + " to " +
-		wording.LostCount(*r.New, r.NewAtLeast) + ", which the gate did not judge."
-	return text + " To limit that, add " + doc.Keep("--threshold 'lost.writes<=+50%'") + "."
-}
 
 // withinMargins returns the opening of a pass that has not ruled out a harm. It leaves out a lower cost, which would
 // distract from that harm and may even result from it.
@@ -34,24 +15,6 @@ func (g *report) withinMargins() string {
 	const text = "The gate passed: no metric is worse by more than its margin."
 	if gain := g.found.Gain; gain != nil && finding.AffectsClients(gain.Row) {
 		return text + g.gain()
-	}
-	return text
-}
-
-// missedDefaults describes the greatest harm that breaks a replaced default limit, and names the other such metrics.
-func (g *report) missedDefaults() string {
-	if len(g.MissedDefaults) == 0 {
-		return ""
-	}
-	rows := lists.Pointers(g.MissedDefaults)
-	worst := slices.MinFunc(rows, harm.CompareRows)
-	text := describeRow(worst) + ", which breaks the replaced default limit " + worst.Metric + worst.Limit + "."
-	metrics := lists.Distinct(rows, func(r *result.GateRow) string { return r.Metric })
-	switch others := lists.Filter(metrics, func(name string) bool { return name != worst.Metric }); {
-	case len(others) == 1:
-		text += " " + others[0] + " breaks its default limit too."
-	case len(others) > 1:
-		text += " " + doc.And(others) + " break theirs too."
 	}
 	return text
 }
@@ -72,10 +35,8 @@ func (g *report) possibleHarm() string {
 	switch hasInterval := r.Low != nil && r.High != nil; {
 	case !hasInterval && r.Outcome == "pass":
 		return describeRow(r) + g.place(r) + ", which is within the limit " + r.Metric + r.Limit + "."
-	case !hasInterval && r.Limit == "": // The files have too few runs for the default limits.
+	case !hasInterval: // The files have too few runs for a statistical test.
 		return describeRow(r) + ", which the gate can judge only in results with " + g.higherRepeat() + "."
-	case !hasInterval:
-		return describeRow(r) + g.place(r) + ", which the gate did not judge."
 	}
 	worst := *r
 	worst.Change = finding.WorstChange(r)

@@ -41,11 +41,13 @@ func NotRunText(f result.GateFunction) string {
 	return "not run: " + f.File + " " + f.Name
 }
 
-// WarningTexts returns the caveats and the warnings of a gate, and the serious warnings of its runs.
+// WarningTexts returns the possible harm and the warnings of a gate, and the serious warnings of its runs.
 func WarningTexts(g *result.Gate) []string {
 	serious := lists.Filter(g.RunWarnings, result.CountedWarning.Serious)
-	caveats := lists.Map(newReport(g).caveats(), func(text string) string { return strings.ReplaceAll(text, "\u00a0", " ") })
-	texts := slices.Concat(caveats, changedScenarios(g), g.Warnings, lists.Map(serious, wording.CountedText))
+	texts := slices.Concat(changedScenarios(g), g.Warnings, lists.Map(serious, wording.CountedText))
+	if text := newReport(g).possibleHarm(); text != "" {
+		texts = slices.Insert(texts, 0, strings.ReplaceAll(text, "\u00a0", " "))
+	}
 	if text := otherVersions(g); text != "" {
 		return slices.Insert(texts, 0, text)
 	}
@@ -66,7 +68,7 @@ func otherVersions(g *result.Gate) string {
 
 // withOmissions adds to the first sentence what the gate has left out, although a reader would assume it. A pass says if
 // CPU time was not measured, because slower code passes every simulation. Every verdict says if the failover of a
-// program was not judged, or if only the thresholds were checked.
+// program was not judged, or if the runs were too few for a statistical test.
 func (g *report) withOmissions(opening string) string {
 	c := g.Coverage
 	hasVerdict := slices.Contains([]string{result.GatePass, result.GateFail, result.GateInconclusive}, g.Verdict)
@@ -74,7 +76,7 @@ func (g *report) withOmissions(opening string) string {
 		return opening
 	}
 	var omissions []string
-	if text := g.onlyThresholds(); text != "" {
+	if text := g.withoutStatistics(); text != "" {
 		omissions = append(omissions, text)
 	}
 	if slices.ContainsFunc(c.OmittedFeatures, g.isFailoverOfProgram) {
@@ -91,7 +93,7 @@ func (g *report) withOmissions(opening string) string {
 		return opening
 	}
 	conjunction := ", and "
-	if g.Verdict == result.GatePass && len(g.MissedDefaults) == 0 {
+	if g.Verdict == result.GatePass {
 		conjunction = ", but "
 	}
 	return strings.TrimSpace(strings.Replace(opening+" ", ". ", conjunction+doc.And(omissions)+". ", 1))

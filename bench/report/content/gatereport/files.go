@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/harm"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
@@ -30,13 +31,13 @@ func (g *report) filesTitle(first *result.GateRow) string {
 	return title + ": " + doc.Plural(first.Pairs, "pair") + " of saved live runs, which were not interleaved"
 }
 
-// onlyThresholds returns a clause about the runs that were too few for the default limits, or "" if there are none.
-func (g *report) onlyThresholds() string {
+// withoutStatistics returns a clause about the runs that were too few for a statistical test, or "" if there are none.
+func (g *report) withoutStatistics() string {
 	skipped := lists.Filter(g.Skipped, func(s result.GateSkip) bool { return s.Reason == result.SkipFewRuns })
 	if len(skipped) == 0 {
 		return ""
 	}
-	const text = "only your thresholds and the failed commands were checked"
+	const text = "there were too few runs to test the default limits"
 	runs := lists.Distinct(skipped, func(s result.GateSkip) string { return s.Run })
 	if slices.ContainsFunc(g.Rows, func(r result.GateRow) bool { return !slices.Contains(runs, r.Run) }) {
 		return text + " for " + doc.And(runs)
@@ -74,7 +75,7 @@ func (g *report) tooFewRuns(r *result.GateRow) string {
 	} else if g.Repeat == nil {
 		files = g.Files[0]
 	}
-	return text + " Save " + files + " with " + g.higherRepeat() + ", or set your own limit with --threshold."
+	return text + " Save " + files + " with " + g.higherRepeat() + ", or set your own limit on " + r.Metric + " with --threshold."
 }
 
 // undecidedFiles returns the opening of an inconclusive gate of two files. r is its first undecided row.
@@ -83,6 +84,9 @@ func (g *report) undecidedFiles(r *result.GateRow) string {
 	switch {
 	case strings.HasPrefix(r.Note, finding.NoTakeover):
 		return question + ", because " + r.Note + "."
+	case r.Note == result.NoteLossMayBeChance && r.Old != nil && r.New != nil:
+		return "Undecided: " + risenLoss(r) + ", but the runs do not show whether that is chance. Results with " +
+			g.higherRepeat() + " may decide it."
 	case g.Repeat != nil || g.RepeatOld != nil:
 		return g.tooFewRuns(r)
 	case r.Redefined:
@@ -102,6 +106,20 @@ func (g *report) undecidedFiles(r *result.GateRow) string {
 		return question + " Results from a quieter machine may decide it."
 	}
 	return question + " Results with " + g.higherRepeat() + " may decide it."
+}
+
+// risenLoss returns a clause about a row that has the mean numbers of lost writes.
+func risenLoss(r *result.GateRow) string {
+	return "the lost writes per run of " + r.Protocol + " rose from " + wording.LostCount(*r.Old, r.OldAtLeast) + " to " +
+		wording.LostCount(*r.New, r.NewAtLeast)
+}
+
+// weakerGuarantees returns the opening of a gate that failed because the new file promises less.
+func (g *report) weakerGuarantees() string {
+	rows := lists.Filter(g.found.Decisive, (*result.GateRow).IsGuarantee)
+	changes := lists.Distinct(rows, func(r *result.GateRow) string { return r.Note })
+	flags := lists.Distinct(rows, func(r *result.GateRow) string { return doc.Keep("--allow " + r.Metric) })
+	return "The new result promises less: " + doc.And(changes) + ". If you intended that, add " + strings.Join(flags, " ") + "."
 }
 
 // filesAdvice returns the commands that save enough runs, or says what changes the status of an inconclusive gate.

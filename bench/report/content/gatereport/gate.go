@@ -156,7 +156,7 @@ func (g *report) exactNote() doc.Note {
 func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
-	top := wording.Opening(wording.Sentences(g.missingRuns(), g.withOmissions(g.opening())), wording.Sentences(g.caveats()...))
+	top := wording.Opening(wording.Sentences(g.missingRuns(), g.withOmissions(g.opening())), g.possibleHarm())
 	if paths := written(g.Gate); paths != nil {
 		top.Add(doc.Text(commitAdvice(paths)))
 	}
@@ -225,9 +225,6 @@ func (g *report) opening() string {
 	}
 	if g.Verdict == result.GateIncorrect || g.Verdict == result.GateInterrupted && g.Failed == 0 {
 		return ""
-	}
-	if g.Verdict == result.GatePass && len(g.MissedDefaults) > 0 {
-		return "The gate passed only because --threshold replaced the default limits."
 	}
 	// A harmless change does not explain why a gate has no verdict.
 	unexplained := g.found.NotWorse && !slices.Contains(

@@ -26,12 +26,8 @@ func withProgramName(g *result.Gate) *result.Gate {
 		return r
 	}
 	named.Rows = lists.Map(g.Rows, renameRow)
-	named.MissedDefaults = lists.Map(g.MissedDefaults, renameRow)
 	if g.PossibleHarm != nil {
 		named.PossibleHarm = new(renameRow(*g.PossibleHarm))
-	}
-	if g.RisenLoss != nil {
-		named.RisenLoss = new(renameRow(*g.RisenLoss))
 	}
 	named.Skipped = lists.Map(g.Skipped, func(s result.GateSkip) result.GateSkip {
 		s.Run = rename(s.Run)

@@ -121,6 +121,8 @@ func (g *report) harm() string {
 		return ""
 	case c.Row.Metric == result.Progress:
 		return g.stuck(c.Row)
+	case c.Row.IsGuarantee():
+		return g.weakerGuarantees()
 	case strings.Contains(c.Row.Note, finding.NoTakeover):
 		return c.Row.Metric + " of " + RunName(c.Row) + " is unknown, because " + finding.NoTakeover + "."
 	case c.Row.Judgement == result.JudgedMinor && g.Verdict == result.GatePass && g.comparesFiles():
