@@ -72,8 +72,11 @@ func (p *filePair) checkLossRise(old, now []values.Figure) *check {
 }
 
 // requireTakeovers leaves the check of a limit on lost writes undecided if a new run lacks the failover that its fault
-// called for. It keeps the failure of a loss that exceeds the limit even so.
+// or its user called for. It keeps the failure of a loss that exceeds the limit even so.
 func (p *filePair) requireTakeovers(c *check, t stat.Threshold) {
+	if slices.ContainsFunc(p.runs[1], (*result.Run).LacksFailover) {
+		c.withholdIfDoubted([]string{finding.UnseenFailover})
+	}
 	lacking := lists.Count(p.runs[1], func(r *result.Run) bool { return r.FaultWithoutTakeover() != nil })
 	if lacking == 0 {
 		return

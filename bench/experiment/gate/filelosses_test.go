@@ -34,6 +34,14 @@ func TestFilesWithLostWrites(t *testing.T) {
 			}
 		}
 	})
+	t.Run("a drill without a failover", func(t *testing.T) {
+		o := gate.FileOptions{Old: losing("old.json", 10, 5), New: losing("new.json", 10, 0)}
+		r := &o.New.File.Runs[0]
+		r.Running, r.LostWrites.FirstWriter = &result.Running{}, 2
+		expectVerdict(t, "one is expected", o, result.GateInconclusive)
+		r.Running.NoFailoverExpected = true
+		expectVerdict(t, "none is expected", o, result.GatePass)
+	})
 	t.Run("the old runs lost writes too", func(t *testing.T) {
 		withLosses := func(name string, losses []uint64) *gate.Source {
 			s := losing(name, len(losses), 0)
