@@ -52,6 +52,18 @@ func TestQuorumForCommitsRedefinesOnlyShortOutagesOfLargeQuorums(t *testing.T) {
 	}
 }
 
+func TestFailuresInTurnRedefineOnlyTheGapsOfServersWithErrors(t *testing.T) {
+	served := result.Run{Hidden: result.AllAspects()}
+	failed, core := served, result.Run{}
+	failed.Commands.Unknown, core.Commands.Unknown = 2, 2
+	if !Redefined(&failed, 11, "unavailable") || Redefined(&failed, 11, "throughput") {
+		t.Error("only the gaps of a server with failed commands have changed")
+	}
+	if Redefined(&served, 11, "unavailable") || Redefined(&core, 11, "unavailable") {
+		t.Error("a run without failed commands keeps its gaps")
+	}
+}
+
 func TestOneOutageLimitRedefinesOnlyWhatItAffects(t *testing.T) {
 	failover := result.Run{
 		Measured: 5e9, Faults: []result.Fault{{At: 1e9}}, Downtime: &result.Downtime{HighestLimit: 50e6},
