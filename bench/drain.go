@@ -25,16 +25,21 @@ type ending struct {
 
 // drain heals all faults, then waits for outstanding responses and for the replicas to apply the
 // same entry. The final proof and the end state follow. After an interruption it continues for a grace period and
-// then takes the cluster as it is. interrupted says whether the measured period was cut short.
-func (r *runner) drain(interruption context.Context, interrupted bool) (ending, error) {
+// then takes the cluster as it is.
+func (r *runner) drain(interruption context.Context, p period) (ending, error) {
 	ctx, cancel := r.withGracePeriod(interruption)
 	defer cancel()
-	settled, err := r.settle(ctx)
+	if isTerminated(interruption) && len(r.schedule) > 0 && r.savesInterim() { // A command that undoes a fault may be slow.
+		_, _ = r.await(ctx, Draining, smr.Time(lastResponses), func() bool { return r.clients.Open() == 0 }) // An error recurs below.
+		r.endLoad(p)
+	}
+	interrupted := p.interrupted
+	settled, err := r.settle(ctx, p)
 	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		interrupted = true
 		err = nil
 	}
-	r.clients.Silence()
+	r.endLoad(p)
 	if err == nil || r.clients.Frozen() != nil {
 		err = r.clients.Gather()
 	}
@@ -96,19 +101,19 @@ func (r *runner) awaitProgress(ctx context.Context, poll func() (succeeded int, 
 // withGracePeriod returns a context that ends shortly after ctx. A user who interrupts a run still
 // wants its verdict, but does not want to wait long. A live run gets more time, because its
 // elections take real time. A running cluster gets all its checks, because an interruption is the usual end of a run that
-// waits for a failover by hand.
+// waits for a failover by hand. Only [ErrTerminated] limits those.
 func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.CancelFunc) {
 	grace := time.Second
 	if r.cfg.Network != NetworkSim {
 		grace = 3 * time.Second
 	}
-	late, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	late, cancel := context.WithCancel(r.checks)
 	stop := context.AfterFunc(ctx, func() {
 		if _, ok := errors.AsType[*machine.MemoryError](context.Cause(ctx)); ok {
 			cancel() // draining would take more memory
 		}
 		if r.cfg.IsRunning() {
-			if r.options.Announce != nil {
+			if r.options.Announce != nil && !isTerminated(ctx) {
 				r.options.Announce("the load has ended, and the checks and the cleanup follow; another Ctrl-C would skip them")
 			}
 			return
@@ -120,7 +125,7 @@ func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.
 }
 
 // settle heals all faults and reports whether the replicas then applied the same entry.
-func (r *runner) settle(ctx context.Context) (settled bool, err error) {
+func (r *runner) settle(ctx context.Context, p period) (settled bool, err error) {
 	r.faults.EndAll()
 	if !r.operator.FinishShutdown() {
 		if _, err := r.await(ctx, Draining, 2*r.shutdownLimit(), r.operator.FinishShutdown); err != nil {
@@ -134,7 +139,7 @@ func (r *runner) settle(ctx context.Context) (settled bool, err error) {
 	if _, err := r.await(ctx, Draining, smr.Time(r.cfg.Drain), answered); err != nil {
 		return false, err
 	}
-	r.clients.Silence() // give up on the remaining commands so that the replicas can settle
+	r.endLoad(p) // The replicas can settle only without the remaining commands.
 	isSettled := func() bool {
 		r.faults.RestartStopped()
 		return r.system.Settled() || r.stuck()

@@ -28,6 +28,11 @@ type Options struct {
 	// Follower, if it is not nil, receives the figures of each second and the events while the run lasts.
 	Follower Follower
 
+	// Interim, if it is not nil, receives a result as soon as the load on a cluster at Config.Endpoints has ended, because
+	// the final checks can take as long as the load. That result is marked as interrupted, and its verdict and its lost
+	// writes are unknown. It is valid only during the call.
+	Interim func(*result.File)
+
 	// Heap measures the retained memory of simulated runs; see result.Heap. That forces garbage collections
 	// and reads the heap of the whole process, so the caller must do nothing else meanwhile. Runs that
 	// overlap get no such figures.

@@ -42,7 +42,7 @@ func (r *runner) runPhases(ctx context.Context) (measured period, end ending, er
 	if measured, err = r.measure(load); err != nil {
 		return measured, end, err
 	}
-	if end, err = r.drain(ctx, measured.interrupted); err != nil {
+	if end, err = r.drain(ctx, measured); err != nil {
 		return measured, end, err
 	}
 	if r.clients.Remote != nil { // Only the drain has gathered their last intervals.
@@ -105,6 +105,7 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 		Announce:       r.options.Announce,
 		Abort:          func(reason error) { abort(abortError{reason}) },
 		Interrupted:    ctx.Done(),
+		Checks:         r.checks,
 		Rehearse:       func(start launch.Func, j launch.Journal) error { return r.rehearse(ctx, start, j) },
 	}
 	r.system, err = r.backend.start(setup)

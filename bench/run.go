@@ -98,7 +98,30 @@ func (o Options) runAll(
 		runtime.GC() // each run starts with an empty heap whose pages are already mapped
 		complete := *protocol
 		complete.Description = smr.Exec(protocol.Command).Description // The caller may have set only Command.
-		run, err := o.runOne(ctx, &cfg, complete, progress)
+		// label completes a run, which may be nil, and removes the secrets from it and from its error.
+		label := func(run *result.Run, err error) error {
+			if launch.HasNetworks && (cfg.Elsewhere() || cfg.IsRunning()) { // drivers and fault commands may repeat a secret in any text
+				secrets := cfg.Secrets(os.Environ())
+				secrets.RedactFields(run)
+				err = secrets.Error(err)
+			}
+			if run != nil {
+				run.Rep = rep
+				run.Fingerprint = fingerprint
+				run.SkippedSettings = skipped
+			}
+			return err
+		}
+		r := newRunner(&cfg, complete, o, progress)
+		if launch.HasNetworks && o.Interim != nil {
+			r.interim = func(run *result.Run) {
+				_ = label(run, nil)
+				interim := *file
+				interim.Runs, interim.Interrupted = append(slices.Clone(file.Runs), *run), true
+				o.Interim(&interim)
+			}
+		}
+		run, err := r.run(ctx)
 		partial, isPartial := errors.AsType[*partialError](err)
 		if isPartial {
 			run = partial.run
@@ -106,16 +129,7 @@ func (o Options) runAll(
 		if !cfg.SystemOf(protocol).Has(capability.HostedReplicas) { // a run that only sends load may have lowered the setting
 			recordClientGOGC(&file.Environment, debug.SetGCPercent(cfg.GOGC))
 		}
-		if launch.HasNetworks && (cfg.Elsewhere() || cfg.IsRunning()) { // drivers and fault commands may repeat a secret in any text
-			secrets := cfg.Secrets(os.Environ())
-			secrets.RedactFields(run)
-			err = secrets.Error(err)
-		}
-		if run != nil {
-			run.Rep = rep
-			run.Fingerprint = fingerprint
-			run.SkippedSettings = skipped
-		}
+		err = label(run, err)
 		failed := result.Run{Protocol: name, Network: cfg.Network, Nodes: cfg.Nodes, Seed: cfg.Seed, Rep: rep}
 		failed.SkippedSettings = skipped
 		if isPartial {
@@ -173,12 +187,14 @@ func withName(name string, err error) error {
 	return fmt.Errorf("%s: %w", name, err)
 }
 
-// runOne executes all phases. After an interruption it returns the partial result together with the
+// run executes all phases. After an interruption it returns the partial result together with the
 // context's error.
-func (o Options) runOne(ctx context.Context, cfg *Config, p smr.Protocol, progress Progress) (run *result.Run, err error) {
+func (r *runner) run(ctx context.Context) (run *result.Run, err error) {
 	endRun := retained.BeginRun()
 	defer endRun()
-	r := newRunner(cfg, p, o, progress)
+	var endChecks context.CancelFunc
+	r.checks, endChecks = untilCleanup(ctx)
+	defer endChecks()
 	defer func() { r.close(run) }()
 	measured, end, err := r.runPhases(ctx)
 	if _, stalled := errors.AsType[*postmortem.StallError](err); stalled { // the transcript shows why
@@ -187,7 +203,7 @@ func (o Options) runOne(ctx context.Context, cfg *Config, p smr.Protocol, progre
 		}
 	}
 	if err != nil {
-		return nil, r.explainError(r.abandon(err), measured, end)
+		return nil, r.leave(r.explainError(r.abandon(err), measured, end))
 	}
 	if run, err = r.finish(measured, end); err != nil {
 		return nil, err

@@ -35,6 +35,9 @@ type runner struct {
 	measured *measure.Period
 	series   *measure.Series
 
+	checks  context.Context   // ends when the final checks must give way to the cleanup; see [untilCleanup]
+	interim func(*result.Run) // passes a result to [Options.Interim]; nil if there is none, or if it has been called
+
 	// These are set when the system starts.
 	schedule    []fault.Fault
 	logs        *launch.LogFiles // nil if the run has no log files
@@ -67,6 +70,7 @@ func newRunner(cfg *Config, p smr.Protocol, o Options, progress Progress) *runne
 		options:   o,
 		backend:   chooseBackend(cfg, &p),
 		started:   time.Now(),
+		checks:    context.Background(),
 		report:    reporter{progress: progress, last: Update{Protocol: p.Name, Name: cfg.NameOf(p.Name)}},
 		measured:  measure.NewPeriod(),
 		series:    measure.NewSeries(smr.Time(cfg.Duration), seriesStep(cfg)),

@@ -3,7 +3,6 @@ package bench
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
@@ -63,10 +62,20 @@ func (r *runner) abandon(err error) error {
 	if r.operator != nil {
 		r.operator.FinishShutdown()
 	}
-	health, leftover := s.Abandon()
-	if leftover != nil {
-		err = fmt.Errorf("%w; %v", err, leftover)
+	return r.withHealth(err, s.Abandon())
+}
+
+// leave is like [runner.abandon] for described servers that are already running. It follows the search for the cause of
+// err, which needs their nodes.
+func (r *runner) leave(err error) error {
+	if s, ok := r.system.(cluster.Leaver); ok && r.cfg.IsRunning() {
+		return r.withHealth(err, s.Leave())
 	}
+	return err
+}
+
+// withHealth returns err as an [unhealthyError] if the run has left the cluster unhealthy.
+func (r *runner) withHealth(err error, health result.Health) error {
 	if health.Worse() {
 		return &unhealthyError{err, health, r.backend.hidden()}
 	}

@@ -142,6 +142,9 @@ func (p program) cobraCommand(k command) *cobra.Command {
 			return in.withExecAdvice(in.args, refusal)
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
+			if k.prepare != nil {
+				surviveClosedPipes()
+			}
 			in.stdin = c.InOrStdin()
 			in.repeating = packets.Restarted()
 			var needs networkNeeds

@@ -91,14 +91,21 @@ func (p program) execute(parent context.Context, do action, out *output) error {
 	if o == nil || err != nil {
 		return err
 	}
-	unsaved := o.save(ex.target, func(w io.Writer) error { return result.Write(w, o.file) })
-	unwritten := errors.Join(unsaved, ex.keep(o.file), p.show(o, out), ex.savePage(o, out), ex.saveCharts(o, out),
-		p.saveExports(o, out))
+	unsaved := ex.saveResult(o)
+	unkept, unshown := ex.keep(o.file), p.show(o, out)
+	isUnread := errors.Is(unshown, errClosedPipe)
+	if isUnread {
+		unshown = nil
+	}
+	unwritten := errors.Join(unsaved, unkept, unshown, ex.savePage(o, out), ex.saveCharts(o, out), p.saveExports(o, out))
 	if hint := formatHint(out.path, o.file); hint != "" && unsaved == nil {
 		say(p.stderr, hint)
 	}
 	if unwritten != nil && o.status == exitGood {
 		o.status = exitFailed
+	}
+	if o.status == exitGood && isUnread {
+		return errClosedPipe
 	}
 	if o.status == exitGood {
 		return nil
@@ -142,6 +149,38 @@ func (o *outcome) save(t *target, content func(io.Writer) error) error {
 		return fmt.Errorf("--%s: nothing was measured, so %s was left unchanged", t.flag, t.path)
 	}
 	return deliver(t, nil, content)
+}
+
+// saveResult writes an outcome to the file of --output. If that fails, it keeps the result in a temporary directory,
+// because it may be impossible to repeat the run.
+func (ex *execution) saveResult(o *outcome) error {
+	content := func(w io.Writer) error { return result.Write(w, o.file) }
+	unsaved := o.save(ex.target, content)
+	if unsaved == nil || measuredNothing(o.file) {
+		return unsaved
+	}
+	dir, err := os.MkdirTemp("", "consbench-result-")
+	if err != nil {
+		return unsaved
+	}
+	path := filepath.Join(dir, "result.json")
+	if writeFile(path, content) != nil {
+		_ = os.Remove(dir) // It is empty.
+		return unsaved
+	}
+	return errors.Join(unsaved, fmt.Errorf("the result was saved in %s instead", path))
+}
+
+// interimSaver returns the function for [bench.Options.Interim], or nil unless the result goes to a file that can be
+// replaced. complete adds what the command knows about the result.
+func (ex *execution) interimSaver(complete func(*result.File)) func(*result.File) {
+	if ex.target == nil || ex.target.direct {
+		return nil
+	}
+	return func(file *result.File) {
+		complete(file)
+		_ = ex.target.replace(func(w io.Writer) error { return result.Write(w, file) }) // The final save reports an error.
+	}
 }
 
 // savePage writes the HTML report of an outcome to the file of --html.

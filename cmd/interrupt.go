@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/consbench/consbench/bench"
 )
 
 // together is the period after the first signal in which further signals are ignored. timeout(1)
@@ -21,13 +23,13 @@ type interruption struct {
 	signals chan os.Signal
 	ended   chan struct{}
 	got     atomic.Int32
-	cancel  context.CancelFunc
+	cancel  context.CancelCauseFunc
 }
 
 // interruptible returns a context that ends at the first SIGINT, SIGTERM or, unless
 // nohup has it ignored, SIGHUP. A later one kills the program, as it does by default.
 func interruptible(parent context.Context) (context.Context, *interruption) {
-	ctx, cancel := context.WithCancel(parent)
+	ctx, cancel := context.WithCancelCause(parent)
 	i := &interruption{signals: make(chan os.Signal, 1), ended: make(chan struct{}), cancel: cancel}
 	signal.Notify(i.signals, os.Interrupt, syscall.SIGTERM)
 	if !signal.Ignored(syscall.SIGHUP) { // the terminal is gone: the result need not be
@@ -41,7 +43,7 @@ func interruptible(parent context.Context) (context.Context, *interruption) {
 				i.got.Store(int32(n))
 			}
 			rest := time.After(together)
-			cancel()
+			cancel(causeOf(s))
 			<-rest
 		case <-i.ended:
 		}
@@ -49,11 +51,20 @@ func interruptible(parent context.Context) (context.Context, *interruption) {
 	return ctx, i
 }
 
+// causeOf returns the cause with which a signal cancels a context, or nil for the usual one. Supervisors such as Docker
+// and systemd send SIGKILL some seconds after SIGTERM.
+func causeOf(s os.Signal) error {
+	if s == syscall.SIGTERM {
+		return bench.ErrTerminated
+	}
+	return nil
+}
+
 // stop cancels the context. Signals that follow the first within the together period are still
 // ignored.
 func (i *interruption) stop() {
 	close(i.ended)
-	i.cancel()
+	i.cancel(nil)
 }
 
 // came reports whether there was a signal.

@@ -219,6 +219,9 @@ func write(w io.Writer, d *doc.Document) error { return new(output).print(w, nil
 
 // wrote wraps an error from writing to standard output.
 func wrote(err error) error {
+	if isClosedPipe(err) {
+		return errClosedPipe
+	}
 	if err != nil {
 		return failed(fmt.Errorf("standard output: %w", err))
 	}

@@ -60,8 +60,8 @@ const runExamples = `  consbench run
 const runEnding = `
 Write sizes, times and rates with a unit: 256B, 64KiB, 150ms, 2s, 10k/s.
 Exit status: 0 success, 1 the run failed, 2 usage error, 3 INCORRECT,
-4 the run cannot show that a limit holds, 5 an external cluster was left
-unhealthy, 99 a threshold or an expectation was missed, 130 interrupted.
+4 the run cannot show that a limit holds, 5 a cluster was left unhealthy or its
+cleanup failed, 99 a threshold or an expectation was missed, 130 interrupted.
 `
 
 func (p program) runCommand() command {
@@ -196,6 +196,12 @@ func (in *invocation) executeRun(
 			Heap: true, KeepPartial: true, Notify: ex.progress.notice, Events: ex.progress.events(), Follower: ex.follower,
 		}
 		o.Announce = ex.progress.announce
+		o.Interim = ex.interimSaver(func(file *result.File) {
+			for _, r := range lists.Pointers(file.Runs) {
+				r.Findings = finding.Serious(&cfg, r)
+			}
+			file.Rerun = config.Command("run", config.RerunFlags(cfg), in.CommandFlags())
+		})
 		run := runBench(o)
 		file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
 	})
@@ -262,7 +268,7 @@ func withTranscript(path string, stdout io.Writer, run func(io.Writer)) error {
 		run(nil)
 		return nil
 	case "-":
-		return follow(stdout)
+		return follow(untilClosed{stdout})
 	}
 	return writeFile(path, follow)
 }

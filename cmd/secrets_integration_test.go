@@ -14,7 +14,7 @@ import (
 // TestIntegrationSecrets plants a distinct secret in each source and searches every output for it. All secrets
 // begin with "hush".
 func TestIntegrationSecrets(t *testing.T) {
-	short := []string{"--rate", "200/s", "-d", "60ms", "--warmup", "0s", "-o", "out/r.json", "--html", "out/r.html", "--store", "out/store"}
+	short := []string{"--insecure", "--rate", "200/s", "-d", "60ms", "--warmup", "0s", "-o", "out/r.json", "--html", "out/r.html", "--store", "out/store"}
 	with := func(command string, args ...string) []string { return slices.Concat([]string{command}, args, short) }
 	run := func(system, endpoints string, args ...string) []string {
 		return with("run", append([]string{"--system", system, "--endpoints", endpoints}, args...)...)

@@ -31,7 +31,7 @@ func TestCurvesRunTheProtocolOfTheirLabel(t *testing.T) {
 		flags  []string
 		labels []string
 	}{
-		{"system=leaky", []string{"endpoints", "a:1"}, []string{"leaky-server"}},
+		{"system=leaky", []string{"endpoints", "a:1", "rate", "10/s"}, []string{"leaky-server"}},
 		{"clients=1,2", []string{"protocol", "raft", "system", "leaky", "endpoints", "a:1"}, []string{"raft", "leaky-server"}},
 	} {
 		curves, values := curvesOver(t, c.axis, c.flags...)
@@ -50,7 +50,7 @@ func TestCurvesRunTheProtocolOfTheirLabel(t *testing.T) {
 }
 
 func TestCurveOfSeveralProtocolsIsRefused(t *testing.T) {
-	curves, values := curvesOver(t, "system=leaky,broken", "endpoints", "a:1")
+	curves, values := curvesOver(t, "system=leaky,broken", "endpoints", "a:1", "rate", "10/s")
 	if _, err := curves[0].Config(values[1]); err == nil || !strings.Contains(err.Error(), "selects broken-server") {
 		t.Errorf("got the error %v", err)
 	}

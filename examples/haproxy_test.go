@@ -68,7 +68,7 @@ func TestSQLClustersBehindHAProxy(t *testing.T) {
 	balancer := u.newServer(t).start(fmt.Sprintf(startHAProxy, &servers), psql+" -c 'CREATE TABLE independent (at timestamptz)'")
 	balancer.await("for i in 1 2 3 4; do " + psql + " -c 'INSERT INTO independent VALUES (now())'; done") // The standby is marked down.
 
-	run := u.launch(t, "--server=postgres", "--endpoints="+balancer.address, "--allow-lost-writes", "-d=10m")
+	run := u.launch(t, "--server=postgres", "--user=postgres", "--endpoints="+balancer.address, "--allow-lost-writes", "-d=10m")
 	seen := make(chan [2]time.Time, 1)
 	go func() { seen <- firstOutage(t.Context(), balancer.address) }()
 	rows := balancer.mustRun(psql + " -c 'SELECT count(*) + 50 FROM independent'")

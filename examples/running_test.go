@@ -31,9 +31,9 @@ const (
 
 // builtinServers has a server for each built-in description. fill adds other data, including the keys 0 to 100, and dump
 // prints one line for each table, row or key.
-var builtinServers = []struct{ name, database, start, ready, fill, dump string }{
+var builtinServers = []struct{ name, database, user, start, ready, fill, dump string }{
 	{
-		name: "postgres",
+		name: "postgres", user: "postgres",
 		start: `initdb -D $DIR/pg -U postgres -A trust --no-sync --locale C
 			postgres -D $DIR/pg -p $PORT -h 127.0.0.1 -k '' -c fsync=off`,
 		ready: psql + " -c 'SELECT 1'",
@@ -44,7 +44,7 @@ var builtinServers = []struct{ name, database, start, ready, fill, dump string }
 			FROM pg_tables WHERE schemaname = 'public' ORDER BY 1 \gexec` + "\nEND",
 	},
 	{
-		name: "mysql", database: "/test",
+		name: "mysql", database: "/test", user: "root",
 		start: `set -- --no-defaults --datadir=$DIR/data --innodb-log-file-size=8M --innodb-flush-log-at-trx-commit=0
 			mariadb-install-db "$@" --auth-root-authentication-method=normal
 			PATH=$PATH:/usr/sbin exec mariadbd "$@" --bind-address=127.0.0.1 --port=$PORT --socket=$DIR/socket --tmpdir=$DIR`,
@@ -81,7 +81,7 @@ func TestIntegrationRunningClusters(t *testing.T) {
 			t.Parallel()
 			s := u.newServer(t).start(b.start, b.ready)
 			s.mustRun(b.fill)
-			testOtherData(t, s, b.dump, "--server="+b.name, "--endpoints="+s.address+b.database)
+			testOtherData(t, s, b.dump, "--server="+b.name, "--endpoints="+s.address+b.database, "--user="+b.user)
 		})
 	}
 	for name, test := range map[string]func(*testing.T, *ordinaryUser){
@@ -316,7 +316,7 @@ cleanup: {redis: "DEL 57 {run_id}"}`).wait(1)
 	wantKeys("after a cleanup of each key", false)
 
 	wrong := begin(requests + "cleanup: {redis: 'DEL {run_id}'}")
-	if r := wrong.result(0); !strings.Contains(r.Running.Leftover, r.Running.RunID) || !r.Warned(result.WarnExternalCluster) {
+	if r := wrong.result(5); !strings.Contains(r.Running.Leftover, r.Running.RunID) || r.Outcome() != result.OutcomeUnhealthy {
 		t.Errorf("a cleanup that removes nothing gave %+v and the warnings %q", r.Running, r.Warnings)
 	}
 	wantKeys("after a cleanup that removes nothing", true)

@@ -53,7 +53,7 @@ jobs:
         run: |
           sudo apt-get update -qq
           sudo apt-get install -qq -y --no-install-recommends patroni etcd-server python3-etcd mariadb-server galera-4 \
-            repmgr haproxy prometheus rsync lsof wine wine64 binutils-mingw-w64-x86-64 qemu-user
+            repmgr haproxy pgbouncer python3-psycopg2 prometheus rsync lsof wine wine64 binutils-mingw-w64-x86-64 qemu-user
       - name: Nightly checks
         if: ${{ !cancelled() && env.NIGHTLY == 'true' }}
         run: make nightly

@@ -271,6 +271,17 @@ func (l *Clients) Records() []*client.Record {
 	return l.records
 }
 
+// Silenced returns clients that have only the final records of the local workers. Call it after Silence. Unlike
+// [Clients.Records], it does not need a system that has stopped.
+func (l *Clients) Silenced() *Clients {
+	if l.records == nil {
+		for i, w := range l.workers {
+			l.driver.Do(l.first+i, func() { l.records = append(l.records, w.Record()) })
+		}
+	}
+	return &Clients{driver: l.driver, records: l.records, measured: l.measured, Overflowed: l.Overflowed}
+}
+
 // BoxSender appends to a mailbox and wakes its reader.
 type BoxSender struct {
 	Box        *mailbox.Box

@@ -154,9 +154,21 @@ type Volatile interface {
 // Abandoner is implemented by a system that outlives the run, and so must be cleaned up even if the
 // run fails.
 type Abandoner interface {
-	// Abandon stops the system. It returns the health of its members, and an error if the run left
-	// data behind.
-	Abandon() (result.Health, error)
+	// Abandon stops the system. It returns the health of its members, and whether the run left data behind.
+	Abandon() result.Health
+}
+
+// Leaver is like [Abandoner] for a system that ends its faults itself.
+type Leaver interface {
+	// Leave stops the system unless it has stopped, and returns what [Abandoner.Abandon] does.
+	Leave() result.Health
+}
+
+// InterimReporter is implemented by a system whose final checks can take long.
+type InterimReporter interface {
+	// ReportInterim calls use with what is known when the clients have been silenced. The system keeps running, but
+	// changes nothing that the outcome refers to until use returns. use must not call the system.
+	ReportInterim(use func(*Outcome))
 }
 
 // Administrator is implemented by a system that can transfer leadership or change its membership.

@@ -94,10 +94,9 @@ func (c *Config) validateGenerators(v *validation) {
 func (c *Config) validateMachines(v *validation, known []smr.Protocol) {
 	c.validateGenerators(v)
 	if len(c.Cluster) == 0 {
-		const about = "applies only to remote nodes; %s"
 		fix := c.fixOn(known, capability.Cores, "add --cluster")
-		v.refuse(c.Certs != "", "certs", about, fix)
-		v.refuse(c.Insecure, "insecure", about, fix)
+		v.refuse(c.Certs != "", "certs", "applies only to remote nodes; %s", fix)
+		v.refuse(c.Insecure && len(c.Endpoints) == 0, "insecure", "applies only to remote nodes and to --endpoints; %s", fix)
 		return
 	}
 	for _, addr := range c.Cluster {

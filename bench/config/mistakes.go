@@ -162,7 +162,7 @@ func (in *Input) hasParts(f *FieldError) bool {
 	switch s.Value(new(Config)).(type) {
 	case *fault.Flag, *phasesValue, Several:
 		return true
-	case *list, regionsValue:
+	case *list, regionsValue, endpointsValue:
 		return !f.unread
 	}
 	return f.Flag == "election-timeout" && !f.unread

@@ -2,8 +2,10 @@ package config
 
 import (
 	"os"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
@@ -112,6 +114,11 @@ func hasSplitLogin(endpoints []string) bool {
 	return false
 }
 
+// passwordOption matches the password in a connection string, such as Host=a;Password=b. Its group is the password.
+var passwordOption = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?i)(?:^|[\s,;?&=])(?:password|passwd|pwd)\s*=\s*([^\s,;]+)`)
+})
+
 // maxKeyFile is the size limit of a key or credentials file.
 const maxKeyFile = 1 << 20
 
@@ -148,6 +155,17 @@ func SecretsIn(args, environ []string) *secret.Set {
 					AddSecrets(set, s.Name, one)
 				}
 			}
+		}
+		if i > 0 && args[i-1] == "--endpoints" {
+			addInvalidEndpoints(set, arg)
+		} else if before, value, ok := strings.Cut(arg, "endpoints="); ok {
+			if before != "--" { // In a side of a comparison, other settings may follow.
+				value, _, _ = strings.Cut(value, ",")
+			}
+			addInvalidEndpoints(set, value)
+		}
+		for _, match := range passwordOption().FindAllStringSubmatch(arg, -1) { // The shell may have split the string.
+			set.Add(match[1])
 		}
 		if i >= 2 && args[i-2] == "--user" && !strings.HasPrefix(arg, "-") && !strings.Contains(args[i-1], ":") {
 			set.Add(arg) // --user NAME PASSWORD

@@ -34,6 +34,8 @@ type Service struct {
 	User              string // name:password
 	Credentials       string // path of a credentials file
 
+	InsecureIsVariable bool // no flag has set [Config.Insecure]; see [Config.AllowsPlainLogin]
+
 	KeyPrefix string // the run writes below this prefix; if empty, it uses defaultKeyPrefix
 
 	StorageLimit int // how many bytes each server can hold; 0 leaves the limit to the cluster or the driver
@@ -99,7 +101,7 @@ var serviceSettings = Settings{
 			"HOST:PORT[/DATABASE], or one for each node (see docs/guides/running.md). With --system, give those of all servers, " +
 			"in the format of the system's own tools",
 		Kind: "list", Example: "10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
-		Field:  func(c *Config) any { return &c.Endpoints },
+		Field:  func(c *Config) any { return endpointsValue{(*list)(&c.Endpoints)} },
 		Needs:  needsNothing,
 		Except: except(simpleTrials, onlySimulated),
 	},
@@ -305,7 +307,11 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 	c.validateRead(v, service)
 	c.validateServiceKeyValue(v, service)
 	c.validatePairs(v)
-	v.refuse(hasSplitLogin(c.Endpoints), "endpoints", "a password seems to contain a comma; write it as %%2C, or use --user")
+	if hasSplitLogin(c.Endpoints) {
+		v.refuse(true, "endpoints", "a password seems to contain a comma; write it as %%2C, or use --user")
+	} else {
+		c.validateDriverEndpoints(v)
+	}
 	v.refuse(strings.Contains(strings.Join(c.Endpoints, ","), "://"+secret.Mask+"@"), "endpoints", "%s stands for credentials that were not saved; replace it with the real ones", secret.Mask)
 	v.refuse(c.Service.Credentials != "" && c.Service.User != "", "credentials", "cannot be combined with --user; use only one of the two")
 	if prefix := c.Service.KeyPrefix; prefix != "" {

@@ -35,9 +35,9 @@ func TestServiceDefaults(t *testing.T) {
 	for _, flags := range [][]string{
 		{"start", "etcd"},
 		{"start", "etcd:5", "protocol", "raft", "fault", faults},
-		{"system", "etcd", "endpoints", "a:1,b:1,c:1", "read", "serializable", "user", "a:b"},
-		{"endpoints", "a:1", "protocol", "etcd-server", "kill", "docker kill {node}", "restart", "docker start {node}", "fault", "crash node 1 at 1s for 1s"},
-		{"system", "etcd", "endpoints", "a:1,b:1,c:1", "disconnect", "x", "reconnect", "y", "fault", "isolate leader at 1s for 1s", "cacert", "ca.crt"},
+		{"system", "etcd", "endpoints", "a:1,b:1,c:1", "read", "serializable", "user", "a:b", "insecure", "true", "clients", "64"},
+		{"endpoints", "a:1", "rate", "10/s", "protocol", "etcd-server", "kill", "docker kill {node}", "restart", "docker start {node}", "fault", "crash node 1 at 1s for 1s"},
+		{"system", "etcd", "endpoints", "a:1,b:1,c:1", "disconnect", "x", "reconnect", "y", "fault", "isolate leader at 1s for 1s", "cacert", "ca.crt", "rate", "10/s"},
 	} {
 		c, err := parse(flags...)
 		if err != nil {

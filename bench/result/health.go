@@ -10,13 +10,24 @@ import (
 // Health is the state of the members of an external cluster after a run and its clean-up.
 type Health []MemberHealth
 
-// MemberHealth is the state of one member of an external cluster.
+// MemberHealth is the state of one member of an external cluster, or a [FailedCleanup].
 type MemberHealth struct {
 	Name    string   `json:"name"`
 	Problem string   `json:"problem,omitempty"`     // what is wrong; empty for a healthy member
 	Before  bool     `json:"down_before,omitempty"` // it was already down before the run
 	Repair  []string `json:"repair,omitempty"`      // the commands or steps that correct the problem
 }
+
+// cleanupName is the name of a [FailedCleanup]. It has a space, which no address has.
+const cleanupName = "the cleanup"
+
+// FailedCleanup returns the entry of [Health] for a run that may have left its data in the cluster.
+func FailedCleanup(problem string, repair ...string) MemberHealth {
+	return MemberHealth{Name: cleanupName, Problem: problem, Repair: repair}
+}
+
+// IsMember reports whether m describes a member, and not a [FailedCleanup].
+func (m MemberHealth) IsMember() bool { return m.Name != cleanupName }
 
 // Worse reports whether the member has a problem that it did not have before the run.
 func (m MemberHealth) Worse() bool { return m.Problem != "" && !m.Before }

@@ -219,6 +219,10 @@ type ServiceConfig struct {
 	User     string
 	Password string
 
+	// AllowsPlainLogin is true if the client may log in without TLS at an address other than loopback.
+	// The benchmark checks Endpoints, and the driver must check the addresses that it learns from the cluster.
+	AllowsPlainLogin bool
+
 	// Credentials is the optional path of a credentials file in the system's own format.
 	Credentials string
 

@@ -200,6 +200,9 @@ type report struct {
 func (t *trial) start(args ...string) (*os.Process, func() report) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "result.json")
+	if !slices.Contains(args, "--rate") && !slices.Contains(args, "--clients") { // An existing cluster needs a load flag.
+		args = append([]string{"--clients", "64"}, args...)
+	}
 	args = append([]string{"run", "--system", t.name, "--endpoints", strings.Join(t.at, ","), "--warmup", "0s", "--quiet", "--verbose", "-o", file}, args...)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	var out bytes.Buffer

@@ -3,6 +3,7 @@ package program
 import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/node/replica"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -10,6 +11,12 @@ import (
 
 // isRunning reports whether the nodes are described servers that consbench has not started.
 func (c *Cluster) isRunning() bool { return c.Opts.Running != nil }
+
+// Leave implements [cluster.Leaver]. The nodes must be running servers.
+func (c *Cluster) Leave() result.Health {
+	c.end()
+	return c.servers.Health()
+}
 
 // DisconnectsNodes implements [cluster.Disconnector].
 func (c *Cluster) DisconnectsNodes() bool { return c.isRunning() }

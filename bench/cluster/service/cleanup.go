@@ -51,7 +51,7 @@ func (c *Cluster) flushEndpoint(address, key string) error {
 		return err
 	}
 	defer s.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), flushLimit)
+	ctx, cancel := context.WithTimeout(c.checks(), flushLimit)
 	defer cancel()
 	for {
 		_, err := s.Create(ctx, key, []byte{0})

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,8 @@ type Safety struct {
 	// Abort ends the load, because the cluster is close to a limit. It may be called from any
 	// goroutine, and is called at most once.
 	Abort func(reason error)
+	// Checks ends when the checks after the run must give way to the clean-up. It may be nil.
+	Checks context.Context
 	// Duration is the length of the measured period.
 	Duration time.Duration
 	// Commands is the expected number of commands including the warm-up, or 0 for a closed loop.
@@ -36,6 +39,9 @@ type Safety struct {
 	// Starting is true if the servers were started for this run, and may need long to become ready.
 	Starting bool
 }
+
+// checks returns the context of the checks after the run.
+func (c *Cluster) checks() context.Context { return cmp.Or(c.opts.Safety.Checks, context.Background()) }
 
 // safety is the state of the checks before, during and after a run.
 type safety struct {
@@ -289,11 +295,9 @@ func (c *Cluster) conclude(o *cluster.Outcome) *proof {
 		c.audit(s, p)
 		o.Warn(result.WarnExternalCluster, c.flush()...)
 	}
+	var leftover error
 	if c.safety.touched {
-		if err := c.clean(s); err != nil {
-			c.leftover = fmt.Errorf("could not remove the keys with the prefix %s: %v", c.opts.Prefix, err)
-			o.Warn(result.WarnExternalCluster, c.leftover.Error())
-		}
+		leftover = c.clean(s)
 	}
 	survey := func(ctx context.Context) ([]smr.Member, error) { return surveyOf(ctx, s) }
 	if len(c.endpoints) < c.opts.Roster.Size() { // an endpoint may be a load balancer
@@ -302,6 +306,10 @@ func (c *Cluster) conclude(o *cluster.Outcome) *proof {
 	c.health = checkHealth(survey, c.safety.before)
 	o.Warn(result.WarnExternalCluster, c.hiddenWarnings()...)
 	c.safety.quota.report(o, c.health)
+	if leftover != nil {
+		problem := fmt.Sprintf("could not remove the keys with the prefix %s: %v", c.opts.Prefix, leftover)
+		c.health = append(c.health, result.FailedCleanup(problem, "delete the keys with the prefix "+c.opts.Prefix))
+	}
 	if _, ok := s.(smr.Surveyor); !ok {
 		o.Skip("alarms", "this system's driver can only tell whether each endpoint responds")
 	}

@@ -81,7 +81,7 @@ type lister func(ctx context.Context, prefix string, visit func(smr.Item)) error
 
 // list calls visit for all keys of the run.
 func (c *Cluster) list(through lister, visit func(smr.Item)) error {
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(c.checks())
 	defer cancel()
 	limit := time.AfterFunc(listLimit, cancel)
 	defer limit.Stop()
@@ -89,6 +89,9 @@ func (c *Cluster) list(through lister, visit func(smr.Item)) error {
 		limit.Reset(listLimit)
 		visit(item)
 	})
+	if err != nil && c.checks().Err() != nil {
+		return errors.New("the interruption left no time for that")
+	}
 	if errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("the servers sent no key for %v", listLimit)
 	}
@@ -218,7 +221,7 @@ func (c *Cluster) audit(s smr.Service, p *proof) {
 		p.Unseen = "this system does not allow the servers' data to be compared"
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), auditLimit)
+	ctx, cancel := context.WithTimeout(c.checks(), auditLimit)
 	defer cancel()
 	var err error
 	if p.Digests, p.Revision, err = auditor.Digests(ctx); err == nil {

@@ -117,7 +117,6 @@ type Cluster struct {
 	impaired    map[smr.NodeID]int    // number of active faults on the links of each member in Options.Network
 	outcome     *cluster.Outcome      // set by Stop
 	health      result.Health         // the members after the clean-up; nil if the preflight found none that was usable
-	leftover    error                 // why the clean-up failed
 	closing     error                 // from closing the connections to the endpoints
 }
 
@@ -422,9 +421,24 @@ func (c *Cluster) SaveLogs(origin smr.Time, save nodelog.SaveFunc) ([]string, er
 }
 
 // Abandon implements [cluster.Abandoner].
-func (c *Cluster) Abandon() (result.Health, error) {
+func (c *Cluster) Abandon() result.Health {
 	c.Stop()
-	return c.health, c.leftover
+	return c.health
+}
+
+// ReportInterim implements [cluster.InterimReporter].
+func (c *Cluster) ReportInterim(use func(*cluster.Outcome)) {
+	members := cluster.Membership(c.Replicas())
+	o := &cluster.Outcome{Probe: c.probe.available}
+	o.Warn(result.WarnExternalCluster, "the keys with the prefix "+c.opts.Prefix+
+		" may be left, because the cleanup had not begun when this result was saved")
+	o.AddFacts = func(run *result.Run) {
+		run.Nodes = members.Voters.Len()
+		run.Commands.Retried += c.retried.Load()
+	}
+	c.probe.mu.Lock()
+	defer c.probe.mu.Unlock()
+	use(o)
 }
 
 // Close implements [cluster.System].

@@ -26,9 +26,19 @@ func (a Access) wantsTLS() bool {
 	return a.TLS || a.SkipVerify || a.CA != "" || a.Cert != "" || a.Key != ""
 }
 
-// UnencryptedSecrets returns the addresses to which requests would send a password, an Authorization header or the
-// value of {env.NAME} without TLS.
-func (s *Server) UnencryptedSecrets() []string { return s.unencrypted }
+// UnencryptedSecrets returns the addresses of running servers to which requests would send a password, an Authorization
+// header or the value of {env.NAME} without TLS.
+func (d *Description) UnencryptedSecrets(endpoints []Endpoint) (addresses []string, _ error) {
+	layout := (&Visit{RunID: sampleRunID, Endpoints: endpoints}).Layout()
+	for _, id := range layout.Members {
+		s, err := d.Server(&layout, id)
+		if err != nil {
+			return nil, err
+		}
+		addresses = append(addresses, s.unencrypted...)
+	}
+	return addresses, nil
+}
 
 // The keys of the sections redis and http.
 var (
@@ -90,7 +100,6 @@ func (d *decoder) sectionLogin(keys map[string]*yaml.Node, path string, protocol
 	var flags Access
 	if slices.ContainsFunc(protocols, d.clientsSpeak) {
 		flags = d.flags()
-		d.addSecret(flags.Password)
 	}
 	value := func(key, override string) string {
 		if override != "" {
@@ -98,9 +107,11 @@ func (d *decoder) sectionLogin(keys map[string]*yaml.Node, path string, protocol
 		}
 		return d.fixed(keys[key], path+"."+key, verbatim)
 	}
-	return sqlclient.Login{
+	login := sqlclient.Login{
 		User: value("user", flags.User), Password: value("password", flags.Password), Database: value("database", ""),
 	}
+	d.addSecret(login.Password)
+	return login
 }
 
 // clientsSpeak reports whether the request write has the key of a protocol.
@@ -131,6 +142,8 @@ func (d *decoder) loginOf(r *request, keys map[string]*yaml.Node, path string) (
 	login.Password = cmp.Or(value("password"), login.Password)
 	login.Database = cmp.Or(value("database"), login.Database)
 	login.TLS = d.tlsFor(r.port)
+	d.addSecret(login.Password)
+	d.LacksSQLUser = d.LacksSQLUser || r.isSQL() && login.User == ""
 	return login
 }
 

@@ -22,10 +22,14 @@ const (
 	lateWrites = time.Second
 )
 
-// CleanupRequests returns the requests of the section cleanup as a person could send them, one in each line.
+// CleanupRequests returns the requests of the section cleanup as a person could send them, one in each line and
+// without passwords.
 func (s *Server) CleanupRequests() string {
 	return strings.Join(lists.Map(s.cleanup, func(r *request) string {
 		text := strings.Join(strings.Fields(r.describe(Operands{Key: "0"})), " ")
+		if !s.Description.isBuiltin() { // Those have no secret, and the name of their table may resemble a password.
+			text = r.secrets.Redact(text)
+		}
 		if r.usesKey() {
 			text += " (and the same for each other key of the run)"
 		}

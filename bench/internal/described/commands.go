@@ -1,7 +1,6 @@
 package described
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -102,7 +101,7 @@ type Command struct {
 
 	server *Server
 	cmd    *exec.Cmd
-	output bytes.Buffer
+	output commandOutput
 	exited <-chan struct{}
 }
 
@@ -133,5 +132,5 @@ func (c *Command) Start() (pid int, err error) {
 // output and the standard error, in the order in which they were written.
 func (c *Command) Wait() (exitStatus int, output string) {
 	<-c.exited
-	return c.cmd.ProcessState.ExitCode(), c.server.Redact(strings.TrimSpace(c.output.String()))
+	return c.cmd.ProcessState.ExitCode(), c.server.Redact(strings.TrimSpace(string(c.output.text)))
 }

@@ -33,7 +33,7 @@ var (
 		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql", "witnesses", "commands",
 		"quorum",
-		"cleanup", "connections", "tls", "redis", "http",
+		"preflight", "cleanup", "connections", "tls", "redis", "http",
 	}
 	allProtocols = []string{byHTTP, byRedis, byPostgres, byMySQL, byCommand}
 	listKeys     = []string{"each", "of", "separator"}
@@ -50,8 +50,13 @@ var (
 		"cleanup": {"command", "user", "password", "database"},
 		"members": {"command", "user", "password", "database", "each", "is", "id", "learner"},
 		"step":    {"command", "user", "password", "database"},
+
+		preflightSection: {"command", "user", "password", "database", "forbidden", "message"},
 	}
 )
+
+// requestKeysOf returns all keys that a request of a section may have.
+func requestKeysOf(section string) []string { return slices.Concat(requestKeys, furtherKeys[section]) }
 
 // The ports that every node has.
 const clientPort, peerPort = "client", "peer"
@@ -70,6 +75,7 @@ type decoder struct {
 	login         sqlclient.Login // of the section sql
 	sqlPort       string          // of that section, or ""
 	sqlUnknown    selectors       // of that section
+	sqlWritable   string          // of that section, or ""
 	hasStatements bool            // some request is an SQL statement
 
 	tls          tlsSection
@@ -79,10 +85,9 @@ type decoder struct {
 	writeRequest *yaml.Node           // the value of write, or nil
 	flagErr      error                // a mistake in a file that a flag names
 
-	keepsVariables bool        // {env.NAME} stands for itself
-	variablesUsed  int         // how often it has occurred
-	secrets        []string    // see [decoder.addSecret]
-	hidden         *secret.Set // has those secrets
+	keepsVariables bool     // {env.NAME} stands for itself
+	variablesUsed  int      // how often it has occurred
+	secrets        []string // see [decoder.addSecret]
 	allRequests    []*request
 
 	lists    map[string]list
@@ -90,15 +95,17 @@ type decoder struct {
 }
 
 func newDecoder(path string, text []byte, l *Layout, id smr.NodeID) *decoder {
-	return &decoder{
+	d := &decoder{
 		Decoder:     strictyaml.NewDecoder(path, text, format),
 		Description: Description{Path: path, Ports: []string{clientPort}, PeerPorts: []string{peerPort}, text: text},
 		layout:      l,
 		server:      Server{ID: id, pools: map[poolKey]*pool{}},
-		hidden:      new(secret.Set),
 		lists:       map[string]list{},
 		reported:    map[string]bool{},
 	}
+	d.hidden = new(secret.Set)
+	d.hidden.AddConfiguration(string(text))
+	return d
 }
 
 // fields returns the values of a mapping by their keys.
@@ -331,7 +338,7 @@ func (d *decoder) decodeRequests(top map[string]*yaml.Node) {
 
 // request reads a request, which must use all the given operands except the ID of a member and the key of a cleanup.
 func (d *decoder) request(n *yaml.Node, section, path string, operands []string) *request {
-	names := slices.Concat(requestKeys, furtherKeys[section])
+	names := requestKeysOf(section)
 	keys := d.fields(n, path, names)
 	r := &request{origin: fmt.Sprintf("%s:%d:%d: %s", d.Path, n.Line, n.Column, path), finds: map[string]selectors{}}
 	d.allRequests = append(d.allRequests, r)
@@ -352,7 +359,7 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 		}
 	}
 	for _, key := range append([]string{"ok"}, furtherKeys[section]...) {
-		if key != byCommand && key != "decode" && !slices.Contains(loginKeys, key) {
+		if key != byCommand && key != "decode" && key != "message" && !slices.Contains(loginKeys, key) {
 			r.finds[key] = d.selectors(keys[key], path+"."+key)
 		}
 	}

@@ -15,7 +15,7 @@
 //	socket.go       time limits, and connections that the server has closed
 //	socket_tls.go   the same with TLS
 //	http.go         requests over HTTP
-//	redis.go        requests over the Redis protocol
+//	redis.go        requests over the Redis protocol; redisreply.go parses the replies
 //	sql.go          requests that are SQL statements, and their sessions
 //	sqlabandoned.go sessions that stay at a database after their clients have given up
 //	sharedmemory.go what a killed PostgreSQL leaves outside its directory
@@ -35,6 +35,7 @@
 //	endpoints.go    the addresses of a cluster that is already running
 //	running.go      the descriptions of such clusters
 //	builtin.go      those that are part of the program
+//	preflight.go    the requests that show whether a run would harm such a cluster
 //	visit.go        what one run has written to such a cluster
 //	cleanup.go      removing that
 package described
@@ -54,6 +55,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -75,6 +77,7 @@ type Description struct {
 	PollsCommand  bool // the status needs a command, which costs far more than a request
 	HasCAS        bool
 	UsesSQL       bool // the clients send SQL statements
+	LacksSQLUser  bool // some SQL statement has no user, so it would log in as postgres or root
 	JoinsInTurn   bool // a node may start only when the previous one listens
 
 	// Witnesses are the nodes without data. They are numbered after the others, in this order.
@@ -94,6 +97,7 @@ type Description struct {
 	commands   []string        // the names in the section of that name
 	unset      []string        // patterns for the names of variables
 	text       []byte
+	hidden     *secret.Set // see [Description.Redact]
 
 	access       *Access     // nil for servers that consbench starts
 	certificates *tls.Config // nil without TLS

@@ -36,19 +36,19 @@ var (
 	validHost     = regexp.MustCompile(`^[\w:][\w.:-]*$`) // A command must not take it for an option.
 )
 
-// ParseEndpoints reads the value of --endpoints.
+// ParseEndpoints reads the value of --endpoints. Its errors quote no entry, because an invalid one may contain a password.
 func ParseEndpoints(texts []string) (all []Endpoint, _ error) {
 	if slices.ContainsFunc(texts, func(text string) bool { return strings.ContainsAny(text, "@?") }) {
 		return nil, errors.New("an address cannot have a login or options; give only HOST:PORT[/DATABASE], " +
 			"the login with --user NAME:PASSWORD, and the authority for TLS with --cacert")
 	}
-	for _, text := range texts {
+	for i, text := range texts {
 		e, err := parseEndpoint(strings.TrimSpace(text))
 		if err != nil {
-			return nil, fmt.Errorf("%q %w", text, err)
+			return nil, fmt.Errorf("entry %d %w", i+1, err)
 		}
 		if slices.ContainsFunc(all, func(other Endpoint) bool { return other.Address() == e.Address() || other.Name == e.Name }) {
-			return nil, fmt.Errorf("%q repeats an address or a name; give each node once", text)
+			return nil, fmt.Errorf("entry %d repeats an address or a name; give each node once", i+1)
 		}
 		all = append(all, e)
 	}
@@ -69,7 +69,7 @@ func parseEndpoint(text string) (e Endpoint, err error) {
 	parts := strings.Split(strings.TrimSuffix(text, "/"), "/")
 	host, port, err := net.SplitHostPort(parts[0])
 	if err != nil || !validHost.MatchString(host) || !isPort(port) {
-		return e, errors.New("is not HOST:PORT; give both, as in db.example:5432")
+		return e, errors.New("is not HOST:PORT; give both, as in db.example:5432, and a login with --user")
 	}
 	e.Host, e.Ports = host, map[string]string{clientPort: net.JoinHostPort(host, port)}
 	if e.Name == "" {
@@ -78,12 +78,12 @@ func parseEndpoint(text string) (e Endpoint, err error) {
 	for _, part := range parts[1:] {
 		name, number, isNamedPort := strings.Cut(part, "=")
 		switch {
-		case isNamedPort && isPort(number) && e.Ports[name] == "":
+		case isNamedPort && validName.MatchString(name) && isPort(number) && e.Ports[name] == "":
 			e.Ports[name] = net.JoinHostPort(host, number)
 		case !isNamedPort && part != "" && e.Database == "":
 			e.Database = part
 		default:
-			return e, fmt.Errorf("cannot end in /%s; add one database, as in /app, or a further port, as in /api=8008", part)
+			return e, errors.New("has an invalid part after its port; add one database, as in /app, or a further port, as in /api=8008")
 		}
 	}
 	return e, nil

@@ -1,9 +1,11 @@
 package described
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/described/sqlclient"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -52,6 +54,10 @@ func (s *Server) failure(a *Answer, what string) *Failure {
 		f.adviseForBuiltin()
 	}
 	f.blameSetting()
+	if errors.Is(a.err, sqlclient.ErrLongReply) {
+		f.What = "sent too long a reply on " + f.port() + "; check that this is the right server, and the right request"
+		f.Passing, f.Final = false, true
+	}
 	return f
 }
 

@@ -12,11 +12,11 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+
+	"github.com/consbench/consbench/bench/internal/described/sqlclient"
 )
 
 const (
-	// maxReply is the most bytes in the body of an HTTP reply. It has room for several of the largest values.
-	maxReply = 16 << 20
 	// maxReplyHead is the most bytes in the status lines and the headers that answer one request.
 	maxReplyHead = 10 << 20
 
@@ -163,6 +163,9 @@ func (conn *httpConnection) receive(c *call, r *request) (status int, staysOpen 
 	body := bytes.NewBuffer(c.body[:0])
 	_, err = body.ReadFrom(http.MaxBytesReader(nil, parsed.Body, maxReply))
 	c.body = body.Bytes()
+	if _, isTooLong := errors.AsType[*http.MaxBytesError](err); isTooLong {
+		err = sqlclient.ErrLongReply
+	}
 	return parsed.StatusCode, staysOpen, err
 }
 

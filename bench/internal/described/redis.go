@@ -1,49 +1,33 @@
 package described
 
 import (
+	"bufio"
 	"bytes"
 	"context"
-	"errors"
-	"fmt"
-	"net"
 	"regexp"
 	"strconv"
-	"time"
-
-	"github.com/gomodule/redigo/redis"
 )
 
-// redisConnection writes commands from their templates, and lets the library parse the replies.
+// redisConnection writes commands from their templates, and reads the replies.
 type redisConnection struct {
 	*socket
-	replies           redis.Conn
+	replies           redisReader
 	command, argument []byte // buffers
 }
 
 func newRedisConnection(s *socket) *redisConnection {
-	return &redisConnection{socket: s, replies: redis.NewConn(keepsDeadline{s}, 0, 0)}
+	return &redisConnection{socket: s, replies: redisReader{in: bufio.NewReader(s)}}
 }
-
-// keepsDeadline is a connection whose deadline the library cannot remove, which it would do before each reply.
-type keepsDeadline struct{ net.Conn }
-
-func (keepsDeadline) SetReadDeadline(time.Time) error { return nil }
 
 func (conn *redisConnection) exchange(c *call, r *request) (reusable bool, err error) {
 	conn.begin(c)
 	if err := conn.send(conn.encode(r, c.operands)); err != nil {
 		return false, conn.failed(c, err)
 	}
-	value, err := conn.replies.Receive()
-	if refusal, ok := errors.AsType[redis.Error](err); ok {
-		c.reply = reply{failed: true, body: []byte(refusal)}
-		return conn.hasSentAll(), nil
-	}
-	if err != nil {
+	if c.reply, err = conn.replies.read(c.body[:0]); err != nil {
 		return false, conn.failed(c, err)
 	}
-	c.body = appendLines(c.body[:0], value)
-	c.reply = reply{empty: value == nil, body: bytes.TrimSpace(c.body)}
+	c.body, c.reply.body = c.reply.body, bytes.TrimSpace(c.reply.body)
 	return conn.hasSentAll(), nil
 }
 
@@ -85,23 +69,4 @@ func appendLength(b []byte, kind byte, length int) []byte {
 	b = append(b, kind)
 	b = strconv.AppendInt(b, int64(length), 10)
 	return append(b, endOfLine...)
-}
-
-// appendLines appends a Redis reply as text, with one line for each item of an array.
-func appendLines(text []byte, value any) []byte {
-	switch value := value.(type) {
-	case nil:
-	case []byte:
-		text = append(text, value...)
-	case string:
-		text = append(text, value...)
-	case []any:
-		for _, item := range value {
-			text = appendLines(text, item)
-		}
-		return text
-	default:
-		text = fmt.Append(text, value)
-	}
-	return append(text, '\n')
 }

@@ -21,6 +21,9 @@ const (
 	byPostgres, byMySQL        = string(sqlclient.Postgres), string(sqlclient.MySQL)
 )
 
+// maxReply is the most bytes of a reply in any protocol. With HTTP, it applies to the body.
+const maxReply = sqlclient.MaxReply
+
 // request is a request of a description, for one node.
 type request struct {
 	origin   string // its place in the file
@@ -39,6 +42,7 @@ type request struct {
 	method    string   // only for HTTP
 	head      httpHead // only for HTTP
 	statement string   // only for SQL: with the markers of its parameters
+	writable  string   // only for SQL: the query of sql.writable if that must precede the statement
 	dir       string   // only for a command
 	env       []string // only for a command
 }
@@ -140,7 +144,7 @@ func (r *request) shellCommand(ctx context.Context, o Operands) *exec.Cmd {
 
 // run runs a command. Its reply is its output.
 func (r *request) run(ctx context.Context, o Operands) (*reply, error) {
-	var stdout, stderr bytes.Buffer
+	var stdout, stderr commandOutput
 	cmd := r.shellCommand(ctx, o)
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	exited, err := child.Start(cmd)
@@ -148,9 +152,25 @@ func (r *request) run(ctx context.Context, o Operands) (*reply, error) {
 		return nil, err
 	}
 	<-exited
-	failed := !cmd.ProcessState.Success()
-	if failed {
-		stdout.Write(stderr.Bytes())
+	if stdout.isCut {
+		return nil, sqlclient.ErrLongReply
 	}
-	return &reply{failed: failed, body: bytes.TrimSpace(stdout.Bytes())}, ctx.Err()
+	failed, output := !cmd.ProcessState.Success(), stdout.text
+	if failed {
+		output = append(output, stderr.text...)
+	}
+	return &reply{failed: failed, body: bytes.TrimSpace(output)}, ctx.Err()
+}
+
+// commandOutput keeps the first [maxReply] bytes that a command prints, and discards the rest.
+type commandOutput struct {
+	text  []byte
+	isCut bool
+}
+
+func (o *commandOutput) Write(data []byte) (int, error) {
+	kept := min(len(data), maxReply-len(o.text))
+	o.text = append(o.text, data[:kept]...)
+	o.isCut = o.isCut || kept < len(data)
+	return len(data), nil
 }

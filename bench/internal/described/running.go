@@ -45,7 +45,7 @@ func (d *decoder) declareRunning(top map[string]*yaml.Node) {
 			d.At(top[key], key, "applies only to servers that consbench starts; remove it, or replace cleanup with start")
 		}
 	}
-	for _, key := range []string{"cleanup", "connections"} {
+	for _, key := range []string{preflightSection, "cleanup", "connections"} {
 		if top["start"] != nil && top[key] != nil {
 			d.At(top[key], key, "applies only to running servers, whose description has no key start (see %s)", runningGuide)
 		}
@@ -59,6 +59,7 @@ func (d *decoder) decodeRunning(top map[string]*yaml.Node, sqlConnections int) {
 		return
 	}
 	s := &d.server
+	d.decodePreflight(top[preflightSection])
 	d.items(top["cleanup"], "cleanup", func(n *yaml.Node, path string) {
 		s.cleanup = append(s.cleanup, d.request(n, "cleanup", path, operandNames[:1]))
 	})

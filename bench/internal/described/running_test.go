@@ -23,6 +23,7 @@ func TestParseEndpoints(t *testing.T) {
 	for _, text := range []string{
 		"a.test", ":1", "a.test:0", "-oOption:1", "a b:1", "ftp://a.test:1", "a.test:1/x/y", "a.test:1/client=2", "a.test:1,a.test:1",
 		"x=a.test:1,x=b.test:1", "a.test:1/x,b.test:1/y", "postgres://me:hunter2@a.test:1", "a.test:1/x?password=hunter2",
+		"a.test:1,password=hunter2", "Host=a.test;Password=hunter2", "a.test:1/x;password=hunter2", "me:hunter2",
 	} {
 		if _, err := ParseEndpoints(strings.Split(text, ",")); err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: the error is %v", text, err)
@@ -67,6 +68,7 @@ func TestRulesOfRunningDescriptions(t *testing.T) {
 		{valid + "setup: [{redis: 'DEL {run_id}'}, {redis: FLUSHALL}]", "setup: a request does not contain {run_id}"},
 		{valid + "cas: {http: 'PUT /{key}/{value}/{expected}', headers: {Run: '{run_id}'}, mismatch: 409}", "cas: a request does not"},
 		{valid + "files: {a: b}", "files: applies only to servers that consbench starts"},
+		{valid + "preflight: {redis: INFO, forbidden: x}", "preflight: needs the keys forbidden and message"},
 		{valid + "connections: 0", "connections: "},
 		{valid + "start: x", "cleanup: applies only to running servers"},
 		{write + read + "start: x", "unknown placeholder"},
@@ -106,6 +108,30 @@ func TestBuiltinDescriptionsGiveNoAdviceAboutKeys(t *testing.T) {
 		namesFile := !strings.HasPrefix(text, "n1 ") || strings.Contains(text, "key ok") || strings.Contains(text, "description")
 		if namesFile || !strings.Contains(text, c.want) || !f.Rejected || f.port() != "127.0.0.1:1" {
 			t.Errorf("%s on %s: got %q, want %q", c.reply, f.port(), text, c.want)
+		}
+	}
+}
+
+func TestLiteralPasswordsAreMasked(t *testing.T) {
+	d, err := parse("s.yaml", []byte(`redis:
+  password: >-
+    hunter2
+write: {redis: "SET {run_id}{key} {value}"}
+read: {redis: "GET {run_id}{key}"}
+cleanup: {command: "redis-cli -a hunter3 DEL {run_id}"}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	endpoints, _ := ParseEndpoints([]string{"127.0.0.1:1"})
+	s, err := d.Server(new(NewVisit(endpoints, 100).Layout()), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const repeated = "1hunter2hunter3"
+	a := Answer{request: s.read, reply: &reply{body: []byte(repeated)}}
+	for _, text := range []string{d.Redact(repeated), a.Text(), s.CleanupRequests()} {
+		if strings.Contains(text, "hunter") {
+			t.Errorf("%q has a password", text)
 		}
 	}
 }

@@ -25,6 +25,7 @@ type Server struct {
 
 	setup, joined, status []*request
 	write, read, cas      *request // cas may be nil
+	preflight             []precondition
 	cleanup               []*request
 	visit                 *Visit // nil unless it was already running
 	refused               selectors
@@ -35,7 +36,7 @@ type Server struct {
 	addresses             []string     // of all ports of a witness
 
 	unexpanded  *Server  // nil unless the description has {env.NAME}
-	unencrypted []string // see [Server.UnencryptedSecrets]
+	unencrypted []string // see [Description.UnencryptedSecrets]
 	offersLogin bool     // the description has http.login
 }
 
@@ -101,7 +102,7 @@ type Answer struct {
 	err      error
 }
 
-// Text returns the reply, or the reason why there is none, without the values of {env.NAME}.
+// Text returns the reply, or the reason why there is none, without the secrets that [Server.Redact] removes.
 func (a *Answer) Text() string { return a.request.secrets.RedactKnown(a.rawText()) }
 
 func (a *Answer) rawText() string {

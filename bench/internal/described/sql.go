@@ -22,7 +22,7 @@ import (
 var (
 	// loginKeys may be in the section sql, and in each request other than write, read and cas.
 	loginKeys = []string{"user", "password", "database"}
-	sqlKeys   = append([]string{"port", "settings", "connections", "unknown"}, loginKeys...)
+	sqlKeys   = append([]string{"port", "settings", "connections", "unknown", "writable"}, loginKeys...)
 
 	settingName = regexp.MustCompile(`^[A-Za-z_][\w.]*$`)
 )
@@ -57,6 +57,7 @@ func (d *decoder) decodeSQL(n *yaml.Node) {
 		d.Fields(settings, "sql.settings", nil, d.addSetting)
 	}
 	d.sqlUnknown = d.selectors(keys["unknown"], "sql.unknown")
+	d.sqlWritable = strings.TrimSpace(d.fixed(keys["writable"], "sql.writable", verbatim))
 	const path = "sql.connections"
 	if text := d.scalar(keys["connections"], path); text != "" {
 		d.Connections, _ = strconv.Atoi(text) // The result of an error is out of range.
@@ -94,6 +95,9 @@ func (d *decoder) decodeStatement(r *request, n *yaml.Node, path string, operand
 	d.hasStatements = true
 	if r.section == "write" || r.section == "cas" { // Whether another request has had an effect is not checked.
 		r.finds["unknown"] = d.sqlUnknown
+	}
+	if r.section == "setup" || r.section == "cleanup" {
+		r.writable = d.sqlWritable
 	}
 	t := d.expand(n, path, strings.TrimSpace(d.scalar(n, path)), verbatim, operands)
 	r.words = []template{t}
@@ -173,6 +177,9 @@ func (conn *sqlConnection) Close() error {
 	return conn.Conn.Close()
 }
 
+// readOnlyReply stands for the reply to a statement that the query sql.writable has prevented.
+const readOnlyReply = "the server is read-only, so the statement was not sent"
+
 func (conn *sqlConnection) exchange(c *call, r *request) (reusable bool, err error) {
 	if conn.socket.wasIdle && conn.IsClosed() || conn.socket.closedWhileIdle() {
 		return false, errClosedWhileIdle
@@ -181,7 +188,13 @@ func (conn *sqlConnection) exchange(c *call, r *request) (reusable bool, err err
 	conn.socket.wasIdle = true
 	var result sqlclient.Result
 	parameters := r.parameters(c.operands)
-	if len(parameters) > 0 {
+	if r.writable != "" {
+		if result, err = conn.Execute(r.writable, nil); err == nil && !result.Matched {
+			c.reply = reply{failed: true, noEffect: true, body: []byte(readOnlyReply)}
+			return true, nil
+		}
+	}
+	if err == nil && len(parameters) > 0 {
 		err = conn.Prepare(r.statement)
 	}
 	isSent := err == nil

@@ -146,8 +146,11 @@ func (p Patience) repeatEach(ctx context.Context, steps ...step) error {
 	return nil
 }
 
-// awaitFirstWrite sends the requests of the sections setup and joined, and then a write.
+// awaitFirstWrite sends the requests of the sections preflight, setup and joined, and then a write.
 func (t *trial) awaitFirstWrite(ctx context.Context, p Patience) error {
+	if err := t.checkPreconditions(ctx, p); err != nil {
+		return err
+	}
 	setup := t.servers[0].setup
 	if t.Running && setup != nil {
 		if err := t.findNoData(ctx, p, true); err != nil {

@@ -40,12 +40,19 @@ func (d *decoder) addSecret(forms ...string) {
 }
 
 // HasSecrets reports whether [Server.Redact] can change a text.
-func (s *Server) HasSecrets() bool {
-	return s.unexpanded != nil || s.Description.flags().Password != ""
-}
+func (s *Server) HasSecrets() bool { return !s.write.secrets.IsEmpty() }
 
-// Redact removes the values of {env.NAME} and the password of the flags from a text that the server has produced.
+// Redact is [Description.Redact] with the values that the placeholders have for this node.
 func (s *Server) Redact(text string) string { return s.write.secrets.RedactKnown(text) }
+
+// Redact removes the passwords of the file and of the flags, and the values of {env.NAME}, from a text that a server has
+// produced. It must be applied before the text is cut. d may be nil.
+func (d *Description) Redact(text string) string {
+	if d == nil {
+		return text
+	}
+	return d.hidden.RedactKnown(text)
+}
 
 // showUnexpanded gives a server that has been decoded a twin in which {env.NAME} stands for itself. Messages and
 // evidence quote the commands and the requests of that twin.

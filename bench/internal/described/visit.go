@@ -68,7 +68,7 @@ func (v *Visit) admit(s *Server) {
 		s.status, s.joined = nil, nil
 	}
 	for _, p := range s.pools {
-		p.connectLimit = connectLimit
+		p.connectLimit, p.login.MayBePooled = connectLimit, true
 		p.login.Database = cmp.Or(v.Endpoints[0].Database, p.login.Database)
 	}
 	v.mu.Lock()
@@ -83,7 +83,7 @@ func (r *request) usesKey() bool { return r.uses(operandNames[0]) }
 // note takes the answer to any request of the visit.
 func (v *Visit) note(a Answer) {
 	r := a.request
-	if r.section == "status" || r.section == "joined" {
+	if r.section == "status" || r.section == "joined" || r.section == preflightSection {
 		return
 	}
 	// The address may lead to another server by now, while the open connections stay with a demoted primary.

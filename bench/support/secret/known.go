@@ -13,3 +13,6 @@ func (s *Set) RedactKnown(text string) string {
 	}
 	return text
 }
+
+// IsEmpty reports whether no secret was added to the set.
+func (s *Set) IsEmpty() bool { return len(s.known) == 0 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -92,7 +91,7 @@ func connectEtcd(c smr.ServiceConfig) (smr.Service, error) {
 	dialing.Logger = zap.NewNop()
 	dialing.MaxUnaryRetries = 1 // one attempt, because the caller decides whether to retry
 	dialing.DialOptions = []grpc.DialOption{
-		grpc.WithConnectParams(etcdReconnect), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)),
+		grpc.WithConnectParams(etcdReconnect), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxReply(c.ValueSize))),
 	}
 	e := &etcd{
 		config: c, dialing: *dialing, slots: make(chan struct{}, max(c.Inflight, 256)),

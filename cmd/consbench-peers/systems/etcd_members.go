@@ -193,9 +193,10 @@ func (e *etcd) reach(ctx context.Context, m *pb.Member, given []etcdReport) etcd
 }
 
 // dialAdvertised returns the connection to an address that a member advertises. It does not let the
-// user's token travel unencrypted if the user chose TLS.
+// user's token travel unencrypted if the user chose TLS, or has not allowed that.
 func (e *etcd) dialAdvertised(url string) (*etcdConn, error) {
-	if e.hasUser() && e.usesTLS(e.conns[0].endpoint) && !e.usesTLS(url) {
+	needsTLS := e.usesTLS(e.conns[0].endpoint) || !mayLogInPlainly(e.config, url)
+	if e.hasUser() && needsTLS && !e.usesTLS(url) {
 		return nil, fmt.Errorf("its address %s does not use TLS", withoutEtcdUserinfo(url))
 	}
 	e.mu.Lock()

@@ -91,6 +91,10 @@ func percentDecoded(s string) string {
 // natsOptions returns the client library's options for one address.
 func natsOptions(c smr.ServiceConfig, a natsAddress) (nats.Options, error) {
 	o := nats.GetDefaultOptions()
+	usesTLS := a.scheme == "tls" || a.scheme == "wss" || c.SkipVerify || c.CA != "" || c.Cert != ""
+	if hasLogin := a.login != nil || c.User != ""; hasLogin && !usesTLS && !mayLogInPlainly(c, a.host) {
+		return o, fmt.Errorf("the login would go to %s without TLS", a)
+	}
 	o.Url, o.Name, o.AllowReconnect, o.Timeout = a.String(), "consbench", false, natsSilence
 	options := []nats.Option{a.login}
 	if c.SkipVerify {

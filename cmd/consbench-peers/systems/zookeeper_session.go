@@ -74,7 +74,8 @@ func openZKSession(ctx context.Context, c *zkClient) (*zkSession, error) {
 	}
 	var err error
 	s.conn, _, err = zk.Connect(c.addresses, zkSessionTimeout, zk.WithDialer(dial), zk.WithHostProvider(zkHosts{s.ended}),
-		zk.WithEventCallback(observe), zk.WithLogger(zkNoLog{}), zk.WithLogInfo(false), buffer)
+		zk.WithEventCallback(observe), zk.WithLogger(zkNoLog{}), zk.WithLogInfo(false), buffer,
+		zk.WithMaxBufferSize(maxReply(c.valueSize)))
 	if err != nil {
 		s.end()
 		return nil, err

@@ -1,16 +1,34 @@
 # A running MySQL or MariaDB with one primary. The user must be allowed to create and drop a table in the database.
-# It must not be allowed to write despite read_only, as root is, because it would then also write to a replica.
-#   consbench run --server mysql --endpoints HOST:3306/DATABASE --user NAME:PASSWORD --rate 100/s
+#   consbench run --server mysql --endpoints tls://HOST:3306/DATABASE --user NAME:PASSWORD --rate 100/s
+#
+# An account such as root may write despite read_only, which would make a replica diverge. Each statement of the clients
+# therefore checks that variable itself: ~0 is the largest integer, so adding 1 fails with the error 1690.
 connections: 10
+sql:
+  # FOR UPDATE makes a proxy send the query to the server that gets the writes.
+  writable: SELECT 1 FROM DUAL WHERE CONCAT(@@global.read_only) IN ('0', 'OFF') FOR UPDATE
+preflight:
+  mysql: SELECT @@session.binlog_format FROM DUAL WHERE @@global.log_bin
+  forbidden: ^STATEMENT
+  message: >
+    has binlog_format=STATEMENT, so its replicas would repeat the check of read_only in each write, and stop;
+    nothing was written. Set binlog_format to ROW or MIXED
 setup:
   mysql: CREATE TABLE IF NOT EXISTS consbench_{run_id} (k bigint PRIMARY KEY, v longblob) ENGINE=InnoDB
 write:
-  mysql: INSERT INTO consbench_{run_id} VALUES ({key}, {value}) ON DUPLICATE KEY UPDATE v = {value}
+  mysql: >
+    INSERT INTO consbench_{run_id} VALUES (IF(~0 + (CONCAT(@@global.read_only) NOT IN ('0', 'OFF')), {key}, NULL), {value})
+    ON DUPLICATE KEY UPDATE v = {value}
 read:
   # A plain SELECT can return an old value. FOR UPDATE makes a server with read_only refuse it.
-  mysql: SELECT v FROM consbench_{run_id} WHERE k = {key} FOR UPDATE
+  mysql: >
+    SELECT v FROM consbench_{run_id}
+    WHERE k = IF(~0 + (CONCAT(@@global.read_only) NOT IN ('0', 'OFF')), {key}, NULL) FOR UPDATE
 cas:
-  mysql: UPDATE consbench_{run_id} SET v = {value} WHERE k = {key} AND v = {expected}
+  mysql: >
+    UPDATE consbench_{run_id} SET v = {value}
+    WHERE k = IF(~0 + (CONCAT(@@global.read_only) NOT IN ('0', 'OFF')), {key}, NULL) AND v = {expected}
+refused: ^ERROR 1690
 cleanup:
   mysql: DROP TABLE IF EXISTS consbench_{run_id}
 

@@ -1,9 +1,29 @@
 # A running PostgreSQL, version 10 or later. The user must be allowed to create a table.
-#   consbench run --server postgres --endpoints HOST:5432/DATABASE --user NAME:PASSWORD --rate 100/s
+#   consbench run --server postgres --endpoints tls://HOST:5432/DATABASE --user NAME:PASSWORD --rate 100/s
 connections: 10
 sql:
   settings:
     application_name: consbench
+preflight:
+  # A subscriber stops at a table that it lacks. pg_depend shows the publications FOR TABLES IN SCHEMA, whose own catalog
+  # does not exist before version 15.
+  - postgres: >
+      SELECT string_agg(pubname, ', ') FROM pg_publication p WHERE puballtables OR EXISTS (
+      SELECT FROM pg_depend a JOIN pg_depend b USING (classid, objid) JOIN pg_namespace n ON n.oid = b.refobjid
+      WHERE a.classid = to_regclass('pg_catalog.pg_publication_namespace') AND a.refclassid = p.tableoid
+      AND a.refobjid = p.oid AND b.refclassid = n.tableoid AND n.nspname = current_schema())
+    forbidden: .
+    message: >
+      has a publication that would include the table of the run, which would stop its subscribers; nothing was written.
+      Create an empty database in the same cluster, as with CREATE DATABASE drill, and put its name into --endpoints
+  # Plugins other than pgoutput send the changes of all tables, without a publication.
+  - postgres: >
+      SELECT string_agg(slot_name, ', ') FROM pg_replication_slots
+      WHERE database = current_database() AND plugin <> 'pgoutput'
+    forbidden: .
+    message: >
+      has a replication slot that would send the writes of the run to its consumer; nothing was written.
+      Create an empty database in the same cluster, as with CREATE DATABASE drill, and put its name into --endpoints
 setup:
   postgres: CREATE TABLE IF NOT EXISTS consbench_{run_id} (k bigint PRIMARY KEY, v text)
 write:

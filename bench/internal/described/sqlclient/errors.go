@@ -2,6 +2,7 @@ package sqlclient
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -55,17 +56,31 @@ func (e *Error) HadNoEffect() bool {
 	return slices.Contains(numbersWithoutEffect, e.Number)
 }
 
+// protocolViolation is the SQLSTATE of almost every error of PgBouncer, so only the message tells them apart.
+const protocolViolation = "08P01"
+
+// poolerRejection matches the messages with which PgBouncer refuses a user, a password, a database or a setting.
+var poolerRejection = regexp.MustCompile(
+	`^(?:\w+ authentication failed|"trust" authentication failed|(?i:no such (?:user|database)|login rejected|auth failed)|` +
+		`not allowed|unsupported startup parameter)`)
+
 // ExceedsConnections reports whether the server, the database or the user has no connection left.
 func (e *Error) ExceedsConnections() bool {
 	const tooManyConnections, tooManyOfUser, userLimitReached = 1040, 1203, 1226
 	if e.Number == userLimitReached { // The limits per hour have the same number.
 		return strings.Contains(e.Message, "max_user_connections")
 	}
+	if e.SQLState == protocolViolation {
+		return strings.HasPrefix(e.Message, "no more connections allowed")
+	}
 	return e.Number == tooManyConnections || e.Number == tooManyOfUser || e.SQLState == "53300"
 }
 
 // RejectsLogin reports whether an error of [Open] points to a wrong [Login], and not to the state of the server.
 func (e *Error) RejectsLogin() bool {
+	if e.SQLState == protocolViolation {
+		return poolerRejection.MatchString(e.Message)
+	}
 	// These classes are a data exception, an invalid authorization, an invalid database, and an access rule violation.
 	classes := []string{"22", "28", "3D", "42"}
 	return slices.Contains(classes, e.SQLState[:min(len(e.SQLState), 2)])
@@ -92,7 +107,7 @@ func (e *Error) ImpossibleSetting(settings []Setting) string {
 
 // RequiresTLS reports whether an error of [Open] says that the server accepts no session without TLS.
 func (e *Error) RequiresTLS() bool {
-	const secureTransportRequired, protocolViolation = 3159, "08P01" // The latter is from PgBouncer.
+	const secureTransportRequired = 3159
 	return e.Number == secureTransportRequired || e.SQLState == protocolViolation && e.Message == "SSL required"
 }
 

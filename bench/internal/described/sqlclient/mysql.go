@@ -28,6 +28,7 @@ type mysqlConn struct {
 	mysqlSession
 	socket   *mysqlSocket // nil with TLS
 	prepared map[string]mysqlStatement
+	logged   *firstError
 }
 
 // mysqlStatement is a prepared statement.
@@ -73,6 +74,8 @@ type mysqlSocket struct {
 	net.Conn
 	start  [6]byte // the packet's header of four bytes, its type, and the first byte of the number in an OK packet
 	filled int
+
+	isPlain bool // the session has begun, and has no TLS
 }
 
 func (s *mysqlSocket) Write(data []byte) (int, error) {
@@ -83,7 +86,17 @@ func (s *mysqlSocket) Write(data []byte) (int, error) {
 func (s *mysqlSocket) Read(data []byte) (int, error) {
 	n, err := s.Conn.Read(data)
 	s.filled += copy(s.start[s.filled:], data[:n])
+	if s.isPlain && s.announcesTooManyColumns() {
+		return 0, ErrLongReply
+	}
 	return n, err
+}
+
+// announcesTooManyColumns reports whether the latest reply begins with a number of columns that takes more than two
+// bytes. The driver would allocate all of them at once.
+func (s *mysqlSocket) announcesTooManyColumns() bool {
+	const typeOffset, threeBytes, eightBytes = 4, 0xfd, 0xfe
+	return s.filled > typeOffset && (s.start[typeOffset] == threeBytes || s.start[typeOffset] == eightBytes)
 }
 
 // hasMatched reports whether the latest reply is an OK packet that counts at least one row.
@@ -120,10 +133,12 @@ func openMySQL(ctx context.Context, tcp net.Conn, login *Login) (Conn, error) {
 		return nil, fmt.Errorf("%w: %w", err, *cause)
 	case err != nil:
 		return nil, mysqlError(err)
-	case login.TLS != nil:
-		socket = nil
 	}
-	return &mysqlConn{mysqlSession: conn.(mysqlSession), socket: socket, prepared: map[string]mysqlStatement{}}, nil
+	c := &mysqlConn{mysqlSession: conn.(mysqlSession), prepared: map[string]mysqlStatement{}, logged: logged}
+	if login.TLS == nil {
+		c.socket, socket.isPlain = socket, true
+	}
+	return c, nil
 }
 
 // mysqlLiteral returns the value of a variable for SET, which accepts no string for a number.
@@ -151,6 +166,14 @@ func (c *mysqlConn) Prepare(statement string) error {
 }
 
 func (c *mysqlConn) Execute(statement string, parameters []string) (Result, error) {
+	result, err := c.execute(statement, parameters)
+	if cause := c.logged.Load(); err != nil && cause != nil && errors.Is(*cause, ErrLongReply) {
+		return Result{}, ErrLongReply
+	}
+	return result, err
+}
+
+func (c *mysqlConn) execute(statement string, parameters []string) (Result, error) {
 	ctx := context.Background()
 	if len(parameters) == 0 { // Many administrative statements cannot be prepared.
 		return c.readRows(c.QueryContext(ctx, statement, nil))
@@ -187,7 +210,9 @@ func (c *mysqlConn) readRows(rows driver.Rows, err error) (Result, error) {
 		for i, value := range values {
 			row[i] = asText(value)
 		}
-		result.Rows = append(result.Rows, row)
+		if err = result.addRow(row); err != nil {
+			break
+		}
 	}
 	if err == io.EOF {
 		err = nil

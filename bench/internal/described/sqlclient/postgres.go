@@ -1,6 +1,7 @@
 package sqlclient
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -33,7 +35,7 @@ func parseWithoutEnvironment() (*pgconn.Config, error) {
 type postgresConn struct {
 	conn     *pgconn.PgConn
 	socket   net.Conn
-	prepared map[string]*pgconn.StatementDescription
+	prepared map[string]*pgconn.StatementDescription // nil if statements must have no names
 
 	// unreplicated is the warning that the current statement has stopped waiting for a synchronous standby, or nil.
 	unreplicated *Error
@@ -43,12 +45,16 @@ func openPostgres(ctx context.Context, socket net.Conn, login *Login) (Conn, err
 	if errPostgresDefaults != nil {
 		return nil, errPostgresDefaults
 	}
-	c := &postgresConn{socket: socket, prepared: map[string]*pgconn.StatementDescription{}}
+	c := &postgresConn{socket: socket}
+	if !login.MayBePooled {
+		c.prepared = map[string]*pgconn.StatementDescription{}
+	}
 	config := postgresDefaults.Copy()
 	config.User, config.Password, config.Database = cmp.Or(login.User, "postgres"), login.Password, login.Database
 	config.Port = uint16(socket.RemoteAddr().(*net.TCPAddr).Port) // Only the text of an error uses it.
 	config.DialFunc, config.OnNotice = dialOnce(socket), c.noticed
 	config.TLSConfig, config.Fallbacks = login.TLS, nil
+	config.MaxProtocolMessageBodyLen = MaxReply
 	for _, s := range login.Settings {
 		config.RuntimeParams[s.Name] = s.Value
 	}
@@ -68,7 +74,7 @@ func (c *postgresConn) noticed(_ *pgconn.PgConn, n *pgconn.Notice) {
 }
 
 func (c *postgresConn) Prepare(statement string) error {
-	if c.prepared[statement] != nil {
+	if c.prepared == nil || c.prepared[statement] != nil {
 		return nil
 	}
 	description, err := c.conn.Prepare(context.Background(), "consbench_"+strconv.Itoa(len(c.prepared)), statement, nil)
@@ -82,27 +88,34 @@ func (c *postgresConn) Prepare(statement string) error {
 func (c *postgresConn) Execute(statement string, parameters []string) (Result, error) {
 	ctx := context.Background()
 	c.unreplicated = nil
+	// The server infers the type of each parameter, and converts it from text.
+	values := lists.Map(parameters, func(p string) []byte { return []byte(p) })
 	var reader *pgconn.ResultReader
-	if len(parameters) == 0 { // Unlike the simple protocol, this refuses several statements.
-		reader = c.conn.ExecParams(ctx, statement, nil, nil, nil, nil)
-	} else { // The server infers the type of each parameter, and converts it from text.
-		values := lists.Map(parameters, func(p string) []byte { return []byte(p) })
-		reader = c.conn.ExecStatement(ctx, c.prepared[statement], values, nil, nil)
+	if prepared := c.prepared[statement]; prepared != nil {
+		reader = c.conn.ExecStatement(ctx, prepared, values, nil, nil)
+	} else { // Unlike the simple protocol, this refuses several statements.
+		reader = c.conn.ExecParams(ctx, statement, values, nil, nil, nil)
 	}
-	result := reader.Read()
+	const byteaOID = 17
+	var result Result
+	for reader.NextRow() {
+		columns := reader.FieldDescriptions()
+		result.isBytea = len(columns) > 0 && columns[0].DataTypeOID == byteaOID
+		if err := result.addRow(lists.Map(reader.Values(), bytes.Clone)); err != nil { // pgx reuses its buffer.
+			c.socket.Close()
+			_, _ = reader.Close() // It can only fail.
+			return Result{}, err
+		}
+	}
+	tag, err := reader.Close()
 	if c.unreplicated != nil { // PostgreSQL reports success, but a failover may lose this commit.
 		return Result{}, c.unreplicated
 	}
-	if result.Err != nil {
-		return Result{}, postgresError(result.Err)
+	if err != nil {
+		return Result{}, postgresError(err)
 	}
-	const byteaOID = 17
-	columns := result.FieldDescriptions
-	return Result{
-		Rows:    result.Rows,
-		Matched: len(result.Rows) > 0 || result.CommandTag.RowsAffected() > 0,
-		isBytea: len(columns) > 0 && columns[0].DataTypeOID == byteaOID,
-	}, nil
+	result.Matched = len(result.Rows) > 0 || tag.RowsAffected() > 0
+	return result, nil
 }
 
 func (c *postgresConn) IsClosed() bool { return c.conn.IsClosed() }
@@ -116,6 +129,9 @@ func (c *postgresConn) Close() error {
 func postgresError(err error) error {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return &Error{SQLState: e.Code, Message: e.Message}
+	}
+	if _, ok := errors.AsType[*pgproto3.ExceededMaxBodyLenErr](err); ok {
+		return ErrLongReply
 	}
 	return err
 }

@@ -95,6 +95,18 @@ func TestAmbiguousErrorsMayHaveHadAnEffect(t *testing.T) {
 	}
 }
 
+func TestErrorsOfPgBouncer(t *testing.T) {
+	for message, want := range map[string]bool{
+		"password authentication failed": true, "SASL authentication failed": true, "no such database: app": true,
+		"unsupported startup parameter: work_mem": true, "server login has been failing, try again later": false,
+		"query_wait_timeout": false, "no more connections allowed (max_client_conn)": false,
+	} {
+		if e := (Error{SQLState: protocolViolation, Message: message}); e.RejectsLogin() != want {
+			t.Errorf("%q rejects the login: got %v", message, !want)
+		}
+	}
+}
+
 func TestOnlyByteaIsDecoded(t *testing.T) {
 	for _, c := range []struct {
 		isBytea    bool

@@ -31,6 +31,10 @@ type Login struct {
 	Database string // by default the server's choice
 	Settings []Setting
 	TLS      *tls.Config // nil for plain text; otherwise the server must accept TLS
+
+	// MayBePooled says that a pooler may give each statement another session of PostgreSQL, and share those sessions
+	// with other clients. No statement then gets a name, so the server parses it each time.
+	MayBePooled bool
 }
 
 // Setting is the value of a session variable.
@@ -41,7 +45,8 @@ type Result struct {
 	Rows    [][][]byte // the values as text; nil stands for NULL
 	Matched bool       // it has returned a row or matched one, even if it left that row unchanged
 
-	isBytea bool // the first column has that type of PostgreSQL
+	isBytea  bool // the first column has that type of PostgreSQL
+	overhead int  // the bytes of the slices in Rows, without their values
 }
 
 // DecodeBytes replaces the hexadecimal text in which PostgreSQL returns a first column of the type bytea by its bytes.
@@ -82,7 +87,7 @@ func Open(ctx context.Context, p Protocol, socket net.Conn, login *Login) (Conn,
 	if p == MySQL {
 		open = openMySQL
 	}
-	conn, err := open(ctx, socket, login)
+	conn, err := open(ctx, &limitedSocket{Conn: socket}, login)
 	if err != nil {
 		socket.Close()
 		return nil, err

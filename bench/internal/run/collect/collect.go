@@ -78,7 +78,7 @@ type Run struct {
 	late       []string // warnings about those generators
 }
 
-// Result computes the result. It consumes the clients' ledgers, so it can be called only once.
+// Result computes the result. With several workers, it consumes their ledgers, so it can be called only once.
 func (r *Run) Result(verdict result.Verdict) *result.Run {
 	length := r.To - r.From
 	r.gaps = r.observe()

@@ -2,6 +2,7 @@
 package launch
 
 import (
+	"context"
 	"io"
 	"slices"
 
@@ -45,6 +46,7 @@ type Setup struct {
 	Abort       func(reason error) // ends the load, to protect an external cluster
 
 	Interrupted <-chan struct{} // is closed when the caller ends the run
+	Checks      context.Context // ends when the final checks must give way to the cleanup
 
 	// Rehearse executes the whole run once, without a result, on a system from start that writes journal.
 	// The run then owns the journal.

@@ -59,6 +59,7 @@ func External(run *Setup) (_ cluster.System, err error) {
 		Endpoints: endpoints, Inflight: o.Clients.Sessions * o.Clients.Inflight,
 		CA: c.Service.CACert, Cert: c.Service.Cert, Key: c.Service.Key, SkipVerify: c.Service.SkipVerify, User: user, Password: password,
 		Credentials: c.Service.Credentials, ValueSize: c.Size, Consistency: consistency, StorageLimit: uint64(c.Service.StorageLimit),
+		AllowsPlainLogin: c.AllowsPlainLogin(),
 	}
 	o.Safety = run.safety()
 	o.ProbeInterval, o.Faults = smr.Time(c.ProbeInterval), len(run.Schedule) > 0
@@ -123,7 +124,7 @@ func clientGCPercent(gogc int, live uint64) int {
 func (run *Setup) safety() service.Safety {
 	c := run.Plan
 	s := service.Safety{
-		Abort:    run.Abort,
+		Abort: run.Abort, Checks: run.Checks,
 		Duration: c.Duration, Starting: c.Start != "", StorageLimit: uint64(c.Service.StorageLimit),
 	}
 	if c.Rate > 0 {

@@ -26,7 +26,9 @@ func health(r *result.Run) (out doc.Facts) {
 			f.Items = append(f.Items, m.Name+": "+m.Problem)
 		}
 	}
-	f.Items = append([]string{fmt.Sprintf("%d of %d members are healthy after the run", healthy, len(r.Health))}, f.Items...)
+	if members := lists.Count(r.Health, result.MemberHealth.IsMember); members > 0 {
+		f.Items = append([]string{fmt.Sprintf("%d of %d members are healthy after the run", healthy, members)}, f.Items...)
+	}
 	return append(doc.Facts{f}, wording.Repairs(r.Health.Repairs())...)
 }
 

@@ -119,8 +119,9 @@ func (n *Node) readValue(now smr.Time, r *Request, text []byte) error {
 	if s.wrong == 0 {
 		const shown = 24
 		s.firstWrongAt = now
+		masked := n.cluster.Opts.Description.Redact(string(text))
 		s.firstWrong = fmt.Sprintf("%v returned %d bytes for key %d, which begin with %q",
-			n.ID, len(text), r.Key, text[:min(len(text), shown)])
+			n.ID, len(text), r.Key, masked[:min(len(masked), shown)])
 	}
 	s.wrong++
 	return nil

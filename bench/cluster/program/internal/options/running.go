@@ -2,6 +2,7 @@ package options
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -25,6 +26,7 @@ type Running struct {
 
 	addresses []string
 	access    described.Access
+	config    *config.Config
 }
 
 // RunningOf returns the options that follow from a configuration, or nil unless it has a running cluster.
@@ -33,7 +35,7 @@ func RunningOf(c *config.Config) *Running {
 		return nil
 	}
 	s, plan := &c.Service, c.PlannedWrites()
-	r := &Running{Pace: c.Pace(), addresses: c.Endpoints}
+	r := &Running{Pace: c.Pace(), addresses: c.Endpoints, config: c}
 	r.access = described.Access{CA: s.CACert, Cert: s.Cert, Key: s.Key, SkipVerify: s.SkipVerify}
 	r.access.User, r.access.Password, _ = strings.Cut(s.User, ":")
 	r.Plan = fmt.Sprintf("it writes up to about %s to %s keys", plan.Size(), workload.Count(plan.Keys))
@@ -61,5 +63,25 @@ func (r *Running) load(name string) (d *described.Description, err error) {
 	if err := d.CheckEndpoints(endpoints); err != nil {
 		return nil, &config.FieldError{Flag: "endpoints", Msg: err.Error()}
 	}
-	return d, nil
+	if r == nil {
+		return d, nil
+	}
+	return d, r.checkLogins(d)
+}
+
+// checkLogins returns an error if the requests would log in as an administrator whom nobody has named, or would reveal a
+// password on the network.
+func (r *Running) checkLogins(d *described.Description) error {
+	if d.LacksSQLUser {
+		text := "is required for a running database; add --user NAME:PASSWORD, or set " + config.Variable("user")
+		if os.Getenv("PGUSER") != "" || os.Getenv("PGPASSWORD") != "" {
+			text += "; consbench ignores PGUSER and PGPASSWORD"
+		}
+		return &config.FieldError{Flag: "user", Msg: text}
+	}
+	addresses, err := d.UnencryptedSecrets(r.Endpoints)
+	if err != nil {
+		return err
+	}
+	return r.config.CheckPlainLogin(addresses, "add --cacert FILE, or put tls:// before the address if this machine trusts its authority")
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/cluster/program/internal/phrase"
-	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -78,8 +77,6 @@ func (c *Cluster) describeRunning() error {
 			"consbench removes the data at the end, also after Ctrl-C. If it is killed, send:\n%s",
 			c.running.RunID, o.Plan, c.description.Connections, c.cleanupRequests()))
 	}
-	addresses := lists.FlatMap(c.nodes, func(n *node) []string { return n.server.UnencryptedSecrets() })
-	c.notify(unencryptedWarning(addresses))
 	return nil
 }
 
@@ -88,17 +85,6 @@ func (c *Cluster) notify(text string) {
 	if text != "" && c.Opts.Notify != nil {
 		c.Opts.Notify(text)
 	}
-}
-
-// unencryptedWarning returns the warning about the addresses that get a secret without TLS, or "" if all of them are on
-// the loopback interface.
-func unencryptedWarning(addresses []string) string {
-	remote := lists.Filter(addresses, func(address string) bool { return !config.IsLocal(address) })
-	if len(remote) == 0 {
-		return ""
-	}
-	return "the login goes to " + phrase.AndList(remote) + " without TLS; to encrypt it, add --cacert FILE, " +
-		"or put tls:// before the address if the system trusts the server's authority"
 }
 
 func (c *Cluster) cleanupRequests() string {
@@ -210,11 +196,30 @@ func (c *Cluster) cleanUp() {
 	for _, s := range servers {
 		s.Disconnect()
 	}
+	r.leftover = ""
 	if f != nil {
-		r.leftover = fmt.Sprintf("data with the run ID %s may be left, because %v %s (%s); to remove it, send:\n%s",
-			r.RunID, f.Node, f.What, c.quote(f.Reply), c.cleanupRequests())
+		problem := c.noteLeftover(fmt.Sprintf("%v %s (%s)", f.Node, f.What, c.quote(f.Reply)))
+		repair := lists.Map(strings.Split(servers[0].CleanupRequests(), "\n"), func(text string) string { return "send " + text })
+		r.health = append(r.health, result.FailedCleanup(problem, repair...))
 		c.notify(r.leftover)
 	}
+}
+
+// noteLeftover records why the data of the run may be left, and returns that without the requests that remove it.
+func (c *Cluster) noteLeftover(reason string) (problem string) {
+	problem = fmt.Sprintf("data with the run ID %s may be left, because %s", c.running.RunID, reason)
+	c.running.leftover = problem + "; to remove it, send:\n" + c.cleanupRequests()
+	return problem
+}
+
+// Health returns the faults that could not be ended, and a cleanup that has failed. It is valid after [Cluster.Leave].
+func (c *Cluster) Health() result.Health { return c.running.health }
+
+// ReportInterim adds to o what is known about running servers before the final checks and the cleanup.
+func (c *Cluster) ReportInterim(o *cluster.Outcome) {
+	o.QuorumRule, o.PresumedLeader = c.quorumRule(), len(c.nodes) == 1
+	c.noteLeftover("the cleanup had not begun when this result was saved")
+	o.Warn(result.WarnExternalCluster, strings.Join(strings.Fields(c.running.leftover), " "))
 }
 
 // reportRunning adds to o what is particular to running servers.
@@ -227,9 +232,7 @@ func (c *Cluster) reportRunning(o *cluster.Outcome) {
 		o.Setup = append(o.Setup, "the nodes behind the address, their leader and their end state are unknown")
 	}
 	o.Setup = append(o.Setup, "the servers' CPU time, memory and syncs are unknown")
-	if r.leftover != "" {
-		o.Warn(result.WarnExternalCluster, strings.Join(strings.Fields(r.leftover), " "))
-	} else {
+	if r.leftover == "" {
 		o.Setup = append(o.Setup, "the data of run ID "+r.RunID+" was removed")
 	}
 	if away := lists.Filter(c.nodes, func(n *node) bool { return n.Unreachable }); len(away) > 0 && r.leftover == "" {

@@ -1,0 +1,111 @@
+package config
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/secret"
+)
+
+// This file has the rules for the addresses of --endpoints. An entry that is not valid may contain a password in a form
+// that nothing recognizes, so errors give only its number.
+
+// endpointsValue is the value of --endpoints.
+type endpointsValue struct{ *list }
+
+func (v endpointsValue) Set(s string) error {
+	entries := lists.Map(strings.Split(s, ","), strings.TrimSpace)
+	for i, entry := range entries {
+		switch {
+		case entry == "":
+			return fmt.Errorf("entry %d is an empty name", i+1)
+		case slices.Contains(entries[:i], entry):
+			return fmt.Errorf("entry %d is given twice", i+1)
+		}
+	}
+	*v.list = entries
+	return nil
+}
+
+// driverAddress matches an address of an external cluster without its scheme, its login and its query: a host, and
+// optionally a port and a path.
+var driverAddress = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(\[[\w:.%]+\]|[\w.-]*)(:\d+)?(/[\w./:-]*)?$`)
+})
+
+// describedParts matches what only an address of --server has: the name of its node, and the numbers of further ports.
+var describedParts = sync.OnceValues(func() (name, port *regexp.Regexp) {
+	return regexp.MustCompile(`^\w[\w.-]*=([^=]*:\d)`), regexp.MustCompile(`/\w+=\d+`)
+})
+
+// addInvalidEndpoints adds to set each entry of a value of --endpoints that is not an address. Errors about other flags
+// may repeat the whole command line.
+func addInvalidEndpoints(set *secret.Set, value string) {
+	name, port := describedParts()
+	for entry := range strings.SplitSeq(value, ",") {
+		entry = strings.TrimSpace(entry)
+		_, _, address := secret.Split(port.ReplaceAllString(name.ReplaceAllString(entry, "$1"), ""))
+		if !driverAddress().MatchString(address) && !isUnixSocket(entry) {
+			set.Add(entry)
+		}
+	}
+}
+
+// isUnixSocket reports whether an endpoint of an external cluster names a socket of this machine.
+func isUnixSocket(endpoint string) bool {
+	return strings.HasPrefix(endpoint, "unix:") || strings.HasPrefix(endpoint, "unixs:")
+}
+
+// validateDriverEndpoints checks the addresses of an existing external cluster, and that they get no password in plain
+// text.
+func (c *Config) validateDriverEndpoints(v *validation) {
+	s := &c.Service
+	hasTLSFlag := s.CACert != "" || s.Cert != "" || s.SkipVerify
+	var unencrypted []string
+	for i, endpoint := range c.Endpoints {
+		if isUnixSocket(endpoint) {
+			continue
+		}
+		scheme, login, address := secret.Split(endpoint)
+		address, _, _ = strings.Cut(address, "?")
+		if !driverAddress().MatchString(address) {
+			v.refuse(true, "endpoints", "entry %d is not an address; give only HOST:PORT, and the login with --user", i+1)
+			return
+		}
+		usesTLS := slices.Contains([]string{"https://", "tls://", "wss://"}, scheme) || hasTLSFlag && scheme != "http://"
+		if hasLogin := s.User != "" || login != ""; hasLogin && !usesTLS {
+			address, _, _ = strings.Cut(address, "/")
+			unencrypted = append(unencrypted, address)
+		}
+	}
+	const fix = "begin the address with https:// for etcd or with tls:// for the others, and add --cacert FILE for a private authority"
+	if err := c.CheckPlainLogin(unencrypted, fix); err != nil {
+		*v = append(*v, err)
+	}
+}
+
+// AllowsPlainLogin reports whether a password may go without TLS to an address of --endpoints other than loopback. A
+// variable that was set for consbench's own nodes does not allow that.
+func (c *Config) AllowsPlainLogin() bool { return c.Insecure && !c.Service.InsecureIsVariable }
+
+// CheckPlainLogin takes the addresses that would get a password without TLS, and returns an error unless that is allowed.
+// toEncrypt says how to turn on TLS.
+func (c *Config) CheckPlainLogin(addresses []string, toEncrypt string) error {
+	remote := lists.Filter(addresses, func(address string) bool { return !IsLocalHost(address) })
+	if len(remote) == 0 || c.AllowsPlainLogin() {
+		return nil
+	}
+	ignored := ""
+	if c.Insecure {
+		ignored = "; " + Variable("insecure") + " does not allow that"
+	}
+	return wrong("endpoints", "the login would go to %s without TLS; %s; on a trusted private network, add --insecure instead%s",
+		strings.Join(remote, ", "), toEncrypt, ignored)
+}
+
+// IsLocalHost is like [IsLocal], but the port is optional.
+func IsLocalHost(address string) bool { return IsLocal(address) || IsLocal(address+":1") }

@@ -1,0 +1,71 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/async"
+)
+
+// This file keeps the figures of a run on a cluster at --endpoints if the program is killed during its final checks.
+
+// ErrTerminated is the cause with which a caller cancels the context of a run if the program will soon be killed, as
+// after SIGTERM. The final checks are then cut short in favour of the cleanup. It wraps [context.Canceled].
+var ErrTerminated = fmt.Errorf("terminated: %w", context.Canceled)
+
+const (
+	// terminationGrace is how long the final checks may continue after [ErrTerminated]. The cleanup may wait another
+	// second for late writes, and must begin within five.
+	terminationGrace = 3 * time.Second
+
+	// lastResponses is the part of that time in which the clients may still wait for responses if faults are in force.
+	lastResponses = time.Second
+)
+
+func isTerminated(ctx context.Context) bool { return errors.Is(context.Cause(ctx), ErrTerminated) }
+
+// untilCleanup returns the context of the final checks. It ends only if ctx has ended with [ErrTerminated].
+func untilCleanup(ctx context.Context) (context.Context, context.CancelFunc) {
+	checks, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() {
+		if isTerminated(ctx) {
+			async.Sleep(checks, terminationGrace)
+			cancel()
+		}
+	})
+	return checks, func() { stop(); cancel() }
+}
+
+// savesInterim reports whether the run has yet to produce a result for [Options.Interim].
+func (r *runner) savesInterim() bool {
+	_, canReport := r.system.(cluster.InterimReporter)
+	return r.interim != nil && canReport && len(r.cfg.Endpoints) > 0 && r.cfg.Workers() == 1
+}
+
+// endLoad makes the clients give up on their remaining commands. The first call passes on the figures of the load.
+func (r *runner) endLoad(p period) {
+	r.clients.Silence()
+	if !r.savesInterim() {
+		return
+	}
+	end := ending{interrupted: p.interrupted, stats: r.stats()}
+	last := stopped{replicas: r.system.Replicas(), faults: r.faults.Applied()}
+	clients := r.clients.Silenced()
+	var run *result.Run
+	r.system.(cluster.InterimReporter).ReportInterim(func(o *cluster.Outcome) {
+		last.outcome = o
+		recorded := r.recorded(p, end, last)
+		recorded.Clients = clients
+		run = recorded.Result(result.Verdict{Checks: []result.Check{{
+			Name: "final checks", Undecided: true,
+			Detail: "this result was saved when the load ended, and consbench did not finish the checks and the cleanup",
+		}}})
+	})
+	run.Interrupted = true
+	r.interim(run)
+	r.interim = nil
+}
