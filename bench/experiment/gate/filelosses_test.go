@@ -38,9 +38,14 @@ func TestFilesWithLostWrites(t *testing.T) {
 		o := gate.FileOptions{Old: losing("old.json", 10, 5), New: losing("new.json", 10, 0)}
 		r := &o.New.File.Runs[0]
 		r.Running, r.LostWrites.FirstWriter = &result.Running{}, 2
-		expectVerdict(t, "one is expected", o, result.GateInconclusive)
-		r.Running.NoFailoverExpected = true
-		expectVerdict(t, "none is expected", o, result.GatePass)
+		for _, isExpected := range []bool{true, false} {
+			r.Running.NoFailoverExpected = !isExpected
+			g, err := gate.CheckFiles(o)
+			isDoubted := func(row result.GateRow) bool { return row.Metric == "lost.writes" && row.Doubted }
+			if err != nil || slices.ContainsFunc(g.Rows, isDoubted) != isExpected {
+				t.Errorf("a failover is expected: %t, the rows are %+v, and the error is %v", isExpected, g.Rows, err)
+			}
+		}
 	})
 	t.Run("the old runs lost writes too", func(t *testing.T) {
 		withLosses := func(name string, losses []uint64) *gate.Source {
