@@ -88,6 +88,8 @@ func TestIntegrationRunningClusters(t *testing.T) {
 		"one address":            testOneAddress,
 		"an address that moves":  testMovedAddress,
 		"several addresses":      testSeveralAddresses,
+		"a sharded Redis":        testShardedRedis,
+		"a missing table":        testMissingTable,
 		"commands for faults":    testFaultCommands,
 		"TLS and a login":        testAccessFlags,
 		"descriptions of a user": testOwnDescriptions,
@@ -245,6 +247,37 @@ func testSeveralAddresses(t *testing.T, u *ordinaryUser) {
 	states := lists.Map(r.EndState.Nodes, func(n result.NodeState) result.Condition { return n.State })
 	if !r.Verdict.Correct || !slices.Equal(states, []result.Condition{result.NodeFollows, result.NodeLeads}) {
 		t.Errorf("the run has the verdict %+v and the end state %+v", r.Verdict, r.EndState)
+	}
+}
+
+// One shard serves the key of the run and the other does not, and both must be refused.
+func testShardedRedis(t *testing.T, u *ordinaryUser) {
+	startShard := func(slots string) *ownServer {
+		s := u.newServer(t).start(startRedis+" --cluster-enabled yes --cluster-port $PORT2", redisCLI+" PING")
+		s.mustRun(redisCLI + " CLUSTER ADDSLOTSRANGE " + slots)
+		return s
+	}
+	first, second := startShard("0 8191"), startShard("8192 16383")
+	first.mustRun(redisCLI + " CLUSTER MEET 127.0.0.1 " + second.mustRun("echo $PORT $PORT2"))
+	for _, s := range []*ownServer{first, second} {
+		s.await(redisCLI + " CLUSTER INFO | grep cluster_state:ok")
+		run := u.begin(t, "--server=redis", "--endpoints="+s.address, "-d=300ms")
+		run.wait(1)
+		if !strings.Contains(run.stderr.String(), "several shards") {
+			t.Errorf("the refusal does not name the shards:\n%s", &run.stderr)
+		}
+	}
+}
+
+// A server without the table of the run stands in for a standby that was promoted before it had received that.
+func testMissingTable(t *testing.T, u *ordinaryUser) {
+	s := u.newServer(t).start(newPostgres+runPostgres, postgresIsUp)
+	run := u.launch(t, "--server=postgres", "--endpoints="+s.address, "--user=postgres", "--allow-lost-writes", "-d=10m")
+	table := strings.TrimSpace(s.mustRun(psql + ` -c "SELECT tablename FROM pg_tables WHERE schemaname = 'public'"`))
+	s.mustRun(psql + " -c 'DROP TABLE " + table + "'")
+	s.await(psql + " -c 'SELECT count(*) > 20 FROM " + table + "' | grep t")
+	if r := run.interrupt(); !r.LostWrites.Complete() || r.LostWrites.Worst().Lost == 0 {
+		t.Errorf("the run has the losses %+v, want the writes in the dropped table", r.LostWrites)
 	}
 }
 

@@ -106,6 +106,7 @@ func (r *request) send(c *call) Answer {
 			r.pool.discard(conn)
 		}
 		if errors.Is(err, errClosedWhileIdle) { // No byte was sent, so another connection does not repeat the request.
+			a.FoundClosed = true
 			continue
 		}
 		if a.err = err; err == nil {

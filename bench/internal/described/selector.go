@@ -18,6 +18,8 @@ type reply struct {
 	empty    bool   // it has the HTTP status 404, is Redis's nil, or has no row or only NULL
 	noEffect bool   // it is a standard error of SQL that says so
 	body     []byte // without the white space around it
+
+	lacksTable bool // it is the error of SQL for a table that does not exist
 }
 
 // A selector finds something in a reply. Exactly one of status, path and pattern is set.

@@ -93,7 +93,8 @@ type Answer struct {
 	Value   []byte // that a read has returned
 	Rule    string // the file and the line of the selector under refused that the reply matches, if that decided
 
-	Opening time.Duration // how long it took to open a connection first; 0 if an idle one was used
+	FoundClosed bool          // the server had closed an idle connection, so the request used another one
+	Opening     time.Duration // how long it took to open a connection first; 0 if an idle one was used
 
 	limit    error // see [Answer.ConnectionLimit]
 	request  *request

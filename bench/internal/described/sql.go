@@ -220,7 +220,7 @@ func (conn *sqlConnection) exchange(c *call, r *request) (reusable bool, err err
 
 // replyOfError returns the reply of a statement that has failed.
 func (r *request) replyOfError(e *sqlclient.Error) reply {
-	failure := reply{failed: true, body: []byte(e.Error())}
+	failure := reply{failed: true, lacksTable: e.LacksTable(), body: []byte(e.Error())}
 	failure.noEffect = e.HadNoEffect() && !r.finds["unknown"].match(&failure)
 	return failure
 }

@@ -25,6 +25,8 @@ type Visit struct {
 	// FoundFormer is set by [Visit.CleanUp] if a connection of the clients led to another server than their address did.
 	FoundFormer bool
 
+	restoring sync.Mutex // is held during [Server.RestoreTable]
+
 	mu           sync.Mutex
 	nextTurn     time.Time
 	hasWritten   bool            // a request may have changed something

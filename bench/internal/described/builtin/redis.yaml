@@ -2,6 +2,24 @@
 # HDEL, EVAL and UNLINK for the keys consbench:*, and with several addresses also ROLE.
 #   consbench run --server redis --endpoints HOST:6379 --user default:PASSWORD --rate 100/s
 connections: 10
+preflight:
+  # A node of a Redis Cluster lets a script read only the keys of its own shard, and a replica none. Unlike CLUSTER INFO,
+  # this needs no further privilege.
+  redis:
+    - EVAL
+    - >
+      local own, foreign = false, false;
+      for i = 0, 128 do
+      local reply = redis.pcall('HGET', i == 0 and ARGV[1] or ARGV[1] .. ':' .. i, 0);
+      if type(reply) ~= 'table' then own = true elseif reply.err:find('non local') then foreign = true end
+      end;
+      return own and foreign and 'serves only some keys' or 'ok'
+    - 0
+    - consbench:{run_id}
+  forbidden: ^serves only some keys
+  message: >
+    is one of several shards of a Redis Cluster, so the run would miss the failures of the others; nothing was written.
+    consbench measures one replicated group, so use a cluster with a single shard
 write:
   redis: HSET consbench:{run_id} {key} {value}
 read:

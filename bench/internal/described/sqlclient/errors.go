@@ -56,6 +56,12 @@ func (e *Error) HadNoEffect() bool {
 	return slices.Contains(numbersWithoutEffect, e.Number)
 }
 
+// LacksTable reports whether the statement has named a table that does not exist.
+func (e *Error) LacksTable() bool {
+	const undefinedTable, noSuchTable = "42P01", 1146
+	return e.SQLState == undefinedTable || e.Number == noSuchTable
+}
+
 // protocolViolation is the SQLSTATE of almost every error of PgBouncer, so only the message tells them apart.
 const protocolViolation = "08P01"
 

@@ -31,6 +31,8 @@ type running struct {
 	failedEarly atomic.Bool   // a request of the warm-up has failed
 	timeouts    atomic.Uint64 // the clients' requests that were sent and got no reply
 
+	lostConnection atomic.Bool // a server has closed an idle connection of the clients
+
 	reconnect sync.Once // before the first request after the load
 
 	leave    sync.Once
@@ -104,11 +106,15 @@ const (
 // runningLimit returns how long a running server may take to reply. A database keeps the session of a statement that
 // its client has abandoned, so a short limit would use up the connections of its other users.
 func (c *Cluster) runningLimit() time.Duration {
-	const least = 2 * time.Second
+	const defaultTimeout, least = time.Second, 2 * time.Second
 	if c.description.UsesSQL {
 		return c.requestLimit()
 	}
-	return max(least, time.Duration(c.Opts.Clients.Timeout))
+	timeout := time.Duration(c.Opts.Clients.Timeout)
+	if timeout < defaultTimeout { // The user has asked for a client that gives up sooner.
+		return timeout
+	}
+	return max(least, timeout)
 }
 
 // performGently is [node.perform] for a running server.
@@ -121,10 +127,11 @@ func (n *node) performGently(s *session, w *worker, j *job) gateway.Answer {
 		return noConnection
 	}
 	began := time.Now() // A request that had little time left would only be abandoned.
-	a := w.caller.Do(s.ctx, began.Add(c.runningLimit()), n.server, j.op, j.operands)
+	a := w.caller.Do(j.ctx, began.Add(c.runningLimit()), n.server, j.op, j.operands)
 	took := time.Since(began)
 	hasFailed := a.Outcome == described.Refused || a.Outcome == described.Unknown
 	if hasFailed {
+		n.server.RestoreTable(s.ctx, &a)
 		time.AfterFunc(failurePause, func() { <-s.connections })
 	} else {
 		<-s.connections
@@ -132,6 +139,9 @@ func (n *node) performGently(s *session, w *worker, j *job) gateway.Answer {
 	if j.isClient && (hasFailed || took > slowRequest) {
 		r.hasBacklog.Store(true)
 		c.ending.Disturb()
+	}
+	if j.isClient && a.FoundClosed {
+		r.lostConnection.Store(true)
 	}
 	if j.isClient && hasFailed && j.due < c.Opts.Measured.From() {
 		r.failedEarly.Store(true)
@@ -163,7 +173,7 @@ func (c *Cluster) acquireGently(s *session, j *job) bool {
 		return true
 	default:
 	}
-	acquired := s.awaitConnection(time.Now().Add(c.runningLimit()))
+	acquired := s.awaitConnection(j.ctx, time.Now().Add(c.runningLimit()))
 	if isMeasured && acquired && !c.running.hasBacklog.Load() {
 		c.connections.queued.Add(1)
 	}
@@ -261,15 +271,21 @@ func (c *Cluster) warnOfFormerServer(o *cluster.Outcome) {
 	case r.FoundFormer:
 		o.Warn(result.WarnExternalCluster, "the address led to another server at the end, while open connections stayed with the "+
 			"former one, which still served them; the final reads went to the new server, and the cleanup to both")
-	case hasLoss:
+	case hasLoss && !c.wasUndisturbed():
 		o.Warn(result.WarnExternalCluster, "the cleanup reached only the server that is now behind the address; "+
 			"the former one may keep the data of run ID "+r.RunID+" unless it rejoins as a follower")
 	}
 }
 
+// wasUndisturbed returns [result.Running.Undisturbed].
+func (c *Cluster) wasUndisturbed() bool {
+	return !c.ClientsGotErrors() && !c.running.lostConnection.Load() && !c.running.FoundFormer
+}
+
 // addRunningFacts adds the ID of the run, the changes of leader and the nodes that a fault has left out of service.
 func (c *Cluster) addRunningFacts(run *result.Run) {
 	facts := &result.Running{RunID: c.running.RunID, Leftover: c.running.leftover}
+	facts.Undisturbed = c.wasUndisturbed()
 	start, former := c.Opts.Measured.From(), smr.None
 	for _, s := range c.successions {
 		if former != smr.None && s.seen > start {

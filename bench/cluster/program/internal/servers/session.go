@@ -24,6 +24,10 @@ type session struct {
 	inbox       inbox
 	taken       []arrival // a buffer
 
+	// requests is the context of new requests to a running server; see [session.freeConnections].
+	requests context.Context
+	giveUp   context.CancelFunc
+
 	// After a restart, these are set in turn.
 	listens, joined atomic.Bool
 
@@ -84,6 +88,7 @@ func (n *node) openSession() {
 		polled: make(chan poll, 1), looked: make(chan endstate.Sighting, 1), finished: make(chan func(), 2),
 		workers: workers{all: map[*worker]struct{}{}},
 	}
+	s.requests, s.giveUp = context.WithCancel(ctx)
 	n.session = s
 	if n.formsCluster() {
 		s.joined.Store(true) // Otherwise the cluster does not start.
@@ -101,6 +106,16 @@ func (n *node) openSession() {
 		n.Waker.Wake()
 		s.joined.Store(n.server.AwaitRejoining(ctx, voters, forever) == nil)
 	})
+}
+
+// freeConnections gives up on the present requests if they occupy all connections. It is called when the clients move to
+// or from the server. A follower may hold a request that it has forwarded to a dead leader until the time limit, which
+// would otherwise prolong the outage once that follower leads.
+func (s *session) freeConnections() {
+	if len(s.connections) == cap(s.connections) {
+		s.giveUp()
+		s.requests, s.giveUp = context.WithCancel(s.ctx)
+	}
 }
 
 // settleArrivals processes the answers that have been taken from the inbox.

@@ -25,6 +25,10 @@ func (c *Cluster) clientsMoved(from, to *gateway.Node) {
 		s.earliest, s.seen = c.Now(), c.Now()
 	}
 	c.successions = append(c.successions, s)
+	if c.running != nil && from != nil {
+		c.nodes[from.ID-1].session.freeConnections()
+		n.session.freeConnections()
+	}
 }
 
 // AddFacts adds the changes of leader to the faults of the result.

@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"context"
 	"strconv"
 	"time"
 	"unsafe"
@@ -22,6 +23,7 @@ type worker struct {
 
 // job is a request for a worker.
 type job struct {
+	ctx      context.Context // ends when the clients give up on it
 	id       uint64
 	op       command.Op
 	operands described.Operands
@@ -78,7 +80,7 @@ func (ws *workers) dismiss() {
 // Send implements [gateway.Adapter]. expectedSize is the size of the value that a compare-and-set expects.
 func (n *node) Send(_ smr.Time, r gateway.Request, expectedSize int) {
 	values, w := n.cluster.Sized, n.idleWorker()
-	j := job{id: r.ID, op: r.Op, due: r.Call, isClient: r.IsFromClient(), isFinal: n.cluster.Proving()}
+	j := job{ctx: n.session.requests, id: r.ID, op: r.Op, due: r.Call, isClient: r.IsFromClient(), isFinal: n.cluster.Proving()}
 	w.key = strconv.AppendUint(w.key[:0], uint64(r.Key), 10)
 	j.operands.Key = borrowed(w.key)
 	if r.Op != command.Read {
@@ -140,11 +142,11 @@ func (c *Cluster) acquire(s *session, due smr.Time, deadline time.Time) bool {
 	} else if isMeasured {
 		c.Writing.Add(1, max(c.Now()-due, 0))
 	}
-	return s.awaitConnection(deadline)
+	return s.awaitConnection(s.ctx, deadline)
 }
 
-// awaitConnection takes the next connection that becomes free, unless the deadline passes or the session ends.
-func (s *session) awaitConnection(deadline time.Time) bool {
+// awaitConnection takes the next connection that becomes free, unless the deadline passes or ctx ends.
+func (s *session) awaitConnection(ctx context.Context, deadline time.Time) bool {
 	limit := time.NewTimer(time.Until(deadline))
 	defer limit.Stop()
 	select {
@@ -152,7 +154,7 @@ func (s *session) awaitConnection(deadline time.Time) bool {
 		return true
 	case <-limit.C:
 		return false
-	case <-s.ctx.Done():
+	case <-ctx.Done():
 		return false
 	}
 }
