@@ -45,7 +45,7 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 		settings, published, err = k.figureSettings(c)
 	} else if err = k.chooseServers(c); err == nil {
 		settings = k.combinations(c)
-		errs = slices.Concat(errs, k.checkRate(c, settings), k.checkDescribed(c))
+		errs = slices.Concat(errs, k.checkRate(c, settings), k.checkDescribed(c), k.choosePackets(c, settings))
 	}
 	if err != nil {
 		return nil, nil, err
@@ -66,6 +66,21 @@ func (k *electing) expand(c *invocation) (settings []elections.Config, published
 		distinct = append(distinct, same.Values[0])
 	}
 	return settings, published, errors.Join(distinct...)
+}
+
+// choosePackets replaces the default of --packets if some trials are live, because those can only lose whole messages.
+// Over TCP, the user has to agree to that.
+func (k *electing) choosePackets(c *invocation, settings []elections.Config) (errs flagErrors) {
+	if c.IsSet("packets") || !slices.ContainsFunc(settings, func(s elections.Config) bool { return s.Live() }) {
+		return nil
+	}
+	for _, s := range lists.Pointers(settings) {
+		s.Packets = ""
+		errs.addIf(s.Loss > 0 && s.Network == elections.NetworkTCP && k.servers == nil, "packets",
+			"is required with random loss over TCP, but live trials cannot lose IP packets; "+
+				"add --packets none to lose whole messages, or use --network sim")
+	}
+	return errs
 }
 
 // suppliedByLike reports whether a setting of the trials can be on only because of --like, unless it is set.

@@ -39,6 +39,7 @@ func (k *gating) nameSettings() {
 	}
 	k.options.FitsBudget = k.IsSet("exec") && !k.IsSet("budget")
 	k.assignProgramDefaults()
+	k.keepClosedLoopFor(slices.Concat(k.options.Thresholds, k.options.Allow))
 	choosesProtocols := k.options.Against != "" || k.save != ""
 	if !choosesProtocols || k.IsSet("protocol") || k.IsSet("exec") {
 		return
@@ -189,6 +190,8 @@ func (k *gating) simulated(cfg bench.Config) bench.Config {
 	}
 	if cfg.RealPackets() { // A simulation has no other congestion control.
 		own = append(own, "packets", config.SimulatedPackets)
+	} else if cfg.Packets == "" { // The simulation loses whole messages if the live runs do.
+		own = append(own, "packets", "none")
 	}
 	c, _ := k.With(own...).Resolve()
 	return c

@@ -51,7 +51,7 @@ func (k *gating) readScenario(arg string) (gate.Scenario, error) {
 	if k.IsSet("exec") { // The gate then checks only the program.
 		one.Input = k.With("protocol", smr.ExecName)
 	}
-	workload, err := one.workloadOf(s)
+	workload, err := one.workloadOf(s, nil)
 	k.warnOfScenario(s, one.Input)
 	k.noEffect = slices.Concat(k.noEffect, one.noEffect)
 	return workload, err
@@ -66,15 +66,20 @@ func (k *gating) rereadScenario(name string, saved *bench.Config, flags []string
 	one := *k.invocation
 	one.Input = config.NewInput(withDefaultProtocol(config.RunSettings, k.protocols))
 	one.AssignNamed(saved, flags)
-	return one.workloadOf(s)
+	return one.workloadOf(s, saved)
 }
 
-// workloadOf adds a scenario to the flags of in, and returns the resulting simulation.
-func (in *invocation) workloadOf(s *scenario.Scenario) (gate.Scenario, error) {
+// workloadOf adds a scenario to the flags of in, and returns the resulting simulation. saved is the configuration
+// of its baseline, whose former defaults it keeps, or nil.
+func (in *invocation) workloadOf(s *scenario.Scenario, saved *bench.Config) (gate.Scenario, error) {
 	in.args, in.scenario = []string{s.Name}, s
 	s.Assign(in.Input)
 	if !in.IsSet("network") {
 		in.AssignFlag("network", bench.NetworkSim)
+	}
+	var pins []config.Flag
+	if saved != nil {
+		pins = in.Pin(saved)
 	}
 	in.expandAll(new(command))
 	var errs flagErrors
@@ -86,7 +91,7 @@ func (in *invocation) workloadOf(s *scenario.Scenario) (gate.Scenario, error) {
 	})
 	return gate.Scenario{
 		Name: s.Name, Workload: strings.Join(stems, scenario.Separator), Config: cfg,
-		Flags: in.RunFlags(), Overriding: overriding(in.RunFlags(), s), SetsThinkTime: in.IsSet("think-time"),
+		Flags: in.RunFlags(), Overriding: overriding(in.RunFlags(), s), Pins: pins,
 		Expect: func(file *result.File) []result.Expectation { return evaluate(s.Expect, file) },
 	}, err
 }

@@ -26,7 +26,7 @@ type resultFile struct {
 // newResultFile adds to d its rerun command and, for the result of a run, its settings.
 func newResultFile(d export.Document) *resultFile {
 	rejudge(&d)
-	d.Rerun = withoutLostFiles(&d, keepSimultaneous(&d, rerunOf(&d)))
+	d.Rerun = withoutLostFiles(&d, withPins(&d, rerunOf(&d)))
 	f := &resultFile{Document: d}
 	if f.Result == nil {
 		return f

@@ -21,7 +21,7 @@ import (
 func rerunOf(f *export.Document) []string {
 	switch {
 	case f.Comparison != nil:
-		return keepClosedLoop(f.Comparison, storedOr(f.Comparison.Rerun, &f.Comparison.Environment, f.Comparison, comparisonAgain))
+		return storedOr(f.Comparison.Rerun, &f.Comparison.Environment, f.Comparison, comparisonAgain)
 	case f.Sweep != nil:
 		return keepSweepDefaults(f.Sweep, storedOr(f.Sweep.Rerun, &f.Sweep.Environment, f.Sweep, sweepAgain))
 	case f.Gate != nil:
@@ -76,32 +76,6 @@ func comparisonAgain(c *result.Comparison) []string {
 	return append(parts, fmt.Sprintf("--pairs %d", c.Pairs))
 }
 
-// keepClosedLoop adds --clients to the command of a comparison from a version whose default load across regions
-// was a closed loop.
-func keepClosedLoop(c *result.Comparison, rerun []string) []string {
-	cfg, _ := config.Read(c.Sides[0].Config)
-	setsLoad := func(part string) bool { return strings.Contains(part, "clients") || strings.Contains(part, "rate") }
-	if c.Rules > 0 || c.Sides[0].File != "" || cfg.Topology == "" || cfg.Rate > 0 || cfg.Clients == 0 || slices.ContainsFunc(rerun, setsLoad) {
-		return rerun
-	}
-	return append(rerun, fmt.Sprint("--clients ", cfg.Clients))
-}
-
-// keepSimultaneous adds --think-time 0s to the command of a file from a version whose clients never paused, if they
-// would pause now.
-func keepSimultaneous(f *export.Document, rerun []string) []string {
-	namesPause := func(part string) bool { return strings.Contains(part, "think-time") }
-	if f.Advice != nil || f.Elections != nil || slices.ContainsFunc(rerun, namesPause) {
-		return rerun
-	}
-	for _, raw := range storedConfigs(f) {
-		if c, _ := config.Read(raw); c.PausesByDefault() && c.ThinkMax == 0 {
-			return append(slices.Clip(rerun), "--think-time 0s")
-		}
-	}
-	return rerun
-}
-
 // keepSweepDefaults adds the settings that have the default of consbench run to the command of a sweep, if the
 // sweep would otherwise choose them. The user set them, or the version that wrote the file did not choose them.
 func keepSweepDefaults(s *result.Sweep, rerun []string) []string {
@@ -109,14 +83,16 @@ func keepSweepDefaults(s *result.Sweep, rerun []string) []string {
 		return rerun // Such a command has every flag that the user gave.
 	}
 	cfg, _ := config.Read(s.Config)
+	sweepsLoad := func(a result.SweepAxis) bool { return a.Setting == "clients" || a.Setting == "rate" }
+	if slices.ContainsFunc(s.Over, sweepsLoad) { // The clients of the base configuration are not those of any point.
+		rerun = lists.Filter(rerun, func(part string) bool { return !strings.HasPrefix(part, "--clients ") })
+	}
+	rerun = withPins(&export.Document{Sweep: s}, rerun)
 	has := func(names ...string) bool {
 		return slices.ContainsFunc(names, func(name string) bool {
 			return slices.Contains(s.Chosen, name) || slices.ContainsFunc(s.Over, func(a result.SweepAxis) bool { return a.Setting == name }) ||
 				slices.ContainsFunc(rerun, func(part string) bool { return part == "--"+name || strings.HasPrefix(part, "--"+name+" ") })
 		})
-	}
-	if has("topology") && cfg.Clients > 0 && !has("rate", "clients", "inflight", "phase", "rate-file", "propose") {
-		rerun = append(rerun, fmt.Sprint("--clients ", cfg.Clients))
 	}
 	if !s.Exact || len(s.Objective) > 0 {
 		return rerun
@@ -184,6 +160,9 @@ func electionsAgain(e *result.Elections) []string {
 	protocols := lists.Distinct(e.Settings, func(s result.ElectionSetting) string { return s.Config.Protocol })
 	if list := strings.Join(protocols, ","); list != usual.Protocol {
 		values["protocol"] = list
+	}
+	if first.Loss > 0 && first.Packets == "" {
+		values["packets"] = "none"
 	}
 	if first.EntrySyncs != nil {
 		values["sync-latency"] = config.RunSettings.Find("sync-latency").Value(first.Place()).String()

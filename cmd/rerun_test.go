@@ -36,7 +36,7 @@ func TestRerunOfFiles(t *testing.T) {
 func TestRerunKeepsSimultaneousClients(t *testing.T) {
 	cfg, _ := config.NewInput(config.RunSettings).With("like", "etcd", "sync-latency", "1ms").Resolve()
 	added := func() string {
-		return strings.Join(keepSimultaneous(&export.Document{Result: &result.File{Config: cfg.JSON()}}, nil), " ")
+		return strings.Join(withPins(&export.Document{Result: &result.File{Config: cfg.JSON()}}, nil), " ")
 	}
 	if got := added(); got != "" {
 		t.Errorf("a current result gets %q", got)

@@ -95,6 +95,7 @@ func (p program) runCommand() command {
 				in.searchAgain(in.scenario, in.Input)
 			}
 			config.ShareNetwork(in.protocols, in.Input)
+			in.keepClosedLoopFor(limits.thresholdsValue)
 			cfg, err := in.runConfig(in.CheckDir(), out.check(in.Input), checkTranscript(in, transcript, out), live.check(in.Input))
 			if err == nil {
 				err = errors.Join(in.checkMeasured("threshold", &cfg, limits.thresholdsValue),

@@ -165,8 +165,8 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	chosePause := slices.ContainsFunc(fresh, setsPause) || stored != nil
 	config.ShareWorkload(fresh, stored)
 	if !chosePause && slices.ContainsFunc(fresh, setsPause) {
-		c.warn("all sides get --think-time " + config.IndependentClients + ", because one has blocking syncs or " +
-			"--fsync always; their figures may differ from those of consbench run")
+		c.warn("all sides get --think-time " + config.IndependentClients + ", because one has blocking syncs, " +
+			"--fsync always or --batch 1; their figures may differ from those of consbench run")
 	}
 	c.noEffect = config.NoEffect(c.protocols, fresh...)
 	if len(fresh) == 0 {

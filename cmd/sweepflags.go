@@ -60,13 +60,18 @@ func parseAxis(text string) (sweep.Axis, error) {
 func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	var errs flagErrors
 	config.ShareNetwork(k.protocols, k.Input)
+	thresholds, unreadable := k.thresholds()
+	k.keepClosedLoopFor(thresholds)
+	if slices.ContainsFunc(k.swept(), config.DescribesLoad) { // The points have their own loads.
+		k.KeepClosedLoop()
+	}
 	base, _ := k.Resolve()
 	wrong := func(bad bool, flag, format string, args ...any) {
 		errs.addIf(bad && !k.Unreadable(flag), flag, format, args...)
 	}
 	o = sweep.Options{Jobs: k.jobs, Precision: k.precision, FindMin: len(k.findMin) > 0}
 	flag, objective := k.objective()
-	o.Objective, errs = k.thresholds()
+	o.Objective, errs = thresholds, unreadable
 	wrong(o.FindMin && len(k.findMax) > 0, "find-min", "cannot be used with --find-max: remove one of them")
 	wrong(len(objective) > 0 && base.IsRunning(), flag,
 		"would overload a running cluster, which may serve other users; give the values, as in --over rate=100,200,400")

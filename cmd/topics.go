@@ -115,8 +115,8 @@ Actions:
                                is separated from all other replicas
   cut LINK                     cut one direction (->) or both (<->)
   delay 40ms-60ms LINK         add a uniformly distributed delay to each message
-  loss 10% LINK                drop this share of the messages, or of the IP
-                               packets with --packets
+  loss 10% LINK                drop this share of the IP packets, or of the
+                               messages with --packets none or --network inproc
   duplicate 10% LINK           deliver this share of the messages twice
   reorder 10% LINK             deliver this share of the messages out of order
   slow 1MB/s LINK              limit the bandwidth

@@ -92,7 +92,7 @@ func TestIntegrationFaults(t *testing.T) {
 		} {
 			t.Run(c.name, func(t *testing.T) {
 				r := run(t, 0, command, "--network=sim", "--rate=100/s", "--keys=3", "--batch=8", "--sync-latency=500us",
-					"--warmup=200ms", "--duration=4s", "--fault", c.faults)
+					"--packets=none", "--warmup=200ms", "--duration=4s", "--fault", c.faults)
 				if !acknowledgedAfter(r, 3500*time.Millisecond) {
 					t.Error("no command was acknowledged after the faults")
 				}

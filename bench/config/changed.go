@@ -77,11 +77,7 @@ func (c Config) WithDefaults(named []string) (Config, error) {
 			}
 		}
 	}
-	for i := range RunSettings {
-		if s := &RunSettings[i]; s.Derive != nil && !isSet(s.Name) {
-			s.Derive(&d, isSet)
-		}
-	}
+	RunSettings.derive(&d, isSet)
 	return d, nil
 }
 
@@ -96,13 +92,11 @@ func NamedIn(parts []string) (names []string) {
 }
 
 // ExplicitArguments is [Arguments] for a program that may have other defaults. It also includes the
-// named settings that have this build's default value.
+// named settings that have this build's default value, and those whose default has changed between releases.
 func ExplicitArguments(c Config, named []string) []string {
 	args := Arguments(c)
 	have := NamedIn(args)
-	if c.clientsCompeteForSyncs() { // A program without this default would have a far lighter load.
-		named = append(slices.Clip(named), thinkSetting.Name)
-	}
+	named = slices.Concat(named, c.migratedSettings())
 	for i := range RunSettings {
 		s := &RunSettings[i]
 		isApplied := SelectsTrace(s.Name) // The arguments hold the selected trace.

@@ -11,6 +11,7 @@
 //	members.go        derives the replicas of a run from the membership changes in its schedule
 //	groups.go         holds the limits of runs with several consensus groups
 //	workload.go       gives the variants of an experiment the same workload
+//	migrations.go     lists the defaults that have changed, so that stored results keep their meaning
 //	server.go         holds the settings that model a real server, and the defaults of --like
 //	exec.go           holds the settings of runs whose nodes are other programs
 //	json.go           encodes the configuration for result files

@@ -65,16 +65,6 @@ func defaultNodes(c *Config, _ IsSet) {
 	}
 }
 
-// defaultLeader makes node 1 the first leader in a topology. With a random leader, two protocols
-// could be led from different regions, and their latencies would not be comparable.
-func defaultLeader(c *Config, _ IsSet) {
-	movable := c.Start == "" || c.System == "etcd" // The other systems refuse --leader.
-	movable = movable && !c.IsDescribed()
-	if c.Regions() > 0 && !c.Processes && c.Groups <= 1 && movable {
-		c.Leader = "1"
-	}
-}
-
 func defaultDelay(c *Config, _ IsSet) {
 	if c.Network == NetworkSim && c.Regions() == 0 {
 		c.Delay = virtualDelay

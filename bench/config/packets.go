@@ -17,8 +17,10 @@ var packetsSetting = Setting{
 		"and use this TCP congestion control; a simulation models cubic, and a live run needs Linux (see docs/hardware/packet-loss.md)",
 	Kind: "none|cubic|bbr|reno", Common: []string{noPackets, "cubic", "bbr", "reno"},
 	Example: "cubic", Default: noPackets,
-	Field: func(c *Config) any { return (*congestionControl)(&c.Packets) },
-	Needs: needs(capability.Packets),
+	DefaultHelp: "none; cubic in a simulation with random loss; required with random loss and --network tcp or a one-way cut",
+	Field:       func(c *Config) any { return (*congestionControl)(&c.Packets) },
+	Needs:       needs(capability.Packets),
+	Derive:      defaultPackets,
 }
 
 // noPackets is the value of --packets with which links carry whole messages.

@@ -43,9 +43,9 @@ func rerunFlags(c Config, usable func(*Setting) bool) (flags []Flag) {
 		in.AssignFlag("duration", c.Duration.String())
 	}
 	so, _ := in.Resolve()
-	for i := range RunSettings {
-		s := &RunSettings[i]
-		if s.Name == "rate" && c.RateTrace != nil { // It follows from the duration, which comes later.
+	for _, s := range RunSettings.byDependency() {
+		// The rate of a trace follows from the duration, which comes later. --clients selects a closed loop.
+		if s.Name == "rate" && (c.RateTrace != nil || c.Rate == 0) {
 			continue
 		}
 		want := s.Value(&c)
@@ -55,8 +55,7 @@ func rerunFlags(c Config, usable func(*Setting) bool) (flags []Flag) {
 			}
 			continue
 		}
-		isNeeded := s.Name == "seed" || (s.Name == "duration" && c.replaysPart())
-		isDefault := want.String() == s.Value(&so).String() && !isNeeded
+		isDefault := want.String() == s.Value(&so).String() && !c.mustState(s.Name, &so)
 		if isDefault || s.Aside || !usable(s) {
 			continue
 		}
@@ -66,7 +65,28 @@ func rerunFlags(c Config, usable func(*Setting) bool) (flags []Flag) {
 		}
 		so, _ = in.Resolve()
 	}
+	names := RunSettings.Names()
+	position := func(f Flag) int { return slices.Index(names, f.Setting.Name) }
+	slices.SortStableFunc(flags, func(a, b Flag) int { return position(a) - position(b) })
 	return flags
+}
+
+// mustState reports whether the command that reproduces c needs the named setting even if it has its default. so is
+// the configuration that the earlier flags of that command give.
+func (c *Config) mustState(name string, so *Config) bool {
+	switch name {
+	case "seed":
+		return true
+	case "duration":
+		return c.replaysPart()
+	case "rate": // A later flag, such as --inflight, would take the place of the default rate.
+		return len(c.Phases) == 0
+	case "clients":
+		return c.Rate == 0 && so.Rate > 0
+	case "packets":
+		return c.needsPacketsChoice()
+	}
+	return false
 }
 
 // RunFlags returns the run settings that were set by flags or environment variables. It omits those

@@ -30,11 +30,7 @@ func (in *Input) Resolve() (Config, []error) {
 	if err := in.selectTrace(&c); err != nil {
 		errs = append(errs, &FieldError{Flag: "rate-file", Msg: err.Error(), unread: true})
 	}
-	for i := range in.Settings {
-		if s := &in.Settings[i]; s.Derive != nil && !in.IsSet(s.Name) {
-			s.Derive(&c, in.IsSet)
-		}
-	}
+	in.Settings.derive(&c, in.IsSet)
 	if c.System != "" {
 		c.addProtocol(c.System+suffix, in.IsSet)
 	}
@@ -72,12 +68,15 @@ func (in *Input) read() (Config, *refusals) {
 // line.
 func (in *Input) Config(protocols []smr.Protocol, others ...error) (Config, error) {
 	c, r := in.read()
-	in.checkLoad(r)
+	in.checkLoad(&c, r)
 	if in.IsSet("listen") && !r.refused["nodes"] {
 		r.add("listen", c.checkListen(protocols))
 	}
 	if in.IsSet("proposers") {
 		r.add("proposers", c.checkOneProposer(protocols))
+	}
+	if !r.refused["loss"] && !r.refused["network"] {
+		r.add("packets", in.checkPacketsChoice(&c, protocols))
 	}
 	in.checkZeros(&c, r)
 	r.addConsequences(in.withHints(&c, c.Validate(protocols)))
@@ -93,7 +92,7 @@ func (in *Input) Config(protocols []smr.Protocol, others ...error) (Config, erro
 }
 
 // checkLoad rejects conflicting descriptions of the load.
-func (in *Input) checkLoad(r *refusals) {
+func (in *Input) checkLoad(c *Config, r *refusals) {
 	both := func(a, b string) bool {
 		return in.IsSet(a) && in.IsSet(b) && !r.refused[a] && !r.refused[b]
 	}
@@ -123,7 +122,7 @@ func (in *Input) checkLoad(r *refusals) {
 	if r.refused["rate-file"] { // The times of faults cannot be checked without the length of the trace.
 		r.refused["duration"] = true
 	}
-	if in.IsSet("arrival") && !slices.ContainsFunc([]string{"rate", "phase", "rate-file"}, in.IsSet) {
+	if in.IsSet("arrival") && c.Rate == 0 && !slices.ContainsFunc(openLoopSettings, in.IsSet) {
 		r.add("arrival", errors.New("applies only to an open loop; add --rate, such as --rate 10k/s"))
 	}
 }

@@ -16,7 +16,8 @@ import (
 var Groups = []string{"Cluster", "Network", GroupServer, "Machines", "Workload", GroupReads, "Timers", "Faults", GroupService}
 
 // RunSettings lists the settings of a run. The help, the rerun command and the computation of
-// defaults all follow this order, so a setting must come after those that its default depends on.
+// defaults all follow this order, so a setting must come after those that its default depends on,
+// unless it has [Setting.DerivedAfter].
 // This is why the settings for programs, external clusters, servers and reads, and cluster, topology and phase come first.
 // Defaults may also depend on the faults, which are always known by then.
 var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeSetting, maelstromSetting}, serviceSettings, serverSettings, readSettings, Settings{
@@ -200,13 +201,13 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	{
 		Name: "leader", Group: "Cluster", Key: "cluster.leader",
 		Help: "initial leader, as a node number or a region. With --groups, that node or region leads all groups. If clients use the nearest replica, as in mencius and epaxos, it only selects the replica that the fault target 'leader' names",
-		Kind: "node|region", Example: "2", DefaultHelp: "random; with --topology, node 1",
+		Kind: "node|region", Example: "2", DefaultHelp: "random; with --topology, the first node whose region has clients, or else node 1",
 		Field: func(c *Config) any { return &c.Leader },
 		Needs: []Need{
 			{Capability: capability.FirstLeader, When: func(c *Config) bool { return c.Leader != "" && c.Groups <= 1 }},
 			{Capability: capability.GroupLeaders, When: func(c *Config) bool { return c.Leader != "" && c.Groups > 1 }},
 		},
-		Derive: defaultLeader,
+		Derive: defaultLeader, DerivedAfter: "client-regions",
 		Except: except(chosenByAdvise),
 	},
 	{
@@ -250,7 +251,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "batch", Group: "Cluster", Key: "cluster.batch",
-		Help: "maximum number of commands per log entry; 1 disables batching. epaxos may use smaller entries to keep conflicting commands apart",
+		Help: "maximum number of commands per log entry; 1 disables batching, but a message can still carry several entries. epaxos may use smaller entries to keep conflicting commands apart",
 		Min:  1, Max: 65536, Example: "1", Default: "1024",
 		Field:  func(c *Config) any { return &c.Batch },
 		Needs:  needs(capability.Batching),
@@ -297,9 +298,10 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Name: "sync-latency", Group: "Cluster", Key: "storage.sync-latency",
 		Help: "simulated latency of a durable write (fsync): a duration, a range such as 1ms-5ms, " +
 			"or a file with etcd's metrics or the output of fio --fdatasync=1",
-		Kind: "time|file", Example: "500us", Default: "0s",
-		Field: func(c *Config) any { return syncValue{c} },
-		Needs: needs(capability.SyncLatency),
+		Kind: "time|file", Example: "500us", Default: "0s", DefaultHelp: "0s; 1ms for a simulated --storage disk",
+		Field:  func(c *Config) any { return syncValue{c} },
+		Needs:  needs(capability.SyncLatency),
+		Derive: defaultSyncLatency, DerivedAfter: "network",
 	},
 	{
 		Name: "dir", Group: "Cluster",
@@ -368,7 +370,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "loss", Group: "Network", Key: "network.loss",
-		Help:    "probability that a whole message is lost, such as 1%; with --packets, that an IP packet is lost",
+		Help:    "probability that an IP packet is lost, such as 1%; with --packets none or --network inproc, that a whole message is lost",
 		Example: "1%", Default: "0",
 		Field: func(c *Config) any { return (*workload.Probability)(&c.Loss) },
 		Needs: needs(capability.MessageFaults),
@@ -428,18 +430,20 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "rate", Group: "Workload", Key: "workload.rate",
-		Help:    "open loop: send commands at this rate without waiting for responses, such as 10k/s",
+		Help: "open loop: send commands at this rate without waiting for responses, such as 10k/s. " +
+			"If a fault or operation can stop the service, and you give neither a load nor a limit on throughput, " +
+			"the rate is 1,000/s, or 500/s with --topology, or 200/s with --exec, --server or --start",
 		Example: "10k/s", DefaultHelp: "-",
 		Replaces: []string{"clients", "phase", "rate-file"},
 		Field:    func(c *Config) any { return (*workload.Rate)(&c.Rate) },
 		Needs:    needsNothing,
-		Derive:   followLoad,
+		Derive:   defaultRate,
 	},
 	{
 		Name: "clients", Group: "Workload", Key: "workload.clients",
 		Help: "closed loop: number of clients, each of which waits for a response before it sends again. 'max' finds the number that saturates the cluster, and so measures its capacity",
 		Kind: "number|max",
-		Min:  1, Max: 1048576, Example: "64", Default: "64",
+		Min:  1, Max: 1048576, Example: "64", Default: strconv.Itoa(defaultClientCount),
 		Replaces: []string{"rate", "phase", "rate-file", "arrival"},
 		Field:    func(c *Config) any { return clientsValue{c} },
 		Needs:    needsNothing,

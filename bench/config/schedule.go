@@ -3,6 +3,7 @@ package config
 import (
 	"errors"
 	"runtime"
+	"strings"
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cost"
@@ -37,6 +38,15 @@ func (c *Config) Schedule() ([]fault.Fault, error) {
 		widest.Witnesses = max(smr.MaxNodes-c.Nodes, 0)
 	}
 	return all, widest.ValidateFaults(all, nodes)
+}
+
+// parsedFaults returns the faults and operations as they are written. [Config.Schedule] reports syntax errors.
+func (c *Config) parsedFaults() []fault.Fault {
+	if len(c.Faults) == 0 {
+		return nil
+	}
+	faults, _ := fault.Parse(strings.Join(c.Faults, "; "))
+	return faults
 }
 
 // ValidateFaults checks a schedule for a cluster with the given number of initial voters.

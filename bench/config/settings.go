@@ -58,6 +58,9 @@ type Setting struct {
 
 	Derive func(*Config, IsSet) // sets a default that depends on other settings; may be nil
 
+	// DerivedAfter names a setting on which the default depends, although it comes later in the list.
+	DerivedAfter string
+
 	// Applies reports whether the setting has any meaning in a configuration. It is nil if it always
 	// has. A setting with Applies must also have Derive.
 	Applies func(*Config) bool
@@ -103,6 +106,35 @@ func (t Settings) With(change func(*Setting)) Settings {
 		change(&t[i])
 	}
 	return t
+}
+
+// byDependency returns the settings in an order in which each default depends only on earlier settings.
+func (t Settings) byDependency() []*Setting {
+	ordered := make([]*Setting, 0, len(t))
+	var waiting []*Setting
+	for i := range t {
+		s := &t[i]
+		if s.DerivedAfter != "" && t[i:].Find(s.DerivedAfter) != nil {
+			waiting = append(waiting, s)
+			continue
+		}
+		ordered = append(ordered, s)
+		for _, dependent := range waiting {
+			if dependent.DerivedAfter == s.Name {
+				ordered = append(ordered, dependent)
+			}
+		}
+	}
+	return ordered
+}
+
+// derive gives the settings that are not set the defaults that depend on other settings.
+func (t Settings) derive(c *Config, isSet IsSet) {
+	for _, s := range t.byDependency() {
+		if s.Derive != nil && !isSet(s.Name) {
+			s.Derive(c, isSet)
+		}
+	}
 }
 
 // Names returns the names of the settings.

@@ -1,6 +1,10 @@
 package config
 
-import "github.com/consbench/consbench/bench/wal"
+import (
+	"time"
+
+	"github.com/consbench/consbench/bench/wal"
+)
 
 // The kinds of log storage.
 const (
@@ -20,6 +24,20 @@ func (c *Config) Policy() wal.Policy {
 // Durable reports whether acknowledged commands are on real or simulated stable storage. It is
 // false only with --fsync off.
 func (c *Config) Durable() bool { return c.Storage != StorageDisk || c.Policy() != wal.Off }
+
+// simulatedSync is the default of --sync-latency for a simulated disk. It is typical of a cloud SSD.
+const simulatedSync = time.Millisecond
+
+func defaultSyncLatency(c *Config, _ IsSet) {
+	if c.syncsSimulatedDisk() {
+		c.SyncLatency = simulatedSync
+	}
+}
+
+// syncsSimulatedDisk reports whether the replicas sync their logs to a simulated disk.
+func (c *Config) syncsSimulatedDisk() bool {
+	return c.Network == NetworkSim && c.Storage == StorageDisk && c.Durable()
+}
 
 // validateStorage checks the storage settings and their combinations.
 func (c *Config) validateStorage(v *validation) {

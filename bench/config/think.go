@@ -20,7 +20,7 @@ var thinkSetting = Setting{
 	Help: "closed loop: pause of a client after each response, as a duration or a range. It is not part of the " +
 		"response time. Without it, clients that are answered together also send together",
 	Kind: "time|range", Example: "1ms-5ms", Default: "0s",
-	DefaultHelp: "0s; " + IndependentClients + " with blocking syncs or --fsync always",
+	DefaultHelp: "0s; " + IndependentClients + " with blocking syncs, --fsync always or a simulated --batch 1",
 	Field:       func(c *Config) any { return &workload.Range{Min: &c.ThinkMin, Max: &c.ThinkMax} },
 	Needs:       needsNothing,
 	Derive: func(c *Config, _ IsSet) {
@@ -41,17 +41,23 @@ func (c *Config) closedLoop() bool { return c.Rate == 0 && c.RateTrace == nil &&
 
 // PausesByDefault reports whether the default of --think-time is [IndependentClients]. With blocking syncs,
 // simultaneous clients would wait for one sync, whereas real ones wait for two or three. With --fsync always, they
-// would share one entry and its sync, whereas real ones each need their own.
+// would share one entry and its sync, whereas real ones each need their own. With --batch 1, their entries would
+// still share messages, so a protocol with one leader would seem to send far fewer than the others.
 func (c *Config) PausesByDefault() bool {
 	waitsForBlockingSyncs := c.BlockingSync && c.closedLoop() && c.SyncsTakeTime()
-	return waitsForBlockingSyncs || c.clientsCompeteForSyncs()
+	simulatesSingleCommands := c.Network == NetworkSim && c.Batch == 1 && c.hasConcurrentClients()
+	return waitsForBlockingSyncs || c.clientsCompeteForSyncs() || simulatesSingleCommands
+}
+
+// hasConcurrentClients reports whether c has a closed loop with several commands in flight.
+func (c *Config) hasConcurrentClients() bool {
+	return c.closedLoop() && (c.Clients > 1 || c.Inflight > 1)
 }
 
 // clientsCompeteForSyncs reports whether a closed loop has several commands in flight, and each entry waits for a
 // sync of its own.
 func (c *Config) clientsCompeteForSyncs() bool {
-	hasSeveralCommands := c.Clients > 1 || c.Inflight > 1
-	return c.SyncsEachEntry() && c.closedLoop() && hasSeveralCommands
+	return c.SyncsEachEntry() && c.hasConcurrentClients()
 }
 
 // SyncsEachEntry reports whether each log entry waits for a sync of its own, which takes time.
@@ -88,7 +94,7 @@ func (c *Config) MeanPause() time.Duration {
 func (c *Config) pausesLimitLoad() bool { return c.ThinkMax > separatingPause }
 
 // shareThinkTime makes the clients of all variants independent if that is the default of one of them. Otherwise a
-// comparison would attribute the effect of the pauses to the way of syncing. stored is as in [ShareWorkload]; its
+// comparison would attribute the effect of the pauses to another setting. stored is as in [ShareWorkload]; its
 // runs are not repeated, so a variant that differs from it is reported as another workload.
 func shareThinkTime(variants []*Input, stored *Config) {
 	configs := resolved(variants)

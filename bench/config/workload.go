@@ -16,15 +16,22 @@ var workloadSettings = append([]string{
 	"inflight", "payload", "size", "check", "keys", "duration", "cold-start", "rate-file", "think-time",
 }, TraceSelectors()...)
 
-// RegionalRate is the load that [OpenLoopAcrossRegions] chooses, in commands per second. It is close
-// to the throughput of the default closed loop in wan5.
-const RegionalRate workload.Rate = 500
-
 // share gives a setting a value that the user did not choose. It does nothing if the setting has one.
 func (in *Input) share(name, value string) {
 	if !in.IsSet(name) {
-		in.Assign(Assignment{Name: name, Value: value, Origin: Origin{Source: FromFile, Text: "--" + name + ", which all sides share"}})
+		in.Assign(Assignment{Name: name, Value: value, Origin: sharedOrigin(name)})
 	}
+}
+
+// sharedOrigin returns the origin of a value from [Input.share].
+func sharedOrigin(name string) Origin {
+	return Origin{Source: FromFile, Text: "--" + name + ", which all sides share"}
+}
+
+// supply replaces the default of a setting that has no value. Flags that are added to copies of in override it.
+func (in *Input) supply(name, value string) {
+	origin := Origin{Source: FromFile, Text: "the default --" + name}
+	in.assigned = append(in.assigned, Assignment{Name: name, Value: value, Origin: origin})
 }
 
 // anySets reports whether one of the inputs sets one of the named settings.
@@ -41,25 +48,13 @@ func resolved(inputs []*Input) []Config {
 	return configs
 }
 
-// OpenLoopAcrossRegions gives the variants of an experiment an open loop at [RegionalRate] if one of them
-// has a topology and none of them sets the load. In a closed loop, regions with faster responses send
-// more commands, so the variants would not be compared at equal load.
-func OpenLoopAcrossRegions(variants []*Input) {
-	setsLoad := anySets(variants, "rate", "clients", "inflight", "think-time", "phase", "rate-file", "propose")
-	if anySets(variants, "topology") && !setsLoad {
-		for _, in := range variants {
-			in.share("rate", RegionalRate.String())
-		}
-	}
-}
-
 // ShareWorkload keeps the defaults of the variants of an experiment from giving them different
 // workloads. The variants get the client regions and the duration of the first one, and all of them
 // send reads if a read mode makes one of them do so. If one runs a program, all get the defaults of
-// --exec. What the user has set stays as it is.
+// --exec. They also share the default load, model of loss and first leader. What the user has set stays as it is.
 //
 // stored is the configuration of a saved result that takes part in the experiment, or nil. A variant
-// that sets nothing about its workload gets the workload of that result.
+// that sets nothing about its workload gets the workload of that result, and all get its [Input.Pin].
 func ShareWorkload(variants []*Input, stored *Config) {
 	if len(variants) == 0 {
 		return
@@ -67,6 +62,7 @@ func ShareWorkload(variants []*Input, stored *Config) {
 	if stored != nil {
 		for _, in := range variants {
 			in.adoptWorkload(stored)
+			in.Pin(stored)
 		}
 	}
 	choosesMix := func(in *Input) bool { return in.IsSet("mix") || in.IsSet("read-ratio") }
@@ -82,16 +78,30 @@ func ShareWorkload(variants []*Input, stored *Config) {
 		}
 	}
 	shareExecDefaults(variants, stored)
+	shareOpenLoop(variants, stored)
+	sharePackets(variants)
 	shareThinkTime(variants, stored)
+	shareDuration(variants)
+	shareClientRegions(variants, stored)
+	shareLeader(variants)
+}
+
+// shareDuration gives all variants the default duration of the first one.
+func shareDuration(variants []*Input) {
 	configs := resolved(variants)
-	first := &configs[0]
-	if stored != nil {
-		first = stored
-	}
 	if slices.ContainsFunc(configs, func(c Config) bool { return c.Duration != configs[0].Duration }) && !anySets(variants, "duration", "phase", "rate-file") {
 		for _, in := range variants {
 			in.share("duration", workload.FormatDuration(configs[0].Duration))
 		}
+	}
+}
+
+// shareClientRegions gives all variants the client regions of stored, or else of the first variant.
+func shareClientRegions(variants []*Input, stored *Config) {
+	configs := resolved(variants)
+	first := &configs[0]
+	if stored != nil {
+		first = stored
 	}
 	if len(first.ClientRegions) > 0 && stored == nil { // the user chose them for the first variant only, or for all
 		return

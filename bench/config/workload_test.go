@@ -34,7 +34,7 @@ func TestShareWorkload(t *testing.T) {
 		{"mix=ycsb-a", "mix=ycsb-b", 0, []string{"mix", "read-ratio"}},
 		{"size=1KiB", "batch=1", 0, []string{"size"}},
 		{"duration=1s", "duration=2s", 0, nil},
-		{"duration=1s,fault=crash leader at 0s", "duration=2s,fault=crash leader at 0s", 0, []string{"duration"}},
+		{"duration=1s,fault=crash leader at 0s", "duration=2s,fault=crash leader at 0s", 1000, []string{"duration"}},
 	} {
 		variants := []*Input{variantOf(c.a), variantOf(c.b)}
 		OpenLoopAcrossRegions(variants)

@@ -15,10 +15,10 @@ var update = flag.Bool("update", false, "write testdata/transcripts.txt anew")
 // drawn at random, what takes time, and every kind of fault.
 var everywhere = []string{
 	"--fault='crash leader at 200ms for 300ms; cut node 1 <-> node 2 at 600ms for 100ms; pause node 3 at 800ms for 50ms' --clients=3 --delay=5ms --jitter=2ms --warmup=0s --duration=1s",
-	"--rate=2k/s --loss=2% --bandwidth=20Mbit/s --topology='a b 20ms; b c 30ms; a c 25ms' --warmup=50ms --duration=500ms",
+	"--rate=2k/s --loss=2% --packets=none --bandwidth=20Mbit/s --topology='a b 20ms; b c 30ms; a c 25ms' --warmup=50ms --duration=500ms",
 	"--phase='ramp 100/s to 3k/s for 300ms; burst 50 every 30ms for 200ms' --cost=example --warmup=50ms",
-	"--storage=disk --sync-latency=100us --clients=4 --warmup=0s --duration=500ms --fault='disk slow 2ms any at 100ms for 50ms; disk fail follower at 200ms for 50ms; clock drift 5% all at 50ms; delay 1ms-4ms all at 300ms for 50ms; loss 20% all at 350ms for 50ms; cpu slow 3x any at 10ms' --cost=example",
-	"--protocol=mencius,epaxos --conflicts=50% --clients=3 --delay=5ms --jitter=2ms --loss=1% --warmup=0s --duration=600ms --fault='crash node 3 at 100ms for 400ms'",
+	"--storage=disk --sync-latency=100us --clients=4 --warmup=0s --duration=500ms --fault='disk slow 2ms any at 100ms for 50ms; disk fail follower at 200ms for 50ms; clock drift 5% all at 50ms; delay 1ms-4ms all at 300ms for 50ms; loss 20% all at 350ms for 50ms; cpu slow 3x any at 10ms' --cost=example --packets=none",
+	"--protocol=mencius,epaxos --conflicts=50% --clients=3 --delay=5ms --jitter=2ms --loss=1% --packets=none --warmup=0s --duration=600ms --fault='crash node 3 at 100ms for 400ms'",
 }
 
 // words splits a command line as a shell does that has single quotes.

@@ -90,6 +90,7 @@ var settingUses = map[string]string{
 	"load":             "--load {generator}",
 	"listen":           "--listen {listen} --network tcp",
 	"dir":              "--dir {dir}",
+	"loss":             "--loss 1% --packets none",
 	"keep":             "--keep true --storage disk --dir {dir}",
 	"topology":         "--topology a b 2ms; a c 2ms; b c 2ms",
 	"replica-regions":  "--replica-regions a,b,c --topology a b 2ms; a c 2ms; b c 2ms",
@@ -120,7 +121,7 @@ var settingUses = map[string]string{
 var faultUses = map[fault.Verb]string{
 	fault.Cut:         "cut node 1 -> node 2 at 50ms for 50ms",
 	fault.Delay:       "delay 5ms follower at 50ms for 50ms",
-	fault.Loss:        "loss 5% follower at 50ms for 50ms",
+	fault.Loss:        "loss 5% follower at 50ms for 50ms --packets none",
 	fault.Duplicate:   "duplicate 5% follower at 50ms for 50ms",
 	fault.Reorder:     "reorder 5% follower at 50ms for 50ms",
 	fault.Slow:        "slow 1MB/s follower at 50ms for 50ms",

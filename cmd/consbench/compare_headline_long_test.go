@@ -55,7 +55,7 @@ func TestLongHeadlines(t *testing.T) {
 			[]string{`no significant difference for clients.* ADDED COST heartbeats/commit .*\(all messages \+60%\)`},
 		},
 		"all messages are the sum of the rows": { // (3.52 + 0.46) / 3.87
-			"raft raft:loss=5% --rate 1k/s",
+			"raft raft:loss=5% --packets none --rate 1k/s",
 			[]string{`catch_up/commit from 0 to 0.459 \(all messages \+3%\) SAVED COST messages/commit -9% \(3.87 to 3.52\)`},
 		},
 		"simultaneous clients share their syncs": {

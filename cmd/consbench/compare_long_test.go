@@ -38,7 +38,7 @@ func TestLongCompare(t *testing.T) {
 		{append([]string{"compare", "raft", "raft"}, short...), 0, []string{`Compared with raft \(A\), the figures of raft \(B\) are identical\.`, ` \(means of 12 seeds\)`}},
 		{append([]string{"compare", "raft", "raft", "--all", "--pairs", "1"}, short...), 0, []string{` allocs/commit +cannot tell: .*`, ` throughput +same .*  1\.000`}},
 		{append([]string{"compare", "raft", "paxos", "--pairs", "6"}, short...), 0, []string{` commit\.p50 .* worse 2\.\dx`, ` messages/commit .* worse .*`, `LOSS +the worst change is response\.p\d+ .*`}},
-		{append([]string{"compare", "raft", "raft:batch=1", "--pairs", "6", "-v"}, short...), 0, []string{"DIFFERENT +--batch:   A 1024   B 1", "ALSO WORSE +wire_bytes/commit.*"}},
+		{append([]string{"compare", "raft", "raft:batch=1", "--think-time", "0s", "--pairs", "6", "-v"}, short...), 0, []string{"DIFFERENT +--batch:   A 1024   B 1", "ALSO WORSE +wire_bytes/commit.*"}},
 		{append([]string{"compare", "raft:read-mode=lease", "raft:read-mode=index", "--read-ratio", "50%", "--pairs", "1", "-v"}, short...), 0, []string{"DIFFERENT +--read-mode:   A lease   B index\n"}},
 		{append([]string{"compare", "raft:read-mode=index", "raft:read-mode=lease,max-clock-drift=1%", "--read-ratio", "50%", "--pairs", "1", "-v"}, short...), 0, []string{"DIFFERENT +--max-clock-drift:   A none   B 1%"}},
 		{[]string{"compare", both + ":raft", both + ":paxos", "-v"}, 0, []string{`A +.*both\.json:raft \(raft, recorded\).*`, ` messages/commit .* few seeds 2\.0x higher`}},

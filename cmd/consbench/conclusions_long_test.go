@@ -41,7 +41,7 @@ func savedResult[T any](t *testing.T, path string) *T {
 }
 
 func TestLongOutagesWithoutFaultsAreALoss(t *testing.T) {
-	text := printedBy(t, "compare raft raft:pre-vote=false --heartbeat 100ms --loss 1% --rate 2/s -d 10m")
+	text := printedBy(t, "compare raft raft:pre-vote=false --heartbeat 100ms --loss 1% --packets none --rate 2/s -d 10m")
 	mustMatch(t, unwrapped(text), `LOSS the worst change is unavailable 4\.\dx higher`, `needless_elections 1\d\.\d 2\d\d worse`, "per hour")
 }
 

@@ -1,43 +1,135 @@
 package main
 
 import (
-	"bytes"
-	"context"
 	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
-	"time"
 
-	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/cmd"
+	"github.com/consbench/consbench/bench/result/values"
 )
 
-// TestDefaultsAreThoseOfRun checks that bench.Defaults gives the same result as consbench run. Only
-// the duration and the warm-up are shortened.
-func TestDefaultsAreThoseOfRun(t *testing.T) {
-	c := bench.Defaults()
-	c.Duration, c.Warmup = 100*time.Millisecond, 0
-	program, err := bench.Run(context.Background(), c, protocols(), nil)
+func TestAnOutageShowsInThePercentiles(t *testing.T) {
+	const run = "run --fault 'crash all at 100ms for 300ms' -d 1s --warmup 100ms "
+	runLine(t, 99, run+"--threshold 'p99<=10ms'")
+	runLine(t, 0, run+"--threshold 'p99<=10ms' --clients 64")
+	runLine(t, 0, run+"--threshold 'throughput>=5k/s'")
+
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("own.yaml", []byte("expect: [throughput>=5k/s]\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	runLine(t, 0, run+"own.yaml")
+}
+
+func TestRandomLossCostsWhatItCostsTCP(t *testing.T) {
+	const flags = "--delay 20ms --loss 1% --size 4KiB --election-timeout 1s-2s"
+	run, _ := runWithReport(t, flags, "packets with TCP cubic")
+	expectFigure(t, run, "throughput", 99, 0.15) // as over the TCP of Linux
+	run, _ = runWithReport(t, flags+" --packets none")
+	expectFigure(t, run, "throughput", 1600, 0.01)
+
+	const elections = "elections --loss 1% --trials 5"
+	runLine(t, 0, elections, "packet loss")
+	runLine(t, 0, elections+" --packets none", "message loss")
+	runLine(t, 2, elections+" --network tcp", "--packets none")
+}
+
+func TestASimulatedDiskTakesTime(t *testing.T) {
+	run, _ := runWithReport(t, "--storage disk -d 200ms --warmup 100ms")
+	expectFigure(t, run, "response.p50", 3e6, 0.05)
+}
+
+func TestSingleCommandsShareFewMessages(t *testing.T) {
+	messages := func(protocol string) float64 {
+		run, _ := runWithReport(t, "-n 5 --batch 1 -d 100ms --warmup 100ms -p "+protocol)
+		figure, _ := values.Of(run, "messages/commit")
+		return figure.Value
+	}
+	if ratio := messages("mencius") / messages("raft"); ratio > 3 {
+		t.Errorf("Mencius sends %.1f times as many messages as Raft, want about 2", ratio)
+	}
+}
+
+func TestTheFirstLeaderIsNearTheClients(t *testing.T) {
+	const flags = "--topology wan5 --client-regions ap-northeast-1 --rate 100/s -d 2s -p "
+	epaxos, _ := runWithReport(t, flags+"epaxos")
+	raft, _ := runWithReport(t, flags+"raft")
+	expectFigure(t, raft, "response.p50", float64(*epaxos.Latency.Response.P50), 0.01)
+}
+
+func TestSweepRerunKeepsItsDefaults(t *testing.T) {
+	const brief = " -d 200ms --warmup 0s --repeat 1"
+	runLine(t, 0, "sweep --over loss=0,1% --packets none"+brief, "--packets none")
+	for _, over := range []string{"clients=1,2", "rate=100,200"} {
+		lacks(t, runLine(t, 0, "sweep --fault 'pause follower at 0s' --over "+over+brief), "--clients 64", "--rate 1k/s")
+	}
+}
+
+// saveAsBefore removes flags from the command in a result, as if their values had been the defaults.
+func saveAsBefore(t *testing.T, path string, flags ...string) {
+	t.Helper()
+	file, err := result.Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var stdout, stderr bytes.Buffer
-	if status := cmd.Main(protocols(), []string{"run", "-d", "100ms", "--warmup", "0s", "--format", "json"}, &stdout, &stderr); status != 0 {
-		t.Fatalf("status %d: %s", status, stderr.String())
+	kept := slices.DeleteFunc(slices.Clone(file.Rerun), func(part string) bool { return slices.Contains(flags, part) })
+	if len(kept) != len(file.Rerun)-len(flags) {
+		t.Fatalf("%v lacks some of %v", file.Rerun, flags)
 	}
-	var command result.File
-	if err := json.Unmarshal(stdout.Bytes(), &command); err != nil {
+	file.Rerun = kept
+	data, err := json.Marshal(file)
+	if err == nil {
+		err = os.WriteFile(path, data, 0o600)
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
-	var config bytes.Buffer
-	if err := json.Compact(&config, command.Config); err != nil {
+}
+
+// formerDefaults are the flags that give formerScenario the defaults of earlier releases.
+var formerDefaults = []string{"--clients 64", "--packets none", "--sync-latency 0s", "--leader 1", "--think-time 0s"}
+
+const formerScenario = `protocols: [raft]
+cluster: {batch: 1}
+storage: {kind: disk}
+network: {topology: wan5, client-regions: [eu-west-1], loss: 1%}
+workload: {duration: 1s}
+faults: [crash follower at 500ms]
+`
+
+func TestOlderFilesKeepTheirDefaults(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("own.yaml", []byte(formerScenario), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if config.String() != string(program.Config) {
-		t.Errorf("the program ran %s\nthe command ran %s", program.Config, config.String())
+	flags := strings.Join(formerDefaults, " ")
+	runLine(t, 0, "run own.yaml -o old.json "+flags)
+	saveAsBefore(t, "old.json", formerDefaults...)
+	runLine(t, 0, "gate --baseline old.json")
+	runLine(t, 0, "report old.json", formerDefaults...)
+
+	const save = "gate --save base own.yaml --seeds 1 "
+	path := filepath.Join("base", "own.json")
+	isPinned := func() bool {
+		file, err := result.Load(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, _ := config.Read(file.Config)
+		return c.Rate == 0 || c.Packets == "" || c.SyncLatency == 0 || c.Leader == "1"
 	}
-	a, b := &program.Runs[0], &command.Runs[0]
-	if a.Fingerprint != b.Fingerprint || a.Commands != b.Commands || a.Throughput != b.Throughput || a.Totals.Commits != b.Totals.Commits {
-		t.Errorf("the program got %s %+v, the command %s %+v", a.Fingerprint, a.Commands, b.Fingerprint, b.Commands)
+	runLine(t, 0, save+flags)
+	saveAsBefore(t, path, formerDefaults...)
+	runLine(t, 0, "gate --baseline base", "keeps the --clients 64")
+	if runLine(t, 0, "gate --baseline base --update --seeds 1"); !isPinned() {
+		t.Error("--update changed the workload")
+	}
+	if runLine(t, 0, save+"--update"); isPinned() {
+		t.Error("--save --update kept a former default")
 	}
 }

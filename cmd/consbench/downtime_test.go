@@ -81,7 +81,7 @@ func TestOutageLimitReplacesTheRule(t *testing.T) {
 // The new leader loses its office because of the message loss. All responses until the healing have waited for a leader,
 // so they raise the limit above the length of that second failover.
 func TestFailoverIsAnOutageWhateverTheLimit(t *testing.T) {
-	run, _ := runWithReport(t, "-d 3s --delay 1ms --seed 532210 --rate 1k/s --leader 1 --window 65KiB --size 4KiB "+
+	run, _ := runWithReport(t, "-d 3s --delay 1ms --seed 532210 --rate 1k/s --leader 1 --window 65KiB --size 4KiB --packets none "+
 		"--fault 'loss 20% node 3 at 1s' --fault 'isolate node 1 at 1126ms for 1s'")
 	if len(run.Elections) != 2 || run.Unavailable > run.Downtime.HighestLimit {
 		t.Fatalf("the run no longer has two failovers below its limit, so it needs another seed: %+v", *run.Downtime)
@@ -126,7 +126,7 @@ func TestOutageLimitChangesNoWarning(t *testing.T) {
 // The longest gap begins just before the load ends, when only one retry is still waiting.
 func TestEndOfTheLoadCreatesNoOutage(t *testing.T) {
 	for _, limit := range []string{"", " --outage-limit 50ms"} {
-		run, _ := runWithReport(t, "--rate 1k/s --loss 10% --seed 66 --threshold 'downtime<=0'"+limit)
+		run, _ := runWithReport(t, "--rate 1k/s --loss 10% --packets none --seed 66 --threshold 'downtime<=0'"+limit)
 		if run.Unavailable <= run.Downtime.Limit {
 			t.Errorf("the longest gap of %dns is within the limit, so the run needs another seed", run.Unavailable)
 		}
@@ -364,7 +364,7 @@ func TestSeveralRunsOpenWithTheDowntimeOfOperations(t *testing.T) {
 }
 
 func TestDowntimesWithDifferentLimitsHaveACaveat(t *testing.T) {
-	const flags, caveat = " --rate 200/s -d 5s --metrics downtime", "set one limit with --outage-limit"
+	const flags, caveat = " --rate 200/s -d 5s --packets none --metrics downtime", "set one limit with --outage-limit"
 	const sweep = "sweep --over loss=30%,50% --repeat 6" + flags
 	runLine(t, 0, sweep, caveat)
 	runLine(t, 0, "compare raft:loss=30% raft:loss=50% --pairs 6"+flags, caveat)

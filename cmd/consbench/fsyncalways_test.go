@@ -3,7 +3,6 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 )
 
@@ -40,27 +39,11 @@ func TestBusyInterfaceFillsEntries(t *testing.T) {
 	lacks(t, runLine(t, 0, "run -d 500ms "+syncEachEntry), note)
 }
 
-// saveAsBefore removes the think time from the command in a file, as if that had been its default.
-func saveAsBefore(t *testing.T, path string) {
-	t.Helper()
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	const flag = `"--think-time 0s",`
-	if !strings.Contains(string(data), flag) {
-		t.Fatalf("%s lacks %s", path, flag)
-	}
-	if err := os.WriteFile(path, []byte(strings.ReplaceAll(string(data), flag, "")), 0o600); err != nil {
-		t.Fatal(err)
-	}
-}
-
 func TestOlderResultKeepsSimultaneousClients(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const run = "run -d 1s --clients 8 " + syncEachEntry
 	runLine(t, 0, run+"--think-time 0s -o old.json")
-	saveAsBefore(t, "old.json")
+	saveAsBefore(t, "old.json", "--think-time 0s")
 	runLine(t, 0, "gate --baseline old.json")
 	runLine(t, 0, "report old.json", "--seed 42 --think-time 0s")
 
@@ -79,7 +62,7 @@ func TestOlderScenarioBaselineKeepsSimultaneousClients(t *testing.T) {
 	}
 	write("")
 	runLine(t, 0, "gate --save base own.yaml -p raft -d 1s --think-time 0s --seeds 6")
-	saveAsBefore(t, filepath.Join("base", "own.json"))
+	saveAsBefore(t, filepath.Join("base", "own.json"), "--think-time 0s")
 	runLine(t, 0, "gate --baseline base", "keeps the --think-time 0s")
 	write(", think-time: 0s-10us")
 	runLine(t, 99, "gate --baseline base")

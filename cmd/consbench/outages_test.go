@@ -24,7 +24,7 @@ func TestReportNamesBothIncidents(t *testing.T) {
 const largeWrites = "--blocking-sync --disk-bandwidth 3MB/s --size 200B=99.8%,1MiB=0.2% --rate 200/s -d 20s"
 
 func TestElectionsNameTheSlowWrite(t *testing.T) {
-	runLine(t, 0, "run "+largeWrites, "With commands of 1MiB, a sync took up to 360ms, which is longer than", "BOTTLENECK none apart from outages")
+	runLine(t, 0, "run "+largeWrites, "With commands of 1MiB, a sync took up to 356ms, which is longer than", "BOTTLENECK none apart from outages")
 }
 
 func TestSlowCommandsCanBeFollowed(t *testing.T) {
@@ -32,7 +32,7 @@ func TestSlowCommandsCanBeFollowed(t *testing.T) {
 	mustMatch(t, runLine(t, 0, "run --verbose --rate 200/s -d 3s "+faults),
 		`SLOWEST response under way near 0.\d+s \d+ms crash n\d; an election near 2.\d+s 4\S+ms delay 20ms`)
 	lacks(t, runLine(t, 0, "run --verbose --rate 200/s -d 1s"), "SLOWEST")
-	runLine(t, 0, "run --rate 100/s -d 100ms --warmup 0s --loss 20% --transcript -",
+	runLine(t, 0, "run --rate 100/s -d 100ms --warmup 0s --loss 20% --packets none --transcript -",
 		"(the network lost it): append", "the measured period begins; this is 0s in the report")
 }
 

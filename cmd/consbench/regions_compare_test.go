@@ -34,7 +34,7 @@ func mustMatch(t *testing.T, text string, patterns ...string) {
 	}
 }
 
-var wanCrash = []string{"--topology", "wan5", "--fault", "crash leader at 2s for 1s", "--quiet"}
+var wanCrash = []string{"--topology", "wan5", "--clients", "64", "--fault", "crash leader at 2s for 1s", "--quiet"}
 
 // Reports of single runs say if different regions won the election, and only then.
 func TestDifferentWinners(t *testing.T) {

@@ -33,7 +33,7 @@ func TestLongServerModelClosedForms(t *testing.T) {
 		{"reads wait for it too", database + "--read-ratio 90% --read-mode lease", "read.p90", 30 * ms},
 		{"applying has 80% of the time", "--apply-latency 1ms --sync-latency 5ms --db-sync-interval 40ms -d 2s", "throughput", 800},
 		{"two round trips and a sync", oneClient + "--sync-latency 600us --client-delay 150us", "throughput", 1 / 1200e-6},
-		{"a distant client is unaffected", "--topology 'a b 10ms' --client-regions b --clients 1 --client-delay 1ms", "response.p50", 20 * ms},
+		{"a distant client is unaffected", "--topology 'a b 10ms' --leader a --client-regions b --clients 1 --client-delay 1ms", "response.p50", 20 * ms},
 		{"a local one is delayed", "--topology 'a b 10ms' --client-regions a --clients 1 --client-delay 1ms", "response.p50", 12 * ms},
 		{"the bandwidth divided by the size", bulk, "throughput", 100},
 		{"separate logs share it", bulk + "--groups 2 --group-log separate", "throughput", 100},

@@ -19,16 +19,13 @@ func TestLongReportsRecommendPackets(t *testing.T) {
 	const (
 		light       = " --rate 100/s -d 1s"
 		large       = "run --delay 50ms --size 64KiB --warmup 0s -d 500ms"
-		messageLoss = "Packet loss can cost TCP far more; add --packets cubic"
+		messageLoss = "Packet loss can cost TCP far more"
 		buffer      = "that a TCP socket buffer holds"
 	)
 	for command, want := range map[string]string{
-		"run --like etcd --loss 1%" + light:                           messageLoss,
-		"compare raft multipaxos --fault 'loss 5% all at 0s'" + light: messageLoss,
-		"sweep --over loss=0%,1%" + light:                             messageLoss,
-		"elections --loss 1% --trials 5":                              messageLoss,
-		"run --fault 'loss 100% follower at 0s'" + light:              "",
-		"compare raft raft:packets=cubic --loss 1%" + light:           "",
+		"run --network inproc --loss 1% --warmup 0s" + light: messageLoss,
+		"run --loss 1% --packets none" + light:               "",
+		"run --loss 1%" + light:                              "",
 
 		large + " --clients 100": buffer,
 		large + " --clients 50":  "",

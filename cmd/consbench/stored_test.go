@@ -152,7 +152,7 @@ func TestStoredScenario(t *testing.T) {
 	}
 	t.Chdir(stored) // the path of the cost model is part of the fingerprint
 	path := filepath.Join(t.TempDir(), "run.json")
-	succeeds(t, "run", "scenario.yaml", "--quiet", "-o", path)
+	succeeds(t, "run", "scenario.yaml", "--packets", "none", "--quiet", "-o", path)
 	was, err := filepath.Glob("store/runs/*-sim-*.json")
 	if err != nil || len(was) != 1 {
 		t.Fatal(was, err)

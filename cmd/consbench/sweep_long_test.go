@@ -46,7 +46,7 @@ func TestLongSweepHeadline(t *testing.T) {
 		"-p raft,multipaxos --over nodes=3,5":                                                 {"failures tolerated: 1 for nodes=3; 2 for nodes=5"},
 		"-p multipaxos -n 5 --over q2=3,5":                                                    {"failures tolerated: 2 for q2=3; 0 for q2=5"},
 		"--over read-mode=index,stale --mix ycsb-b --keys 10":                                 {"reads: linearizable for read-mode=index; possibly stale for read-mode=stale"},
-		"--over fsync=always,off --over nodes=3,5 --storage disk":                             {"not durable for fsync=off", "2 for nodes=5", "syncs take no time"},
+		"--over fsync=always,off --over nodes=3,5 --storage disk":                             {"not durable for fsync=off", "2 for nodes=5"},
 		"--over bandwidth=500Kbit/s,1Gbit/s":                                                  {"OVERLOAD raft at 500Kbit/s"},
 		"--over size=64B,128B --repeat 2 --leader 1 --fault 'crash node 1 at 100ms for 50ms'": {"LEADER HIT a fault hit or deposed the leader in 2 of 2 runs"},
 	} {

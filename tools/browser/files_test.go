@@ -29,7 +29,7 @@ func consbench(t testing.TB, status int, args ...string) {
 // commands that write the files of the pages, by the name of the page.
 var commands = map[string][]string{
 	"runs":       {"run", "-p", "raft,multipaxos,paxos", "--rate", "2k/s", "-d", "20s", "--fault", "crash leader every 5s for 1s", "--quiet"},
-	"closed":     {"run", "-p", "raft,multipaxos", "-d", "4s", "--fault", "crash leader at 2s for 1s", "--storage", "disk", "--sync-latency", "1ms", "--quiet"},
+	"closed":     {"run", "-p", "raft,multipaxos", "--clients", "64", "-d", "4s", "--fault", "crash leader at 2s for 1s", "--storage", "disk", "--sync-latency", "1ms", "--quiet"},
 	"regions":    {"run", "--topology", "wan5", "--clients", "20", "-d", "4s", "--quiet"},
 	"comparison": {"compare", "raft", "multipaxos", "--delay", "5ms", "-d", "2s", "--pairs", "7", "--quiet"},
 	"elections":  {"elections", "-p", "raft,multipaxos", "--election-timeout", "150ms-300ms,150ms-160ms", "--trials", "400", "--quiet"},

@@ -89,7 +89,7 @@ func comparePackets(l *lab, cases []packetCase) string {
 		}
 		contenders := []contender{{protocol: c.protocol}}
 		model := l.samples(contenders, slices.Concat(strings.Fields(common+" "+modelFlags), own)...)
-		messages := l.samples(contenders, slices.Concat(strings.Fields(common), own)...)
+		messages := l.samples(contenders, slices.Concat(strings.Fields(common+" --packets none"), own)...)
 		label := fmt.Sprintf("%d | `-p %s %s`", i+1, c.protocol, shellWords(own))
 		for _, f := range c.figures() {
 			cells := l.row(c.flags, f.name, f.unit, slices.Concat(model, messages)).cells

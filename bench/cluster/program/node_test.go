@@ -63,6 +63,7 @@ func run(command string, settings ...string) (*result.Run, error) {
 			known[0].Upgrade = value
 		}
 	}
+	in.PinAll() // The short runs of these tests need the many commands of a closed loop.
 	cfg, err := in.Config(known)
 	if err != nil {
 		return nil, err

@@ -34,7 +34,7 @@ func TestCombinations(t *testing.T) {
 		{"cluster: {nodes: 5, batch: 2}", "cluster: {nodes: 7}", "a.yaml b+c.yaml", "--nodes 7 --batch 2"},
 		{"cluster: {nodes: 5, batch: 2}", "cluster: {nodes: 7}", "b+c.yaml+a.yaml", "--nodes 5 --batch 2"},
 		{"workload: {rate: 5/s}", "workload: {clients: 2}", "a.yaml b+c.yaml", "--clients 2"},
-		{"faults: [crash leader at 1s]", "faults: [pause leader at 2s]", "a.yaml b+c.yaml", "--fault 'pause leader at 2s'"},
+		{"faults: [crash leader at 1s]", "faults: [pause leader at 2s]", "a.yaml b+c.yaml", "--rate 1k/s --fault 'pause leader at 2s'"},
 		{"faults: [crash leader at 1s]", "faults: []\ncluster: {batch: 2}", "a.yaml b+c.yaml", "--batch 2"},
 		{"faults: [crash leader at 1s]", "", "a.yaml steady", "--rate 2k/s --duration 3s"},
 		{"workload: {phases: [steady 5/s for 1s]}", "", "a.yaml steady", "--rate 2k/s --duration 3s"},

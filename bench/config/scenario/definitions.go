@@ -48,7 +48,7 @@ var definitions = map[string]definition{
 		wins:  []string{"leader", "read-mode", "max-clock-drift", "mix", "read-ratio", "conflicts", "keys"},
 		needs: []string{"nodes"},
 	},
-	"lossy-link":  {wins: []string{"loss"}},
+	"lossy-link":  {wins: []string{"packets", "loss"}},
 	"move-region": {wins: []string{"leader"}, needs: []string{"nodes", "topology", "replica-regions"}},
 	// The rates and the size of the commands together exceed the capacity of its links.
 	"overload":           {wins: []string{"phase", "size", "mix", "think-time"}},

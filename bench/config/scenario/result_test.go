@@ -74,7 +74,7 @@ func TestDefaultsFollowChanges(t *testing.T) {
 	for _, c := range []struct{ was, change, want []string }{
 		{[]string{"batch", "8"}, []string{"topology", "wan5"}, []string{"batch", "8", "topology", "wan5"}},
 		{[]string{"rate", "1k/s"}, []string{"clients", "4"}, []string{"clients", "4"}},
-		{[]string{"fault", "crash leader at 1s"}, []string{"fault", "none"}, nil},
+		{[]string{"fault", "crash leader at 1s"}, []string{"fault", "none"}, []string{"rate", "1k/s"}},
 		{[]string{"exec", "./a", "network", "sim"}, []string{"exec", "./b"}, []string{"exec", "./b", "network", "sim"}},
 		{[]string{"exec", "./a"}, []string{"protocol", "raft"}, []string{"network", "inproc", "keys", "100", "size", "8B"}},
 		{[]string{"start", "etcd"}, []string{"endpoints", "a:1"}, []string{"system", "etcd", "endpoints", "a:1"}},

@@ -117,7 +117,6 @@ func TestLimitsOfTheModel(t *testing.T) {
 	}{
 		"separate logs":               {disk, func(c *config.Config) { c.GroupLog = config.GroupLogSeparate }, kinds{finding.IndependentSyncs, finding.HiddenByClosedLoop}},
 		"timed syncs":                 {disk, func(c *config.Config) { c.Fsync = "off" }, nil},
-		"free syncs":                  {nothing, func(c *config.Config) { c.Storage = config.StorageDisk }, kinds{finding.FreeSyncs}},
 		"batches":                     {nothing, noBatches, kinds{finding.FreeWork}},
 		"batches with a cost":         {cost, noBatches, kinds{finding.HiddenByClosedLoop}},
 		"groups":                      {nothing, func(c *config.Config) { c.Groups = 2 }, kinds{finding.FreeGroupWork}},

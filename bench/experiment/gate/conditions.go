@@ -38,8 +38,10 @@ var subjectNames = map[fault.Subject]string{
 
 // settingsOf returns the settings of a workload. The fewer it has, the simpler it is.
 func settingsOf(c bench.Config) (all []setting) {
+	pins := config.Pins(0, config.Stored{Config: &c}) // They only keep a workload as simple as it was.
 	for _, f := range config.RerunFlags(c) {
-		if name := f.Setting.Name; name != "fault" && !slices.Contains(incidentalFlags, name) {
+		isIncidental := slices.Contains(incidentalFlags, f.Setting.Name) || slices.Contains(pins, f)
+		if name := f.Setting.Name; name != "fault" && !isIncidental {
 			all = append(all, setting{f.String(), "--" + name})
 		}
 	}

@@ -31,8 +31,9 @@ func (s *Source) followDefaults() error {
 		sc.Assign(in)
 		named = append(named, slices.DeleteFunc(config.RunSettings.Names(), func(name string) bool { return !in.IsSet(name) })...)
 	}
-	if s.Config.SimultaneousWithFsyncAlways() { // The default pauses would change the load, and not the code under test.
-		named = append(named, "think-time")
+	// Following these defaults would change the load or the model, and not the code under test.
+	for _, pin := range config.Pins(0, config.Stored{Config: &s.Config, Named: named}) {
+		named = append(named, pin.Setting.Name)
 	}
 	now, err := s.Config.WithDefaults(named)
 	if err != nil {
@@ -84,7 +85,9 @@ func notingDefaults(g *ledger, old *revision.Binary) side {
 // plainRun returns the configuration of consbench run for the protocols, with further flags as
 // alternating names and values.
 func plainRun(protocols []string, flags ...string) bench.Config {
-	c, _ := config.NewInput(config.RunSettings).With(append(flags, "protocol", strings.Join(protocols, ","))...).Resolve()
+	in := config.NewInput(config.RunSettings).With(append(flags, "protocol", strings.Join(protocols, ","))...)
+	in.KeepClosedLoop() // The gate limits the throughput.
+	c, _ := in.Resolve()
 	return c
 }
 

@@ -139,15 +139,33 @@ func (p *filePair) checkSameLoad(g *ledger) error {
 		fix := "save both with the same flags"
 		if p.runs[0][0].Capacity != nil || p.runs[1][0].Capacity != nil {
 			fix = "save both with a fixed number of clients instead of --clients max"
-		} else if len(refused) == 1 && config.DifferInDefaultPause(p.configs[0], p.configs[1]) {
-			fix = "one has the default pause between commands, so save it again with --think-time 0s"
+		} else if advice := p.pinAdvice(); advice != "" {
+			fix = advice
 		}
 		return fmt.Errorf("%s and %s have different loads: %s; %s", p.Old.Name, p.New.Name, strings.Join(refused, ", "), fix)
 	}
 	if others != nil {
-		g.warnOnce("The files differ in " + doc.And(others) + ".")
+		text := "The files differ in " + doc.And(others)
+		if advice := p.pinAdvice(); advice != "" {
+			text += "; " + advice
+		}
+		g.warnOnce(text + ".")
 	}
 	return nil
+}
+
+// pinAdvice says how to give the new file the former defaults of the old one, if the same command would otherwise
+// have produced it. It returns "" if the files differ in any other way.
+func (p *filePair) pinAdvice() string {
+	old, now := p.configs[0], p.configs[1]
+	named := config.NamedIn(p.Old.File.Rerun)
+	pins := config.Pins(0, config.Stored{Config: old, Named: named})
+	today, err := old.WithDefaults(named)
+	if len(pins) == 0 || err != nil || config.Differences(today, *now) != nil {
+		return ""
+	}
+	flags := strings.Join(lists.Map(pins, config.Flag.String), " ")
+	return fmt.Sprintf("%s has newer defaults, so save it again with %s", p.New.Name, flags)
 }
 
 // warnOnce adds a warning unless g has it already.

@@ -23,9 +23,7 @@ type Scenario struct {
 	Expect   func(*result.File) []result.Expectation
 
 	Overriding []config.Flag // those of Flags for which its files have another value
-
-	SetsThinkTime     bool // in a file or in Flags
-	keepsSimultaneous bool // Config has the --think-time 0s of its baseline instead of the default
+	Pins       []config.Flag // the former defaults that Config has because its baseline was saved with them
 }
 
 // command returns the command line that runs s with the given flags.
@@ -68,11 +66,7 @@ func asFile(path string) string {
 func (s *Source) readScenario(o *Options, name string) (Scenario, error) {
 	saved := s.Config
 	saved.Exec = o.Exec // A file must not choose what is started.
-	now, err := o.ReadScenario(name, &saved, config.NamedIn(s.File.Rerun))
-	if saved.SimultaneousWithFsyncAlways() && !now.SetsThinkTime && now.Config.PausesByDefault() {
-		now.Config.ThinkMax, now.keepsSimultaneous = 0, true // See followDefaults.
-	}
-	return now, err
+	return o.ReadScenario(name, &saved, config.NamedIn(s.File.Rerun))
 }
 
 // followedScenario returns the name of the scenario that s follows, as a command line would have it.
@@ -163,9 +157,10 @@ func (g *ledger) noteScenario(s *Source) {
 	if s.edits != nil {
 		g.Scenarios = append(g.Scenarios, *s.edits)
 	}
-	if s.scenario != nil && s.scenario.keepsSimultaneous {
-		g.Warnings = append(g.Warnings, fmt.Sprintf("%s keeps the --think-time 0s that it was saved with. "+
-			"To choose the think time, set workload.think-time in %s.", s.Name, s.scenario.Name))
+	if s.scenario != nil && len(s.scenario.Pins) > 0 {
+		flags := strings.Join(lists.Map(s.scenario.Pins, config.Flag.String), " ")
+		g.Warnings = append(g.Warnings, fmt.Sprintf("%s keeps the %s that it was saved with. "+
+			"To use the current defaults, save %s again with --save and --update.", s.Name, flags, s.scenario.Name))
 	}
 	if s.scenario != nil && len(s.scenario.Overriding) > 0 {
 		flags := strings.Join(lists.Map(s.scenario.Overriding, config.Flag.String), " ")

@@ -334,9 +334,12 @@ func (s suite) input(w *Workload, protocols []string) *config.Input {
 	common = append(common, s.timerFlags()...)
 	in := config.NewInput(config.RunSettings).With(common...)
 	if w.conditions != nil {
-		return in.With(w.conditions.settings(s.timeScale(), s.Exec != "")...)
+		in = in.With(w.conditions.settings(s.timeScale(), s.Exec != "")...)
+	} else {
+		in = in.With(splitFlags(w.scaled(s.timeScale()))...)
 	}
-	return in.With(splitFlags(w.scaled(s.timeScale()))...)
+	in.PinAll() // For example, only the loss of whole messages makes a protocol retransmit.
+	return in
 }
 
 // splitFlags returns the flags of a workload as alternating names and values.
@@ -383,6 +386,7 @@ func (s suite) runs() (runs []suiteRun) {
 		in := s.input(w, protocols).With("seed", strconv.FormatUint(s.Config.Seed, 10))
 		if narrowed && w.Name == steady {
 			in = in.With("storage", s.Config.Storage)
+			in.PinAll()
 		}
 		c, _ := in.Resolve() // accepts has validated it
 		if !narrowed || c.Storage == s.Config.Storage {

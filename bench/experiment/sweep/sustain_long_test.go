@@ -71,6 +71,7 @@ func drawPeak(seed uint64) bench.Config {
 				in.AssignFlag(s.name, values[rng.IntN(len(values))])
 			}
 		}
+		in.PinAll() // Otherwise no case would lose whole messages.
 		cfg, err := in.Config(protocols)
 		isSlow := cfg.Bandwidth > 0 || cfg.DiskBandwidth > 0 && cfg.Durable() || cfg.ApplyLatency > 0
 		if err == nil && isSlow && cfg.ReadRatio < 1 {

@@ -33,6 +33,9 @@ type Threshold struct {
 	Strict   bool    // the operator is < or >, so a value that equals the limit fails
 }
 
+// LimitsThroughput reports whether t limits a rate of commands, such as throughput or goodput.
+func (t Threshold) LimitsThroughput() bool { return t.Metric.Kind == measure.CommandRate }
+
 // ParseThreshold reads a metric, one of <=, >=, < and >, and a limit: a signed percentage
 // relative to the other side (p99<=+5%, throughput>=-3%) or a value with its unit
 // (p99<=2ms, throughput>=10k/s, wire_bytes/commit<=1KiB, messages/commit<=4, availability>=99.9%).

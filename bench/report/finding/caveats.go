@@ -25,7 +25,6 @@ type CaveatKind uint8
 // Kinds of caveats. Those before [Details] can change the reader's conclusion.
 const (
 	NoCommonSeed         CaveatKind = iota // the sides have valid runs, but none that pair with one of the base
-	FreeSyncs                              // simulated syncs take no time
 	IndependentSyncs                       // the simulated syncs of separate logs do not compete for a device
 	DrawnSyncs                             // the latency of each sync is drawn independently
 	SpreadSyncs                            // the even spread between the percentiles of the sync latency decides the result
@@ -38,7 +37,7 @@ const (
 	FreeGroupWork                          // the same with several groups, which rule out a cost model
 	FreeBandwidth                          // the sides differ in how many bytes they send, which takes no time
 	SeparateLinks                          // the sides differ in how many links a node fills, and each has its own bandwidth
-	MessageLoss                            // the links lose whole messages instead of packets
+	MessageLoss                            // the links of --network inproc lose whole messages instead of packets
 	OnlyCubic                              // the links lose packets, and the simulation has no other congestion control
 	ConnectedClients                       // a fault on the links between regions spares those of the clients
 	InstantRestarts                        // a simulated restart has no duration
@@ -124,7 +123,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 		differs := func(other config.Config) bool { return config.DifferInDefaultPause(&configs[i], &other) }
 		return configs[i].OnlySeparatesClients() && slices.ContainsFunc(configs, differs) && hasSavedSide
 	})
-	isFree := func(c Caveat) bool { return c.Kind == FreeSyncs || c.Kind == FreeWork || c.Kind == FreeGroupWork }
+	isFree := func(c Caveat) bool { return c.Kind == FreeWork || c.Kind == FreeGroupWork }
 	if !slices.ContainsFunc(out, isFree) { // Otherwise an open loop would not show the effect either.
 		out = append(out, hiddenByClosedLoop(configs, c.Sides)...)
 	}

@@ -19,13 +19,6 @@ func freeCosts(configs []config.Config, sides []result.Side) (out []Caveat) {
 	some := func(is func(config.Config) bool) bool { return slices.ContainsFunc(configs, is) }
 	sides = lists.Filter(sides, func(s result.Side) bool { return s.Good > 0 && !s.Hides(result.AspectInternals) })
 
-	timesSyncs := some(func(c config.Config) bool { return c.SyncLatency > 0 || c.DiskBandwidth > 0 })
-	usesDisk := some(func(c config.Config) bool { return c.Storage == config.StorageDisk })
-	syncsToDisk := some(func(c config.Config) bool { return c.Storage == config.StorageDisk && c.Durable() })
-	if !timesSyncs && (syncsToDisk || usesDisk && spread(sides, perCommand("fsyncs")) >= costsDiffer) {
-		out = append(out, Caveat{Kind: FreeSyncs})
-	}
-
 	limits := lists.Map(lists.Pointers(sides), (*result.Side).Limit)
 	if !slices.ContainsFunc(limits, func(b *result.Bottleneck) bool { return b == nil || !b.WhileServing().Saturated }) {
 		return out

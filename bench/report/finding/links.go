@@ -19,17 +19,19 @@ func LinkCaveats(configs ...config.Config) []Caveat {
 	return caveats
 }
 
-// lossCaveats returns the caveat about the way in which the links of configs lose data, if one applies. A user
-// who has chosen --packets for some side knows that message loss differs from it.
+// lossCaveats returns the caveat about the way in which the links of configs lose data, if one applies. On other
+// networks than inproc, whole messages are lost only if the user has asked for that.
 func lossCaveats(configs []config.Config) []Caveat {
 	lossy := lists.Filter(configs, func(c config.Config) bool { return c.HasRandomLoss() })
 	switch {
-	case len(lossy) == 0 || slices.ContainsFunc(lossy, func(c config.Config) bool { return c.RealPackets() }):
+	case slices.ContainsFunc(lossy, func(c config.Config) bool { return c.RealPackets() }):
 		return nil
 	case slices.ContainsFunc(lossy, func(c config.Config) bool { return c.Packets != "" }):
 		return []Caveat{{Kind: OnlyCubic}}
+	case slices.ContainsFunc(lossy, func(c config.Config) bool { return c.Network == config.NetworkInproc }):
+		return []Caveat{{Kind: MessageLoss}}
 	}
-	return []Caveat{{Kind: MessageLoss}}
+	return nil
 }
 
 // impairsRegions reports whether a reader may take a fault of c for a failure of the network between regions. That is

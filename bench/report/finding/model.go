@@ -14,7 +14,7 @@ import (
 // workload that leaves out what the sides differ in.
 func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
-		FreeSyncs, IndependentSyncs, DrawnSyncs, SpreadSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
+		IndependentSyncs, DrawnSyncs, SpreadSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
 		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause, SeparateLinks, QueuedEntries,
 	}, k)
@@ -108,12 +108,6 @@ func HidLeadersDisk(c *config.Config, r *result.Run) bool {
 		slowsDisk := f.Action == fault.DiskSlow.String() || f.Action == fault.DiskStall.String()
 		return slowsDisk && f.HitLeader != nil && *f.HitLeader && r.Nodes-len(f.Nodes) >= quorum
 	})
-}
-
-// HadFreeSyncs reports whether a run synced its logs to a simulated disk, which took no time.
-func HadFreeSyncs(c *config.Config, r *result.Run) bool {
-	syncsToDisk := c.Storage == config.StorageDisk && c.Durable()
-	return c.Network == config.NetworkSim && syncsToDisk && !c.SyncsTakeTime() && r.Covers(result.AspectStorage)
 }
 
 // SharedSyncs reports whether the clients of a run sent together, and spent most of their time waiting for one sync.

@@ -372,6 +372,10 @@ func arguments(flags []string) (args []string) {
 	for i := 0; i < len(flags); i += 2 {
 		args = append(args, "--"+flags[i]+"="+flags[i+1])
 	}
+	_, pins := pinnedInput(flags)
+	for _, pin := range pins {
+		args = append(args, "--"+pin.Setting.Name+"="+pin.Value)
+	}
 	return args
 }
 

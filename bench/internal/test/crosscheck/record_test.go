@@ -121,11 +121,18 @@ type recording struct {
 
 // configure turns flags into a configuration in the same way as the command line.
 func configure(flags []string) (config.Config, error) {
+	in, _ := pinnedInput(flags)
+	return in.Config(protocols)
+}
+
+// pinnedInput returns the input for flags, and the further flags that it has. The reference models the loss of whole
+// messages, and a case states all of its other conditions.
+func pinnedInput(flags []string) (*config.Input, []config.Flag) {
 	in := config.NewInput(config.RunSettings)
 	for i := 0; i < len(flags); i += 2 {
 		in.AssignFlag(flags[i], flags[i+1])
 	}
-	return in.Config(protocols)
+	return in, in.PinAll()
 }
 
 // record simulates a run. It returns an error if the run failed before it had a result.

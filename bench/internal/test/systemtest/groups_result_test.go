@@ -13,7 +13,9 @@ import (
 // groupsConfig returns the configuration of a short run with 30 groups. flags holds names and values in turn.
 func groupsConfig(t *testing.T, flags ...string) bench.Config {
 	t.Helper()
-	cfg, err := config.NewInput(config.RunSettings).With("groups", "30", "duration", "2s", "warmup", "0s").With(flags...).Config(builtin.Protocols())
+	in := config.NewInput(config.RunSettings).With("groups", "30", "duration", "2s", "warmup", "0s").With(flags...)
+	in.PinAll() // as in configFromFlags
+	cfg, err := in.Config(builtin.Protocols())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -160,6 +160,7 @@ func configFromFlags(t *testing.T, flags []string) bench.Config {
 	for pair := range slices.Chunk(flags, 2) {
 		in.AssignFlag(pair[0], pair[1])
 	}
+	in.PinAll() // The bounds of these tests hold for the loss of whole messages, and for the conditions that they name.
 	c, err := in.Resolve()
 	if err != nil {
 		t.Fatal(err)

@@ -238,7 +238,11 @@ func (t *report) estimates(verbose bool) (out doc.Facts) {
 		load = append(load, assumedConflicts(t.Conflicts))
 	}
 	out.Add("Load", strings.Join(load, ", "))
-	if cfg, err := config.Read(t.f.Options[0].Usual.Config); err == nil && cfg.Like != "" {
+	cfg, err := config.Read(t.f.Options[0].Usual.Config)
+	if err == nil && cfg.Loss > 0 && cfg.Packets != "" {
+		out.Add("Network", fmt.Sprintf("%.6g%% packet loss with TCP %s", 100*cfg.Loss, cfg.Packets))
+	}
+	if err == nil && cfg.Like != "" {
 		cfg.Heartbeat, cfg.ElectionMin = 0, 0 // The advice has its own timers.
 		out = append(out, wording.Like(&cfg)...)
 	}

@@ -166,9 +166,6 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 // syncModel states what --like has set, and the limits of the model of the disks.
 func syncModel(c *config.Config, r *result.Run) doc.Facts {
 	var limits []string
-	if finding.HadFreeSyncs(c, r) && c.Like == "" { // The line of --like says the same.
-		limits = append(limits, wording.FreeSyncs)
-	}
 	if finding.HidLeadersDisk(c, r) {
 		limits = append(limits, wording.HiddenDisk)
 	}

@@ -16,9 +16,6 @@ import (
 // NotThrifty is the note of every report for which [finding.ThriftyMatters] holds.
 const NotThrifty = "With 3 replicas, a conflict can cost our EPaxos a second round trip. The paper's thrifty variant always commits in one."
 
-// FreeSyncs is the note of every report whose simulated disks take no time.
-const FreeSyncs = "Simulated disk writes and syncs take no time here, so their cost is missing. Set --sync-latency, or use --network tcp."
-
 // SeparateLinks is the note of every report for which [finding.RestsOnSeparateLinks] holds.
 const SeparateLinks = "--bandwidth gives each pair of nodes its own link, so sending to more peers costs nothing. " +
 	"A server has one network interface for all of them, which can change the result; use --interface."
@@ -40,7 +37,6 @@ func ClassicPaxos(protocols []string) string {
 // caveats has the text of each kind of caveat. [CaveatText] replaces the words in braces.
 var caveats = map[finding.CaveatKind]string{
 	finding.NoCommonSeed:         "No valid run of {sides} pairs with one of {base}. Simulated runs are paired by their seeds.",
-	finding.FreeSyncs:            FreeSyncs,
 	finding.IndependentSyncs:     "Simulated logs do not compete for a disk, so separate logs can be far slower than shown. Use --network tcp --storage disk.",
 	finding.DrawnSyncs:           DrawnSyncs,
 	finding.SpreadSyncs:          SpreadSyncs,
@@ -53,7 +49,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.FreeGroupWork:        "CPU time is not simulated for groups, so the cost of more messages and the gain from more CPUs are missing. Use --network tcp.",
 	finding.FreeBandwidth:        "Bandwidth is unlimited here, so the cost of sending more bytes is missing. Set --bandwidth.",
 	finding.SeparateLinks:        SeparateLinks,
-	finding.MessageLoss:          "Whole messages are lost here. Packet loss can cost TCP far more; add --packets cubic.",
+	finding.MessageLoss:          "Whole messages are lost here. Packet loss can cost TCP far more; use --network sim, or --packets cubic with real TCP.",
 	finding.OnlyCubic:            "This models Linux's default TCP, CUBIC. BBR suffers much less from random loss; measure it with run --network tcp --packets bbr.",
 	finding.ConnectedClients:     "Faults affect only the links between replicas. The clients of an affected region still reach all other regions, so a real network failure can be much worse for them.",
 	finding.InstantRestarts:      "A simulated shutdown and start take no time here. To keep a node down, add a duration, as in --fault 'restart all in turn at 2s for 3s'.",

@@ -1,0 +1,132 @@
+package config
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// This file decides which runs have an open loop although the user has not described a load.
+
+// The default rates of an open loop, in commands per second.
+const (
+	// outageRate gives an outage of a tenth of a second enough commands to show in the percentiles.
+	outageRate workload.Rate = 1000
+
+	// RegionalRate applies with a topology. It is close to the throughput of the default closed loop in wan5.
+	RegionalRate workload.Rate = 500
+
+	// programRate applies to programs and started servers. A script, or a server on a slow disk, can sustain it.
+	programRate workload.Rate = 200
+)
+
+// defaultClientCount is the default of --clients in a closed loop.
+const defaultClientCount = 64
+
+var (
+	// closedLoopSettings select a closed loop, unless one of openLoopSettings is given too.
+	closedLoopSettings = []string{"clients", "inflight", "think-time", "propose"}
+	openLoopSettings   = []string{"rate", "phase", "rate-file"}
+
+	// loadSettings are the settings with which the user describes a load.
+	loadSettings = slices.Concat(closedLoopSettings, openLoopSettings)
+)
+
+// DescribesLoad reports whether the named setting takes the place of the default load.
+func DescribesLoad(name string) bool { return slices.Contains(loadSettings, name) }
+
+func defaultRate(c *Config, isSet IsSet) {
+	followLoad(c, isSet)
+	if !slices.ContainsFunc(loadSettings, isSet) && c.opensLoopByDefault() {
+		c.Rate = float64(c.rateForOutages())
+	}
+}
+
+// opensLoopByDefault reports whether c has an open loop unless a setting describes its load. The clients of a closed
+// loop send nothing during an outage, so their percentiles would hide it. A cluster that consbench has not started may
+// serve other users, and gets only the load that the user asks for.
+func (c *Config) opensLoopByDefault() bool {
+	isOwnCluster := len(c.Endpoints) == 0 && (c.System == "" || c.Start != "")
+	return isOwnCluster && slices.ContainsFunc(c.parsedFaults(), canStopService)
+}
+
+// canStopService reports whether f can do more than slow a cluster down. A wrong clock can cause an election.
+func canStopService(f fault.Fault) bool {
+	stopsReplica := f.Verb.Stops() || f.Verb.Impact() == fault.Suspends || f.Verb.Impact() == fault.BlocksWrites
+	return stopsReplica || f.Silences() || f.Verb.ChangesClock() || f.Verb.Operation()
+}
+
+// rateForOutages returns the default rate of a run for which [Config.opensLoopByDefault] holds.
+func (c *Config) rateForOutages() workload.Rate {
+	switch {
+	case c.Exec != "" || c.Start != "":
+		return programRate
+	case c.Topology != "":
+		return RegionalRate
+	}
+	return outageRate
+}
+
+// hasDefaultRate reports whether in has an open loop that the user did not ask for. c is its configuration.
+func (in *Input) hasDefaultRate(c *Config) bool {
+	return c.Rate > 0 && !slices.ContainsFunc(loadSettings, in.IsSet)
+}
+
+// KeepClosedLoop prevents the open loop that the faults of in would give it by default. Call it for a limit on
+// throughput, because the throughput of an open loop only repeats its rate.
+func (in *Input) KeepClosedLoop() {
+	if c, _ := in.Resolve(); in.hasDefaultRate(&c) {
+		in.supply("clients", strconv.Itoa(defaultClientCount))
+	}
+}
+
+// OpenLoopAcrossRegions gives the variants of an experiment an open loop at [RegionalRate] if one of them
+// has a topology and none of them sets the load. In a closed loop, regions with faster responses send
+// more commands, so the variants would not be compared at equal load.
+func OpenLoopAcrossRegions(variants []*Input) {
+	if !anySets(variants, "topology") || anySets(variants, loadSettings...) {
+		return
+	}
+	rate := RegionalRate
+	if lowest, found := lowestDefaultRate(variants); found {
+		rate = min(rate, lowest)
+	}
+	for _, in := range variants {
+		in.share("rate", rate.String())
+	}
+}
+
+// lowestDefaultRate returns the lowest rate that one of the variants has by default.
+func lowestDefaultRate(variants []*Input) (lowest workload.Rate, found bool) {
+	for i, c := range resolved(variants) {
+		if rate := workload.Rate(c.Rate); variants[i].hasDefaultRate(&c) && (!found || rate < lowest) {
+			lowest, found = rate, true
+		}
+	}
+	return lowest, found
+}
+
+// shareOpenLoop gives the same load to all variants that describe none, if one of them has an open loop by default.
+// They keep the closed loop if the user has chosen one for another variant. stored is as in [ShareWorkload].
+func shareOpenLoop(variants []*Input, stored *Config) {
+	rate, found := lowestDefaultRate(variants)
+	if !found {
+		return
+	}
+	configs := resolved(variants)
+	keepsClosedLoop := stored != nil && stored.Rate == 0
+	for i, in := range variants {
+		choseClosedLoop := configs[i].Rate == 0 && slices.ContainsFunc(closedLoopSettings, in.IsSet)
+		keepsClosedLoop = keepsClosedLoop || choseClosedLoop
+	}
+	for i, in := range variants {
+		switch {
+		case keepsClosedLoop:
+			in.KeepClosedLoop()
+		case !slices.ContainsFunc(loadSettings, in.IsSet) && len(configs[i].Endpoints) == 0:
+			in.share("rate", rate.String())
+		}
+	}
+}
