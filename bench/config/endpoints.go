@@ -1,12 +1,14 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
 )
@@ -109,3 +111,22 @@ func (c *Config) CheckPlainLogin(addresses []string, toEncrypt string) error {
 
 // IsLocalHost is like [IsLocal], but the port is optional.
 func IsLocalHost(address string) bool { return IsLocal(address) || IsLocal(address+":1") }
+
+// saturatesExistingCluster reports whether a closed loop would load an external cluster that consbench has not started.
+func (c *Config) saturatesExistingCluster() bool {
+	return c.Elsewhere() && c.Start == "" && len(c.Endpoints) > 0 && c.Rate == 0 && c.Clients > 0
+}
+
+// checkExistingLoad returns an error unless the user has chosen the load of an existing external cluster. A closed loop
+// sends as fast as the cluster allows, so only a flag can ask for one.
+func (in *Input) checkExistingLoad(c *Config, known []smr.Protocol) error {
+	isService := func(name string) bool {
+		p := Find(known, name)
+		return p != nil && p.Service != nil
+	}
+	if !c.saturatesExistingCluster() || in.HasFlag("clients") || !slices.ContainsFunc(c.Protocols, isService) {
+		return nil
+	}
+	return errors.New("is required for an existing cluster, which may serve other users; add one, such as --rate 100/s, " +
+		"or add --clients N to send as fast as the cluster allows")
+}

@@ -2,6 +2,7 @@ package config
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -21,6 +22,17 @@ func refusedFlag(t *testing.T, flags ...string) string {
 		return wrong.Flag
 	}
 	return err.Error()
+}
+
+func TestExistingClusterNeedsALoad(t *testing.T) {
+	at := []string{"endpoints", "127.0.0.1:1"}
+	for want, loads := range map[string][][]string{"rate": {nil, {"think-time", "1ms"}}, "": {{"rate", "10/s"}, {"clients", "64"}}} {
+		for _, load := range loads {
+			if got := refusedFlag(t, slices.Concat(at, load)...); got != want {
+				t.Errorf("%q: got an error about %q, want %q", load, got, want)
+			}
+		}
+	}
 }
 
 func TestEndpointsOfExistingClusters(t *testing.T) {

@@ -20,7 +20,7 @@ var memberProtocols = []smr.Protocol{
 
 const (
 	fourHosts = "cluster=localhost:1,localhost:2,localhost:3,localhost:4 "
-	external  = "endpoints=localhost:1 "
+	external  = "endpoints=localhost:1 rate=10/s "
 )
 
 func TestOperationsAreRefused(t *testing.T) {

@@ -82,7 +82,7 @@ func (c *Config) mustState(name string, so *Config) bool {
 	case "rate": // A later flag, such as --inflight, would take the place of the default rate.
 		return len(c.Phases) == 0
 	case "clients":
-		return c.Rate == 0 && so.Rate > 0
+		return c.Rate == 0 && so.Rate > 0 || c.saturatesExistingCluster()
 	case "packets":
 		return c.needsPacketsChoice()
 	}

@@ -31,6 +31,7 @@ func (in *Input) Resolve() (Config, []error) {
 		errs = append(errs, &FieldError{Flag: "rate-file", Msg: err.Error(), unread: true})
 	}
 	in.Settings.derive(&c, in.IsSet)
+	c.Service.InsecureIsVariable = c.Insecure && len(c.Endpoints) > 0 && !in.HasFlag("insecure")
 	if c.System != "" {
 		c.addProtocol(c.System+suffix, in.IsSet)
 	}
@@ -77,6 +78,9 @@ func (in *Input) Config(protocols []smr.Protocol, others ...error) (Config, erro
 	}
 	if !r.refused["loss"] && !r.refused["network"] {
 		r.add("packets", in.checkPacketsChoice(&c, protocols))
+	}
+	if !r.refused["rate"] && !r.refused["rate-file"] && !r.refused["phase"] {
+		r.add("rate", in.checkExistingLoad(&c, protocols))
 	}
 	in.checkZeros(&c, r)
 	r.addConsequences(in.withHints(&c, c.Validate(protocols)))

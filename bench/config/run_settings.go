@@ -47,7 +47,8 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "insecure", Group: "Machines",
-		Help:    "connect to nodes without TLS; anyone on the network can then read the traffic and control the nodes",
+		Help: "connect to nodes without TLS; anyone on the network can then read the traffic and control the nodes. " +
+			"With --endpoints, this flag (but not its variable) allows a login without TLS at an address other than loopback",
 		Example: "true",
 		Field:   func(c *Config) any { return &c.Insecure },
 		Needs:   needsNothing,
