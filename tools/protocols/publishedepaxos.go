@@ -20,7 +20,7 @@ var (
 // atEPaxosSites runs the workload of section 7.2 of the EPaxos paper.
 func (l *lab) atEPaxosSites(protocol string, replicas, clients []string, flags string) sample {
 	placement := fmt.Sprintf("--replica-regions %s --client-regions %s --clients %d ", strings.Join(replicas, ","), strings.Join(clients, ","), 10*len(clients))
-	return l.inTopology(protocol, epaxosSites, placement+flags+" --read-ratio 0% --size 16B --batch 1 -d 10s --warmup 2s --repeat 3")
+	return l.inTopology(protocol, epaxosSites, placement+flags+" --read-ratio 0% --size 16B --batch 1 --think-time 0s -d 10s --warmup 2s --repeat 3")
 }
 
 // epaxosBars returns a row for each site, from the heights of its bars in milliseconds.
@@ -57,7 +57,7 @@ func epaxosExperiment(l *lab) *study {
 		title: "The latency experiment of the EPaxos paper",
 		method: "The right graph of Figure 4 has replicas in Virginia, California, Oregon, Japan and Ireland, each with ten clients that send writes. The leader of Multi-Paxos is in CA. " +
 			"A percentage is the share of commands on one key. In \"Mencius best\" all sites send, and in \"Mencius worst\" only one does. " +
-			"We assume a closed loop, 16-byte values, no batching, and out-of-order commit in Mencius. Our values are the median and range of three seeds. We compare the bars, which are medians, and not the 99th percentiles.\n\n" +
+			"We assume a closed loop without pauses, 16-byte values, no batching, and out-of-order commit in Mencius. Our values are the median and range of three seeds. We compare the bars, which are medians, and not the 99th percentiles.\n\n" +
 			"Values marked \"plot\" were read off the figure by a language model, to the nearest 5 ms. They are commit latencies. Our clients wait for execution, which the paper says differs only at high conflict rates. " +
 			"The rows for 100% therefore use the execution latencies in the text of section 7.2. Those are ranges over the sites, and our median of all sites is compared with the nearer end.\n\n" +
 			"The figure labels seven of the ten [round trips](" + strings.TrimPrefix(epaxosSites, "results/") + "). We took VA-JP and OR-EU from the bars of \"Mencius worst\" at VA and OR, " +
