@@ -90,7 +90,7 @@ func (p program) compareCommand() command {
 			if trials, err := k.electionSides(c); err != nil || trials != nil {
 				return k.elections(c, trials), errors.Join(err, out.check(c.Input))
 			}
-			sides, err := k.sides(c)
+			sides, err := k.comparableSides(c)
 			if err == nil {
 				err = k.checkMetrics(c, sides)
 			}
@@ -105,6 +105,21 @@ func (p program) compareCommand() command {
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, c, sides) }, err
 		},
 	}
+}
+
+// comparableSides is like [comparing.sides], and makes sure that sides which only flags describe can show their differences.
+func (k *comparing) comparableSides(c *invocation) ([]compare.Side, error) {
+	sides, err := k.sides(c)
+	hasFile := k.scenarios || slices.ContainsFunc(sides, func(s compare.Side) bool { return s.File != nil })
+	if err != nil || hasFile || len(sides) == 0 {
+		return sides, err
+	}
+	configs := lists.Map(sides, func(s compare.Side) config.Config { return s.Config })
+	differs := func(setting string) bool { return finding.ChosenSettingDiffers(configs, setting) }
+	if err := c.refuseLiveOnly(&configs[0], differs); err != nil || !c.addFailover(configs) {
+		return sides, err
+	}
+	return k.sides(c)
 }
 
 // runSettings returns the settings of consbench run with this command's defaults.

@@ -125,9 +125,31 @@ func (p program) sweepCommand() command {
 				k.replaceSavedPeak()
 			}
 			o, err := k.options(out)
+			if err == nil {
+				err = c.refuseLiveOnly(&o.Base, func(setting string) bool { return sweepsSeveral(o.Over, setting) })
+			}
+			if err == nil && c.scenario == nil && len(o.Objective) == 0 && c.addFailover(k.timeoutConfigs(o.Over)) {
+				o, err = k.options(out)
+			}
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, o) }, err
 		},
 	}
+}
+
+// sweepsSeveral reports whether one of the axes has several values of a setting.
+func sweepsSeveral(over []sweep.Axis, setting string) bool {
+	return slices.ContainsFunc(over, func(a sweep.Axis) bool { return a.Setting == setting && len(a.Values) != 1 })
+}
+
+// timeoutConfigs returns the configuration of each election timeout, if a sweep varies only that.
+func (k *sweeping) timeoutConfigs(over []sweep.Axis) []config.Config {
+	if len(over) != 1 || over[0].Setting != "election-timeout" {
+		return nil
+	}
+	return lists.Map(over[0].Values, func(v sweep.Value) config.Config {
+		c, _ := k.With(over[0].Setting, v.Text).Resolve()
+		return c
+	})
 }
 
 // runSettings returns the settings of consbench run with this command's defaults.
@@ -209,7 +231,8 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 	// A search chooses the duration and the warm-up unless a flag sets them, even to their defaults.
 	hasDuration := slices.ContainsFunc(flags, func(f config.Flag) bool { return f.Setting.Name == "duration" })
 	losesDuration := len(o.Objective) > 0 && k.IsSet("duration") && !hasDuration
-	if o.Base.Saturate || losesDuration {
+	losesNetwork := slices.ContainsFunc(liveOnlySettings, func(setting string) bool { return sweepsSeveral(o.Over, setting) })
+	if o.Base.Saturate || losesDuration || losesNetwork {
 		flags = k.With("seed", fmt.Sprint(o.Base.Seed)).RunFlags()
 	}
 	if k.scenario != nil {
