@@ -77,10 +77,6 @@ func (k *gating) checkSave() (errs flagErrors) {
 	return errs
 }
 
-// allowNeedsDefaults is the error for --allow beside thresholds that replace the default limits.
-const allowNeedsDefaults = "cannot be combined with --threshold, which replaces all default limits of live runs; " +
-	"to keep them, add --threshold default"
-
 // checkAllow validates --allow.
 func (k *gating) checkAllow(cfg *bench.Config) (errs flagErrors) {
 	if len(k.options.Allow) == 0 {
@@ -88,7 +84,6 @@ func (k *gating) checkAllow(cfg *bench.Config) (errs flagErrors) {
 	}
 	errs.addIf(k.options.Against == "" || cfg.Network == bench.NetworkSim, "allow",
 		"applies only to the live runs of --against; to accept a change in a baseline, use --update")
-	errs.addIf(k.options.ReplacesLiveLimits(), "allow", allowNeedsDefaults)
 	limited := gate.LiveMetrics(cfg.Exec != "")
 	for _, t := range k.options.Allow {
 		errs.addIf(!slices.Contains(limited, t.Metric.Name), "allow", "%s has no default limit in live runs; use one of %s",
@@ -216,7 +211,7 @@ func (v *thresholdsValue) String() string  { return "" }
 func (*thresholdsValue) Type() string      { return "metric<=limit" }
 func (v *thresholdsValue) Texts() []string { return lists.Map(*v, stat.Threshold.String) }
 
-// defaultThreshold is the value of the gate's --threshold that keeps the default limits.
+// defaultThreshold is the value of the gate's --threshold that keeps the default limits of the metrics with a threshold.
 const defaultThreshold = "default"
 
 // gateThresholdsValue collects the thresholds of a gate in its options. It also accepts [defaultThreshold].
@@ -262,11 +257,11 @@ networks and features that were not tested. If the running consbench binary was
 not built from the working tree, the gate builds the tree and checks that build.
 
 With two results of consbench run, OLD and NEW, the gate runs nothing, and fails
-if NEW is worse. Save both with the same load and --repeat 10, or --repeat 30
-for a simulation with faults. One simulated run is enough if it has thousands of
-commands, and neither faults nor loss. Other single runs need a --threshold.
-Live results have wider default limits than --against, because a machine drifts
-(see docs/experiments/gate-files.md).
+if NEW is worse or promises less. Save both with the same load and --repeat 10,
+or --repeat 30 for a simulation with faults. One simulated run is enough if it
+has thousands of commands, and neither faults nor loss. Other single runs need a
+--threshold. Live results have wider default limits than --against, because a
+machine drifts (see docs/experiments/gate-files.md).
 
 In any language, save baselines once with --save and commit them. Check each
 change with --baseline, and accept an intended one with --update. --against is
@@ -345,7 +340,7 @@ const gateExamples = `  consbench gate old.json new.json
   consbench gate --against main --build make --exec ./my-node`
 
 const gateEnding = `
-Without --threshold, the live runs of --against have the limits throughput>=-3%,
+By default, the live runs of --against have the limits throughput>=-3%,
 response.p50<=+5% and response.p99<=+5%. Run consbench metrics to list the
 metrics that a threshold can use. With a topology, a threshold can name a
 region, as in 'p99@eu-west-1<=+5%'. With faults or phases, it can name a period,

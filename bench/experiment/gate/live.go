@@ -88,11 +88,6 @@ func LiveMetrics(program bool) []string {
 	return append(names, "read.p50", "write.p50")
 }
 
-// ReplacesLiveLimits reports whether the user's thresholds replace a default limit that --allow names too.
-func (o *Options) ReplacesLiveLimits() bool {
-	return !o.KeepDefaults && slices.ContainsFunc(o.Allow, func(t stat.Threshold) bool { return limitsMetric(o.Thresholds, t.Metric) })
-}
-
 // skipsLiveRuns reports whether a regression has been confirmed, and then lists the live runs as skipped.
 func (l liveLayer) skipsLiveRuns(g *ledger) bool {
 	if !g.regressed() {

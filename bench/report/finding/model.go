@@ -46,7 +46,7 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 	add(InstantRestarts, some(func(c config.Config) bool { return restartWithoutDuration(&c) != nil }))
 	add(SeparateLinks, RestsOnSeparateLinks(configs, lists.Map(lists.Pointers(sides), (*result.Side).Limit)))
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
-	add(NoPauses, differ("election-timeout") && chosenSettings(configs)["election-timeout"])
+	add(NoPauses, ChosenSettingDiffers(configs, "election-timeout"))
 	return append(out, LinkCaveats(configs...)...)
 }
 
@@ -143,6 +143,11 @@ func differIn(configs []config.Config, name string) bool {
 	return len(lists.Distinct(configs, func(c config.Config) string { return setting.Value(&c).String() })) > 1
 }
 
+// ChosenSettingDiffers reports whether a setting has several values in configs, and not only because its default does.
+func ChosenSettingDiffers(configs []config.Config, name string) bool {
+	return differIn(configs, name) && chosenSettings(configs)[name]
+}
+
 // timersUntested reports whether the user gave the sides different timers, but none of their runs had a failover.
 func timersUntested(configs []config.Config, sides []result.Side) bool {
 	samples := lists.FlatMap(sides, func(s result.Side) []result.Sample { return s.Samples })
@@ -150,7 +155,7 @@ func timersUntested(configs []config.Config, sides []result.Side) bool {
 		return false
 	}
 	return slices.ContainsFunc([]string{"election-timeout", "heartbeat"}, func(name string) bool {
-		return differIn(configs, name) && chosenSettings(configs)[name]
+		return ChosenSettingDiffers(configs, name)
 	})
 }
 
