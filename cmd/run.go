@@ -10,6 +10,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/capability"
@@ -191,6 +192,7 @@ func (in *invocation) executeRun(
 	}
 	var file *result.File
 	var runErr error
+	var needed time.Duration // by the limits, if the first duration was too short for them
 	err := withTranscript(transcript, in.stdout, func(w io.Writer) {
 		cfg.Transcript = w
 		o := bench.Options{
@@ -205,6 +207,11 @@ func (in *invocation) executeRun(
 		})
 		run := runBench(o)
 		file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
+		needed = in.durationForLimits(&cfg, file, expected)
+		if runErr == nil && needed > 0 && in.choosesDuration() {
+			cfg.Duration = needed
+			file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
+		}
 	})
 	if err != nil && runErr == nil {
 		runErr = fmt.Errorf("--transcript: %w", err)
@@ -234,6 +241,9 @@ func (in *invocation) executeRun(
 	if in.scenario != nil && (in.scenario.Result == nil || in.RestoredFiles() != nil) {
 		file.Scenario = in.scenario.Name
 		file.Rerun = in.commandLine("run", flags, in.CommandFlags())
+	}
+	if needed > 0 { // Without the flag, the command would choose a duration again.
+		file.Rerun = withDuration(file.Rerun, cfg.Duration)
 	}
 	ex.loops.add(&cfg)
 	file.Rerun = ex.loops.appendFlag(file.Rerun)

@@ -2,7 +2,11 @@ package main
 
 import (
 	"os"
+	"strings"
 	"testing"
+	"time"
+
+	"github.com/consbench/consbench/bench/result"
 )
 
 // The thresholds of a run work like the expectations of a scenario.
@@ -36,4 +40,28 @@ func TestAnyPercentileInOtherCommands(t *testing.T) {
 	runLine(t, 0, "gate --baseline run.json --quiet --threshold p75<2.1ms")
 	runLine(t, 99, "gate --baseline run.json --quiet --threshold p75<2ms", "response.p75")
 	runLine(t, 0, "history trend p75 p95 --store store", "response.p75", "2.00ms")
+}
+
+func TestRunIsLengthenedForItsLimits(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("GITHUB_ACTIONS", "")
+	writeScenario(t, "workload: {rate: 100/s}\nexpect: [p99<=10ms]")
+	for flags, status := range map[string]int{
+		"--rate 100/s --threshold p99<=10ms": 0,
+		"s.yaml":                             0,
+		"s.yaml -d 5s":                       99,
+		"--rate 100/s --threshold p99<=10ms -d 5s":                        99,
+		"--rate 100/s --threshold p99<=10ms --fault 'crash leader at 1s'": 99,
+	} {
+		runLine(t, status, "run --quiet -o first.json "+flags)
+		file, err := result.Load("first.json")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if isLonger := file.Runs[0].Measured > int64(5*time.Second); isLonger != (status == 0) {
+			t.Errorf("%s: the run took %v", flags, time.Duration(file.Runs[0].Measured))
+		}
+		runLine(t, status, strings.Join(file.Rerun[1:], " "))
+		runLine(t, status, "gate --quiet --baseline first.json")
+	}
 }

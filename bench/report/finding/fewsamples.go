@@ -36,7 +36,7 @@ func WhyNoValue(c *config.Config, r *result.Run, x *result.Expectation) string {
 	case c.LoadVaries():
 		return text + "use a longer or higher load"
 	}
-	return text + fmt.Sprintf("use -d %.0fs", durationForSamples(time.Duration(r.Measured), missing).Seconds())
+	return text + fmt.Sprintf("use -d %.0fs", DurationForSamples(r, x.Metric).Seconds())
 }
 
 // AllSamplesMeet reports whether even the longest sample of r is within the upper limit that x sets for a percentile.
@@ -48,11 +48,18 @@ func AllSamplesMeet(r *result.Run, x *result.Expectation) bool {
 	return err == nil && known && !limit.AtLeast && !longest.AtLeast && longest.Meets(limit)
 }
 
-// durationForSamples returns the whole seconds in which a run gets the samples that it needs. It allows for chance in
-// the counts of both runs.
-func durationForSamples(measured time.Duration, v MissingValue) time.Duration {
+// DurationForSamples returns the whole seconds in which a run like r gets the samples that a percentile needs. It allows
+// for chance in the counts of both runs. It returns 0 unless r has too few samples.
+func DurationForSamples(r *result.Run, metric string) time.Duration {
+	if _, known := values.Of(r, metric); known {
+		return 0
+	}
+	v := WhyMissing(r, metric)
+	if v.Cause != TooFewSamples {
+		return 0
+	}
 	const deviations = 3
 	count, needed := float64(v.Count), float64(v.Needed)
 	margin := 1 + deviations*math.Sqrt(1/count+1/needed)
-	return time.Duration(math.Ceil(measured.Seconds()*needed/count*margin)) * time.Second
+	return time.Duration(math.Ceil(time.Duration(r.Measured).Seconds()*needed/count*margin)) * time.Second
 }
