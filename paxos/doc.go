@@ -10,20 +10,7 @@
 // Pass Basic or Multi to cmd.Main to benchmark it, or call [NewBasic] or [NewMulti] to drive a replica
 // yourself through the [smr.Core] interface.
 //
-// Both protocols are built from the three roles of the paper:
-//
-//   - An [Acceptor] promises and accepts (section 2.2).
-//   - A [Proposer] runs the two phases of one [Ballot] (section 2.2).
-//   - A [Learner] finds out that a value is chosen (section 2.3).
-//
-// The roles deal only with ballots and replicas. Values are stored in the in-memory log
-// (bench/smr/window) and identified by their slot. The roles do no I/O. The protocol that uses them
-// makes each promise and acceptance durable before it replies.
-//
 // # Where the code is
-//
-// The types of this package are aliases. Their fields and methods are documented in the packages
-// below; for example, run "go doc ./paxos/internal/roles Proposer".
 //
 //   - internal/roles has the three roles, which are the whole single-decree algorithm. Start here.
 //   - internal/basic is the protocol "paxos".

@@ -8,13 +8,13 @@ import (
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/readindex"
-	"github.com/consbench/consbench/paxos"
 )
 
 // FuzzStep gives any message to a leader and a follower that both have a read waiting.
 func FuzzStep(f *testing.F) {
 	protocols := builtin.Where(func(p smr.Protocol) bool { return p.ServesReads(smr.ReadIndex) })
-	for _, term := range []uint64{1, uint64(paxos.NewBallot(1, 1))} {
+	const firstBallot = 1<<16 | 1 // Multi-Paxos has ballots instead of terms. This is round 1 of replica 1.
+	for _, term := range []uint64{1, firstBallot} {
 		for _, frame := range readindex.SampleFrames(term) {
 			f.Add(frame)
 			f.Add(frame[:len(frame)-1])

@@ -47,7 +47,8 @@ type header struct {
 	flags     uint8
 }
 
-// put is FinishBatch for a numbered batch. It may be called again to change the fields.
+// put writes h and the number of items into a header that is otherwise complete. It may be called again to change
+// the fields.
 func (h header) put(head []byte) {
 	count := uint64(len(head)-BatchHeadSize) / ItemSize
 	binary.LittleEndian.PutUint64(head, kindNumbered|uint64(h.seq)<<8|uint64(h.echo)<<(8+seqBits)|uint64(h.flags)<<46|count<<48)
@@ -75,7 +76,7 @@ type Batch struct {
 }
 
 // AppendBatchHead appends the header of a Batch to dst. Add items with AppendItem, and then call
-// FinishBatch.
+// [header.put].
 func AppendBatchHead(dst []byte, known uint64) []byte {
 	dst = append(dst, kindBatch, 0, 0, 0, 0, 0, 0, 0)
 	return binary.LittleEndian.AppendUint64(dst, known)
@@ -87,11 +88,6 @@ func AppendItem(head []byte, it Item) []byte {
 	head = binary.LittleEndian.AppendUint64(head, it.Slot)
 	head = binary.LittleEndian.AppendUint64(head, uint64(it.Ballot))
 	return binary.LittleEndian.AppendUint64(head, uint64(it.Other))
-}
-
-// FinishBatch writes the number of items into a header that is otherwise complete.
-func FinishBatch(head []byte) {
-	binary.LittleEndian.PutUint32(head[4:], uint32((len(head)-BatchHeadSize)/ItemSize))
 }
 
 // Len returns the number of items.

@@ -2,6 +2,7 @@ package basic
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"testing"
 
@@ -9,6 +10,11 @@ import (
 	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/paxos/internal/roles"
 )
+
+// FinishBatch writes the number of items into the header of a batch that is not numbered.
+func FinishBatch(head []byte) {
+	binary.LittleEndian.PutUint32(head[4:], uint32((len(head)-BatchHeadSize)/ItemSize))
+}
 
 func batchForTest() []byte {
 	w := window.New[struct{}](4<<10, 0)

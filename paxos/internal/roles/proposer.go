@@ -22,6 +22,14 @@ func (p Phase) String() string { return phaseNames[p] }
 //
 // Replicas are identified by their position in smr.Config.Peers. The proposing replica is also an
 // acceptor. The caller counts its promise and acceptance like any other, once they are durable.
+//
+// To run a ballot:
+//
+//  1. Call Prepare (phase 1a), and pass each promise to Promised until Prepared reports a quorum.
+//  2. Call Accept (phase 2a), and pass each acceptance to Accepted until it reports that the value
+//     is chosen.
+//
+// Pass rejections to Rejected. If the ballot is abandoned, Restart returns the next one to try.
 type Proposer struct {
 	Phase    Phase   // the progress with Ballot; only Prepare leaves Idle
 	Ballot   Ballot  // the current proposal number
