@@ -22,10 +22,3 @@ const (
 // Defaults returns the configuration of "consbench run" without flags. It has no link delay, so
 // that the caller can choose any network. [Run] adds the command's default delay to a simulation.
 func Defaults() Config { return config.Defaults() }
-
-// LoadCost returns the built-in cost model with the given name, or the model in the file with that
-// name. ParseCost parses the contents of a model file.
-var (
-	LoadCost  = config.LoadCost
-	ParseCost = config.ParseCost
-)

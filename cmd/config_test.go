@@ -75,7 +75,7 @@ func split(t *testing.T, command string) []string {
 // rerun parses the command that repeats c.
 func rerun(t *testing.T, c bench.Config) (bench.Config, string) {
 	t.Helper()
-	command := strings.Join(Rerun(c), " ")
+	command := strings.Join(config.Command("run", config.RerunFlags(c)), " ")
 	words := split(t, command)
 	if len(words) < 2 || words[0] != "consbench" || words[1] != "run" {
 		t.Fatalf("not a run: %s", command)

@@ -18,7 +18,6 @@ import (
 func TestEveryProtocolByDefault(t *testing.T) {
 	mine := protocols[0]
 	mine.Name = "mine"
-	mine.OnRequest = true //lint:ignore SA1019 a protocol that was written for an earlier release may set it
 	p := program{protocols: append(slices.Clone(protocols), mine)}
 	isNamed := func(p smr.Protocol, name string) bool { return p.Name == name }
 

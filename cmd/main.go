@@ -15,7 +15,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate/workers"
 	"github.com/consbench/consbench/bench/machine"
@@ -107,12 +106,6 @@ func Main(protocols []smr.Protocol, args []string, stdout, stderr io.Writer) int
 // maxMistakes is the largest number of errors printed at once. A generated command line can repeat
 // the same mistake hundreds of times.
 const maxMistakes = 10
-
-// Rerun is the command that repeats runs of c, each part a flag with its value, quoted for a
-// shell.
-//
-// Deprecated: use [config.Command] with [config.RerunFlags].
-func Rerun(c bench.Config) []string { return config.Command("run", config.RerunFlags(c)) }
 
 // say prints a message with the program name as its prefix. Further lines of the message, such as
 // a marker under a mistyped word, have no prefix.

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 )
 
 // TestRefusedValues: values that would be taken for something else are refused.
@@ -64,7 +65,8 @@ func TestSeedIsRepeated(t *testing.T) {
 	for _, seed := range []uint64{0, 7, bench.Defaults().Seed} {
 		c := bench.Defaults()
 		c.Seed = seed
-		if got := strings.Join(Rerun(c), " "); strings.Count(got, "--seed ") != 1 {
+		got := strings.Join(config.Command("run", config.RerunFlags(c)), " ")
+		if strings.Count(got, "--seed ") != 1 {
 			t.Errorf("seed %d: %s", seed, got)
 		}
 	}

@@ -14,7 +14,7 @@ func TestConformance(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}
-	smrtest.Run(t, Protocol, smrtest.LogMatching(), smrtest.Scripts("testdata"),
+	smrtest.Run(t, Protocol, smrtest.Scripts("testdata"),
 		smrtest.Describe(func(frame []byte) string {
 			_, what, _ := strings.Cut(show(smr.Frame{Head: frame}), " ") // without receiver and kind
 			_, what, _ = strings.Cut(what, " ")

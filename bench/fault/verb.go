@@ -9,7 +9,7 @@ import (
 // Verb is the kind of a fault, such as crash or partition.
 type Verb uint8
 
-// The verbs of the grammar. Their values are part of the API, so a new verb goes at the end.
+// The verbs of the grammar.
 const (
 	Crash Verb = iota
 	Pause

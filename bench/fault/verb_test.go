@@ -9,9 +9,3 @@ func TestEveryVerbHasACompleteRow(t *testing.T) {
 		}
 	}
 }
-
-func TestReleasedVerbsKeepTheirValues(t *testing.T) {
-	if CPUSlow != 18 || Transfer != 19 || Drain != 25 {
-		t.Error("released verbs were renumbered; add a new verb at the end of the constants")
-	}
-}

@@ -27,11 +27,6 @@ type Options struct {
 	Color bool     // use ANSI colors
 	Plots Plots    // which plots to draw, and with which characters
 	Rerun []string // the shell-quoted command that repeats the runs; lines break only between elements
-
-	// Part has no effect.
-	//
-	// Deprecated: Leave it unset.
-	Part bool
 }
 
 // Plots selects the plots of a report. The zero value draws, in ASCII, only the plots that add

@@ -287,11 +287,6 @@ type Protocol struct {
 	// Cost is the cost of one entry. It may be zero; see [Protocol.EntryCost].
 	Cost Cost
 
-	// OnRequest has no effect.
-	//
-	// Deprecated: consbench check and consbench gate run all protocols by default.
-	OnRequest bool
-
 	// RandomizesTimeout is true if the cores derive a range of election timeouts from Config.ElectionMin
 	// alone. A run with equal ElectionMin and ElectionMax then gets no warning.
 	RandomizesTimeout bool

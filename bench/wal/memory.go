@@ -1,7 +1,6 @@
 package wal
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -405,11 +404,6 @@ func (m *Memory) Observe(f func(Sync)) { m.observe = f }
 
 // Close implements [Log].
 func (m *Memory) Close() error { return nil }
-
-// ErrTorn reports that the last record is incomplete.
-//
-// Deprecated: No function returns it, because a crash of a [Memory] log discards only whole records.
-var ErrTorn = errors.New("wal: the last record is truncated")
 
 // Recover implements [Log]. The new incarnation numbers its Readys from 1 again.
 func (m *Memory) Recover(restore func(index uint64, meta, image []byte) error, replay func(record []byte) error) (Recovery, error) {

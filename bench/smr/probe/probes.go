@@ -177,33 +177,31 @@ const (
 	FaultDuplicated          // fault/duplicated: a link delivered messages twice
 	FaultDown                // fault/down: messages reached a replica that was down
 
-	// The remaining constants were released without a type, and must stay assignable to any integer.
-
-	MenciusJumped             = iota // mencius/jumped: an owner suggested a value beyond slots that it had reserved or lost to a revocation
-	MenciusReservationLags           // mencius/reservation-lags: a suggestion or a skip waited for its reservation to become durable
-	MenciusSuggestedAgain            // mencius/suggested-again: an owner suggested a value again, because its slot was revoked
-	MenciusSuggestionRefused         // mencius/suggestion-refused: a suggestion arrived after its slot was promised to a revocation
-	MenciusSuspectRevoked            // mencius/suspect-revoked: a replica began to revoke the slots of a suspect in advance
-	MenciusReservationRevoked        // mencius/reservation-revoked: a restarted replica began to revoke the slots that it had reserved
-	MenciusRevocationFinished        // mencius/revocation-finished: an owner took over an unfinished revocation of its slots
-	MenciusStallRevoked              // mencius/stall-revoked: a replica began a revocation because the log had stalled for a long time
-	MenciusBallotRejected            // mencius/ballot-rejected: an acceptor rejected a revocation, because it had promised a higher ballot
-	MenciusPreempted                 // mencius/preempted: a revocation was abandoned for a higher ballot
-	MenciusRangeTrimmed              // mencius/range-trimmed: phase 1 dropped slots that an acceptor had committed
-	MenciusReportInParts             // mencius/report-in-parts: a promise took more than one message
-	MenciusReportsDiffer             // mencius/reports-differ: promises reported both a value and a no-op for one slot
-	MenciusValueAdopted              // mencius/value-adopted: a revocation kept the owner's value
-	MenciusValueOverwritten          // mencius/value-overwritten: a no-op replaced an accepted value
-	MenciusReplyStale                // mencius/reply-stale: a reply arrived after its phase of a revocation had ended
-	MenciusRequestRepeated           // mencius/request-repeated: a request of a revocation was sent again
-	MenciusNoticeMismatch            // mencius/notice-mismatch: the notice of a revocation reached a replica that had accepted another ballot
-	MenciusPeerSlow                  // mencius/peer-slow: a peer was heard, but replied much later than a majority
-	MenciusRelayed                   // mencius/relayed: a replica asked a third one for the slots of an active owner
-	MenciusRetransmitted             // mencius/retransmitted: slots were sent to a replica that had asked for them
-	MenciusNoRoom                    // mencius/no-room: an entry was dropped, because the in-memory log or the disk was too far behind
-	MenciusSnapshotWanted            // mencius/snapshot-wanted: a peer needed slots that had left the in-memory log
-	MenciusTagsLost                  // mencius/tags-lost: a peer's snapshot covered a pending proposal
-	MenciusCheckpointSkipped         // mencius/checkpoint-skipped: a checkpoint was skipped, because slots after its snapshot had left the in-memory log
+	MenciusJumped             // mencius/jumped: an owner suggested a value beyond slots that it had reserved or lost to a revocation
+	MenciusReservationLags    // mencius/reservation-lags: a suggestion or a skip waited for its reservation to become durable
+	MenciusSuggestedAgain     // mencius/suggested-again: an owner suggested a value again, because its slot was revoked
+	MenciusSuggestionRefused  // mencius/suggestion-refused: a suggestion arrived after its slot was promised to a revocation
+	MenciusSuspectRevoked     // mencius/suspect-revoked: a replica began to revoke the slots of a suspect in advance
+	MenciusReservationRevoked // mencius/reservation-revoked: a restarted replica began to revoke the slots that it had reserved
+	MenciusRevocationFinished // mencius/revocation-finished: an owner took over an unfinished revocation of its slots
+	MenciusStallRevoked       // mencius/stall-revoked: a replica began a revocation because the log had stalled for a long time
+	MenciusBallotRejected     // mencius/ballot-rejected: an acceptor rejected a revocation, because it had promised a higher ballot
+	MenciusPreempted          // mencius/preempted: a revocation was abandoned for a higher ballot
+	MenciusRangeTrimmed       // mencius/range-trimmed: phase 1 dropped slots that an acceptor had committed
+	MenciusReportInParts      // mencius/report-in-parts: a promise took more than one message
+	MenciusReportsDiffer      // mencius/reports-differ: promises reported both a value and a no-op for one slot
+	MenciusValueAdopted       // mencius/value-adopted: a revocation kept the owner's value
+	MenciusValueOverwritten   // mencius/value-overwritten: a no-op replaced an accepted value
+	MenciusReplyStale         // mencius/reply-stale: a reply arrived after its phase of a revocation had ended
+	MenciusRequestRepeated    // mencius/request-repeated: a request of a revocation was sent again
+	MenciusNoticeMismatch     // mencius/notice-mismatch: the notice of a revocation reached a replica that had accepted another ballot
+	MenciusPeerSlow           // mencius/peer-slow: a peer was heard, but replied much later than a majority
+	MenciusRelayed            // mencius/relayed: a replica asked a third one for the slots of an active owner
+	MenciusRetransmitted      // mencius/retransmitted: slots were sent to a replica that had asked for them
+	MenciusNoRoom             // mencius/no-room: an entry was dropped, because the in-memory log or the disk was too far behind
+	MenciusSnapshotWanted     // mencius/snapshot-wanted: a peer needed slots that had left the in-memory log
+	MenciusTagsLost           // mencius/tags-lost: a peer's snapshot covered a pending proposal
+	MenciusCheckpointSkipped  // mencius/checkpoint-skipped: a checkpoint was skipped, because slots after its snapshot had left the in-memory log
 
 	EPaxosSlowConflict     // epaxos/slow-conflict: an instance took the slow path because a replica added a dependency
 	EPaxosSlowSilent       // epaxos/slow-silent: an instance took the slow path because too few replicas replied
@@ -227,6 +225,6 @@ const (
 	EPaxosRetransmitted    // epaxos/retransmitted: a request was sent again
 	EPaxosNoRoom           // epaxos/no-room: a lagging replica had no room for an entry
 
-	// Count is the number of probes.
-	Count
+	// Count is the number of probes. It has no type, so that it can be used as any integer.
+	Count = iota
 )

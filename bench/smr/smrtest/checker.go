@@ -3,15 +3,9 @@ package smrtest
 import (
 	"fmt"
 
-	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/smr/watch"
 )
-
-// Slots is the former name of [smr.Inspector].
-//
-// Deprecated: Use [smr.Inspector].
-type Slots = smr.Inspector
 
 // watched connects every core to the invariant checker.
 func (w *World) watched() {

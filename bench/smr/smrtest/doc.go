@@ -14,7 +14,7 @@
 // fit that form, calls the parts directly.
 // For example, chain replication needs all of its replicas:
 //
-//	smrtest.Random(t, chain.Protocol, 1, 150, smrtest.NeedsAll(), smrtest.Without(smrtest.LeaderCrashes))
+//	smrtest.Random(t, chain.Protocol, 1, 150, smrtest.NeedsAll(), smrtest.Without(smr.LeaderCrashes))
 //	smrtest.Messages(t, chain.Protocol, 3, 4)
 //	smrtest.Latency(t, chain.Protocol, 3, 4)
 //

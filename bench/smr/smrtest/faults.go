@@ -24,7 +24,7 @@ func (s *settings) drawOptions(seed uint64) Options {
 	cfg := DefaultConfig()
 	cfg.ElectionMin = 10*(o.Link.Delay.Max+o.Sync.Max+o.Lag) + 20e6
 	cfg.ElectionMax = cfg.ElectionMin * pick(3, 4, 6) / 2
-	if s.stormy = s.allowed&LeaderCrashes != 0 && rng.IntN(4) == 0; s.stormy {
+	if s.stormy = s.allowed&smr.LeaderCrashes != 0 && rng.IntN(4) == 0; s.stormy {
 		if s.protocol.Routing().HasLeader() {
 			cfg.ElectionMax = cfg.ElectionMin + 2*o.Link.Delay.Max
 		}
@@ -92,27 +92,27 @@ func (s *schedule) inject() {
 		i = l
 	}
 	for range 20 { // Retry until an allowed fault is drawn.
-		var need Faults
+		var need smr.Faults
 		var do func()
 		switch s.rng.IntN(12) {
 		case 0, 1, 2:
-			need, do = Crashes, func() { s.arm(i) }
+			need, do = smr.Crashes, func() { s.arm(i) }
 		case 3:
-			need, do = LeaderCrashes, s.powerFailure
+			need, do = smr.LeaderCrashes, s.powerFailure
 		case 4:
-			need, do = Cuts, func() { s.separate(smr.Set{1 << i}, false) }
+			need, do = smr.Cuts, func() { s.separate(smr.Set{1 << i}, false) }
 		case 5:
-			need, do = Cuts, s.partition
+			need, do = smr.Cuts, s.partition
 		case 6:
-			need, do = Cuts, func() { s.Cut(i, s.rng.IntN(n), true) }
+			need, do = smr.Cuts, func() { s.Cut(i, s.rng.IntN(n), true) }
 		case 7:
-			need, do = Pauses, func() { s.pause(i) }
+			need, do = smr.Pauses, func() { s.pause(i) }
 		case 8:
-			need, do = Losses, func() { s.opts.Link.Loss = s.share(0.4) }
+			need, do = smr.Losses, func() { s.opts.Link.Loss = s.share(0.4) }
 		case 9:
-			need, do = Duplicates, func() { s.opts.Link.Dup = s.share(0.3) }
+			need, do = smr.Duplicates, func() { s.opts.Link.Dup = s.share(0.3) }
 		case 10:
-			need, do = Reorders, func() { s.opts.Link.Reorder = s.share(0.5) }
+			need, do = smr.Reorders, func() { s.opts.Link.Reorder = s.share(0.5) }
 		case 11:
 			do = s.Heal
 		}
@@ -132,7 +132,7 @@ func (s *schedule) share(most float64) float64 {
 // restart later.
 func (s *schedule) arm(i int) {
 	r := s.replicas[i]
-	if !r.up || r.crashAt != nowhere || r.status.Role == smr.Leader && s.allowed&LeaderCrashes == 0 {
+	if !r.up || r.crashAt != nowhere || r.status.Role == smr.Leader && s.allowed&smr.LeaderCrashes == 0 {
 		return
 	}
 	r.crashAt = boundary(1 + s.rng.IntN(boundaries-1))

@@ -46,7 +46,7 @@ func recordFeeds(p smr.Protocol, opts ...Option) ([]feed, smr.Config, error) {
 		return nil, cfg, err
 	}
 	for k := range 60 {
-		if k == 30 && s.allowed&LeaderCrashes != 0 {
+		if k == 30 && s.allowed&smr.LeaderCrashes != 0 {
 			if l := w.Leader(); l > 0 {
 				w.replicas[l].crash(0)
 				w.After(500e6, func() {

@@ -110,7 +110,7 @@ func (s *schedule) operate() {
 	case !accepted:
 	case n == 0:
 		s.After(delay, s.inject)
-	case n <= 2 && s.allowed&Cuts != 0:
+	case n <= 2 && s.allowed&smr.Cuts != 0:
 		s.After(delay, func() { s.strand(r.pos) })
 	}
 }
@@ -221,7 +221,7 @@ func (s *schedule) convergeMembers(patience smr.Time) error {
 			return s.convergeMembers(patience)
 		}
 	}
-	if s.needsAll || s.allowed&LeaderCrashes == 0 {
+	if s.needsAll || s.allowed&smr.LeaderCrashes == 0 {
 		return s.err
 	}
 	return s.bareQuorum(patience, voters)

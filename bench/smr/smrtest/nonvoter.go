@@ -59,16 +59,16 @@ func NonVoters(t *testing.T, p smr.Protocol, first uint64, n int, opts ...Option
 	t.Helper()
 	s := settingsOf(p, opts)
 	for _, lost := range []int{1, 2} {
-		if err := withNonVoter(p, lost, s.allowed&LeaderCrashes != 0); err != nil {
+		if err := withNonVoter(p, lost, s.allowed&smr.LeaderCrashes != 0); err != nil {
 			t.Errorf("%s: %v", p.Name, err)
 		}
 	}
-	if s.allowed&LeaderCrashes != 0 {
+	if s.allowed&smr.LeaderCrashes != 0 {
 		if err := lastCopy(p); err != nil {
 			t.Errorf("%s: %v", p.Name, err)
 		}
 	}
-	if s.allowed&Crashes != 0 {
+	if s.allowed&smr.Crashes != 0 {
 		Random(t, p, first, n, append(opts, wiping)...)
 	}
 }

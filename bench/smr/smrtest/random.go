@@ -18,20 +18,9 @@ var (
 	flagProtocol = flag.String("smrtest.protocol", "", "run the suite for this protocol only")
 )
 
-// Faults is a set of fault types that random schedules may inject.
-type Faults = smr.Faults
-
-// The fault types that random schedules inject. See package smr for their meanings.
-const (
-	Crashes       = smr.Crashes
-	LeaderCrashes = smr.LeaderCrashes
-	Losses        = smr.Losses
-	Duplicates    = smr.Duplicates
-	Reorders      = smr.Reorders
-	Cuts          = smr.Cuts
-	Pauses        = smr.Pauses
-	AllFaults     = 1<<7 - 1
-)
+// scheduledFaults are the fault types that random schedules inject.
+const scheduledFaults = smr.Crashes | smr.LeaderCrashes | smr.Losses | smr.Duplicates | smr.Reorders | smr.Cuts |
+	smr.Pauses
 
 // Random runs one random schedule for each seed from first to first+n-1. The flags
 // -smrtest.seed, -smrtest.first and -smrtest.seeds override these arguments.

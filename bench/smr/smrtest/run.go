@@ -10,7 +10,7 @@ import (
 // settings holds a protocol and the options that it is tested with.
 type settings struct {
 	protocol   smr.Protocol
-	allowed    Faults
+	allowed    smr.Faults
 	scripts    []string
 	describeFn func([]byte) string
 	needsAll   bool
@@ -28,7 +28,7 @@ type Option func(*settings)
 
 // Without excludes the given faults from random schedules, in addition to those in
 // [smr.Protocol.CannotSurvive].
-func Without(f Faults) Option { return func(s *settings) { s.allowed &^= f } }
+func Without(f smr.Faults) Option { return func(s *settings) { s.allowed &^= f } }
 
 // NeedsAll is for protocols that can commit only when all replicas are up, such as chain
 // replication. The suite then requires progress only when all are up.
@@ -39,10 +39,6 @@ func AnyAllocs() Option { return func(s *settings) { s.anyAllocs = true } }
 
 // AnyCost makes Run skip the checks on the number of messages and delays per command.
 func AnyCost() Option { return func(s *settings) { s.anyCost = true } }
-
-// LogMatching has no effect. The suite checks log matching if the protocol sets
-// [smr.Protocol.LogMatching].
-func LogMatching() Option { return func(*settings) {} }
 
 // Scripts adds directories of scripts, given relative to the test's directory.
 func Scripts(dirs ...string) Option {
@@ -55,7 +51,7 @@ func Describe(fn func(frame []byte) string) Option {
 }
 
 func settingsOf(p smr.Protocol, opts []Option) settings {
-	s := settings{protocol: p, allowed: (AllFaults | smr.LostLogs) &^ p.CannotSurvive}
+	s := settings{protocol: p, allowed: (scheduledFaults | smr.LostLogs) &^ p.CannotSurvive}
 	for _, o := range opts {
 		o(&s)
 	}

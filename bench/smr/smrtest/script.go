@@ -267,13 +267,13 @@ func scriptDir(t *testing.T) string {
 func (s *settings) runScripts(t *testing.T, opts []Option) {
 	shared := scriptDir(t)
 	dirs := []string{filepath.Join(shared, "any"), filepath.Join(shared, s.protocol.Name)}
-	if s.allowed&LeaderCrashes != 0 {
+	if s.allowed&smr.LeaderCrashes != 0 {
 		dirs = append(dirs, filepath.Join(shared, "failover"))
 		if s.protocol.Routing().HasLeader() {
 			dirs = append(dirs, filepath.Join(shared, "leader"))
 		}
 	}
-	if s.allowed&LeaderCrashes != 0 && !hidesOperations(s.protocol) { // Members reports that skip.
+	if s.allowed&smr.LeaderCrashes != 0 && !hidesOperations(s.protocol) { // Members reports that skip.
 		if s.protocol.Changes != smr.NoChanges {
 			dirs = append(dirs, filepath.Join(shared, "members"))
 		}

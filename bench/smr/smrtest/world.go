@@ -29,11 +29,6 @@ type Options struct {
 	// keys among that many. It matters only for a protocol with an [smr.PartialOrder].
 	Keys int
 
-	// LogMatching has no effect.
-	//
-	// Deprecated: Set smr.Protocol.LogMatching instead.
-	LogMatching bool
-
 	// Manual makes messages wait for Deliver, writes for Persist and timers for Tick.
 	Manual bool
 

@@ -88,16 +88,6 @@ func (w *Window[X]) Last() uint64 { return w.last }
 // Bytes returns the total encoded size of the entries in the window.
 func (w *Window[X]) Bytes() int { return w.used }
 
-// Packed returns the same value as Bytes.
-//
-// Deprecated: Use Bytes. A window wastes no space between entries.
-func (w *Window[X]) Packed() int { return w.used }
-
-// Pack does nothing.
-//
-// Deprecated: A window wastes no space between entries, so it needs no packing.
-func (w *Window[X]) Pack() {}
-
 // typicalBytes is roughly how many bytes a replica keeps in its window and its in-memory
 // write-ahead log when no peer lags.
 const typicalBytes = 3 << 20

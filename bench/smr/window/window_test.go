@@ -49,10 +49,8 @@ func TestAgainstModel(t *testing.T) {
 					model[i] = mirror{77, model[i].data}
 				}
 			case op < 81:
-				foretold := w.Packed()
-				w.Pack()
-				if want := w.held(); w.Bytes() != want || foretold != want {
-					t.Fatalf("seed %d, step %d: %d bytes packed, %d foretold, %d held", seed, step, w.Bytes(), foretold, want)
+				if want := w.held(); w.Bytes() != want {
+					t.Fatalf("seed %d, step %d: %d bytes, %d held", seed, step, w.Bytes(), want)
 				}
 			case op == 81 && step > 3_000 && w.Capacity() < 1<<20:
 				was := w.Capacity()

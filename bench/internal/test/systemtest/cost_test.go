@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -234,13 +235,13 @@ func TestCostFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = bench.ParseCost(raw)
+		_, err = config.ParseCost(raw)
 		if want == "" && err != nil || want != "" && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%v; want %q", err, want)
 		}
 	}
 	for _, bad := range []string{"", "{", "null", "[]", strings.Repeat("[", 100_000), "\xff"} {
-		if _, err := bench.ParseCost([]byte(bad)); err == nil {
+		if _, err := config.ParseCost([]byte(bad)); err == nil {
 			t.Errorf("%.20q is read", bad)
 		}
 	}
@@ -257,7 +258,7 @@ func TestCalibrationIsACost(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	back, err := bench.ParseCost(append([]byte("\ufeff"), data...)) // as Windows saves it
+	back, err := config.ParseCost(append([]byte("\ufeff"), data...)) // as Windows saves it
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -265,7 +266,7 @@ func TestCalibrationIsACost(t *testing.T) {
 		t.Errorf("%s\ncomes back as\n%s", data, again)
 	}
 	short := bytes.Replace(data, []byte("[1,2]"), []byte("[1]"), 1)
-	if _, err := bench.ParseCost(short); err == nil || !strings.Contains(err.Error(), "fitted[0].throughput_per_s: found a list of 1 values but expected 2") {
+	if _, err := config.ParseCost(short); err == nil || !strings.Contains(err.Error(), "fitted[0].throughput_per_s: found a list of 1 values but expected 2") {
 		t.Errorf("one of two numbers: %v", err)
 	}
 }
@@ -275,7 +276,7 @@ func FuzzCost(f *testing.F) {
 	raw, _ := json.Marshal(cost.File{Schema: cost.Schema, Model: *cost.Builtin("example")})
 	f.Add(raw)
 	f.Fuzz(func(t *testing.T, data []byte) {
-		file, err := bench.ParseCost(data)
+		file, err := config.ParseCost(data)
 		if err == nil && file.Model.Validate() != nil {
 			t.Errorf("%+v", file.Model)
 		}
