@@ -48,14 +48,13 @@ Exit status: 0 success, 1 failed, 2 usage error, 3 a run was INCORRECT,
 const lightRate = "100/s"
 
 func (p program) adviseCommand() command {
-	disk := config.RunSettings.Find("sync-latency").Value(new(config.Config))
 	out := &output{saves: "the advice and its measurements", isModel: true}
 	verbose := new(bool)
 	return command{
 		use: "advise [SCENARIO ...] [flags]", short: "recommend replica placement, cluster size and timeouts",
 		about: adviseAbout, examples: adviseExamples, ending: adviseEnding,
 		groups: []string{"Cluster", "Network", config.GroupServer, "Workload", config.GroupReads, "Timers", "Output"},
-		settings: slices.Concat(adviseSettings(), config.Settings{diskSetting(disk)}, out.settings(), grouped("Output", config.Settings{
+		settings: slices.Concat(adviseSettings(), out.settings(), grouped("Output", config.Settings{
 			verboseSetting(verbose, "add all placements, timeouts and failures, the commands that reproduce them, and the machine"),
 		})),
 		output:        out,
@@ -64,10 +63,8 @@ func (p program) adviseCommand() command {
 		checkArgs:     p.checkScenarios,
 		settingsUse:   config.InAdvise,
 		prepare: func(c *invocation) (action, error) {
-			o := advise.Options{Nodes: []int{3, 5}, Config: c.advisedConfig(disk, "")}
-			var errs flagErrors
-			errs.addIf(c.HasFlag("disk") && c.HasFlag("sync-latency"), "disk", "is another name for --sync-latency; remove one of them")
-			if err := c.Check(append(errs, out.check(c.Input))...); err != nil {
+			o := advise.Options{Nodes: []int{3, 5}, Config: c.advisedConfig("")}
+			if err := c.Check(out.check(c.Input)); err != nil {
 				return nil, err
 			}
 			base, err := o.Config()
@@ -80,11 +77,7 @@ func (p program) adviseCommand() command {
 				o.Nodes = []int{base.Nodes}
 			}
 			if err := advise.CheckDisk(&base); err != nil {
-				flag := "sync-latency"
-				if c.IsSet("disk") {
-					flag = "disk"
-				}
-				return nil, c.Locate(&config.FieldError{Flag: flag, Msg: err.Error()})
+				return nil, c.Locate(&config.FieldError{Flag: "sync-latency", Msg: err.Error()})
 			}
 			for _, name := range base.Protocols { // The candidates are ranked under the same settings, so each must accept them.
 				if _, err := o.Config("protocol", name); err != nil {
@@ -94,7 +87,7 @@ func (p program) adviseCommand() command {
 			if err := c.chooseProtocols(&o, &base); err != nil {
 				return nil, err
 			}
-			o.Config = c.advisedConfig(disk, o.Main.Name)
+			o.Config = c.advisedConfig(o.Main.Name)
 			c.noEffect = config.NoEffect(c.protocols, c.With("protocol", o.Main.Name))
 			return func(ctx context.Context, ex *execution) (*outcome, error) { return c.advise(ctx, ex, o, *verbose) }, nil
 		},
@@ -131,15 +124,6 @@ func (in *invocation) chooseProtocols(o *advise.Options, base *bench.Config) err
 	return nil
 }
 
-func diskSetting(v config.Value) config.Setting {
-	return config.Setting{
-		Name: "disk", Group: "Cluster",
-		Help: "another name for --sync-latency",
-		Kind: "time|file", Example: "2ms", DefaultHelp: "-",
-		Var: v, Replaces: []string{"sync-latency"},
-	}
-}
-
 // adviseSettings returns the settings of consbench run with this command's defaults.
 func adviseSettings() config.Settings {
 	return config.RunSettings.With(func(s *config.Setting) {
@@ -158,8 +142,6 @@ func adviseSettings() config.Settings {
 		case "cost":
 			s.Help = "cost model for estimating the maximum load"
 			s.DefaultHelp = "\"epyc\", which is built in"
-		case "sync-latency":
-			s.Replaces = []string{"disk"}
 		case "seed":
 			s.Group = "Workload"
 		}
@@ -168,7 +150,7 @@ func adviseSettings() config.Settings {
 
 // advisedConfig returns the function for [advise.Options.Config]. Unless protocol is empty, it replaces the
 // list of --protocol.
-func (in *invocation) advisedConfig(disk config.Value, protocol string) func(own ...string) (bench.Config, error) {
+func (in *invocation) advisedConfig(protocol string) func(own ...string) (bench.Config, error) {
 	return func(own ...string) (bench.Config, error) {
 		var defaults []string
 		add := func(name, value string) {
@@ -182,9 +164,6 @@ func (in *invocation) advisedConfig(disk config.Value, protocol string) func(own
 		add("rate", lightRate)
 		if in.IsSet("topology") {
 			add("client-regions", "all")
-		}
-		if in.IsSet("disk") {
-			defaults = append(defaults, "sync-latency", disk.String())
 		}
 		return in.With(defaults...).With(own...).Config(in.protocols)
 	}

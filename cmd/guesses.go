@@ -24,6 +24,7 @@ var guesses = []struct {
 	{[]string{"connections", "conns", "threads"}, []string{"clients"}},
 	{[]string{"runs", "seeds", "iterations", "trials", "pairs", "repeat"}, countFlags},
 	{[]string{"rtt"}, []string{"delay, which is half the round-trip time"}},
+	{[]string{"disk"}, []string{"sync-latency, which sets how long the disk takes to sync"}},
 	{[]string{"stage", "stages"}, []string{"phase, as in --phase 'ramp 1k/s to 20k/s for 5s'"}},
 	{[]string{"consistency"}, []string{"read-mode, whose modes are linearizable except for stale"}},
 	{[]string{"servers"}, []string{"nodes"}},

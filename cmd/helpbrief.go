@@ -24,7 +24,7 @@ const (
 var commonFlags = map[string]string{
 	"run":              "protocol server exec nodes network rate clients duration fault threshold html",
 	"play":             "protocol nodes topology delay clients duration mix propose fault seed html open",
-	"advise":           "topology disk protocol nodes replica-regions client-regions delay rate mix output html",
+	"advise":           "topology sync-latency protocol nodes replica-regions client-regions delay rate mix output html",
 	"compare":          "nodes network topology rate clients duration fault pairs output html svg",
 	"elections":        "protocol nodes network election-timeout heartbeat delay topology trials figure16 output html svg",
 	"sweep":            "over find-max find-min metrics protocol network topology cost duration output html",

@@ -28,7 +28,7 @@ func withoutLostFiles(f *export.Document, rerun []string) []string {
 	for _, raw := range storedConfigs(f) {
 		c, _ := config.Read(raw)
 		for i, part := range rerun {
-			namesFile := part == "--sync-latency "+config.Quote(c.SyncFile) || part == "--disk "+config.Quote(c.SyncFile)
+			namesFile := part == "--sync-latency "+config.Quote(c.SyncFile)
 			if namesFile && !c.Syncs().IsIn(c.SyncFile) {
 				rerun[i] = "--sync-latency " + config.Quote(c.Syncs().String())
 			}

@@ -89,6 +89,11 @@ func (a *Advice) upgrade() {
 			upgradeLines(r.Versus)
 		}
 	}
+	for i, part := range a.Rerun {
+		if value, ok := strings.CutPrefix(part, "--disk "); ok { // This was another name for the flag.
+			a.Rerun[i] = "--sync-latency " + value
+		}
+	}
 }
 
 // upgrade completes a sample of a run with the given configuration. evidence is [Sample.Overload], or the field that

@@ -85,7 +85,7 @@ func advise(t *testing.T, args ...string) *result.Advice {
 // TestLongAdvice checks that advise finds the obvious placement, and that the commands behind its
 // answers confirm them with another seed. TestSavedReports checks the wording.
 func TestLongAdvice(t *testing.T) {
-	a := advise(t, "--topology", islands, "--disk", "2ms", "--conflicts", "2%", "--protocol", "raft,multipaxos,mencius")
+	a := advise(t, "--topology", islands, "--sync-latency", "2ms", "--conflicts", "2%", "--protocol", "raft,multipaxos,mencius")
 	if p := a.Places[a.Place]; strings.Join(p.Regions, " ") != "oslo riga bonn oslo riga" {
 		t.Errorf("the advice is %d replicas in %v", p.Nodes, p.Regions)
 	}
@@ -255,7 +255,7 @@ func TestLongAdviceForSlowDisk(t *testing.T) {
 			t.Errorf("the report lacks %q: %s", want, report)
 		}
 	}
-	if fixed := succeeds(t, words("advise -p raft -n 3 --rate 10/s --disk 2.67s --quiet")...); strings.Contains(fixed, "raise") {
+	if fixed := succeeds(t, words("advise -p raft -n 3 --rate 10/s --sync-latency 2.67s --quiet")...); strings.Contains(fixed, "raise") {
 		t.Errorf("advise asks for a setting that it chooses itself:\n%s", fixed)
 	}
 }

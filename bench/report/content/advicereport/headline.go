@@ -74,7 +74,7 @@ func guarantees(g finding.Guarantees) (phrases []string) {
 	}
 	switch g.Durability {
 	case finding.InMemory:
-		phrases = append(phrases, "no disk (see --disk)")
+		phrases = append(phrases, "no disk (see --sync-latency)")
 	case finding.Synced, finding.Unsynced:
 		phrases = append(phrases, "the log is "+string(g.Durability))
 	}
