@@ -29,8 +29,7 @@ type changedRun struct {
 	accepted []measure.Metric // the metrics that a baseline of --accept records
 	old, now sampler
 
-	mayBeStale bool // only further seeds differ, and those of the baseline may be from earlier code
-	narrows    bool // a harm to clients that the seeds have not ruled out gets further seeds, even within its margin
+	narrows bool // a harm to clients that the seeds have not ruled out gets further seeds, even within its margin
 }
 
 // noteChanges finds the changed runs of s, which has the given checks, for [exactLayer.judgeChanges].
@@ -229,9 +228,6 @@ func (x *exactLayer) record(g *ledger, c *changedRun, judgements []*judgement) {
 		x.markRest(c.checks, result.JudgedInconclusive)
 	}
 	for _, j := range judgements {
-		if c.mayBeStale && j.verdict != result.JudgedWorse {
-			continue
-		}
 		overSeeds := check{run: c.source.runID(c.first), metric: j.metric, limit: unchanged, ordinaryGap: c.first.OrdinaryGap}
 		j.store(&overSeeds)
 		g.notePossibleHarm(overSeeds, j)

@@ -16,10 +16,6 @@ import (
 // that shows in two of three seeds then passes about once in a hundred times.
 const chanceSeeds = 4
 
-// currentSeedsSince is the first version of the metric definitions whose --update checked all stored seeds. An older
-// baseline may have further seeds from earlier code.
-const currentSeedsSince = 9
-
 // dependsOnChance reports whether a run has rare events, such as elections or lost messages, so that a change to the
 // code may show only in some seeds. first is the run of the first seed.
 func dependsOnChance(c *bench.Config, first *result.Run) bool {
@@ -86,9 +82,8 @@ func (c *changedRun) markLaterChange(n int) bool {
 		if len(differing) == 0 {
 			continue
 		}
-		c.mayBeStale = !c.source.revision && c.source.File.Environment.Definitions < currentSeedsSince
 		for _, k := range c.checks {
-			if slices.Contains(differing, k.metric) && k.hasDefaultLimit() && !c.mayBeStale {
+			if slices.Contains(differing, k.metric) && k.hasDefaultLimit() {
 				k.setFigures(c.figuresIn(seed, k.metric.Name))
 				k.outcome, k.laterSeed = outcomeFail, seed
 				k.note = fmt.Sprintf("with seed %d; the first seed is unchanged", c.old.config.Seed+uint64(seed))

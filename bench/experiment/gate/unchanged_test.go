@@ -82,14 +82,15 @@ func TestUpdateLeavesNoStaleSeed(t *testing.T) {
 	}
 }
 
-func TestStaleSeedsOfAnOlderReleaseFailOnlyIfWorse(t *testing.T) {
+// TestLaterSeedsOfAnOlderBaselineCount checks that the age of a baseline does not make the gate laxer.
+func TestLaterSeedsOfAnOlderBaselineCount(t *testing.T) {
 	path := saveWorkloads(t, new(fakeBuild), crashFlags) + "/a.json"
 	file, _ := result.Load(path)
-	file.Environment.Definitions = currentSeedsSince - 1
+	file.Environment.Definitions = 8
 	if err := writeResult(path, file); err != nil {
 		t.Fatal(err)
 	}
-	for factor, want := range map[float64]string{0.5: result.GatePass, 1.01: result.GatePass, 2: result.GateFail} {
+	for factor, want := range map[float64]string{1: result.GatePass, 1.01: result.GateFail, 2: result.GateFail} {
 		now := &fakeBuild{alter: func(c *bench.Config, r *result.Run) {
 			if c.Seed != bench.Defaults().Seed {
 				r.PerCommit.Messages *= factor
