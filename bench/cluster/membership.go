@@ -26,7 +26,7 @@ func Membership(replicas []ReplicaStatus) (m smr.Membership) {
 // Targets lets a schedule choose among the replicas of a system. It implements fault.View.
 type Targets struct {
 	System     System
-	Leaderless bool     // see [Leader]; it is not an [smr.Routing] because the API of package inject exposes it
+	Leaderless bool     // see [Leader]
 	Regions    []string // by node; nil if the replicas have no regions
 }
 

@@ -98,7 +98,6 @@ type Environment struct {
 	ReplicaGOGC int               `json:"replica_gogc,omitempty"` // in effect where replicas store values, if lower than GOGC
 	ClientGOGC  int               `json:"client_gogc,omitempty"`  // the lowest value in effect for the client of an external cluster, if lower than GOGC
 	Memory      int64             `json:"memory_bytes"`
-	FileSystem  string            `json:"file_system,omitempty"` // never set; the API keeps it for existing programs
 	Modules     map[string]string `json:"modules,omitempty"`
 	Floors      Floors            `json:"floors"`
 }
