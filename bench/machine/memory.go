@@ -6,8 +6,6 @@ import (
 	"math"
 	"runtime/debug"
 	"runtime/metrics"
-	"strconv"
-	"strings"
 	"time"
 )
 
@@ -41,31 +39,6 @@ func RuntimeMemory() int64 {
 func ResidentMemory() int64 {
 	_, resident := memoryInUse()
 	return resident
-}
-
-// sharedMemory reads the physical memory and the cgroup limits from the system files below root.
-func sharedMemory(root string) Memory {
-	kib := counters(read(root, "proc/meminfo"))
-	physical, swap := kib["MemTotal:"]<<10, kib["SwapTotal:"]<<10
-	if physical == 0 {
-		return Memory{}
-	}
-	all := physical + swap
-	both := all
-	for _, dir := range groups(root, "memory") {
-		limit := func(name string) int64 {
-			n, err := strconv.ParseInt(strings.TrimSpace(read(dir, name)), 10, 64)
-			if err != nil { // there is no such file, or it says "max"
-				return math.MaxInt64
-			}
-			return n
-		}
-		physical = min(physical, limit("memory.max"), limit("memory.limit_in_bytes")) // versions 2 and 1
-		swap = min(swap, limit("memory.swap.max"))
-		both = min(both, limit("memory.memsw.limit_in_bytes"))
-	}
-	both = min(both, physical+swap)
-	return Memory{Shared: both, ByCgroup: both < all}
 }
 
 // A MemoryError reports that a task does not fit into memory, or onto a disk.

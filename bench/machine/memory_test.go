@@ -3,41 +3,11 @@ package machine
 import (
 	"context"
 	"errors"
-	"maps"
 	"strings"
 	"testing"
 )
 
 const gib = 1 << 30
-
-func TestSharedMemory(t *testing.T) {
-	const (
-		v1 = "32 31 0:29 / /sys/fs/cgroup/cpu rw - cgroup cgroup rw,cpu\n33 31 0:30 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory\n"
-		v2 = "32 31 0:29 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n"
-	)
-	for name, c := range map[string]struct {
-		files map[string]string
-		want  Memory
-	}{
-		"no cgroup": {nil, Memory{Shared: 9 * gib}},
-		"version 2 without a limit": {map[string]string{
-			"proc/self/cgroup": "0::/a\n", "proc/self/mountinfo": v2, "sys/fs/cgroup/a/memory.max": "max\n",
-		}, Memory{Shared: 9 * gib}},
-		"version 2 with a limit on the parent": {map[string]string{
-			"proc/self/cgroup": "0::/a/b\n", "proc/self/mountinfo": v2,
-			"sys/fs/cgroup/a/b/memory.max": "max\n", "sys/fs/cgroup/a/memory.max": "2147483648\n", "sys/fs/cgroup/a/memory.swap.max": "0\n",
-		}, Memory{Shared: 2 * gib, ByCgroup: true}},
-		"version 1 with swap": {map[string]string{
-			"proc/self/cgroup": "3:memory:/m\n2:cpu:/c\n0::/\n", "proc/self/mountinfo": v1, "sys/fs/cgroup/memory/m/memory.limit_in_bytes": "2147483648\n",
-		}, Memory{Shared: 3 * gib, ByCgroup: true}},
-	} {
-		files := map[string]string{"proc/meminfo": "MemTotal: 8388608 kB\nSwapTotal: 1048576 kB\n"}
-		maps.Copy(files, c.files)
-		if got := sharedMemory(lay(t, files)); got != c.want {
-			t.Errorf("%s: %+v, want %+v", name, got, c.want)
-		}
-	}
-}
 
 func TestMemoryLimitsApply(t *testing.T) {
 	m := Memory{AddressSpace: 4 * gib, Reserved: gib, Shared: 8 * gib, ByCgroup: true}

@@ -2,8 +2,6 @@ package machine
 
 import (
 	"runtime"
-	"strconv"
-	"strings"
 	"time"
 )
 
@@ -39,7 +37,7 @@ func AtOnce() int { return max(1, min(runtime.GOMAXPROCS(0), int(Available().Usa
 // available reads the system files below root. runsOn reports whether the process may run on a
 // processor.
 func available(root string, runsOn func(id int) bool) Processors {
-	all := busy(read(root, "proc/stat"))
+	all := busy(root)
 	p := Processors{Online: len(all), Quota: tightest(root).quota}
 	for id := range all {
 		if runsOn(id) {
@@ -65,7 +63,7 @@ func LoadNow() Load { return loadNow("/", affinity()) }
 
 func loadNow(root string, runsOn func(id int) bool) Load {
 	l := Load{Busy: -1}
-	for id, t := range busy(read(root, "proc/stat")) {
+	for id, t := range busy(root) {
 		if runsOn(id) {
 			l.Busy = max(l.Busy, 0) + t
 		}
@@ -83,35 +81,4 @@ func (l Load) Since(before Load) Load {
 		l.Busy, before.Busy = 0, 0
 	}
 	return Load{l.Busy - before.Busy, l.Periods - before.Periods, l.Throttled - before.Throttled}
-}
-
-// busy parses /proc/stat and returns the busy time of each processor. A line has the name, then the
-// ticks of user, nice, system, idle, iowait, irq, softirq and steal (proc(5)). Guest time is included
-// in user.
-func busy(stat string) map[int]time.Duration {
-	const tick = 10 * time.Millisecond // USER_HZ is 100 on every architecture that Go runs on
-	all := map[int]time.Duration{}
-lines:
-	for line := range strings.Lines(stat) {
-		f := strings.Fields(line)
-		if len(f) < 9 || !strings.HasPrefix(f[0], "cpu") {
-			continue
-		}
-		id, err := strconv.Atoi(f[0][len("cpu"):])
-		if err != nil {
-			continue // the sum of all
-		}
-		sum := time.Duration(0)
-		for i, ticks := range f[1:9] {
-			n, err := strconv.ParseInt(ticks, 10, 64)
-			if err != nil || n < 0 {
-				continue lines
-			}
-			if i != 3 && i != 4 { // idle, iowait
-				sum += time.Duration(n) * tick
-			}
-		}
-		all[id] = sum
-	}
-	return all
 }

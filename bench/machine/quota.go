@@ -3,7 +3,6 @@ package machine
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -22,41 +21,6 @@ func tightest(root string) (g group) {
 		}
 	}
 	return g
-}
-
-// groups returns the directories of this program's control groups, from its own up to the
-// highest that can be seen from here. /proc/self/cgroup has the path of the group in its
-// hierarchy, /proc/self/mountinfo where that is mounted (cgroups(7),
-// proc_pid_mountinfo(5)). A controller is in one hierarchy only: of version 1, if
-// there is one that has it.
-func groups(root, controller string) (dirs []string) {
-	controls := func(list string) bool { return slices.Contains(strings.Split(list, ","), controller) }
-	path, kind := "", ""
-	for line := range strings.Lines(read(root, "proc/self/cgroup")) {
-		if f := strings.SplitN(strings.TrimSpace(line), ":", 3); len(f) == 3 && (controls(f[1]) || f[0] == "0" && path == "") {
-			path, kind = f[2], "cgroup"
-			if f[0] == "0" {
-				kind = "cgroup2"
-			}
-		}
-	}
-	unescape := strings.NewReplacer(`\040`, " ", `\134`, `\`)
-	for line := range strings.Lines(read(root, "proc/self/mountinfo")) {
-		mount, system, _ := strings.Cut(line, " - ")
-		m, s := strings.Fields(mount), strings.Fields(system) // ..., root, mount point, ...; type, source, options
-		if len(m) < 5 || len(s) < 3 || s[0] != kind || kind == "cgroup" && !controls(s[2]) {
-			continue
-		}
-		below, err := filepath.Rel(unescape.Replace(m[3]), path)
-		if err != nil || strings.HasPrefix(below, "..") || strings.HasPrefix(path, "/..") {
-			continue // another part of the hierarchy is mounted here
-		}
-		for ; below != "."; below = filepath.Dir(below) {
-			dirs = append(dirs, filepath.Join(root, unescape.Replace(m[4]), below))
-		}
-		return append(dirs, filepath.Join(root, unescape.Replace(m[4])))
-	}
-	return nil
 }
 
 // quota returns the CPU quota of a cgroup in processors, or 0 if there is none. The kernel renews the

@@ -1,19 +1,44 @@
 package machine
 
 import (
-	"fmt"
 	"math"
-	"os"
+	"strconv"
+	"strings"
 
 	"golang.org/x/sys/unix"
 )
 
-func cpuModel() string { return modelInCPUInfo(read("/", "proc/cpuinfo")) }
-
-func physicalMemory() int64 { return counters(read("/", "proc/meminfo"))["MemTotal:"] << 10 }
+func physicalMemory() int64 {
+	physical, _ := installedMemory("/")
+	return physical
+}
 
 // systemMemory returns the limit that all processes share.
 func systemMemory() Memory { return sharedMemory("/") }
+
+// sharedMemory reads the physical memory and the cgroup limits from the system files below root.
+func sharedMemory(root string) Memory {
+	physical, swap := installedMemory(root)
+	if physical == 0 {
+		return Memory{}
+	}
+	all := physical + swap
+	both := all
+	for _, dir := range groups(root, "memory") {
+		limit := func(name string) int64 {
+			n, err := strconv.ParseInt(strings.TrimSpace(read(dir, name)), 10, 64)
+			if err != nil { // there is no such file, or it says "max"
+				return math.MaxInt64
+			}
+			return n
+		}
+		physical = min(physical, limit("memory.max"), limit("memory.limit_in_bytes")) // versions 2 and 1
+		swap = min(swap, limit("memory.swap.max"))
+		both = min(both, limit("memory.memsw.limit_in_bytes"))
+	}
+	both = min(both, physical+swap)
+	return Memory{Shared: both, ByCgroup: both < all}
+}
 
 // addressSpaceLimit returns RLIMIT_AS in bytes, or 0 if there is no limit.
 func addressSpaceLimit() int64 {
@@ -22,17 +47,6 @@ func addressSpaceLimit() int64 {
 		return 0
 	}
 	return int64(limit.Cur)
-}
-
-// memoryInUse returns the bytes of address space that this process has mapped, and how many bytes of
-// its own are resident. Both are 0 if they are unknown.
-func memoryInUse() (mapped, resident int64) {
-	var files int64
-	pageSize := int64(os.Getpagesize())
-	if _, err := fmt.Sscan(read("/", "proc/self/statm"), &mapped, &resident, &files); err != nil {
-		return 0, 0
-	}
-	return mapped * pageSize, (resident - files) * pageSize
 }
 
 // affinity reports which processors this process may run on. It allows all of them if there are too

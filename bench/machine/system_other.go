@@ -2,7 +2,10 @@
 
 package machine
 
-import "runtime/metrics"
+import (
+	"runtime/metrics"
+	"time"
+)
 
 // addressSpaceLimit returns 0, because the limit is unknown on this platform.
 func addressSpaceLimit() int64 { return 0 }
@@ -16,5 +19,11 @@ func memoryInUse() (mapped, resident int64) {
 	return mapped, mapped - int64(released[0].Value.Uint64())
 }
 
-// affinity selects no processor of /proc/stat, because that file describes only Linux.
+// busy returns nothing, because the load of the processors is unknown on this platform.
+func busy(string) map[int]time.Duration { return nil }
+
+// groups returns nothing, because only Linux has control groups.
+func groups(_, _ string) []string { return nil }
+
+// affinity selects no processor, because [busy] lists none.
 func affinity() (runsOn func(id int) bool) { return func(int) bool { return false } }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/consbench/consbench/bench/support/child"
@@ -72,6 +73,7 @@ func tcpSockets() iter.Seq2[inode, ports] {
 }
 
 // readSocketTable passes the sockets in one file to yield. It returns false as soon as yield does.
+// procfs has deprecated its reader of these files in favour of netlink, which not every kernel supports.
 func readSocketTable(path string, yield func(inode, ports) bool) bool {
 	const localColumn, remoteColumn, inodeColumn = 1, 2, 9
 	table, err := os.Open(path)
@@ -108,10 +110,12 @@ func socketsOf(leader int, tree bool) (sockets []inode) {
 		pids = child.Tree(leader)
 	}
 	for _, pid := range pids {
-		dir := fmt.Sprintf("/proc/%d/fd/", pid)
-		files, _ := os.ReadDir(dir) // The process may have exited.
-		for _, file := range files {
-			target, _ := os.Readlink(dir + file.Name())
+		process, err := procfs.NewProc(pid)
+		if err != nil {
+			continue // The process has exited.
+		}
+		targets, _ := process.FileDescriptorTargets()
+		for _, target := range targets {
 			if number, ok := strings.CutPrefix(target, "socket:["); ok {
 				sockets = append(sockets, inode(strings.TrimSuffix(number, "]")))
 			}

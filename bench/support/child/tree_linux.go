@@ -1,11 +1,10 @@
 package child
 
 import (
-	"bytes"
-	"fmt"
 	"os"
 	"slices"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/consbench/consbench/bench/support/proctree"
@@ -42,8 +41,12 @@ func groupRuns(p *os.Process) bool {
 		return false
 	}
 	return slices.ContainsFunc(Tree(p.Pid), func(pid int) bool {
-		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-		isZombie := bytes.Contains(status, []byte("\nState:\tZ")) && bytes.Contains(status, []byte("\nThreads:\t1\n"))
+		process, err := procfs.NewProc(pid)
+		if err != nil {
+			return false
+		}
+		stat, err := process.Stat()
+		isZombie := stat.State == "Z" && stat.NumThreads == 1
 		return err == nil && !isZombie
 	})
 }

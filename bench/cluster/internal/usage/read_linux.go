@@ -1,13 +1,11 @@
 package usage
 
 import (
-	"bytes"
 	"errors"
-	"fmt"
 	"os"
-	"strings"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -55,27 +53,20 @@ func cpuTime(pid int) (smr.Time, error) {
 
 // childrenTime returns the user and system time of the children that a process has waited for.
 func childrenTime(pid int) (smr.Time, error) {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	process, err := procfs.NewProc(pid)
 	if err != nil {
 		return 0, err
 	}
-	// proc_pid_stat(5) numbers the fields from 1. The second is a name in parentheses, which may
-	// contain any character.
-	const firstAfterName, childUserTime = 3, 16
-	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-	fields = fields[min(childUserTime-firstAfterName, len(fields)):]
-	var user, system int64
-	if _, err := fmt.Sscan(strings.Join(fields, " "), &user, &system); err != nil {
-		return 0, fmt.Errorf("/proc/%d/stat: %w", pid, err)
-	}
-	return smr.Time(user+system) * clockTick, nil
+	stat, err := process.Stat()
+	return smr.Time(stat.CUTime+stat.CSTime) * clockTick, err
 }
 
 // peakRSS returns the peak resident set size of a process in bytes, or 0 if it has exited.
 func peakRSS(pid int) int64 {
-	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	_, value, _ := strings.Cut(string(status), "\nVmHWM:")
-	var kibibytes int64
-	_, _ = fmt.Sscan(value, &kibibytes)
-	return kibibytes << 10
+	process, err := procfs.NewProc(pid)
+	if err != nil {
+		return 0
+	}
+	status, _ := process.NewStatus()
+	return int64(status.VmHWM)
 }

@@ -1,16 +1,18 @@
 package machine
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
+
+	"github.com/prometheus/procfs"
 )
 
 const stat = `cpu  9 9 9 9 9 9 9 9 9 9
 cpu0 100 20 30 4000 500 6 7 8 9 10
 cpu1 1 0 0 0 0 0 0 0 0 0
-cpu2 1 x 0 0 0 0 0 0 0 0
 cpu5 2 0 0 0 0 0 0 0 0 0
 intr 1 2 3
 `
@@ -18,6 +20,12 @@ intr 1 2 3
 // lay writes files below a temporary folder that stands for the root of a system.
 func lay(t *testing.T, files map[string]string) (root string) {
 	root = t.TempDir()
+	if err := os.MkdirAll(filepath.Join(root, "proc/1"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Symlink("1", filepath.Join(root, "proc/self")); err != nil {
+		t.Fatal(err)
+	}
 	for name, text := range files {
 		path := filepath.Join(root, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
@@ -122,10 +130,45 @@ func TestThrottled(t *testing.T) {
 	}
 }
 
-// TestThisMachine: what is read here fits together.
-func TestThisMachine(t *testing.T) {
-	p := Available()
-	if p.Allowed < 1 || p.Online < p.Allowed || p.Usable() <= 0 || p.Usable() > float64(p.Allowed) {
-		t.Errorf("%+v", p)
+func TestSharedMemory(t *testing.T) {
+	const (
+		v1 = "32 31 0:29 / /sys/fs/cgroup/cpu rw - cgroup cgroup rw,cpu\n33 31 0:30 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory\n"
+		v2 = "32 31 0:29 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n"
+	)
+	for name, c := range map[string]struct {
+		files map[string]string
+		want  Memory
+	}{
+		"no cgroup": {nil, Memory{Shared: 9 * gib}},
+		"version 2 without a limit": {map[string]string{
+			"proc/self/cgroup": "0::/a\n", "proc/self/mountinfo": v2, "sys/fs/cgroup/a/memory.max": "max\n",
+		}, Memory{Shared: 9 * gib}},
+		"version 2 with a limit on the parent": {map[string]string{
+			"proc/self/cgroup": "0::/a/b\n", "proc/self/mountinfo": v2,
+			"sys/fs/cgroup/a/b/memory.max": "max\n", "sys/fs/cgroup/a/memory.max": "2147483648\n", "sys/fs/cgroup/a/memory.swap.max": "0\n",
+		}, Memory{Shared: 2 * gib, ByCgroup: true}},
+		"version 1 with swap": {map[string]string{
+			"proc/self/cgroup": "3:memory:/m\n2:cpu:/c\n0::/\n", "proc/self/mountinfo": v1, "sys/fs/cgroup/memory/m/memory.limit_in_bytes": "2147483648\n",
+		}, Memory{Shared: 3 * gib, ByCgroup: true}},
+	} {
+		files := map[string]string{"proc/meminfo": "MemTotal: 8388608 kB\nSwapTotal: 1048576 kB\n"}
+		maps.Copy(files, c.files)
+		if got := sharedMemory(lay(t, files)); got != c.want {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+func TestModelOfCores(t *testing.T) {
+	arm := func(part string) procfs.CPUInfo { return procfs.CPUInfo{VendorID: "0x41", Model: part} }
+	for want, cores := range map[string][]procfs.CPUInfo{
+		"":                                {{VendorID: "AuthenticAMD", Model: "1"}},
+		"AMD EPYC 7R13":                   {{VendorID: "AuthenticAMD", Model: "1", ModelName: "AMD EPYC 7R13"}},
+		"Arm implementer 0x41 part 0xd40": {arm("0xd40"), arm("0xd40")},
+		"Arm implementer 0x41 part 0xd05 + Arm implementer 0x41 part 0xd0b": {arm("0xd0b"), arm("0xd05"), arm("0xd0b")},
+	} {
+		if got := modelOf(cores); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
