@@ -228,7 +228,7 @@ func (e Estimate) Visible(power float64) float64 {
 }
 
 func visible(spread float64, pairs int, confidence, power float64) float64 {
-	if c, _ := critical(pairs, (1-confidence)/2); c == 0 || pairs < MinPairs { // below, t is not exact enough
+	if c, _ := critical(pairs, (1-confidence)/2); c == 0 || pairs < MinPairs {
 		return math.Inf(1)
 	}
 	v := pairs - 1

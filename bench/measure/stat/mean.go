@@ -7,20 +7,6 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// studentP returns the two-sided p-value of t with v degrees of freedom. It inverts
-// [studentQuantile] by bisection, so that p-values and intervals agree.
-func studentP(t float64, v int) float64 {
-	low, high := 0.0, 1.0
-	for range 48 {
-		if p := (low + high) / 2; studentQuantile(1-p/2, v) > t {
-			low = p
-		} else {
-			high = p
-		}
-	}
-	return high
-}
-
 // MeanRatio estimates the ratio of the arithmetic means of paired, non-negative values. Unlike [Paired], it
 // gives a minority of the pairs their full weight, so it suits outcomes that fall into separate clusters.
 //

@@ -129,15 +129,3 @@ func computePMF(n int) []float64 {
 func normalCDF(z float64) float64 { return math.Erfc(-z/math.Sqrt2) / 2 }
 
 func normalQuantile(p float64) float64 { return -math.Sqrt2 * math.Erfcinv(2*p) }
-
-// studentQuantile is the p-quantile of Student's t with v degrees of freedom, to
-// three digits from v = 5 on (Abramowitz and Stegun, 26.7.5).
-func studentQuantile(p float64, v int) float64 {
-	z, n := normalQuantile(p), float64(v)
-	z2 := z * z
-	g1 := (z2 + 1) * z / 4
-	g2 := ((5*z2+16)*z2 + 3) * z / 96
-	g3 := (((3*z2+19)*z2+17)*z2 - 15) * z / 384
-	g4 := ((((79*z2+776)*z2+1482)*z2-1920)*z2 - 945) * z / 92160
-	return z + (g1+(g2+(g3+g4/n)/n)/n)/n
-}

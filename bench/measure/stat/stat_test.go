@@ -129,7 +129,7 @@ func TestBruteForce(t *testing.T) {
 	}
 }
 
-// TestStudent holds the series against the tables.
+// TestStudent compares the quantiles and the p-values with tables and closed forms.
 func TestStudent(t *testing.T) {
 	for _, c := range []struct {
 		p    float64
@@ -137,10 +137,19 @@ func TestStudent(t *testing.T) {
 		want float64
 	}{
 		{.975, 5, 2.5706}, {.975, 10, 2.2281}, {.975, 19, 2.0930}, {.95, 5, 2.0150}, {.95, 19, 1.7291}, {.995, 19, 2.8609}, {.975, 120, 1.9799}, {.5, 7, 0},
+		{.025, 5, -2.5706}, {.975, 1, 12.7062}, {.975, 2, 4.3027}, {.9995, 5, 6.8688}, {.99999, 5, 15.5469},
 	} {
-		if got := studentQuantile(c.p, c.v); !near(got, c.want, 2e-3) {
+		if got := studentQuantile(c.p, c.v); math.Abs(got-c.want) > 1e-4 {
 			t.Errorf("t(%g; %d) = %g, want %g", c.p, c.v, got, c.want)
 		}
+		// An interval must exclude 0 exactly when the p-value is significant.
+		tails := 2 * min(c.p, 1-c.p)
+		if got := studentP(studentQuantile(c.p, c.v), c.v); math.Abs(got/tails-1) > 1e-10 {
+			t.Errorf("the p-value of t(%g; %d) is %g, want %g", c.p, c.v, got, tails)
+		}
+	}
+	if got := studentP(math.Inf(1), 5); got != 0 {
+		t.Errorf("a difference without any spread has the p-value %g", got)
 	}
 }
 
