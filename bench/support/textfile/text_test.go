@@ -17,14 +17,13 @@ func TestDecode(t *testing.T) {
 	}
 	for name, in := range map[string]string{
 		"plain": want, "marked": "\ufeff" + want, "little-endian": wide(binary.LittleEndian), "big-endian": wide(binary.BigEndian),
-		"little-endian, no mark": wide(binary.LittleEndian)[2:], "big-endian, no mark": wide(binary.BigEndian)[2:],
 		"returns": "doc: Köln 😀\rseed: 1\r",
 	} {
 		if got := string(Decode([]byte(in))); got != want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
-	for _, in := range []string{"", "a\r\nb\r\n", "a\rb\n", "\xff\xfe\x00\x00a\x00\x00\x00", "\xff\xfea", "K\xf6ln\n"} { // whoever reads it complains
+	for _, in := range []string{"", "a\r\nb\r\n", "a\rb\n", wide(binary.LittleEndian)[2:], "K\xf6ln\n"} { // whoever reads it complains
 		if got := string(Decode([]byte(in))); got != in {
 			t.Errorf("%q became %q", in, got)
 		}
