@@ -1,36 +1,45 @@
 package child
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
 )
 
-// wordPart matches a character or a quotation within a word of a shell command, or the operator in 2>&1.
-const wordPart = `(?:[<>]&|[^\s'"\\;&|()#\x60]|'[^']*'|"(?:[^"\\]|\\.)*"|\\.)`
+// shellBuiltins are the commands that run programs, or end the shell, and that exec cannot start.
+var shellBuiltins = []string{"exec", "eval", "command", "source", "exit", "."}
 
-// lastProgram matches simple commands that are joined by &&. It captures the first word of the last one
-// that is not an assignment.
-var lastProgram = regexp.MustCompile(`^(?:(?:` + wordPart + `| )+&&)* *` +
-	`(?:\w+=` + wordPart + `* +)*` +
-	`(` + wordPart + `+)(?:` + wordPart + `| )*$`)
-
-// ShellScript returns the argument of sh -c that runs a long-lived command. In a simple command, or several
-// that are joined by &&, the last program replaces the shell, so that the exit status and the resource usage
-// of the process are its own. ShellScript then also returns the word that names that program. Any other
-// command stays unchanged.
+// ShellScript returns the argument of sh -c that runs a long-lived command. In a simple command, or one that
+// follows &&, the program replaces the shell, so that the exit status and the resource usage of the process
+// are its own. ShellScript then also returns the word that names that program. Any other command stays unchanged.
 func ShellScript(command string) (script, program string) {
-	match := lastProgram.FindStringSubmatchIndex(command)
-	if match == nil {
+	word := lastProgram(command)
+	if word == nil {
 		return command, ""
 	}
-	start, end := match[2], match[3]
+	start, end := word.Pos().Offset(), word.End().Offset()
 	program = command[start:end]
-	if slices.Contains([]string{"exec", "eval", "command", "source", "exit", ".", "!"}, program) {
-		return command, "" // These are part of the shell.
+	if slices.Contains(shellBuiltins, program) {
+		return command, ""
 	}
 	return command[:start] + "exec " + command[start:], program
 }
 
-// Quote quotes a word for any POSIX shell.
-func Quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
+// lastProgram returns the word that names the program which can replace the shell, or nil. It leaves errors of syntax
+// to the shell.
+func lastProgram(command string) *syntax.Word {
+	file, err := syntax.NewParser(syntax.Variant(syntax.LangPOSIX)).Parse(strings.NewReader(command), "")
+	if err != nil || len(file.Stmts) != 1 || file.Stmts[0].Background {
+		return nil
+	}
+	last := file.Stmts[0]
+	if list, ok := last.Cmd.(*syntax.BinaryCmd); ok && list.Op == syntax.AndStmt {
+		last = list.Y // The operator is left-associative.
+	}
+	call, isSimple := last.Cmd.(*syntax.CallExpr)
+	if !isSimple || last.Negated || len(call.Args) == 0 {
+		return nil
+	}
+	return call.Args[0]
+}
