@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/shellword"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -99,19 +98,8 @@ func (a *ambiguity) explain(read reader, made choice) error {
 	return fileStart.Errorf("%s; choose a reading:%s", a.question, text)
 }
 
-var plainArgument = regexp.MustCompile(`^[\w@+=.,:/-]+$`)
-
-// quoteArgument returns a name as a shell takes it. It escapes control characters and shortens a very long name.
-func quoteArgument(name string) string {
-	name = fmt.Sprintf("%.200s", name)
-	if plainArgument.MatchString(name) {
-		return name
-	}
-	if strings.ContainsFunc(name, func(r rune) bool { return !strconv.IsGraphic(r) }) {
-		name = strings.Trim(strconv.Quote(name), `"`)
-	}
-	return "'" + strings.ReplaceAll(name, "'", `'\''`) + "'"
-}
+// quoteArgument quotes a name for a shell. It shortens a very long name.
+func quoteArgument(name string) string { return shellword.Quote(fmt.Sprintf("%.200s", name)) }
 
 // summary describes the load of all of r.
 func (r *recording) summary() string {

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/consbench/consbench/bench/cluster/service/servers"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 // A system describes how the conformance suite deploys and observes one kind of server. None of it
@@ -104,7 +104,7 @@ func deploy(t testing.TB, s *system, with settings) *deployment {
 		must(t, err)
 		serve := "exec env " + s.env + " " + s.program
 		for _, arg := range args {
-			serve += " " + servers.Quote(arg)
+			serve += " " + shellword.QuotePOSIX(arg)
 		}
 		must(t, os.WriteFile(filepath.Join(n.dir, "serve"), []byte(serve+"\n"), 0o600))
 		fmt.Fprintf(&names, "%s | %s) cd %[1]s ;;\n", n.name, n.client) // ZooKeeper's servers have no names
@@ -173,7 +173,7 @@ func (d *deployment) endpoints() (all []string) {
 
 // command returns the fault command for an action of controlScript.
 func (d *deployment) command(action string) string {
-	return fmt.Sprintf("sh %s %s {node}", servers.Quote(filepath.Join(d.dir, "control")), action)
+	return fmt.Sprintf("sh %s %s {node}", shellword.QuotePOSIX(filepath.Join(d.dir, "control")), action)
 }
 
 // control applies an action of controlScript to a node.

@@ -19,6 +19,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 // tool is one of the field's load generators. In its commands, PORT and CONNECTIONS stand for numbers, and SCRIPT for
@@ -75,8 +76,8 @@ end`,
 // medians of its iterations. It needs wrk, Redis, pgbench and sysbench, and a quiet machine.
 func BenchmarkClient(b *testing.B) {
 	dir := b.TempDir()
-	shell(b, ".", "go build -o "+child.Quote(dir))
-	shell(b, "../../cmd/consbench", "go build -o "+child.Quote(dir))
+	shell(b, ".", "go build -o "+shellword.QuotePOSIX(dir))
+	shell(b, "../../cmd/consbench", "go build -o "+shellword.QuotePOSIX(dir))
 	for _, t := range tools {
 		for _, connections := range t.connections {
 			b.Run(fmt.Sprintf("%s/connections=%d", t.name, connections), func(b *testing.B) {
@@ -143,7 +144,7 @@ func (t *tool) run(b *testing.B, dir string, connections int) (rate, serverBusy 
 	_, port, _ := net.SplitHostPort(ports.Addresses[0])
 	script := filepath.Join(dir, "script")
 	write(b, script, t.script)
-	fill := strings.NewReplacer("PORT", port, "CONNECTIONS", strconv.Itoa(connections), "SCRIPT", child.Quote(script)).Replace
+	fill := strings.NewReplacer("PORT", port, "CONNECTIONS", strconv.Itoa(connections), "SCRIPT", shellword.QuotePOSIX(script)).Replace
 
 	server := exec.Command("/bin/sh", "-c", "exec "+fill(t.server))
 	server.Dir = dir

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 // A session is the state of one connection.
@@ -79,7 +79,7 @@ func main() {
 		if err != nil {
 			log.Fatal(err)
 		}
-		fmt.Printf("start: >-\n  exec %s %s {client}\n%s", child.Quote(program), os.Args[2], p.requests)
+		fmt.Printf("start: >-\n  exec %s %s {client}\n%s", shellword.QuotePOSIX(program), os.Args[2], p.requests)
 		return
 	}
 	p, ok := protocols[os.Args[1]]

@@ -13,7 +13,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/shellword"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
@@ -82,7 +82,7 @@ func inShell(before, value string) string {
 	}
 	open := before[len(closedQuotes.FindString(before)):]
 	quote := open[:min(len(open), 1)]
-	return quote + child.Quote(value) + quote
+	return quote + shellword.QuotePOSIX(value) + quote
 }
 
 // encodings holds what may follow the colon in a placeholder.

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/secret"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 // Hook is a pair of shell commands that start and end a server fault. In both, {node} is replaced
@@ -66,7 +67,11 @@ func (h *Hooks) Strike(kind cluster.FaultKind, id smr.NodeID, name string) error
 	if strings.Contains(name, "://") || slices.Contains(h.endpoints, name) { // a server without a name is known by its endpoint
 		name = secret.WithoutLogin(name)
 	}
-	place := strings.NewReplacer("{node}", Quote(name), "{host}", Quote(host(h.endpoints[id-1])), "{id}", fmt.Sprint(uint32(id)))
+	place := strings.NewReplacer(
+		"{node}", shellword.QuotePOSIX(name),
+		"{host}", shellword.QuotePOSIX(host(h.endpoints[id-1])),
+		"{id}", fmt.Sprint(uint32(id)),
+	)
 	hook := h.hooks[kind]
 	g, err := newGuard(place.Replace(hook.End))
 	if err != nil {
@@ -111,6 +116,3 @@ func host(endpoint string) string {
 	}
 	return strings.Trim(endpoint, "[]")
 }
-
-// Quote quotes s as one shell word.
-func Quote(s string) string { return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'" }

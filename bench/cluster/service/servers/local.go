@@ -21,6 +21,7 @@ import (
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 // Local is a set of servers that a run started on this machine's loopback interface.
@@ -82,7 +83,7 @@ func endAll(dir string) string {
 	kill -s KILL -- "-$pid" 2>/dev/null || kill -s KILL "$pid" 2>/dev/null
 done
 rm -rf %[1]s 2>/dev/null || { sleep 1; rm -rf %[1]s; }`
-	return fmt.Sprintf(script, Quote(dir))
+	return fmt.Sprintf(script, shellword.QuotePOSIX(dir))
 }
 
 func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 // BuildProgram runs the shell command of --build in dir. An empty command does nothing. name says
@@ -63,7 +64,7 @@ func (b *Binary) PrepareProgram(ctx context.Context, build, command string) (*Pr
 	})
 	script, _ := child.ShellScript(command)
 	return &Prepared{
-		Command:  "/bin/sh -c " + child.Quote("cd "+child.Quote(dir)+" || exit; "+script),
+		Command:  "/bin/sh -c " + shellword.QuotePOSIX("cd "+shellword.QuotePOSIX(dir)+" || exit; "+script),
 		original: command, revision: b.name, namesOwnFile: inCheckout && !inWorkingTree,
 	}, nil
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program/internal/host"
 	"github.com/consbench/consbench/bench/cluster/program/internal/process"
 	"github.com/consbench/consbench/bench/internal/described"
-	"github.com/consbench/consbench/bench/support/child"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 // Launch implements [gateway.Adapter].
@@ -139,7 +139,7 @@ func (n *node) commandsOf(s *described.Server) []string {
 // serverSpec says how to start the latest incarnation of a described server.
 func (n *node) serverSpec() processes.Spec {
 	d := n.server.Description
-	prelude := "exec >&2; cd " + child.Quote(d.Dir()) + " || exit\n"
+	prelude := "exec >&2; cd " + shellword.QuotePOSIX(d.Dir()) + " || exit\n"
 	spec := processes.Spec{Commands: lists.Map(n.serverCommands(), func(c string) []string { return process.InShell(prelude, c) })}
 	spec.Env, _ = d.Environment()
 	if n.server.HasSecrets() {
