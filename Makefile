@@ -13,7 +13,7 @@ TIME    ?= # a time limit for make soak, such as 10m
 SOAK    ?= # flags of tools/soak, such as -long or -only flow
 BASE    ?= # the revision from which make check counts changes, such as main (default: HEAD)
 RACE    ?= # the packages of make race, such as ./bench/wal (default: all with concurrency)
-ALL     ?= # 1 adds the tests in .ci/variants, all releases to make api, and all descriptions to make help
+ALL     ?= # 1 adds the tests in .ci/variants, and all descriptions to make help
 AGAINST ?= f0af4a1f
 SPEED   ?= # flags of tools/speed, such as -budget 40m
 
@@ -22,7 +22,7 @@ SPEED   ?= # flags of tools/speed, such as -budget 40m
 export GOFLAGS := $(filter-out -trimpath,$(shell $(GO) env GOFLAGS)) -trimpath
 export CGO_ENABLED ?= 0
 
-.PHONY: accuracy help run build install test long integration examples short race lint lint-python api vuln fuzz
+.PHONY: accuracy help run build install test long integration examples short race lint lint-python manual vuln fuzz
 .PHONY: bench soak speed prerelease kill conformance overlay mutants gate-trial exec-trial library-trial live-trial table
 .PHONY: docs cluster browser pages peers failover etcd groups disk pictures everywhere dist clean
 .PHONY: check gofmt concurrent-packages program figures figures-unchanged drivers timed nightly release-files reference
@@ -170,8 +170,8 @@ lint-python: ## ci: run flake8 and mypy on the examples
 	flake8 --max-line-length 120 examples
 	mypy --strict --cache-dir bin/mypy examples
 
-api: ## ci: compare the Go API with the last release (ALL=1: with every release)
-	@GO='$(GO)' .ci/api $(if $(strip $(ALL)),,--last)
+manual: ## ci: compile the Go programs in the manual of the last release
+	@GO='$(GO)' .ci/manual '$(AGAINST)'
 
 vuln: ## slow: run govulncheck (needs network access)
 	$(TOOL) govulncheck ./...
@@ -188,7 +188,7 @@ soak: ## slow: run the randomized tests on many seeds (30 minutes; 5 hours with 
 speed: ## compare the speed with the last release (on a quiet machine)
 	$(GO) run -C tools ./speed -against '$(AGAINST)' $(SPEED)
 
-NIGHTLY := soak api figures-unchanged long integration race examples exec-trial browser release-files fuzz conformance \
+NIGHTLY := soak figures-unchanged long integration race examples exec-trial browser release-files fuzz conformance \
   everywhere
 
 nightly: ## run the soak and the other slow checks (several hours)

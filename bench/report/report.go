@@ -1,7 +1,7 @@
 // Package report formats benchmark results. [Table] writes the text report that
 // "consbench run --verbose" prints, and [JSON] writes a result in the format of stored files.
 //
-// This package is the stable API for programs outside this module. The wording of a report may
+// This package is the API for programs outside this module. The wording of a report may
 // change between releases; its capitalized labels and metric names do not. To process results, read
 // the JSON.
 //

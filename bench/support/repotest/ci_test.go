@@ -73,10 +73,10 @@ func TestIntegrationResume(t *testing.T) {
 		},
 		{".ci/run --resume", []string{"long " + skipped, "make race without the cache", allPassed}, "make long"},
 		{"CI=true .ci/run --resume", []string{"go clean -testcache", "make long", allPassed}, skipped},
-		{"FAILING='make api' .ci/run api test", []string{"make test without the cache", "1 passed, 1 failed"}, "make long"},
+		{"FAILING='make manual' .ci/run manual test", []string{"make test without the cache", "1 passed, 1 failed"}, "make long"},
 		{
 			"echo fix >>source && .ci/run --resume",
-			[]string{"make api", "make test with the cache", "make integration without the cache", allPassed}, skipped,
+			[]string{"make manual", "make test with the cache", "make integration without the cache", allPassed}, skipped,
 		},
 		{"echo new >untracked && .ci/run --resume", []string{allPassed}, skipped},
 		{"echo more >>untracked && .ci/run --resume", []string{allPassed}, skipped},
