@@ -74,6 +74,7 @@ func Select(value string, s Selection) (*Trace, *Reading, error) {
 		}
 	}
 	p := files[value].part(s)
+	p.err = textfile.WithEncodingAdvice(p.err, files[value].data)
 	if _, hasPosition := errors.AsType[*sheet.Error](p.err); hasPosition {
 		return nil, nil, fmt.Errorf("%s:%w", value, p.err)
 	} else if p.err != nil {

@@ -58,7 +58,7 @@ func readFile(path string) (*Distribution, error) {
 		path = fmt.Sprintf("%s:%d", path, at.line)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("%s: %w", path, textfile.WithEncodingAdvice(err, data))
 	}
 	return d, nil
 }

@@ -21,6 +21,12 @@ func Parse(r io.Reader) (*Matrix, error) {
 	if err != nil {
 		return nil, fmt.Errorf("1:1: %w", err)
 	}
+	m, err := parseText(data)
+	return m, textfile.WithEncodingAdvice(err, data)
+}
+
+// parseText is like [Parse] for the contents of a file.
+func parseText(data []byte) (*Matrix, error) {
 	t, err := cells(data)
 	if err != nil {
 		return nil, err

@@ -4,6 +4,7 @@ package textfile
 
 import (
 	"bytes"
+	"fmt"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/unicode"
@@ -25,4 +26,14 @@ func Decode(data []byte) []byte {
 		data = bytes.ReplaceAll(data, []byte{'\r'}, []byte{'\n'})
 	}
 	return data
+}
+
+// WithEncodingAdvice adds a fix to the error of a parser if its input, data, may be UTF-16 without a byte-order mark.
+// err may be nil.
+func WithEncodingAdvice(err error, data []byte) error {
+	startHasZero := bytes.Contains(data[:min(len(data), 2)], []byte{0})
+	if err == nil || !startHasZero {
+		return err
+	}
+	return fmt.Errorf("%w; the file contains zero bytes, so if it is in UTF-16, save it as UTF-8", err)
 }
