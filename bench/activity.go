@@ -62,7 +62,7 @@ func (s *activitySampler) read() {
 	if s.source != nil {
 		s.source.ReadActivity(&s.reading)
 	} else if s.live {
-		s.reading.Runner[activity.MachineTime] = float64(machine.LoadNow().Busy)
+		s.reading.Runner[activity.MachineTime] = float64(machine.Busy())
 	}
 }
 

@@ -68,9 +68,9 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 	r.lags = r.newLagSampler()
 	r.heap.Exclude(func() int64 { return r.sampler.bytes() + r.lags.bytes() })
 	r.watchOutages()
+	load := machine.LoadNow() // This allocates, so it must precede the counters of the period.
 	p := period{atStart: r.stats(), step: seriesStep(r.cfg.Config)}
 	wall := time.Now()
-	load := machine.LoadNow()
 	p.from = r.clients.Soonest()
 	p.to = p.from + smr.Time(r.cfg.Duration)
 	if abortOf(ctx) != nil {
@@ -119,8 +119,11 @@ func (r *runner) measure(ctx context.Context) (period, error) {
 
 	p.wall = time.Since(wall)
 	p.atEnd = r.stats()
+	beforeReading := measure.ReadUsage()
 	p.processors = machine.Available()
 	p.load = machine.LoadNow().Since(load)
+	// Allocations count until the end of the drain, but those of reading /proc and of the samples are no cost of the run.
+	p.atStart.Allocs += measure.ReadUsage().Sub(beforeReading).Allocs
 	sampling := r.heap.Spent()
 	p.atStart.Allocs += sampling.Allocs
 	p.atStart.CPU += sampling.CPU

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/prometheus/procfs"
@@ -67,10 +68,13 @@ func installedMemory(root string) (physical, swap int64) {
 	return physical, swap
 }
 
+// ownProcess is looked up once, because [Memory.Guard] polls it while runs count their allocations.
+var ownProcess = sync.OnceValues(procfs.Self)
+
 // memoryInUse returns the bytes of address space that this process has mapped, and how many bytes of
 // its own are resident. Both are 0 if they are unknown.
 func memoryInUse() (mapped, resident int64) {
-	self, err := procfs.Self()
+	self, err := ownProcess()
 	if err != nil {
 		return 0, 0
 	}

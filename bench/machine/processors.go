@@ -61,13 +61,21 @@ type Load struct {
 // LoadNow reads the load.
 func LoadNow() Load { return loadNow("/", affinity()) }
 
-func loadNow(root string, runsOn func(id int) bool) Load {
-	l := Load{Busy: -1}
+// Busy reads only [Load.Busy], which is cheaper than [LoadNow].
+func Busy() time.Duration { return totalBusy("/", affinity()) }
+
+func totalBusy(root string, runsOn func(id int) bool) time.Duration {
+	total := time.Duration(-1)
 	for id, t := range busy(root) {
 		if runsOn(id) {
-			l.Busy = max(l.Busy, 0) + t
+			total = max(total, 0) + t
 		}
 	}
+	return total
+}
+
+func loadNow(root string, runsOn func(id int) bool) Load {
+	l := Load{Busy: totalBusy(root, runsOn)}
 	if g := tightest(root); g.dir != "" {
 		stat := counters(read(g.dir, "cpu.stat"))
 		l.Periods, l.Throttled = uint64(stat["nr_periods"]), uint64(stat["nr_throttled"])
