@@ -217,7 +217,7 @@ func NamesFile(setting, value string) bool {
 		return value != "" && !loadtrace.Typed(value)
 	case "cost":
 		return value != "" && value != "none" && cost.Builtin(value) == nil
-	case "sync-latency", "disk":
+	case "sync-latency":
 		_, err := synctime.Parse(value)
 		return value != "" && err != nil
 	}
