@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"math/rand/v2"
-	"os/exec"
 	"reflect"
 	"slices"
 	"strings"
@@ -10,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"mvdan.cc/sh/v3/shell"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
@@ -38,36 +38,9 @@ func reading(t *testing.T, s *scenario.Scenario, args ...string) *invocation {
 // split takes a command apart as a shell does.
 func split(t *testing.T, command string) []string {
 	t.Helper()
-	var words []string
-	var word strings.Builder
-	in := false
-	for i := 0; i < len(command); i++ {
-		switch c := command[i]; {
-		case c == '\'':
-			end := strings.IndexByte(command[i+1:], '\'')
-			if end < 0 {
-				t.Fatalf("open quote in %s", command)
-			}
-			word.WriteString(command[i+1 : i+1+end])
-			i += 1 + end
-			in = true
-		case c == '\\':
-			i++
-			word.WriteByte(command[i])
-			in = true
-		case c == ' ':
-			if in {
-				words = append(words, word.String())
-			}
-			word.Reset()
-			in = false
-		default:
-			word.WriteByte(c)
-			in = true
-		}
-	}
-	if in {
-		words = append(words, word.String())
+	words, err := shell.Fields(command, func(string) string { return "" })
+	if err != nil {
+		t.Fatalf("%s: %v", command, err)
 	}
 	return words
 }
@@ -272,24 +245,6 @@ func TestOptionsAreWhole(t *testing.T) {
 		var c bench.Config
 		if err := o.Value(&c).Set(o.Example); err != nil {
 			t.Errorf("--%s %s: %v", o.Name, o.Example, err)
-		}
-	}
-}
-
-func TestQuote(t *testing.T) {
-	for s, want := range map[string]string{
-		"": "''", "raft,paxos": "raft,paxos", "a b": "'a b'", "it's": `'it'\''s'`, "$x": "'$x'", "a\nb": `$'a\x0ab'`, "é": `$'\xc3\xa9'`, "~": "'~'",
-		"~\n'\\": `$'~\x0a\'\\'`,
-	} {
-		got := config.Quote(s)
-		if got != want {
-			t.Errorf("config.Quote(%q) = %s, want %s", s, got, want)
-		}
-		if bash, err := exec.LookPath("bash"); err == nil {
-			out, err := exec.Command(bash, "-c", "printf %s "+got).Output()
-			if err != nil || string(out) != s {
-				t.Errorf("bash reads %s as %q (%v), want %q", got, out, err, s)
-			}
 		}
 	}
 }

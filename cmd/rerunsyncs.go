@@ -6,11 +6,13 @@ import (
 	"encoding/json"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 // longestTypedTrace is the length up to which a report spells out a trace.
@@ -28,12 +30,14 @@ func withoutLostFiles(f *export.Document, rerun []string) []string {
 	for _, raw := range storedConfigs(f) {
 		c, _ := config.Read(raw)
 		for i, part := range rerun {
-			namesFile := part == "--sync-latency "+config.Quote(c.SyncFile)
+			flag, word, _ := strings.Cut(part, " ")
+			value := shellword.Unquote(word) // The stored command may quote it in another way.
+			namesFile := flag == "--sync-latency" && value == c.SyncFile
 			if namesFile && !c.Syncs().IsIn(c.SyncFile) {
 				rerun[i] = "--sync-latency " + config.Quote(c.Syncs().String())
 			}
 			trace := c.RateTrace.String()
-			namesTrace := part == "--rate-file "+config.Quote(c.RateFile)
+			namesTrace := flag == "--rate-file" && value == c.RateFile
 			canBeTyped := len(trace) <= longestTypedTrace && !selects && !c.HasTraceSelection()
 			if namesTrace && canBeTyped && !c.RateTrace.IsIn(c.RateFile) {
 				rerun[i] = "--rate-file " + config.Quote(trace)

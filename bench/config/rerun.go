@@ -1,12 +1,11 @@
 package config
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 // A Flag is a setting and a value to be written on a command line.
@@ -147,37 +146,5 @@ func Arguments(c Config) []string {
 	return lists.Map(RerunFlags(c), func(f Flag) string { return "--" + f.Setting.Name + "=" + f.Value })
 }
 
-// Quote quotes s as a single shell word.
-func Quote(s string) string {
-	isPlain, hasControl := s != "", false
-	for _, r := range s {
-		letter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9'
-		isPlain = isPlain && (letter || strings.ContainsRune("-_./:,%+@=", r))
-		hasControl = hasControl || r < ' ' || r >= 0x7f
-	}
-	switch {
-	case isPlain:
-		return s
-	case hasControl:
-		return quoteBytes(s)
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
-
-// quoteBytes quotes s, including control characters, in the $'...' syntax of bash, ksh and zsh.
-func quoteBytes(s string) string {
-	var b strings.Builder
-	b.WriteString("$'")
-	for i := range len(s) {
-		switch c := s[i]; {
-		case c == '\'' || c == '\\':
-			b.WriteByte('\\')
-			b.WriteByte(c)
-		case c < ' ' || c >= 0x7f:
-			fmt.Fprintf(&b, `\x%02x`, c)
-		default:
-			b.WriteByte(c)
-		}
-	}
-	return b.String() + "'"
-}
+// Quote quotes s as one argument of a command that is shown to the user.
+func Quote(s string) string { return shellword.Quote(s) }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
+	"github.com/consbench/consbench/bench/support/shellword"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -51,7 +52,7 @@ func RedactPart(part string) string {
 	if !isFlag {
 		word = part
 	}
-	value := unquote(word)
+	value := shellword.Unquote(word)
 	clean := Redact(name, value)
 	switch {
 	case !isFlag:
@@ -70,14 +71,6 @@ func RedactPart(part string) string {
 		return flag + " " + Quote(clean)
 	}
 	return part
-}
-
-// unquote reverses [Quote], except for the escapes of control characters.
-func unquote(word string) string {
-	if inner, ok := strings.CutPrefix(strings.TrimPrefix(word, "$"), "'"); ok {
-		return strings.ReplaceAll(strings.TrimSuffix(inner, "'"), `'\''`, "'")
-	}
-	return word
 }
 
 // bareName returns the name of a setting without spaces and leading dashes.
