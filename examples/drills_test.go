@@ -161,7 +161,7 @@ exec redis-server $DIR/sentinel.conf --sentinel --dir $DIR`
 // TestDrillsAgreeWithRealDrivers logs the figures of results/lost-writes.md.
 func TestDrillsAgreeWithRealDrivers(t *testing.T) {
 	if !*runsSQLClusters {
-		t.Skip("make conformance runs this test, which takes six minutes")
+		t.Skip("make conformance runs this test, which takes three minutes")
 	}
 	u := newOrdinaryUser(t)
 	for name, prepare := range map[string]func(*testing.T, *ordinaryUser) drill{

@@ -186,6 +186,9 @@ type Config struct {
 
 	Faults []string `json:"faults"` // canonical form
 
+	// NoFailover is set by --fault none for a running cluster, whose user would otherwise be expected to cause one.
+	NoFailover bool `json:"no_failover,omitempty"`
+
 	// Exec is the shell command that starts one node of the protocol "exec"; see [Config.Protocol].
 	// It may also be a value of [Described]. It is not part of the fingerprint.
 	Exec string `json:"exec,omitempty"`

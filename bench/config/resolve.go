@@ -38,6 +38,7 @@ func (in *Input) Resolve() (Config, []error) {
 	if c.Exec != "" {
 		c.addProtocol(smr.ExecName, in.IsSet)
 	}
+	c.NoFailover = c.IsRunning() && in.IsSet("fault") && len(c.Faults) == 0
 	if len(c.Protocols) == 1 {
 		c = c.WithClientsOf(c.Protocols[0])
 	}

@@ -18,6 +18,8 @@ type Running struct {
 	Pace float64 // see [config.Config.Pace]
 	Plan string  // says what the run will write
 
+	NoFailover bool // see [config.Config.NoFailover]
+
 	Hooks    map[cluster.FaultKind]servers.Hook // the commands for the faults of the schedule
 	Announce func(text string)                  // is told the ID of the run before the first request; may be nil
 
@@ -35,7 +37,7 @@ func RunningOf(c *config.Config) *Running {
 		return nil
 	}
 	s, plan := &c.Service, c.PlannedWrites()
-	r := &Running{Pace: c.Pace(), addresses: c.Endpoints, config: c}
+	r := &Running{Pace: c.Pace(), NoFailover: c.NoFailover, addresses: c.Endpoints, config: c}
 	r.access = described.Access{CA: s.CACert, Cert: s.Cert, Key: s.Key, SkipVerify: s.SkipVerify}
 	r.access.User, r.access.Password, _ = strings.Cut(s.User, ":")
 	r.Plan = fmt.Sprintf("it writes up to about %s to %s keys", plan.Size(), workload.Count(plan.Keys))

@@ -285,7 +285,7 @@ func (c *Cluster) wasUndisturbed() bool {
 // addRunningFacts adds the ID of the run, the changes of leader and the nodes that a fault has left out of service.
 func (c *Cluster) addRunningFacts(run *result.Run) {
 	facts := &result.Running{RunID: c.running.RunID, Leftover: c.running.leftover}
-	facts.Undisturbed = c.wasUndisturbed()
+	facts.Undisturbed, facts.NoFailoverExpected = c.wasUndisturbed(), c.Opts.Running.NoFailover
 	start, former := c.Opts.Measured.From(), smr.None
 	for _, s := range c.successions {
 		if former != smr.None && s.seen > start {
