@@ -213,7 +213,7 @@ ifndef TEST_SERVERS
 endif
 	cd cmd/consbench-peers && $(GO) test -count=1 -v -run TestNATSLive ./systems -nats.server '$(SERVERS)/nats-server'
 	cd cmd/consbench-peers && TEST_SERVERS='$(SERVERS)' $(GO) test -count=1 -timeout 1h -parallel 3 -v -run 'TestConformance|TestStart' . -conformance.full
-	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run 'TestSQLClusters|TestLostWritesOfClusters' ./examples -sql.clusters
+	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run 'TestSQLClusters|TestLostWritesOfClusters|TestDrills' ./examples -sql.clusters
 
 accuracy: ## slow: compare the cost model with live runs of all protocols (6 minutes)
 	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run TestAccuracy ./bench/experiment/calibrate -calibrate.accuracy

@@ -52,6 +52,9 @@ func rerunFlags(c Config, usable func(*Setting) bool) (flags []Flag) {
 			for _, text := range c.Faults {
 				flags = append(flags, Flag{s, text})
 			}
+			if c.NoFailover {
+				flags = append(flags, Flag{s, noFaults})
+			}
 			continue
 		}
 		isDefault := want.String() == s.Value(&so).String() && !c.mustState(s.Name, &so)

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -15,6 +16,13 @@ func TestStoredAddressesSelectNoProtocol(t *testing.T) {
 		if got := stored.Protocol(known, smr.ExecName) != nil; got != want {
 			t.Errorf("%s selects a protocol: %v, want %v", address, got, want)
 		}
+	}
+}
+
+func TestRerunOfARunningClusterKeepsFaultNone(t *testing.T) {
+	c, _ := NewInput(RunSettings).With("server", "redis", "endpoints", "127.0.0.1:1", "fault", "none").Resolve()
+	if !slices.Contains(RerunFlags(c), Flag{RunSettings.Find("fault"), noFaults}) {
+		t.Errorf("the flags are %v", RerunFlags(c))
 	}
 }
 
