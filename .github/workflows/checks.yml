@@ -37,7 +37,6 @@ jobs:
             ~/.cache/go-build
             ~/.cache/staticcheck
             ~/go/pkg/mod
-            bin/api
           key: checks-${{ github.sha }}
           restore-keys: checks-
       - name: Allow the tests to create user namespaces
@@ -53,7 +52,8 @@ jobs:
         run: |
           sudo apt-get update -qq
           sudo apt-get install -qq -y --no-install-recommends patroni etcd-server python3-etcd mariadb-server galera-4 \
-            repmgr haproxy pgbouncer python3-psycopg2 prometheus rsync lsof wine wine64 binutils-mingw-w64-x86-64 qemu-user
+            repmgr haproxy pgbouncer python3-psycopg2 python3-redis prometheus rsync \
+            lsof wine wine64 binutils-mingw-w64-x86-64 qemu-user
       - name: Nightly checks
         if: ${{ !cancelled() && env.NIGHTLY == 'true' }}
         run: make nightly
