@@ -2,8 +2,8 @@
 
 Usage: application.py redis|etcd PORT, application.py sentinel PORT..., or application.py postgres PORT...
 
-It writes 50 times a second, and prints "ready" after its first success. When its standard input ends, it lists the writes
-that remain over a new connection, and prints its longest outage and its loss window as JSON.
+It writes 50 times a second, and prints "ready" after its first success. When its standard input ends, it lists the
+writes that remain over a new connection, and prints its longest outage and its loss window as JSON.
 """
 
 import base64

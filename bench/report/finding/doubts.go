@@ -39,6 +39,9 @@ func (l MetLimit) Doubts() (reasons []string) {
 			reasons = append(reasons, reason)
 		}
 	}
+	if reason := l.hiddenOutage(); reason != "" {
+		reasons = append(reasons, reason)
+	}
 	return lists.Unique(reasons)
 }
 

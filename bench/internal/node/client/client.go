@@ -233,7 +233,7 @@ func NewWorker(o Options, p Parts) *Worker {
 		shortest:  smr.Never,
 		ledger:    newLedger(p.Histogram),
 		members:   allMembers(nodes),
-		failures:  failures{pauses: pausesOf(o.Phases)},
+		failures:  failures{pauses: workload.Pauses(o.Phases)},
 	}
 	if o.Sizes != nil {
 		w.Recent = false // Otherwise the timing of the responses would decide the IDs, and so the sizes, of the arrivals.

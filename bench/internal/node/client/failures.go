@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/encoding/command"
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -15,21 +14,8 @@ import (
 // failures is what a worker needs to record the commands that ended without an acknowledgement. Its times count from the
 // start of the measured period.
 type failures struct {
-	pauses   []measure.Gap // of the load, in the order of time
-	bySecond []uint64      // how many commands have failed
-}
-
-// pausesOf returns the times at which phases send nothing.
-func pausesOf(phases []workload.Phase) (pauses []measure.Gap) {
-	var start smr.Time
-	for _, p := range phases {
-		end := start + smr.Time(p.For)
-		if p.Commands() == 0 {
-			pauses = append(pauses, measure.Gap{From: start, To: end})
-		}
-		start = end
-	}
-	return pauses
+	pauses   []workload.Interval // of the load, in the order of time
+	bySecond []uint64            // how many commands have failed
 }
 
 // nextPause returns the start of the first pause that has not ended at t, or Never.

@@ -1,0 +1,41 @@
+package finding
+
+import (
+	"testing"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+)
+
+func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
+	const second = int64(1e9)
+	cfg := config.Config{Phases: []string{"steady 100/s for 4s", "pause for 3s", "steady 100/s for 5s"}}
+	failingUntil := func(until int64) result.Run {
+		gap := result.Gap{From: until - second, Until: until, Kind: result.GapUnscheduled}
+		return result.Run{Gaps: []result.Gap{gap}, Commands: result.Commands{Errors: 100}}
+	}
+	writesWait := func(length int64) result.Run {
+		return result.Run{Running: new(result.Running), Writes: &result.Kind{Offered: 1, Unavailable: length}}
+	}
+	for name, test := range map[string]struct {
+		run     result.Run
+		limit   string
+		doubted bool
+	}{
+		"errors until the pause":     {failingUntil(4 * second), "unavailable<=2s", true},
+		"errors that end before it":  {failingUntil(3 * second), "unavailable<=2s", false},
+		"a limit of another metric":  {failingUntil(4 * second), "p50<=2s", false},
+		"writes wait for longer":     {writesWait(3 * second), "unavailable<=2s", true},
+		"writes meet the limit too":  {writesWait(second), "unavailable<=2s", false},
+		"a limit of the reads alone": {writesWait(3 * second), "read.unavailable<=2s", false},
+	} {
+		limit, err := stat.ParseLimit(test.limit)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if reason := (MetLimit{limit, &cfg, &test.run}).hiddenOutage(); (reason != "") != test.doubted {
+			t.Errorf("%s: the doubt is %q", name, reason)
+		}
+	}
+}
