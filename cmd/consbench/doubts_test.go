@@ -18,6 +18,7 @@ func TestDoubtedLimitsAreInconclusive(t *testing.T) {
 		"late answers":    {flags: overloadedRun, doubted: "goodput>=900/s"},
 		"backlog":         {overloadedRun, "availability>=99%", "throughput>=500/s"},
 		"over capacity":   {"--rate 1000/s --apply-latency 1.03ms", "p99<=200ms", "throughput>=500/s"},
+		"near capacity":   {"--rate 190/s --storage disk --sync-latency 5ms --fsync always --batch 1 -d 7s", "p99<=150ms", "throughput>=100/s"},
 		"skipped fault":   {skippedCrash, "p90<=1s", "p50@before<=1s"},
 		"untested fault":  {untestedCrash, "unavailable<=50ms", "messages/commit<=100"},
 		"no commands":     {flags: "--rate 0.1/s", doubted: "refused<=0"},

@@ -42,7 +42,19 @@ func (l MetLimit) Doubts() (reasons []string) {
 	if reason := l.hiddenOutage(); reason != "" {
 		reasons = append(reasons, reason)
 	}
+	if reason := l.unsettledQueue(); reason != "" && len(reasons) == 0 && l.suffersFromBacklog() {
+		reasons = append(reasons, reason)
+	}
 	return lists.Unique(reasons)
+}
+
+// suffersFromBacklog reports whether a longer queue of commands brings the figure closer to the limit.
+func (l MetLimit) suffersFromBacklog() bool {
+	name, _ := measure.SplitRegion(l.Metric.Name)
+	if l.AtLeast {
+		return name == "availability" || strings.HasSuffix(name, "goodput")
+	}
+	return measure.Lookup(name).Kind == measure.ClientLatency
 }
 
 // Doubts returns the reason why f leaves a limit undecided, or "" if f gives none. An error that is too small to reach
@@ -56,8 +68,7 @@ func (f Finding) Doubts(l MetLimit) string {
 	dependsOnDisk := isRate || isElapsedTime || m.Kind == measure.FailureCount
 	dependsOnFaults := m.Better != measure.Neither && !m.IsCost() && scope != measure.Before
 	dependsOnOutages := m.Kind == measure.LongestGap || m.Name == "downtime" || m.Name == "availability"
-	countsTimelyAnswers := m.Name == "availability" || strings.HasSuffix(m.Name, "goodput")
-	suffersFromBacklog := m.Kind == measure.ClientLatency && isMaximum || countsTimelyAnswers && l.AtLeast
+	suffersFromBacklog := l.suffersFromBacklog()
 	isMeanResponse := m.Kind == measure.ClientLatency && m.Statistic == measure.Mean
 	switch {
 	case f.Code == result.FindingNoCommands:
