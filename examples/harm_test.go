@@ -4,6 +4,7 @@ package examples
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -110,6 +111,7 @@ func TestIntegrationRunsDoNoHarm(t *testing.T) {
 		"change capture":             testChangeCapture,
 		"read-only MariaDB":          testReadOnlyMariaDB,
 		"cleanup after a failure":    testCleanupAfterFailure,
+		"a locked table":             testLockedTable,
 		"closed pipes":               testClosedPipes,
 		"SIGTERM":                    testTermination,
 		"SIGKILL in the checks":      testKillDuringChecks,
@@ -123,6 +125,19 @@ func TestIntegrationRunsDoNoHarm(t *testing.T) {
 			t.Parallel()
 			test(t, u)
 		})
+	}
+}
+
+// Another transaction holds a lock on the table, as a dump does.
+func testLockedTable(t *testing.T, u *ordinaryUser) {
+	s := u.newServer(t).start(newPostgres+runPostgres+" -c max_prepared_transactions=1", postgresIsUp)
+	run := u.launch(t, "--server=postgres", "--endpoints="+s.address, "--user=postgres", "-d=10m")
+	table := s.postgres("postgres", "SELECT tablename FROM pg_tables WHERE schemaname = 'public'")
+	s.postgres("postgres", "BEGIN; LOCK "+table+" IN ACCESS SHARE MODE; PREPARE TRANSACTION 'dump'")
+	_ = run.cmd.Process.Signal(os.Interrupt)
+	run.wait(5)
+	if waiting := s.postgres("postgres", "SELECT count(*) FROM pg_locks WHERE NOT granted"); waiting != "0" {
+		t.Errorf("%s statements still wait for the lock", waiting)
 	}
 }
 

@@ -98,9 +98,9 @@ func testPgBouncer(t *testing.T, u *ordinaryUser) {
 	}
 
 	// The two transactions overlap, so they see both sessions of the pool.
-	const inspect = pooled + ` -c "SELECT (SELECT count(*) FROM pg_prepared_statements), current_setting('application_name'),
+	const inspect = "PGAPPNAME= " + pooled + ` -c "SELECT (SELECT count(*) FROM pg_prepared_statements), current_setting('application_name'),
 		(SELECT count(*) FROM pg_tables WHERE tablename LIKE 'consbench%') FROM pg_sleep(1)"`
-	if got := pooler.mustRun(inspect + " & " + inspect + "; wait"); got != "0|psql|0\n0|psql|0\n" {
+	if got := pooler.mustRun(inspect + " & " + inspect + "; wait"); got != "0||0\n0||0\n" {
 		t.Errorf("the sessions have these statements, names and tables:\n%s", got)
 	}
 }

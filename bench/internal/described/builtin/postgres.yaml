@@ -1,9 +1,6 @@
 # A running PostgreSQL, version 10 or later. The user must be allowed to create a table.
 #   consbench run --server postgres --endpoints tls://HOST:5432/DATABASE --user NAME:PASSWORD --rate 100/s
 connections: 10
-sql:
-  settings:
-    application_name: consbench
 preflight:
   # A subscriber stops at a table that it lacks. pg_depend shows the publications FOR TABLES IN SCHEMA, whose own catalog
   # does not exist before version 15.
@@ -41,7 +38,8 @@ cas:
     WITH u AS (UPDATE consbench_{run_id} SET v = {value} WHERE k = {key} AND v = {expected} RETURNING 1)
     SELECT (SELECT 1 FROM u) FROM pg_logical_emit_message(true, 'consbench', '')
 cleanup:
-  postgres: DROP TABLE IF EXISTS consbench_{run_id}
+  # A statement that waits for a lock blocks each new dump, and keeps waiting after its client has gone.
+  postgres: DO 'BEGIN SET LOCAL lock_timeout = 1000; DROP TABLE IF EXISTS consbench_{run_id}; END'
 
 # The rest is used only with several addresses.
 status:
