@@ -31,6 +31,9 @@ func (l MetLimit) unsettledQueue() string {
 	if busy < nearCapacity || float64(r.Commands.Offered) >= needed {
 		return ""
 	}
+	if busy >= 1 {
+		return "the requested rate may exceed the capacity, which a longer run would show"
+	}
 	const margin = 1.25 // The next run measures a slightly different utilization.
 	return fmt.Sprintf("the load is so close to the capacity that the queue needs about -d %.0fs to reach its usual length",
 		math.Ceil(margin*needed/c.Rate))
