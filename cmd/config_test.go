@@ -212,6 +212,7 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 // TestOptionsCoverConfig finds fields of the configuration that no flag sets.
 func TestOptionsCoverConfig(t *testing.T) {
 	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "SyncFile": true, "RateReading": true, "Meter": true, "Watch": true, "Witnesses": true}
+	fixed["NoFailover"] = true // It follows from --fault none together with --endpoints.
 	changed := map[string]bool{}
 	for _, o := range config.RunSettings {
 		c := bench.Defaults()
