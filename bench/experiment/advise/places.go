@@ -69,6 +69,9 @@ func (a *advisor) places() error {
 		if err != nil {
 			return err
 		}
+		if cfg.FirstLeader() > 1 { // A place is led from its first region, whereas the default leader is near the clients.
+			a.layouts[i] = append(a.layouts[i], "leader", "1")
+		}
 		p, heartbeat := &a.advice.Places[i], heartbeatFor(&cfg)
 		p.Heartbeat = int64(heartbeat)
 		a.respond(&p.AdvisedRun, "comparing placements", withTimers(a.layouts[i], heartbeat, defaultFactor)...)
