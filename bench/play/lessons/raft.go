@@ -86,7 +86,7 @@ var raftTopics = []Lesson{
 	{
 		Name: "raft-figure8", Title: "Figure 8: overwriting an old entry", About: "Why is an entry of an earlier term not committed even when a majority has it?",
 		Args: []string{"--protocol=raft", "--nodes=5", "--pre-vote=false", "--check-quorum=false", "--delay=5ms", "--cold-start", "--duration=225ms",
-			"--clients=2", "--client-delay=6ms", "--payload=name", "--size=64KiB", "--batch=1",
+			"--clients=2", "--client-delay=6ms", "--payload=name", "--size=64KiB", "--batch=1", "--think-time=0s",
 			"--fault=clock jump 1s node 1 at 20ms; cut node 1 -> {3,4,5} at 38ms for 50ms; clock jump 1s node 5 at 60ms; isolate node 5 at 71ms for 14ms; crash node 5 at 76ms for 9ms; clock jump 1s node 1 at 90ms; slow 6600kB/s node 1 -> {3,4} at 99ms for 22ms; cut node 1 -> node 5 at 99ms for 22ms; isolate node 1 at 121ms for 100ms; clock jump 1s node 5 at 185ms"},
 		Steps: []Step{
 			{"Term 1", "This run follows Figure 8 of the Raft paper. n1 is the leader of term 1 and appends the command `a1` as entry 2. Its messages reach only n2, so two of the five replicas have the entry.",
