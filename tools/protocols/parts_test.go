@@ -55,7 +55,7 @@ func TestBadSelectionRunsNothing(t *testing.T) {
 func TestPacketSummaryFollowsTheErrors(t *testing.T) {
 	l := newLab(func(flags []string) ([]result.Run, error) {
 		run := result.Run{Protocol: "raft", Measured: 1e9, Throughput: 5000, Verdict: result.Verdict{Correct: true}}
-		if slices.Contains(flags, "--packets") {
+		if slices.Contains(flags, "cubic") {
 			run.Throughput = 600
 		}
 		return []result.Run{run}, nil
