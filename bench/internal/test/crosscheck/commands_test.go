@@ -166,14 +166,15 @@ func (s *session) checkSample(command string, sample result.Sample) {
 
 // without returns the flags as arguments, except for one, and the value of that one.
 func (s *session) without(name string) (args []string, value string) {
+	var others []string
 	for i := 0; i < len(s.flags); i += 2 {
 		if s.flags[i] == name {
 			value = s.flags[i+1]
 		} else {
-			args = append(args, arguments(s.flags[i:i+2])...)
+			others = append(others, s.flags[i:i+2]...)
 		}
 	}
-	return args, value
+	return arguments(others), value
 }
 
 // checkCompare compares the protocol with itself. The first run of each side is the recorded run.
