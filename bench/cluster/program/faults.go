@@ -28,7 +28,7 @@ func (c *Cluster) injectDisk(f cluster.Fault) error {
 	var paused bool
 	c.Do(func() {
 		c.kind.BeforeFault(f)
-		paused = c.Nodes[f.Node-1].Paused
+		paused = c.Nodes[f.Node-1].Paused()
 	})
 	err := c.Disks.Inject(f, paused)
 	c.Do(c.RequestMarker)
@@ -56,15 +56,18 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 		c.RequestMarker()
 		switch f.Kind {
 		case cluster.ReplicaCrash:
-			n.HasCrashFault = true
+			n.BeginFault(f.Kind)
 			n.Tell(watch.Event{Kind: watch.Crashed})
 			c.Runners[f.Node-1].RecordUsage()
 			c.Disks.Crashing(f, c.Now())
 			n.Crash()
 		case cluster.ReplicaPause:
-			n.HasPauseFault = true
+			n.BeginFault(f.Kind)
 			n.Suspect()
 			n.SetPaused(true)
+			if n.Up() {
+				c.Runners[f.Node-1].Signals.Pause()
+			}
 		case cluster.LinkFailure:
 			c.LinkFaultChanged(f, 1)
 			c.Nodes[f.To-1].Suspect()
@@ -86,16 +89,19 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 	c.Do(func() {
 		switch n := c.Nodes[f.Node-1]; f.Kind {
 		case cluster.ReplicaCrash:
-			n.HasCrashFault = false
-			if !n.Up && c.Uses(extension.DataDir) && !n.Absent {
+			n.EndFault(f.Kind)
+			if !n.Up() && c.Uses(extension.DataDir) && !n.Absent() {
 				n.Open()
 				n.Tell(watch.Event{Kind: watch.Started, Text: "from its data directory"})
 				n.Start()
 			}
 		case cluster.ReplicaPause:
-			n.HasPauseFault = false
+			n.EndFault(f.Kind)
 			n.Returned(c.Now())
 			n.SetPaused(false)
+			if n.Up() {
+				c.Runners[f.Node-1].Signals.Resume()
+			}
 		case cluster.LinkFailure:
 			c.LinkFaultChanged(f, -1)
 			c.Nodes[f.To-1].Suspect()
@@ -116,17 +122,17 @@ func (c *Cluster) Terminate(id smr.NodeID) {
 	c.HadFault.Store(true)
 	c.Do(func() {
 		n := c.Nodes[id-1]
-		n.Restarted = true
-		if !n.Up {
+		n.NoteShutdown()
+		if !n.Up() {
 			return
 		}
 		c.Record("%v gets SIGTERM", id)
-		n.Adapter.Terminate()
+		c.Runners[id-1].Signals.Terminate()
 	})
 }
 
 // Terminating implements [cluster.Terminator].
 func (c *Cluster) Terminating(id smr.NodeID) (terminating bool) {
-	c.Do(func() { terminating = c.Nodes[id-1].Adapter.Terminating() && !c.Nodes[id-1].ShutDown })
+	c.Do(func() { terminating = c.Runners[id-1].Terminating() && !c.Runners[id-1].HasShutDown })
 	return terminating
 }

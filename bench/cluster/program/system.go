@@ -32,7 +32,7 @@ func (c *Cluster) Ready() (ready bool) {
 // be hanging.
 func (c *Cluster) Settled() (settled bool) {
 	c.Do(func() {
-		owesAnswer := slices.ContainsFunc(c.Nodes, func(n *gateway.Node) bool { return n.Asked && !c.Faulty() })
+		owesAnswer := slices.ContainsFunc(c.Nodes, func(n *gateway.Node) bool { return n.OwesAnswer() && !c.Faulty() })
 		isSuspicious := c.programs != nil && c.programs.Suspicious()
 		settled = !owesAnswer && !isSuspicious
 	})
@@ -64,7 +64,7 @@ func (c *Cluster) LosesLogs() (loses bool) {
 }
 
 // Up reports whether a node of a simulation is running, possibly paused.
-func (c *Cluster) Up(id smr.NodeID) bool { return c.Nodes[id-1].Up }
+func (c *Cluster) Up(id smr.NodeID) bool { return c.Nodes[id-1].Up() }
 
 // Leader returns the current leader, as defined by [cluster.Leader].
 func (c *Cluster) Leader() smr.NodeID { return cluster.Leader(c.Replicas(), smr.ToLeader) }

@@ -12,11 +12,7 @@ type Adapter interface {
 	// Halt ends the incarnation at once, and discards its state.
 	Halt()
 
-	// Pause and Resume stop and continue a node that is up.
-	Pause()
-	Resume()
-	// Terminate asks a node that is up to shut down. Terminating reports whether its incarnation has been asked.
-	Terminate()
+	// Terminating reports whether the incarnation has been asked to shut down.
 	Terminating() bool
 	// Impaired reports whether a fault of its surroundings, such as its disk, may keep the node from doing its work.
 	Impaired() bool

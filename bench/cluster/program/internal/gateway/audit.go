@@ -109,7 +109,7 @@ func (n *Node) sendAimedRead(now smr.Time) {
 
 // takesRequests reports whether the node is a voter that has started, and has room for more input.
 func (n *Node) takesRequests() bool {
-	return n.Initialized && n.Votes() && n.Adapter.HasRoom()
+	return n.Serving() && n.Votes() && n.Adapter.HasRoom()
 }
 
 // ask sends one of the gateway's own requests from outside the node's iteration. The watchdog does not wait for
@@ -118,9 +118,7 @@ func (n *Node) ask(now smr.Time, op command.Op, key uint32) { n.askFor(now, tick
 
 // askFor is like ask, for a request whose answer goes to a client.
 func (n *Node) askFor(now smr.Time, t ticket, op command.Op, key uint32) {
-	asked := n.Asked
-	n.request(now, t, op, key)
-	n.Asked = asked
+	n.send(now, t, op, key)
 	n.Waker.Wake()
 }
 
@@ -202,6 +200,7 @@ func (c *Gateway) RequestMarker() { c.markers.request() }
 
 // AskOnceMore makes the node read one key, and lets the watchdog wait for the answer.
 func (n *Node) AskOnceMore() {
-	n.audit, n.Asked = 1, true
+	n.audit = 1
+	n.ExpectAnswer()
 	n.Waker.Wake()
 }

@@ -134,7 +134,7 @@ func (c *Gateway) Simulated() uint64 { return c.sim.Fired() }
 
 // Faulty reports whether a crash, a pause, a disk fault or a link fault is active, or a node shuts down.
 func (c *Gateway) Faulty() bool {
-	return c.LinkFaults > 0 || slices.ContainsFunc(c.Nodes, func(n *Node) bool { return n.Hindered() || !n.Up && !n.Absent })
+	return c.LinkFaults > 0 || slices.ContainsFunc(c.Nodes, func(n *Node) bool { return n.Hindered() || !n.Up() && !n.Absent() })
 }
 
 // DataNodes returns all nodes except the witnesses.

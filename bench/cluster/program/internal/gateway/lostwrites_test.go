@@ -78,7 +78,7 @@ func newPair(t *testing.T) *pair {
 	p.Extensions = []extension.Extension{extension.Status}
 	for i, s := range []*store{p.n1, p.n2} {
 		n := p.Nodes[i]
-		n.Adapter, n.Up, n.Initialized, n.clients = s, true, true, []replica.Answers{deafClient{}}
+		n.Adapter, n.stage, n.clients = s, serving, []replica.Answers{deafClient{}}
 	}
 	p.Nodes[0].SetRole(smr.Leader, smr.None)
 	return p

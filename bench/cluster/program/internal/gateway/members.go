@@ -16,9 +16,3 @@ func (c *Gateway) AnnounceMembers() {
 		to.Send(c.answer)
 	}
 }
-
-// Leave ends a node for good, and excuses it from the final proof.
-func (n *Node) Leave() {
-	n.Crash()
-	n.Absent, n.Entering, n.final = true, false, nil
-}

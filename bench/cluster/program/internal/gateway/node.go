@@ -12,7 +12,8 @@ import (
 	"github.com/consbench/consbench/netsim/mailbox"
 )
 
-// Node is the state of a replica across its incarnations.
+// Node is what the gateway knows about a replica across its incarnations. Other packages only read its figures, and change
+// its states through the transitions in state.go.
 type Node struct {
 	ID       smr.NodeID    // from 1
 	Adapter  Adapter       // of the node's kind
@@ -21,15 +22,11 @@ type Node struct {
 	Life     int           // the number of incarnations so far
 	Furthest uint64        // the most that any incarnation has applied
 
-	Restarted bool // it has had an orderly shutdown
-	Absent    bool // it has not been added yet, or it has been removed, so nothing may start it
-	Entering  bool // it has been added, and has never told its status
+	standing standing
+	contact  contact
+	faults   uint8 // a bit for each [cluster.FaultKind] that is in force; see [Node.BeginFault]
 
-	// Unreachable says that a server which consbench does not control has failed its latest poll. The final proof does not
-	// wait for it, as for a node that is down.
-	Unreachable bool
-
-	HasCrashFault, HasPauseFault bool // these also delay its first start
+	restarted bool // it has been asked to shut down at least once
 
 	cluster  *Gateway
 	commands *mailbox.Box
@@ -42,15 +39,14 @@ type Node struct {
 
 // incarnation is the state of a node that a crash discards.
 type incarnation struct {
-	Up          bool       // it has been launched, and has not been halted
-	Initialized bool       // it takes requests
-	Paused      bool       // a fault has stopped it
-	ShutDown    bool       // it has been asked to shut down, has ended, and all its output has been routed
-	Asked       bool       // it has said nothing since a request, or has not answered init
-	Status      smr.Status // as reported or presumed
-	ReportedAt  smr.Time   // when a described server was asked for the count in applied
-	PolledTerm  uint64     // that a described server has last reported
-	ClaimedAt   smr.Time   // when a status without a term first showed its latest claim to lead
+	stage      stage
+	paused     bool // a fault has stopped it
+	owesAnswer bool // see [Node.OwesAnswer]
+
+	Status     smr.Status // as reported or presumed
+	ReportedAt smr.Time   // when a described server was asked for the count in applied
+	PolledTerm uint64     // that a described server has last reported
+	ClaimedAt  smr.Time   // when a status without a term first showed its latest claim to lead
 
 	servesSince smr.Time // when it was last announced as the leader
 	probeAt     smr.Time // the earliest time of its next probe
@@ -62,20 +58,9 @@ type incarnation struct {
 	ledWriteAt  smr.Time // when it first acknowledged a write as the leader, or 0
 }
 
-// Open launches the next incarnation.
-func (n *Node) Open() {
-	n.Life++
-	n.commands.Swap() // Discard the commands that were sent while it was down.
-	if err := n.Adapter.Launch(); err != nil {
-		n.cluster.Refuse("cannot start %v: %w", n.ID, err)
-		return
-	}
-	n.Up = true
-}
-
 // Start greets an open node, and starts its iterations.
 func (n *Node) Start() {
-	if !n.Up {
+	if !n.Up() {
 		return
 	}
 	n.Adapter.Greet()
@@ -84,20 +69,6 @@ func (n *Node) Start() {
 
 // Schedule starts the iterations of the node, even if it is down. A crash ends them.
 func (n *Node) Schedule() { n.cluster.Driver.Set(int(n.ID-1), n) }
-
-// Begin is called when the node can take requests.
-func (n *Node) Begin(now smr.Time) {
-	n.Initialized = true
-	n.aim.left = max(n.aim.left, 1) // This read shows whether it serves reads as a follower.
-	if n.Life > 1 {
-		n.Returned(now)
-		n.reportLosses()
-	}
-	// The clients have had no time to look for another leader, or no other server was running.
-	if c := n.cluster; c.CurrentLeader == n && (n.Restarted || c.traits.Polled) {
-		c.Presume(n)
-	}
-}
 
 // reportLosses tells the clients that a restart has lost their requests, unless the next leader's status will.
 func (n *Node) reportLosses() {
@@ -109,32 +80,8 @@ func (n *Node) reportLosses() {
 	}
 }
 
-// Crash ends the current incarnation, if there is one.
-func (n *Node) Crash() {
-	if !n.Up {
-		return
-	}
-	n.Adapter.Halt()
-	n.incarnation = incarnation{}
-	n.cluster.Driver.Set(int(n.ID-1), nil)
-}
-
-// SetPaused pauses or resumes a node that is up.
-func (n *Node) SetPaused(paused bool) {
-	n.Paused = paused && n.Up
-	n.notePaused()
-	switch {
-	case !n.Up:
-	case paused:
-		n.Adapter.Pause()
-	default:
-		n.Adapter.Resume()
-	}
-	n.Waker.Wake()
-}
-
 // Hindered reports whether a fault or a shutdown may keep a running node from doing its work.
-func (n *Node) Hindered() bool { return n.Paused || n.Adapter.Terminating() || n.Adapter.Impaired() }
+func (n *Node) Hindered() bool { return n.Paused() || n.Adapter.Terminating() || n.Adapter.Impaired() }
 
 // Turn implements [driver.Actor].
 func (n *Node) Turn(now smr.Time) (wake smr.Time) {

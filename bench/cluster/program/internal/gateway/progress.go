@@ -38,7 +38,7 @@ func (n *Node) ReplicaStatus() cluster.ReplicaStatus {
 		view.Members = c.Members
 	}
 	return cluster.ReplicaStatus{
-		ID: n.ID, Up: n.Up, Live: n.Up && !n.Paused, Starting: n.Up && !n.Initialized, Stopping: n.Adapter.Terminating(),
+		ID: n.ID, Up: n.Up(), Live: n.Up() && !n.Paused(), Starting: n.Up() && !n.Serving(), Stopping: n.Adapter.Terminating(),
 		Opaque: true, View: view, Reported: n.ReportedAt, Contact: cluster.Reporting, Renumbered: c.renumbered,
 	}
 }

@@ -77,13 +77,13 @@ func (c *Gateway) beginProof() {
 	if c.Opts.Simulated {
 		p.events = c.Simulated()
 	}
-	running := lists.Filter(c.Nodes, func(n *Node) bool { return n.Votes() && (n.Up || n.Entering) })
+	running := lists.Filter(c.Nodes, func(n *Node) bool { return n.Votes() && (n.Up() || n.Entering()) })
 	needsMajority := !c.traits.NoMajorityNeeded && c.newKeys == nil
 	if len(running) <= c.Members.Voters.Len()/2 && needsMajority {
 		p.Skipped = "no majority of the nodes is running, because they cannot restart without a data directory"
 		return
 	}
-	p.KeptDown = idsOf(lists.Filter(c.Nodes, func(n *Node) bool { return n.HasCrashFault }))
+	p.KeptDown = idsOf(lists.Filter(c.Nodes, func(n *Node) bool { return n.HasFault(cluster.ReplicaCrash) }))
 	written := map[uint32]bool{}
 	for _, o := range c.Observed.Operations {
 		if o.Op != command.Read {
@@ -200,7 +200,7 @@ func (c *Gateway) proofComplete() bool {
 		case n.final == nil:
 		case len(n.final.unread) == 0:
 			served = true
-		case n.Unreachable:
+		case n.Unreachable():
 		case !n.excused(), n.reads.servedIn > 0, followersServe && n.Life > 1:
 			return false
 		}
@@ -221,7 +221,7 @@ func (n *Node) excused() bool {
 		waited := c.Now() - c.proof.writtenAt
 		followersAnswer := slices.ContainsFunc(c.Nodes, func(other *Node) bool { return other.reads.answered })
 		shouldAnswer := n.reads.answered || followersAnswer && n.Life > 1
-		return n.Initialized && !shouldAnswer && waited > silentFollower+c.Opts.Clients.RetryAfter
+		return n.Serving() && !shouldAnswer && waited > silentFollower+c.Opts.Clients.RetryAfter
 	default:
 		return false
 	}
@@ -239,7 +239,7 @@ func (c *Gateway) Proof() (p *cluster.Proof) {
 			case n.final == nil || !p.Written:
 			case len(n.final.unread) == 0:
 				p.Served = append(p.Served, n.ID)
-			case n.excused() || n.Unreachable:
+			case n.excused() || n.Unreachable():
 				p.Excused = append(p.Excused, n.ID)
 			default:
 				p.Failed = append(p.Failed, n.ID)
@@ -268,7 +268,7 @@ func (c *Gateway) ReportRefusals(o *cluster.Outcome) {
 	}
 	for _, id := range o.Proof.Excused {
 		n := c.Nodes[id-1]
-		if n.reads.servedIn == 0 || n.Unreachable {
+		if n.reads.servedIn == 0 || n.Unreachable() {
 			continue
 		}
 		when := "earlier"

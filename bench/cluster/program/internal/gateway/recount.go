@@ -97,7 +97,7 @@ func (c *Gateway) finalLeaders() []*Node {
 	}
 	return lists.Filter(c.DataNodes(), func(n *Node) bool {
 		switch {
-		case !n.Initialized || !n.Votes():
+		case !n.Serving() || !n.Votes():
 			return false
 		case !c.Uses(extension.Status):
 			return !c.newKeys.recount.refusesWrites(n, c.Now())

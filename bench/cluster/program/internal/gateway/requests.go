@@ -171,15 +171,21 @@ func (c *Gateway) stalled(now smr.Time) bool {
 // hopeless reports whether a client that wants to resend a write should give up on it. An inferred change
 // of leader may be a mistake, so it counts only if the clients are stalled.
 func (c *Gateway) hopeless(now smr.Time, r *Request) bool {
-	crashed := r.to.Life != r.life || !r.to.Up
+	crashed := r.to.Life != r.life || !r.to.Up()
 	// A restarted server takes writes before a poll shows that it still leads.
 	hasSameLeader := r.to == c.CurrentLeader && r.term >= c.ledSince
 	deposed := r.term < c.Term && !hasSameLeader && (c.Uses(extension.Status) || c.stalled(now))
 	return crashed || deposed || now-r.Call > c.Opts.Clients.Timeout
 }
 
-// request sends a request to the node, and returns its msg_id.
+// request sends a request that the node must answer, and returns its msg_id.
 func (n *Node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64 {
+	n.ExpectAnswer()
+	return n.send(now, t, op, key)
+}
+
+// send sends a request to the node, and returns its msg_id.
+func (n *Node) send(now smr.Time, t ticket, op command.Op, key uint32) uint64 {
 	c := n.cluster
 	if op == command.CompareAndSwap && (c.swaps.unsupported || c.expected(key) == 0) { // lin-kv cannot expect an absent key.
 		op = command.Write
@@ -200,7 +206,7 @@ func (n *Node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 	c.newKeys.sent(&r)
 	c.noteAsked(&r)
 	n.Adapter.Send(now, r, seenSize)
-	c.pending[r.ID], n.Asked = r, true
+	c.pending[r.ID] = r
 	c.forget(len(c.sent) + maxAbandoned)
 	return r.ID
 }

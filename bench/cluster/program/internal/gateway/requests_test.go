@@ -30,7 +30,7 @@ func TestWriteIsKeptWhileItsServerRemainsTheLeader(t *testing.T) {
 		c.Extensions = []extension.Extension{extension.Status}
 		c.SetTraits(Traits{Polled: tc.isServer})
 		n1 := c.Nodes[0]
-		n1.Up = true
+		n1.stage = serving
 		c.Announce(n1, 1)
 		write := Request{to: n1, life: n1.Life, term: c.Term}
 		for _, id := range tc.leaders {

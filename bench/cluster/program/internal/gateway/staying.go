@@ -71,7 +71,7 @@ func (c *Gateway) noteFailed(r *Request) {
 func (n *Node) notePaused() {
 	switch c := n.cluster; {
 	case n != c.CurrentLeader:
-	case n.Paused:
+	case n.Paused():
 		c.service.beginWait(c.Now())
 	default:
 		c.service.askedAt = 0
@@ -85,7 +85,7 @@ func (c *Gateway) ServedUntil() smr.Time { return c.service.servedAt }
 // leavesFor reports whether the clients leave a leader that still claims to lead for a rival that does so too.
 func (c *Gateway) leavesFor(rival *Node) bool {
 	leader, s, now := c.CurrentLeader, &c.service, c.Now()
-	if rival.Paused || rival.PolledTerm < leader.PolledTerm || now < leader.servesSince+leastStay {
+	if rival.Paused() || rival.PolledTerm < leader.PolledTerm || now < leader.servesSince+leastStay {
 		return false
 	}
 	patience := c.Opts.Clients.Timeout

@@ -92,8 +92,6 @@ func newStayingPair(t *testing.T) *pair {
 	return p
 }
 
-func (*store) Pause() {}
-
 func TestSecondPrimaryIsAskedForTheLatestWrites(t *testing.T) {
 	p := newStayingPair(t)
 	p.idle(10 * ms)

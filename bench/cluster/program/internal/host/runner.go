@@ -17,14 +17,26 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
+// Signals are what a fault or an operation can do to the process of a node that is up.
+type Signals interface {
+	// Pause and Resume stop and continue the process.
+	Pause()
+	Resume()
+	// Terminate asks it to shut down.
+	Terminate()
+}
+
 // A Runner runs the processes of one node, one incarnation after the other. It provides the methods of
-// [gateway.Adapter] that only concern a process.
+// [gateway.Adapter] and [Signals] that only concern a process.
 type Runner struct {
+	Signals  Signals          // of the node's kind, which may add to those of the Runner
 	Process  *process.Process // nil unless one has been started and not stopped
 	Dir      string           // its data directory
 	Log      *nodelog.Log     // of all incarnations
 	StepAt   atomic.Int64     // in simulation: the time of its latest step
 	Upgraded bool             // it runs the new version, or will from its next start
+
+	HasShutDown bool // the process has been asked to shut down, has ended, and all its output has been routed
 
 	host *Host
 	node *gateway.Node
@@ -34,7 +46,7 @@ type Runner struct {
 // during an upgrade needs no upgrade of its own.
 func (r *Runner) Prepare() error {
 	c, n := r.host, r.node
-	if c.Opts.UpgradeTo != "" && (n.Restarted || n.Entering && n.Life == 1 && c.upgrading) {
+	if c.Opts.UpgradeTo != "" && (n.Restarted() || n.Entering() && n.Life == 1 && c.upgrading) {
 		r.Upgraded, c.upgrading = true, true
 	}
 	r.StepAt.Store(int64(c.Now()))
@@ -66,7 +78,7 @@ func (r *Runner) StopProcess(detach func()) {
 	c.Disks.Killed(id) // Only a simulation keeps processes in a pool, and it has no disks.
 	detach()
 	c.disconnect(id)
-	r.Process = nil
+	r.Process, r.HasShutDown = nil, false
 }
 
 // Pause stops the process. A simulated node needs no signal.

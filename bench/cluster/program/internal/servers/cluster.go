@@ -61,7 +61,7 @@ func New(h *host.Host) (*Cluster, error) {
 	c.DialAdvice = c.dialAdvertised()
 	for i, shared := range h.Nodes {
 		n := &node{Node: shared, Runner: h.Runners[i], cluster: c}
-		shared.Adapter = n
+		shared.Adapter, n.Signals = n, n
 		c.nodes = append(c.nodes, n)
 	}
 	c.OnMove = c.clientsMoved
@@ -127,9 +127,11 @@ func (c *Cluster) describeNodes() error {
 		layout.Dirs = append(layout.Dirs, n.Dir)
 	}
 	for _, n := range c.nodes {
-		n.Absent = !n.Votes() && !n.IsWitness()
+		if !n.Votes() && !n.IsWitness() {
+			n.Leave()
+		}
 		n.layout = layout
-		n.layout.Adds = n.Absent
+		n.layout.Adds = n.Absent()
 		if err := os.Mkdir(n.Dir, 0o700); err != nil {
 			return err
 		}

@@ -47,7 +47,7 @@ func (c *Cluster) RunCommand(name string, id smr.NodeID) <-chan cluster.CommandE
 // other one, because such a command is meant to make n follow.
 func (n *node) leaderForCommand() smr.NodeID {
 	c := n.cluster
-	leads := func(other *node) bool { return other.Up && other.Status.Role == smr.Leader }
+	leads := func(other *node) bool { return other.Up() && other.Status.Role == smr.Leader }
 	if current := c.CurrentLeader; current != nil && current != n.Node && leads(c.nodes[current.ID-1]) {
 		return current.ID
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/endstate"
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/cluster/program/internal/host"
@@ -23,7 +24,8 @@ func (w watched) Node(id smr.NodeID) endstate.Node {
 	n := w.cluster.nodes[id-1]
 	failure, hasFailed := errors.AsType[*host.NodeError](w.cluster.Err())
 	facts := endstate.Node{
-		Up: n.Up, Absent: n.Absent, Crashed: n.HasCrashFault, Paused: n.HasPauseFault,
+		Up: n.Up(), Absent: n.Absent(),
+		Crashed: n.HasFault(cluster.ReplicaCrash), Paused: n.HasFault(cluster.ReplicaPause),
 		Failed: hasFailed && failure.Node == id, Leads: n.Status.Role == smr.Leader, ChecksJoining: n.server.ChecksJoining(),
 	}
 	if n.IsWitness() {
@@ -124,7 +126,7 @@ func (c *Cluster) CutShort() {
 	running := make([]*described.Server, len(c.nodes))
 	c.Do(func() {
 		for i, n := range c.nodes {
-			if n.Up && !n.Paused {
+			if n.Up() && !n.Paused() {
 				running[i] = n.server
 			}
 		}

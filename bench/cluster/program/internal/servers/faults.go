@@ -29,7 +29,7 @@ func (c *Cluster) FaultEnded(f cluster.Fault) { c.ending.FaultChanged(f, -1) }
 // replaceCrashed moves the clients from a described server that has crashed, if no status will. A real client would
 // find its port closed, and would not wait for a timeout.
 func (c *Cluster) replaceCrashed(n *node) {
-	i := slices.IndexFunc(c.nodes, func(other *node) bool { return other.Initialized && !other.Paused })
+	i := slices.IndexFunc(c.nodes, func(other *node) bool { return other.Serving() && !other.Paused() })
 	if n.Node == c.CurrentLeader && i >= 0 {
 		c.Presume(c.nodes[i].Node)
 	}

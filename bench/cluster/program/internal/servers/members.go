@@ -173,9 +173,8 @@ func (n *node) listMembers(ctx context.Context) func() {
 
 // enter lets a node that has been added start, unless it already has.
 func (n *node) enter() {
-	if n.Absent && !n.leaving {
-		n.Absent, n.Entering = false, true
-		n.Waker.Wake()
+	if n.Absent() && !n.leaving {
+		n.Enter()
 	}
 }
 

@@ -24,7 +24,6 @@ type node struct {
 
 	starts, lastStart string // see [node.recordStart]
 	endSilence        func() // see [node.expectSilence]; nil before the first fault
-	isReturning       bool   // it is a running server whose fault has been undone, and it has not responded since
 
 	tenure
 	incarnation
@@ -52,7 +51,7 @@ func (n *node) Iterate(began smr.Time) (wake smr.Time, err error) {
 	if n.Life == 0 && n.mayStart.Load() && c.lifetime.Err() == nil {
 		n.Open()
 	}
-	if n.Entering && !n.Up && !n.HasCrashFault && !n.HasPauseFault {
+	if n.Entering() && !n.Up() && !n.Struck() {
 		if began < n.entersAt {
 			return n.entersAt, nil
 		}
@@ -75,11 +74,11 @@ func (n *node) Iterate(began smr.Time) (wake smr.Time, err error) {
 		return wake, nil
 	}
 	listens := n.formsCluster() && c.tried.Load() || n.session.listens.Load()
-	if listens && !n.Initialized {
+	if listens && !n.Serving() {
 		c.Record("%v takes requests", n.ID)
 		n.Begin(now)
 	}
-	if !n.Initialized || n.Paused {
+	if !n.Serving() || n.Paused() {
 		return wake, nil
 	}
 	wake = min(wake, n.pollStatus(now), n.Serve(now))
@@ -94,11 +93,11 @@ func (n *node) Iterate(began smr.Time) (wake smr.Time, err error) {
 func (n *node) exited(why error) error {
 	switch {
 	case n.Terminating():
-		n.ShutDown = true
+		n.HasShutDown = true
 	case n.leaving:
 		n.earlyExit = why.Error() + n.Process.Stderr.Describe("output")
 		n.retire()
-	case n.Entering && n.mayEnterAgain():
+	case n.Entering() && n.mayEnterAgain():
 		n.enterAgain(why)
 	default:
 		return why
@@ -112,12 +111,12 @@ func (n *node) answers() bool {
 		return n.session.joined.Load()
 	}
 	awaitsPoll := n.cluster.Uses(extension.Progress) && n.ReportedAt == 0
-	return n.Initialized && !n.Entering && !awaitsPoll && (n.session.joined.Load() || !n.Votes())
+	return n.Serving() && !n.Entering() && !awaitsPoll && (n.session.joined.Load() || !n.Votes())
 }
 
 // contact says whether a described server that runs still tells its status.
 func (n *node) contact() cluster.Contact {
-	if n.session != nil && !n.Paused && n.cluster.Now() > n.session.freshUntil {
+	if n.session != nil && !n.Paused() && n.cluster.Now() > n.session.freshUntil {
 		return cluster.Silent
 	}
 	return cluster.Reporting
@@ -126,11 +125,11 @@ func (n *node) contact() cluster.Contact {
 // CompleteStatus adds to the status of all nodes what the gateway does not know.
 func (c *Cluster) CompleteStatus(all []cluster.ReplicaStatus) {
 	for i, n := range c.nodes {
-		all[i].Starting = n.Up && !n.answers()
+		all[i].Starting = n.Up() && !n.answers()
 		all[i].Contact = n.contact()
 		if c.running != nil { // The gateway takes such a node to be up during its faults.
-			all[i].Up = all[i].Up && !n.HasCrashFault
-			all[i].Live = all[i].Up && !n.HasPauseFault
+			all[i].Up = all[i].Up && !n.HasFault(cluster.ReplicaCrash)
+			all[i].Live = all[i].Up && !n.HasFault(cluster.ReplicaPause)
 		}
 	}
 	c.describeWitnesses(all)

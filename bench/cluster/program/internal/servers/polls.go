@@ -65,7 +65,7 @@ func (n *node) pollStatus(now smr.Time) smr.Time {
 
 // awaitsLeader reports whether the leader is gone or leaving, or has served nothing for so long that it may soon be replaced.
 func (c *Cluster) awaitsLeader(now smr.Time) bool {
-	isGone := c.CurrentLeader == nil || c.CurrentLeader.Status.Role != smr.Leader || c.CurrentLeader.Paused
+	isGone := c.CurrentLeader == nil || c.CurrentLeader.Status.Role != smr.Leader || c.CurrentLeader.Paused()
 	isLeaving := !isGone && (c.CurrentLeader.Adapter.Terminating() || c.order != nil && c.order.step == described.Transfer)
 	return isGone || isLeaving || c.WaitedSinceProgress(now) > c.Opts.Replica.Core.ElectionMin/4
 }
@@ -80,12 +80,11 @@ func (n *node) polled(p poll) {
 		return
 	}
 	if !p.failed {
-		n.ReportedAt, n.PolledTerm = n.session.polledAt, p.Term
+		n.NoteStatus(n.session.polledAt, p.Term)
 		n.SetApplied(p.Applied)
 		interval, _ := c.pollIntervals()
 		took := c.Now() - n.ReportedAt
 		n.session.freshUntil = c.Now() + 2*(interval+took) + pollGrace
-		n.Entering = false
 	}
 	if !p.failed && !p.Leads {
 		n.followedAt = n.session.polledAt

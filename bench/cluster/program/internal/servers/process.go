@@ -56,13 +56,13 @@ func (n *node) Halt() {
 	n.incarnation = incarnation{}
 }
 
-// Pause implements [gateway.Adapter].
+// Pause implements [host.Signals].
 func (n *node) Pause() {
 	n.Runner.Pause()
 	n.expectSilence("pause")
 }
 
-// Resume implements [gateway.Adapter].
+// Resume implements [host.Signals].
 func (n *node) Resume() {
 	n.allowAnswers()
 	n.Runner.Resume()
@@ -107,19 +107,19 @@ func (n *node) describeAgain() error {
 	if n.Upgraded {
 		d = c.Opts.NewDescription
 	}
-	if n.Entering {
+	if n.Entering() {
 		members := c.Members.Voters.Union(c.Members.Learners)
 		members.Add(int(n.ID) - 1)
 		n.layout.Members, n.layout.First = members.IDs(), c.CurrentLeader.ID
 	}
-	if n.server.Description == d && !n.Entering {
+	if n.server.Description == d && !n.Entering() {
 		return nil
 	}
 	old := n.server
 	if err := n.describe(d); err != nil {
 		return err
 	}
-	if !n.Entering && n.server.Repeats(old) {
+	if !n.Entering() && n.server.Repeats(old) {
 		c.Unchanged = append(c.Unchanged, n.ID.String())
 	}
 	return nil
@@ -130,7 +130,7 @@ func (n *node) serverCommands() []string { return n.commandsOf(n.server) }
 
 // commandsOf returns those of the commands of s that the latest incarnation uses.
 func (n *node) commandsOf(s *described.Server) []string {
-	if n.Life > 1 && !n.Entering {
+	if n.Life > 1 && !n.Entering() {
 		return s.Restart
 	}
 	return s.Start

@@ -58,7 +58,7 @@ func (n runningNode) Halt() {
 }
 
 // Impaired implements [gateway.Adapter].
-func (n runningNode) Impaired() bool { return n.HasCrashFault || n.HasPauseFault || n.Unreachable }
+func (n runningNode) Impaired() bool { return n.Struck() || n.Unreachable() }
 
 // Explain implements [gateway.Adapter].
 func (n runningNode) Explain(err error) error { return fmt.Errorf("%v %w", n.ID, err) }
@@ -183,12 +183,10 @@ func (c *Cluster) acquireGently(s *session, j *job) bool {
 // noteContact is called with the result of each poll of a running server.
 func (n *node) noteContact(responded bool) {
 	c := n.cluster
-	if n.Unreachable == responded {
+	if n.NoteContact(responded) {
 		c.ending.Disturb()
 		c.RequestMarker()
 	}
-	n.isReturning = n.isReturning && !responded
-	n.Unreachable = !responded && !n.isReturning
 }
 
 // Leave ends the faults that are still in force, and removes the data of the run. The nodes must have ended.
@@ -245,7 +243,7 @@ func (c *Cluster) reportRunning(o *cluster.Outcome) {
 	if r.leftover == "" {
 		o.Setup = append(o.Setup, "the data of run ID "+r.RunID+" was removed")
 	}
-	if away := lists.Filter(c.nodes, func(n *node) bool { return n.Unreachable }); len(away) > 0 && r.leftover == "" {
+	if away := lists.Filter(c.nodes, func(n *node) bool { return n.Unreachable() }); len(away) > 0 && r.leftover == "" {
 		names := phrase.AndList(lists.Map(away, func(n *node) string { return n.ID.String() }))
 		o.Warn(result.WarnExternalCluster, "the cleanup did not reach "+names+
 			", which may keep the data of run ID "+r.RunID+" unless it rejoins as a follower")

@@ -132,7 +132,7 @@ func (n *node) settleArrivals(now smr.Time) error {
 			}
 		}
 		n.session.release(a.worker)
-		n.Asked = !n.Initialized
+		n.Heard()
 	}
 	n.ReportRejections()
 	return nil

@@ -148,12 +148,14 @@ func (c *Cluster) markStruck(key strikeKey, isActive bool) {
 		n := c.nodes[key.node-1]
 		c.RequestMarker()
 		n.Suspect()
-		n.isReturning = !isActive
-		switch key.kind {
-		case cluster.ReplicaCrash:
-			n.HasCrashFault = isActive
-		case cluster.ReplicaPause:
-			n.HasPauseFault = isActive
+		if !isActive {
+			n.ExpectReturn()
+		}
+		switch {
+		case key.kind != cluster.LinkFailure && isActive:
+			n.BeginFault(key.kind)
+		case key.kind != cluster.LinkFailure:
+			n.EndFault(key.kind)
 		default:
 			for _, other := range lists.Filter(c.nodes, func(other *node) bool { return other != n }) {
 				cut := cluster.Fault{Kind: key.kind, Node: n.ID, To: other.ID, Link: cluster.LinkFault{Cut: true}}

@@ -37,7 +37,7 @@ func (n *node) command() string {
 
 // Greet implements [gateway.Adapter]. It sends init.
 func (n *node) Greet() {
-	n.Asked = true
+	n.ExpectAnswer()
 	n.write(n.cluster.Now(), []byte("c1"), n.initBody())
 }
 
@@ -55,7 +55,7 @@ func (n *node) Halt() {
 	n.incarnation, n.input = incarnation{}, n.input[:0]
 }
 
-// Terminate implements [gateway.Adapter].
+// Terminate implements [host.Signals].
 func (n *node) Terminate() {
 	n.confirmTerm(n.cluster.Now())
 	n.Runner.Terminate()

@@ -39,7 +39,7 @@ func New(h *host.Host) *Cluster {
 		n := &node{
 			Node: shared, Runner: h.Runners[i], cluster: c, name: c.nodeName(shared.ID), events: measure.EventLog{Node: shared.ID},
 		}
-		shared.Adapter = n
+		shared.Adapter, n.Signals = n, n
 		c.nodes = append(c.nodes, n)
 	}
 	return c

@@ -55,7 +55,7 @@ type incarnation struct {
 
 // addStats adds the counters of the node's port to t.
 func (n *node) addStats(t *cluster.Totals) {
-	if n.Up {
+	if n.Up() {
 		t.AddReplica(new(replica.Counters), wal.Stats{}, new(n.port.Stats()))
 	}
 }
@@ -75,7 +75,7 @@ func (n *node) liveTurn(now smr.Time) (wake smr.Time, err error) {
 		return smr.Never, err
 	}
 	if closed != nil && n.Terminating() {
-		n.ShutDown = len(n.unrouted) == 0
+		n.HasShutDown = len(n.unrouted) == 0
 		return smr.Never, nil
 	}
 	if closed != nil {
@@ -85,7 +85,7 @@ func (n *node) liveTurn(now smr.Time) (wake smr.Time, err error) {
 		return smr.Never, err
 	}
 	wake = n.checkAt
-	accepts := n.Initialized && !n.Paused && now >= n.syncedAt && n.pipes.input.size() < maxQueued
+	accepts := n.Serving() && !n.Paused() && now >= n.syncedAt && n.pipes.input.size() < maxQueued
 	if accepts {
 		wake = min(wake, n.deliver(now), n.port.Due())
 	}
@@ -101,14 +101,14 @@ func (n *node) liveTurn(now smr.Time) (wake smr.Time, err error) {
 
 // simulatedTurn is an iteration in simulation. It runs at most one step of the node.
 func (n *node) simulatedTurn(now smr.Time) (wake smr.Time, err error) {
-	if n.Paused {
+	if n.Paused() {
 		return smr.Never, nil
 	}
 	if err := n.route(now); err != nil || now < n.syncedAt {
 		return smr.Never, err
 	}
 	last := "init_ok"
-	if n.Initialized {
+	if n.Serving() {
 		wake = min(n.deliver(now), n.Clock.When(n.wake))
 		if len(n.input) == 0 && n.Clock.Peek(now) < n.wake {
 			return wake, nil
@@ -207,7 +207,7 @@ func (n *node) route(now smr.Time) error {
 			return fmt.Errorf("printed %w: %s", err, phrase.Excerpt(line))
 		}
 		n.printed++
-		n.Asked = !n.Initialized
+		n.Heard()
 	}
 	if !n.cluster.Proving() { // Later elections are not part of the result.
 		n.events.Add(n.ready.Events)
@@ -237,11 +237,11 @@ func (n *node) handle(now smr.Time, line []byte) error {
 		return n.loopBack(now, &m)
 	case peer > 0 && peer <= int64(len(c.nodes)):
 		n.forward(smr.NodeID(peer), &m)
-	case number('c', m.dest) > 0 && !n.Initialized && m.is("init_ok"):
+	case number('c', m.dest) > 0 && !n.Serving() && m.is("init_ok"):
 		c.Record("%v has answered init", n.ID)
 		n.Begin(now)
 		return c.declare(n.ID, m.body)
-	case number('c', m.dest) > 0 && !n.Initialized && m.is("error"):
+	case number('c', m.dest) > 0 && !n.Serving() && m.is("error"):
 		return errors.New("an error in answer to init, which needs init_ok")
 	case number('c', m.dest) > 0:
 		return n.answered(now, &m)

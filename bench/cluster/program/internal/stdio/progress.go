@@ -33,7 +33,7 @@ func (n *node) setProgress(m *message) error {
 	switch {
 	case !ok:
 		return errors.New("a progress message whose field applied is not a whole number")
-	case n.Initialized && !n.reportsProgress:
+	case n.Serving() && !n.reportsProgress:
 		return fmt.Errorf("a progress message, but its init_ok did not list the extension %q", extension.Progress)
 	}
 	n.SetApplied(applied)

@@ -42,7 +42,7 @@ func (n *node) answered(now smr.Time, m *message) error {
 	c := n.cluster
 	n.note("answers ", m.body)
 	id, ok := m.integer("in_reply_to")
-	if !ok || id > c.LastRequest() || id == gateway.InitID && !n.Initialized {
+	if !ok || id > c.LastRequest() || id == gateway.InitID && !n.Serving() {
 		return errors.New("an answer that fits no request")
 	}
 	r, ok := c.TakePending(id)

@@ -23,7 +23,7 @@ func (n *node) setStatus(now smr.Time, m *message) error {
 	switch {
 	case hasTerm && !ok || is.Role > smr.Leader || leader > int64(len(c.nodes)):
 		return errors.New("a status without a valid role, term and leader")
-	case n.Initialized && !n.reportsStatus:
+	case n.Serving() && !n.reportsStatus:
 		return fmt.Errorf("a status, but its init_ok did not list the extension %q", extension.Status)
 	case slices.Contains(c.partial, extension.Status):
 		return nil

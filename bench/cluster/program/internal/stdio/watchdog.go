@@ -41,7 +41,7 @@ func (n *node) supervise(now smr.Time) error {
 	}
 	n.checkAt = now + smr.Time(patience)/checks
 	// Under a fault, a correct node may have nothing to say.
-	owesNothing := n.Initialized && (!n.Asked || n.printed > 0 || n.cluster.Faulty())
+	owesNothing := n.Serving() && (!n.OwesAnswer() || n.printed > 0 || n.cluster.Faulty())
 	n.silent++
 	if n.Hindered() || owesNothing {
 		n.silent = 0
@@ -58,7 +58,7 @@ func (n *node) supervise(now smr.Time) error {
 		return fmt.Errorf("floods: it printed %s more messages than its input and timers can explain", workload.Count(uint64(n.excess)))
 	case n.unread > checks:
 		return fmt.Errorf("has not read its stdin for %v", patience)
-	case n.silent > checks && !n.Initialized:
+	case n.silent > checks && !n.Serving():
 		return fmt.Errorf("did not print init_ok within %v; %s", patience, n.cluster.whySilentAtStart())
 	case n.silent > checks:
 		return fmt.Errorf("hangs: it has printed nothing for %v since a request, although no fault is active", patience)
