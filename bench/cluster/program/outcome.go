@@ -52,11 +52,8 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	}
 	c.reportLeaders(o)
 	c.ReportErrors(o)
-	c.ReportSwaps(o)
-	c.ReportStale(o)
 	c.ReportValues(o)
-	c.ReportLostWrites(o)
-	o.LostWrites = c.LostWrites()
+	c.ReportChecker(o)
 	c.keepAcknowledged(o)
 	c.ReportRefusals(o)
 	if text := c.PartialExtensions(); text != "" {

@@ -1,7 +1,6 @@
 package gateway
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -123,21 +122,11 @@ func (n *Node) giveUp(r *Request) {
 	}
 }
 
-// observe adds a request that the node has answered or abandoned to the history. The keys of the probes
-// and of the final write have none.
+// observe gives the checker a request that the node has answered or abandoned. It leaves out the keys of the probes and of
+// the final write, and a damaged value, which has no version; see [Gateway.ReportValues].
 func (n *Node) observe(r *Request) {
-	switch c := n.cluster; {
-	case r.Key == 0 || r.Key == c.finalKey():
-	case r.damaged: // It has no version; see [Gateway.ReportValues].
-	case c.newKeys != nil:
-		n.observeNewKey(r)
-	case c.isMarker(r.Key) || c.isFinal(r):
-		o := r.Checked(0)
-		o.Node = n.ID
-		o.Stale = c.ObservedStale && o.OnlyReads() && !r.settled
-		c.Audits = append(c.Audits, o)
-	default:
-		c.Observed.AddAt(r.Operation, n.ID)
+	if c := n.cluster; r.Key != 0 && r.Key != c.finalKey() && !r.damaged {
+		c.checker.observe(n, r)
 	}
 }
 
@@ -174,13 +163,6 @@ func (n *Node) acknowledge(r *Request) {
 	if c.isStaleGet(r.ticket) {
 		n.servedStaleGet(r)
 		return
-	}
-	mayBeStale := c.ObservedStale && r.Op == command.Read
-	if value != consistency.Unreported && !mayBeStale && !r.damaged && c.newKeys == nil {
-		c.values[r.Key] = value
-		if c.Sized != nil {
-			c.Sized.lengths[r.Key] = r.Size
-		}
 	}
 	if r.ticket != (ticket{}) {
 		c.progress = r.Return
@@ -226,9 +208,7 @@ func (n *Node) finish(r *Request, status command.Status) {
 		return
 	}
 	delete(c.sent, r.ticket)
-	if c.newKeys != nil {
-		delete(c.newKeys.open, r.ticket)
-	}
+	c.checker.finished(r.ticket)
 	c.failed.finished(r.ticket, status == command.Done)
 	n.respond(r, status)
 }
@@ -238,7 +218,7 @@ func (n *Node) respond(r *Request, status command.Status) {
 	c, cmd := n.cluster, command.Named(r.ticket.id)
 	if r.ticket.get == 1 && status == command.Done {
 		// The client verifies a value that only the history knows, so it gets the initial one.
-		key := cmp.Or(r.ticket.key, r.Key)
+		key := r.ticket.key
 		value := c.value[:c.Opts.Clients.InitialSize(0, key)]
 		command.PutInitial(value, key)
 		c.answer = command.AppendValue(c.answer[:0], uint32(n.ID), cmd.Session, cmd.Seq, 0, value)

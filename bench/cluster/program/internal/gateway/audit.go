@@ -132,9 +132,7 @@ func (c *Gateway) audit(now smr.Time, n *Node, key uint32) {
 	if c.Opts.Explore {
 		c.explore(now, n, key)
 	}
-	if needsMarkers := c.newKeys == nil; needsMarkers && (!c.Opts.Simulated || c.ObservedStale) {
-		n.sendMarkers(now)
-	}
+	c.checker.wrote(now, n)
 	for _, other := range c.Nodes {
 		if other != n {
 			other.sendAimedRead(now)
@@ -179,14 +177,13 @@ func (n *Node) audited(r *Request, served bool) {
 	}
 }
 
-// ReportFollowerReads says how few reads can have shown that followers return old values.
-func (c *Gateway) ReportFollowerReads(o *cluster.Outcome) {
+// reportFollowerReads says how few reads can have shown that followers return old values.
+func (c *Gateway) reportFollowerReads(o *cluster.Outcome) {
 	var served uint64
 	for _, n := range c.Nodes {
 		served += n.reads.served
 	}
-	allowsOldValues := c.ObservedStale || c.newKeys != nil
-	if served == 0 || allowsOldValues || c.Opts.Explore { // A search reports many runs at once.
+	if served == 0 || c.ObservedStale || c.Opts.Explore { // A search reports many runs at once.
 		return
 	}
 	o.Omissions = append(o.Omissions, result.Omission{

@@ -11,7 +11,7 @@ import (
 func TestFollowerReadsAreASample(t *testing.T) {
 	c := &Gateway{Nodes: []*Node{{reads: followerReads{served: 2}}, {reads: followerReads{served: 3}}}}
 	var o cluster.Outcome
-	c.ReportFollowerReads(&o)
+	c.reportFollowerReads(&o)
 	if got := o.Omissions; len(got) != 1 || got[0].Extent != result.OmissionSampled || !strings.Contains(got[0].Check, "5") {
 		t.Errorf("got the omissions %+v", got)
 	}

@@ -1,7 +1,6 @@
 package gateway
 
 import (
-	"github.com/consbench/consbench/bench/cluster/program/internal/options"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -17,9 +16,7 @@ type Contender interface {
 }
 
 // contestKey returns the key of a [Contender]. It follows [Gateway.finalKey].
-func (c *Gateway) contestKey() uint32 { return contestKeyOf(&c.Opts) }
-
-func contestKeyOf(o *options.Options) uint32 { return uint32(o.Clients.Keys + maxMarkers + 2) }
+func (c *Gateway) contestKey() uint32 { return uint32(c.Opts.Clients.Keys + maxMarkers + 2) }
 
 // AskForContest sends the node a request for the key of the [Contender], and returns the ID of the request.
 func (n *Node) AskForContest(now smr.Time, op command.Op) uint64 {

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
 	"github.com/consbench/consbench/bench/cluster/program/internal/options"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/result"
@@ -27,8 +28,7 @@ type Gateway struct {
 	Members    replica.Members       // as the leader has last listed them
 	Totals     cluster.Totals        // without the counters of open ports
 
-	HadFault   atomic.Bool // a fault, a shutdown or a command has begun
-	LinkFaults int         // the number of active link faults
+	HadFault atomic.Bool // a fault, a shutdown or a command has begun
 
 	// The load of the event loop in the measured period.
 	Reading, Writing Waits
@@ -46,7 +46,9 @@ type Gateway struct {
 	failure      atomic.Pointer[error] // the first error of a node, which ends the run
 	onFirstWrite []func(now smr.Time, by *Node)
 	notices      uint64 // the number of times that the clients have been told of the members
-	renumbered   bool   // see [cluster.ReplicaStatus.Renumbered]
+	linkFaults   int    // the number of those that are active
+	cuts         map[fault.Link]cut
+	renumbered   bool // see [cluster.ReplicaStatus.Renumbered]
 
 	requests
 	leadership
@@ -56,6 +58,7 @@ type Gateway struct {
 // New returns a gateway without clients, whose nodes are down. Each node needs an [Adapter].
 func New(o *options.Options, d driver.Driver) *Gateway {
 	c := &Gateway{Clients: cluster.NewClients(&o.Options, d, o.Nodes), Opts: *o, Driver: d, requests: newRequests(o)}
+	c.cuts = map[fault.Link]cut{}
 	observed := o.Clients
 	observed.ReadMode = "" // Stale reads stay in the history, because the writes do not name the values that they replace.
 	c.Supervise, c.Observed = c.Err, client.NewLazyHistory(&observed, o.Histories)
@@ -65,7 +68,7 @@ func New(o *options.Options, d driver.Driver) *Gateway {
 		c.Nodes = append(c.Nodes, n)
 	}
 	c.Members = replica.Members{Membership: o.Replica.Core.InitialMembership(), Stable: true}
-	c.shortestTrip = shortestTrip(o)
+	c.shortestTrip, c.checker = shortestTrip(o), newChecker(c)
 	return c
 }
 
@@ -134,7 +137,7 @@ func (c *Gateway) Simulated() uint64 { return c.sim.Fired() }
 
 // Faulty reports whether a crash, a pause, a disk fault or a link fault is active, or a node shuts down.
 func (c *Gateway) Faulty() bool {
-	return c.LinkFaults > 0 || slices.ContainsFunc(c.Nodes, func(n *Node) bool { return n.Hindered() || !n.Up() && !n.Absent() })
+	return c.linkFaults > 0 || slices.ContainsFunc(c.Nodes, func(n *Node) bool { return n.Hindered() || !n.Up() && !n.Absent() })
 }
 
 // DataNodes returns all nodes except the witnesses.
@@ -149,4 +152,25 @@ func (c *Gateway) AddCounts(run *result.Run) {
 	} else if c.Opts.Simulated {
 		run.Totals.Events = c.Simulated()
 	}
+}
+
+// cut is the state of a link that faults have cut.
+type cut struct {
+	faults int
+	since  smr.Time
+}
+
+// LinkFaultChanged is called when a fault of a link has begun (change is 1) or ended (-1).
+func (c *Gateway) LinkFaultChanged(f cluster.Fault, change int) {
+	c.linkFaults += change
+	if isCut := f.Link.Cut || f.Link.Loss >= 1; !isCut {
+		return
+	}
+	link := fault.Link{From: f.Node, To: f.To}
+	state := c.cuts[link]
+	if state.faults == 0 {
+		state.since = c.Now()
+	}
+	state.faults += change
+	c.cuts[link] = state
 }

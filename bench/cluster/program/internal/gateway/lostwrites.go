@@ -30,8 +30,8 @@ func (k *newKeys) readings() []*reading {
 
 // LostWrites returns the count, or nil unless the run allows lost writes. The nodes must have ended.
 func (c *Gateway) LostWrites() *result.LostWrites {
-	k := c.newKeys
-	if k == nil {
+	k, counts := c.checker.(*newKeys)
+	if !counts {
 		return nil
 	}
 	l := &result.LostWrites{
@@ -76,17 +76,13 @@ func (k *newKeys) lostAt(g *reading, origin smr.Time) result.LostAt {
 	return at
 }
 
-// ReportLostWrites adds the checks of the count to o, if the run allows lost writes. The nodes must have ended.
-func (c *Gateway) ReportLostWrites(o *cluster.Outcome) {
+func (k *newKeys) report(o *cluster.Outcome) {
 	const ownValues = "keys have their values"
-	k := c.newKeys
-	if k == nil {
-		return
-	}
 	o.Skip("linearizability", "--allow-lost-writes counts the lost writes instead; each read must return no value or that of its key")
-	losses := c.LostWrites()
+	losses := k.cluster.LostWrites()
+	o.LostWrites = losses
 	o.Checks = append(o.Checks, k.checkReadBack(losses))
-	if writers := c.rivalWriters(); len(writers) > 1 {
+	if writers := k.rivalWriters(); len(writers) > 1 {
 		names := phrase.AndList(lists.Map(writers, func(g *reading) string { return g.node.ID.String() }))
 		detail := names + " still acknowledged writes when the cluster had had its time to settle; " + countsOf(losses)
 		o.Checks = append(o.Checks, result.Check{Name: result.CheckOnePrimary, Detail: detail})
@@ -101,12 +97,12 @@ func (c *Gateway) ReportLostWrites(o *cluster.Outcome) {
 }
 
 // rivalWriters returns the readings of the nodes that competed to lead after the faults, and then acknowledged a write.
-func (c *Gateway) rivalWriters() []*reading {
-	if c.Contest == nil {
+func (k *newKeys) rivalWriters() []*reading {
+	if k.cluster.Contest == nil {
 		return nil
 	}
-	rivals := c.Contest.Rivals()
-	return lists.Filter(c.newKeys.readings(), func(g *reading) bool { return g.wrote && slices.Contains(rivals, g.node.ID) })
+	rivals := k.cluster.Contest.Rivals()
+	return lists.Filter(k.readings(), func(g *reading) bool { return g.wrote && slices.Contains(rivals, g.node.ID) })
 }
 
 // countsOf says how many writes each leader lacks.
@@ -143,7 +139,7 @@ func (k *newKeys) checkReadBack(l *result.LostWrites) result.Check {
 // run must allow lost writes, and the nodes must have ended.
 func (c *Gateway) WriteAcknowledged(to io.Writer) error {
 	words := [...]string{keyUnread: "unknown", keyAbsent: "unknown", keyLost: "lost", keyPresent: "present"}
-	k, out := c.newKeys, bufio.NewWriter(to)
+	k, out := c.checker.(*newKeys), bufio.NewWriter(to)
 	readings := k.readings()
 	fmt.Fprint(out, "key,value_id,acknowledged_by,seconds")
 	for _, g := range readings {

@@ -116,8 +116,8 @@ func (p *pair) write(count int, replicated bool) (keys []uint32) {
 	for range count {
 		p.submit(command.Write)
 		p.seq++
-		first, written := p.NewKeys()
-		key := first + uint32(written) - 1
+		k := p.checker.(*newKeys)
+		key := k.first + uint32(len(k.writes)) - 1
 		keys = append(keys, key)
 		if replicated {
 			p.replicate(key)
@@ -152,7 +152,7 @@ func (p *pair) finish() *cluster.Outcome {
 		}
 	}
 	o := &cluster.Outcome{ViolatedAt: map[string]smr.Time{}}
-	p.ReportLostWrites(o)
+	p.ReportChecker(o)
 	return o
 }
 
@@ -279,7 +279,7 @@ func TestRefusedWriteKeepsItsKey(t *testing.T) {
 	key := p.write(1, true)[0]
 	p.n1.queue = nil
 	p.CurrentLeader.submit(p.Now(), &command.Command{Op: command.Get, Key: 1})
-	if _, count := p.NewKeys(); count != 1 || p.n1.queue[0].Key != key {
+	if count := len(p.checker.(*newKeys).writes); count != 1 || p.n1.queue[0].Key != key {
 		t.Errorf("the write took %d keys, and the next read has the key %d instead of %d", count, p.n1.queue[0].Key, key)
 	}
 	var list strings.Builder

@@ -1,12 +1,11 @@
 package gateway
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
-	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
-	"github.com/consbench/consbench/bench/cluster/program/internal/options"
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
@@ -17,8 +16,10 @@ import (
 // gets the last acknowledged write that a client has meant for its key. The gateway then keeps no history, and checks
 // only that a key never has another value than its own. recount.go reads the keys back.
 
-// newKeys is the record of those writes.
+// newKeys is the [checker] of such a run, and the record of its writes.
 type newKeys struct {
+	cluster *Gateway
+
 	first    uint32            // the key of writes[0]
 	writes   []keyWrite        // in the order of their keys
 	open     map[ticket]uint32 // the key of each unfinished write, which its retries use too
@@ -29,7 +30,6 @@ type newKeys struct {
 	writer              *Node    // acknowledged the last write as the leader
 	takeovers, isolated int      // see [result.LostWrites]
 	tookOverAt          smr.Time // the last takeover
-	cuts                map[fault.Link]cut
 
 	foreign      uint64 // the reads that returned a value which does not belong to their key
 	firstForeign string
@@ -45,80 +45,55 @@ type keyWrite struct {
 	by    smr.NodeID // None unless it was
 }
 
-// cut is the state of a link that faults have cut.
-type cut struct {
-	faults int
-	since  smr.Time
-}
-
 // shortestIsolation is how long a leader must run behind a cut link for its successor to count as a test of that.
 const shortestIsolation = smr.Time(100 * time.Millisecond)
 
-// newKeysOf returns nil unless the run allows lost writes.
-func newKeysOf(o *options.Options) *newKeys {
-	if !o.AllowLostWrites {
-		return nil
-	}
-	return &newKeys{
-		first: contestKeyOf(o) + 1, standsIn: make([]uint32, o.Clients.Keys+1),
-		open: map[ticket]uint32{}, cuts: map[fault.Link]cut{},
-	}
+func newKeysOf(c *Gateway) *newKeys {
+	return &newKeys{cluster: c, first: c.contestKey() + 1, standsIn: make([]uint32, c.Opts.Clients.Keys+1), open: map[ticket]uint32{}}
 }
 
-// NewKeys returns the keys that have been sent to a node because the run allows lost writes, whatever came of them.
-// They are numbered consecutively.
-func (c *Gateway) NewKeys() (first uint32, count int) {
-	if c.newKeys == nil {
-		return 0, 0
-	}
-	return c.newKeys.first, len(c.newKeys.writes)
-}
-
-// writeOf returns the write of a new key, or nil for any other key. k may be nil.
+// writeOf returns the write of a new key, or nil for any other key.
 func (k *newKeys) writeOf(key uint32) *keyWrite {
-	if k == nil || key < k.first {
+	if key < k.first {
 		return nil
 	}
 	return &k.writes[key-k.first]
 }
 
-// redirect returns the operation and the key of the request for a command of a client.
-func (c *Gateway) redirect(t ticket, op command.Op, key uint32) (command.Op, uint32) {
-	k := c.newKeys
-	switch {
-	case k == nil:
-		return op, key
-	case op == command.Read && k.standsIn[key] != 0:
-		return op, k.standsIn[key]
-	case op == command.Read:
-		return op, key
+func (k *newKeys) prepare(r *Request) {
+	if !r.IsFromClient() {
+		return
 	}
-	if _, isRetry := k.open[t]; !isRetry {
-		k.open[t] = k.first + uint32(len(k.writes))
+	if r.Op == command.Read {
+		r.Key = cmp.Or(k.standsIn[r.Key], r.Key)
+		return
+	}
+	if _, isRetry := k.open[r.ticket]; !isRetry {
+		k.open[r.ticket] = k.first + uint32(len(k.writes))
 		k.writes = append(k.writes, keyWrite{})
 	}
-	if limit := c.Opts.MaxNewKeys; limit > 0 && len(k.writes) > limit {
-		c.Refuse("the clients have reached the limit of --allow-lost-writes, which is %s keys at this --size; "+
+	if limit := k.cluster.Opts.MaxNewKeys; limit > 0 && len(k.writes) > limit {
+		k.cluster.Refuse("the clients have reached the limit of --allow-lost-writes, which is %s keys at this --size; "+
 			"shorten the run, or set a --rate", workload.Count(uint64(limit)))
 	}
-	return command.Write, k.open[t]
+	r.Key = k.open[r.ticket] // It is no compare-and-set, because this checker never records a value to expect.
+	k.writeOf(r.Key).value = r.ID
 }
 
-// sent is called for each request. k may be nil.
-func (k *newKeys) sent(r *Request) {
-	if w := k.writeOf(r.Key); w != nil && r.Op == command.Write {
-		w.value = r.ID
-	}
-}
+func (k *newKeys) finished(t ticket) { delete(k.open, t) }
 
-// observeNewKey takes the place of the history for a request that the node has answered or abandoned.
-func (n *Node) observeNewKey(r *Request) {
-	c, k := n.cluster, n.cluster.newKeys
-	w := k.writeOf(r.Key)
+// wrote sends no markers, because each write is like one.
+func (k *newKeys) wrote(smr.Time, *Node) {}
+
+// planProof leaves only the write to the final proof, because the new keys are read at the leaders.
+func (k *newKeys) planProof(*finalProof, []*Node) []uint32 { return nil }
+
+func (k *newKeys) observe(n *Node, r *Request) {
+	c, w := k.cluster, k.writeOf(r.Key)
 	switch {
 	case r.Return == smr.Never:
 	case r.Op == command.Read:
-		n.checkValue(r, w)
+		k.checkValue(n, r, w)
 	case w != nil && k.recount == nil: // Its client has long given up on a later one, and the key may have been read.
 		w.at, w.by = r.Return, n.ID
 		k.acknowledged = append(k.acknowledged, r.Key)
@@ -130,10 +105,9 @@ func (n *Node) observeNewKey(r *Request) {
 }
 
 // checkValue records a read that has returned a value which was not written to its key. w is nil unless the key is new.
-func (n *Node) checkValue(r *Request, w *keyWrite) {
-	c, k := n.cluster, n.cluster.newKeys
+func (k *newKeys) checkValue(n *Node, r *Request, w *keyWrite) {
 	isOwn := w != nil && r.Found == w.value
-	if r.Found == 0 || isOwn || w == nil && !c.isClientKey(r.Key) {
+	if r.Found == 0 || isOwn || w == nil && !k.cluster.isClientKey(r.Key) {
 		return
 	}
 	if k.foreign == 0 {
@@ -156,24 +130,8 @@ func (k *newKeys) follow(n *Node) {
 	}
 	k.takeovers++
 	k.tookOverAt = n.cluster.Now()
-	link := k.cuts[fault.Link{From: former.ID, To: n.ID}]
+	link := k.cluster.cuts[fault.Link{From: former.ID, To: n.ID}]
 	if link.faults > 0 && former.servedAt > link.since+shortestIsolation {
 		k.isolated++
 	}
-}
-
-// LinkFaultChanged is called when a fault of a link has begun (change is 1) or ended (-1).
-func (c *Gateway) LinkFaultChanged(f cluster.Fault, change int) {
-	c.LinkFaults += change
-	isCut := f.Link.Cut || f.Link.Loss >= 1
-	if c.newKeys == nil || !isCut {
-		return
-	}
-	link := fault.Link{From: f.Node, To: f.To}
-	state := c.newKeys.cuts[link]
-	if state.faults == 0 {
-		state.since = c.Now()
-	}
-	state.faults += change
-	c.newKeys.cuts[link] = state
 }

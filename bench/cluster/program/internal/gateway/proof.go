@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -70,7 +69,7 @@ func (c *Gateway) Prove() (succeeded int, done bool) {
 	return succeeded, done
 }
 
-// beginProof chooses the keys: the markers, and those of the clients whose writes are in the history.
+// beginProof gives each running voter the keys that the checker has chosen.
 func (c *Gateway) beginProof() {
 	p := &finalProof{after: c.last}
 	c.proof = p
@@ -78,29 +77,11 @@ func (c *Gateway) beginProof() {
 		p.events = c.Simulated()
 	}
 	running := lists.Filter(c.Nodes, func(n *Node) bool { return n.Votes() && (n.Up() || n.Entering()) })
-	needsMajority := !c.traits.NoMajorityNeeded && c.newKeys == nil
-	if len(running) <= c.Members.Voters.Len()/2 && needsMajority {
-		p.Skipped = "no majority of the nodes is running, because they cannot restart without a data directory"
+	keys := c.checker.planProof(p, running)
+	if p.Skipped != "" {
 		return
 	}
 	p.KeptDown = idsOf(lists.Filter(c.Nodes, func(n *Node) bool { return n.HasFault(cluster.ReplicaCrash) }))
-	written := map[uint32]bool{}
-	for _, o := range c.Observed.Operations {
-		if o.Op != command.Read {
-			written[o.Key] = true
-		}
-	}
-	keys := cluster.FinalSample(slices.Sorted(maps.Keys(written)))
-	for i := range c.markers.count {
-		keys = append(keys, uint32(c.Opts.Clients.Keys+1+i))
-	}
-	withValue := lists.Count(c.values, func(value uint64) bool { return value != 0 })
-	p.Keys = len(keys)
-	p.AllKeys = max(len(written), withValue) + c.markers.count
-	if c.ObservedStale && c.newKeys == nil { // New keys are read only at the leaders.
-		p.latest = c.latestWrites()
-		keys = slices.Insert(keys, 0, c.finalKey())
-	}
 	for _, n := range running {
 		n.final = &readBack{unread: slices.Clone(keys)}
 	}
@@ -142,9 +123,7 @@ func (n *Node) sendFinal(now smr.Time) {
 // finalAnswered handles an answer to a request of the proof that is not an error.
 func (n *Node) finalAnswered(r *Request) {
 	c := n.cluster
-	if g := c.readingOf(r); g != nil {
-		n.observe(r)
-		g.answered(r)
+	if c.checker.takeFinal(r, "") {
 		return
 	}
 	mayBeStale := c.ObservedStale && r.Op == command.Read
@@ -180,9 +159,10 @@ func (c *Gateway) finalSucceeded(r *Request) {
 // finalFailed handles the error m in answer to a request of the proof.
 func (c *Gateway) finalFailed(r *Request, a *Answer) {
 	c.proof.LastError = fmt.Sprintf("code %d at %v", a.Code, r.to.ID) + a.quotedText()
-	if g := c.readingOf(r); g != nil {
-		g.failed(r, "the last error was "+c.proof.LastError)
-	} else if f := r.to.final; f != nil && r.Op == command.Read {
+	if c.checker.takeFinal(r, c.proof.LastError) {
+		return
+	}
+	if f := r.to.final; f != nil && r.Op == command.Read {
 		f.last = replyFailed
 		if a.isDefinite() {
 			f.last = replyRefused

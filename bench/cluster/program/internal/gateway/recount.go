@@ -29,6 +29,7 @@ type recount struct {
 
 // reading is the state of a [recount] at one node. It goes through the keys in passes, and leaves out those that it knows.
 type reading struct {
+	keys *newKeys
 	node *Node
 	life int
 
@@ -72,14 +73,14 @@ const (
 // CountLostWrites implements [cluster.LossCounter].
 func (c *Gateway) CountLostWrites() (progress int, done bool) {
 	c.Do(func() {
-		k := c.newKeys
-		if done = k == nil || c.proof == nil || !c.proof.Written; done {
+		k, counts := c.checker.(*newKeys)
+		if done = !counts || c.proof == nil || !c.proof.Written; done {
 			return
 		}
 		if k.recount == nil {
 			k.recount = &recount{after: c.last}
 		}
-		hasLeader := c.followLeaders()
+		hasLeader := k.followLeaders()
 		for _, g := range k.recount.readings {
 			g.send(c.Now())
 		}
@@ -90,7 +91,8 @@ func (c *Gateway) CountLostWrites() (progress int, done bool) {
 }
 
 // finalLeaders returns the nodes at which the keys are to be read. Without a status, any node that accepts a write leads.
-func (c *Gateway) finalLeaders() []*Node {
+func (k *newKeys) finalLeaders() []*Node {
+	c := k.cluster
 	var rivals []smr.NodeID
 	if c.Contest != nil {
 		rivals = c.Contest.Rivals()
@@ -100,7 +102,7 @@ func (c *Gateway) finalLeaders() []*Node {
 		case !n.Serving() || !n.Votes():
 			return false
 		case !c.Uses(extension.Status):
-			return !c.newKeys.recount.refusesWrites(n, c.Now())
+			return !k.recount.refusesWrites(n, c.Now())
 		}
 		// The gateway takes a claim with an old term for that of a follower, but the node's clients may not.
 		return n.Status.Role == smr.Leader || slices.Contains(rivals, n.ID)
@@ -128,9 +130,9 @@ func (t *recount) at(n *Node) *reading {
 
 // followLeaders gives each leader a reading, and discards the others. It returns false if the leaders are not known.
 // The readings then stay, because a busy leader can miss a poll.
-func (c *Gateway) followLeaders() bool {
-	k, t := c.newKeys, c.newKeys.recount
-	leaders := c.finalLeaders()
+func (k *newKeys) followLeaders() bool {
+	c, t := k.cluster, k.recount
+	leaders := k.finalLeaders()
 	if len(leaders) == 0 {
 		return false
 	}
@@ -143,7 +145,7 @@ func (c *Gateway) followLeaders() bool {
 		}
 		if g == nil {
 			t.begun++
-			g = &reading{node: n, life: n.Life, states: make([]keyState, len(k.writes)), open: len(k.acknowledged)}
+			g = &reading{keys: k, node: n, life: n.Life, states: make([]keyState, len(k.writes)), open: len(k.acknowledged)}
 		}
 		readings = append(readings, g)
 	}
@@ -159,7 +161,7 @@ func (g *reading) isDone() bool { return g.beganAt != 0 && g.open == 0 }
 // send sends the requests that are due.
 func (g *reading) send(now smr.Time) {
 	n, c := g.node, g.node.cluster
-	k, t := c.newKeys, c.newKeys.recount
+	k, t := g.keys, g.keys.recount
 	if g.beganAt == 0 && (g.wrote || t.hasWaitedForWrites(now)) {
 		g.beganAt, g.notBefore = now, 0
 	}
@@ -190,17 +192,25 @@ func (g *reading) send(now smr.Time) {
 	}
 }
 
-// readingOf returns the reading to which one of the gateway's own requests belongs, or nil.
-func (c *Gateway) readingOf(r *Request) *reading {
-	if c.newKeys == nil || c.newKeys.recount == nil || r.ID <= c.newKeys.recount.after {
-		return nil
+func (k *newKeys) takeFinal(r *Request, failure string) bool {
+	if k.recount == nil || r.ID <= k.recount.after {
+		return false
 	}
-	return c.newKeys.recount.at(r.to)
+	switch g := k.recount.at(r.to); {
+	case g == nil:
+		return false
+	case failure != "":
+		g.failed(r, "the last error was "+failure)
+	default:
+		r.to.observe(r)
+		g.answered(r)
+	}
+	return true
 }
 
 // answered handles an answer that is not an error.
 func (g *reading) answered(r *Request) {
-	k := g.node.cluster.newKeys
+	k := g.keys
 	t := k.recount
 	switch w := k.writeOf(r.Key); {
 	case r.Op == command.Write && !g.wrote:
@@ -258,7 +268,7 @@ func (g *reading) doubtLosses() {
 // failed handles an error. The next pass reads the key again.
 func (g *reading) failed(r *Request, description string) {
 	c := g.node.cluster
-	c.newKeys.recount.lastError = description
+	g.keys.recount.lastError = description
 	g.notBefore = c.Now() + errorPause
 	if r.Op == command.Read {
 		g.waiting, g.heardAt = max(g.waiting-1, 0), c.Now()

@@ -37,7 +37,7 @@ type requests struct {
 	Sized        *Values // nil if the values are integers
 	swaps        swaps
 	proof        *finalProof // nil until it begins
-	newKeys      *newKeys    // nil unless the run allows lost writes
+	checker      checker
 
 	readSearch, writeSearch search
 
@@ -51,7 +51,7 @@ type requests struct {
 type ticket struct {
 	id  uint64
 	get int    // 1 for a Get, because those are numbered separately
-	key uint32 // of the command if its request may have another one, and otherwise 0; see [Gateway.redirect]
+	key uint32 // of the command; the checker may give its request another one
 }
 
 // Request is a request without an answer.
@@ -81,7 +81,7 @@ func newRequests(o *options.Options) requests {
 	return requests{
 		pending: map[uint64]Request{}, sent: map[ticket]uint64{}, last: InitID, markers: newMarkers(o),
 		finished: make([][2]command.Seen, o.Replica.Sessions), values: make([]uint64, o.Clients.Keys+1), value: make([]byte, o.Clients.Size),
-		Sized: newSizedValues(o), newKeys: newKeysOf(o),
+		Sized: newSizedValues(o),
 	}
 }
 
@@ -130,12 +130,9 @@ func (c *Gateway) Probe(id smr.NodeID) {
 
 // submit handles one copy of a command.
 func (n *Node) submit(now smr.Time, cmd *command.Command) {
-	c, t := n.cluster, ticket{id: cmd.ID()}
+	c, t := n.cluster, ticket{id: cmd.ID(), key: cmd.Key}
 	if cmd.Op == command.Get {
 		t.get, cmd.Op = 1, command.Read
-	}
-	if c.newKeys != nil {
-		t.key = cmd.Key
 	}
 	earlier, repeated := c.sent[t]
 	switch r, open := c.pending[earlier]; {
@@ -153,8 +150,7 @@ func (n *Node) submit(now smr.Time, cmd *command.Command) {
 		if !repeated && c.isStaleGet(t) {
 			c.staleGets++
 		}
-		op, key := c.redirect(t, cmd.Op, cmd.Key)
-		c.sent[t] = n.request(now, t, op, key)
+		c.sent[t] = n.request(now, t, cmd.Op, cmd.Key)
 	case c.hopeless(now, &r):
 		n.finish(&r, command.Unknown)
 	}
@@ -193,6 +189,7 @@ func (n *Node) send(now smr.Time, t ticket, op command.Op, key uint32) uint64 {
 	c.last++
 	r := Request{ticket: t, to: n, life: n.Life, term: c.Term}
 	r.Operation = client.Operation{Session: 1, Key: key, ID: c.last, Op: op, Call: c.tick(now), Return: smr.Never}
+	c.checker.prepare(&r)
 	r.atFollower = r.isAudit() && op == command.Read && n.follows()
 	if t != (ticket{}) {
 		r.Session = command.Named(t.id).Session + 2 // c1 is the gateway itself.
@@ -203,7 +200,6 @@ func (n *Node) send(now smr.Time, t ticket, op command.Op, key uint32) uint64 {
 	if op == command.CompareAndSwap {
 		r.Expect = c.expected(key)
 	}
-	c.newKeys.sent(&r)
 	c.noteAsked(&r)
 	n.Adapter.Send(now, r, seenSize)
 	c.pending[r.ID] = r

@@ -83,9 +83,9 @@ func (n *Node) settles(r *Request) bool {
 	return false
 }
 
-// ReportStale adds to o what stale reads leave unchecked.
-func (c *Gateway) ReportStale(o *cluster.Outcome) {
-	if c.ObservedStale && c.newKeys == nil {
+// reportStale adds to o what stale reads leave unchecked.
+func (c *Gateway) reportStale(o *cluster.Outcome) {
+	if c.ObservedStale {
 		o.Skip("linearizable reads", "--read-mode stale allows old values; each read must return a value that was written, "+
 			"and only the final reads must be current")
 		o.Skip("the age of stale reads", "the nodes do not say which value a write has replaced")

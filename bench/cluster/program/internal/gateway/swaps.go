@@ -36,11 +36,8 @@ func (n *Node) replaceSwap(now smr.Time, r *Request, a *Answer) error {
 	return nil
 }
 
-// ReportSwaps adds to o that the nodes lack compare-and-set, if they do.
-func (c *Gateway) ReportSwaps(o *cluster.Outcome) {
-	if c.newKeys != nil { // The clients send none.
-		return
-	}
+// reportSwaps adds to o that the nodes lack compare-and-set, if they do.
+func (c *Gateway) reportSwaps(o *cluster.Outcome) {
 	if why := c.traits.WhyNoSwaps; why != "" {
 		o.Skip(result.CheckCompareAndSet, why+", so the clients sent writes instead")
 	} else if c.swaps.unsupported {

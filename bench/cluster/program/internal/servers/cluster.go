@@ -214,7 +214,6 @@ func (c *Cluster) Report(o *cluster.Outcome) {
 		c.reportSetup(o)
 	}
 	c.commands.report(o)
-	c.ReportFollowerReads(o)
 	setup := []string{"the servers of " + s.Path + ", which decide themselves when they sync"}
 	if s.FindsLeader || s.FindsApplied {
 		usual, urgent := c.pollIntervals()
