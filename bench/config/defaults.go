@@ -77,6 +77,14 @@ func defaultJitter(c *Config, isSet IsSet) {
 	}
 }
 
+// DefaultJitterShare returns the jitter as a share of the delay if both have their defaults, and otherwise 0.
+func (c *Config) DefaultJitterShare() float64 {
+	if c.Delay != virtualDelay || c.Jitter != virtualJitter {
+		return 0
+	}
+	return float64(c.Jitter) / float64(c.Delay)
+}
+
 func followLoad(c *Config, isSet IsSet) {
 	c.FollowPhases()
 	c.followTrace(isSet)

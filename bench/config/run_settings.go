@@ -299,7 +299,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Name: "sync-latency", Group: "Cluster", Key: "storage.sync-latency",
 		Help: "simulated latency of a durable write (fsync): a duration, a range such as 1ms-5ms, " +
 			"or a file with etcd's metrics or the output of fio --fdatasync=1",
-		Kind: "time|file", Example: "500us", Default: "0s", DefaultHelp: "0s; 1ms for a simulated --storage disk",
+		Kind: "time|file", Example: "500us", Default: "0s", DefaultHelp: "0s; 1ms for a simulated --storage disk, and with --like",
 		Field:  func(c *Config) any { return syncValue{c} },
 		Needs:  needs(capability.SyncLatency),
 		Derive: defaultSyncLatency, DerivedAfter: "network",

@@ -34,9 +34,10 @@ func defaultSyncLatency(c *Config, _ IsSet) {
 	}
 }
 
-// syncsSimulatedDisk reports whether the replicas sync their logs to a simulated disk.
+// syncsSimulatedDisk reports whether the replicas sync their logs to a simulated disk, or model a server that does.
 func (c *Config) syncsSimulatedDisk() bool {
-	return c.Network == NetworkSim && c.Storage == StorageDisk && c.Durable()
+	hasDisk := c.Storage == StorageDisk || c.Like != ""
+	return c.Network == NetworkSim && hasDisk && c.Durable()
 }
 
 // validateStorage checks the storage settings and their combinations.

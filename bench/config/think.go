@@ -20,7 +20,7 @@ var thinkSetting = Setting{
 	Help: "closed loop: pause of a client after each response, as a duration or a range. It is not part of the " +
 		"response time. Without it, clients that are answered together also send together",
 	Kind: "time|range", Example: "1ms-5ms", Default: "0s",
-	DefaultHelp: "0s; " + IndependentClients + " with blocking syncs, --fsync always or a simulated --batch 1",
+	DefaultHelp: "0s; " + IndependentClients + " with --fsync always, simulated syncs that take time, or a simulated --batch 1",
 	Field:       func(c *Config) any { return &workload.Range{Min: &c.ThinkMin, Max: &c.ThinkMax} },
 	Needs:       needsNothing,
 	Derive: func(c *Config, _ IsSet) {
@@ -39,14 +39,15 @@ var thinkSetting = Setting{
 
 func (c *Config) closedLoop() bool { return c.Rate == 0 && c.RateTrace == nil && c.Clients > 0 }
 
-// PausesByDefault reports whether the default of --think-time is [IndependentClients]. With blocking syncs,
-// simultaneous clients would wait for one sync, whereas real ones wait for two or three. With --fsync always, they
-// would share one entry and its sync, whereas real ones each need their own. With --batch 1, their entries would
-// still share messages, so a protocol with one leader would seem to send far fewer than the others.
+// PausesByDefault reports whether the default of --think-time is [IndependentClients]. Simultaneous clients would wait
+// for one simulated sync, whereas real ones also wait for the sync in progress. With --fsync always, they would share
+// one entry and its sync, whereas real ones each need their own. With --batch 1, their entries would still share
+// messages, so a protocol with one leader would seem to send far fewer than the others.
 func (c *Config) PausesByDefault() bool {
 	waitsForBlockingSyncs := c.BlockingSync && c.closedLoop() && c.SyncsTakeTime()
-	simulatesSingleCommands := c.Network == NetworkSim && c.Batch == 1 && c.hasConcurrentClients()
-	return waitsForBlockingSyncs || c.clientsCompeteForSyncs() || simulatesSingleCommands
+	simulatesSeveralClients := c.Network == NetworkSim && c.hasConcurrentClients()
+	wouldSendInStep := simulatesSeveralClients && (c.SyncsTakeTime() || c.Batch == 1)
+	return waitsForBlockingSyncs || c.clientsCompeteForSyncs() || wouldSendInStep
 }
 
 // hasConcurrentClients reports whether c has a closed loop with several commands in flight.

@@ -20,7 +20,7 @@ func TestFsyncAlwaysSeparatesClients(t *testing.T) {
 	expectFigure(t, run, "throughput", 64/0.012, 0.03)
 
 	const compare = "compare raft:fsync=batch raft:fsync=always --storage disk --sync-latency 10ms --pairs 6 -d 2s"
-	lacks(t, runLine(t, 0, compare, "all sides get --think-time", "x lower"), note)
+	lacks(t, runLine(t, 0, compare, "x lower"), note)
 	runLine(t, 0, compare+" --think-time 0s", note)
 }
 

@@ -19,10 +19,10 @@ func expectFigure(t *testing.T, run *result.Run, metric string, want, share floa
 
 func TestIndependentClients(t *testing.T) {
 	const flags, note = "--clients 16 --sync-latency 50ms --delay 100us -d 15s", "Independent clients would wait longer"
-	run, _ := runWithReport(t, flags, note)
+	run, _ := runWithReport(t, flags+" --think-time 0s", note)
 	expectFigure(t, run, "response.p50", 50e6, 0.01)
 
-	run, report := runWithReport(t, flags+" --think-time 0s-10us")
+	run, report := runWithReport(t, flags)
 	expectFigure(t, run, "response.p50", 100e6, 0.01)
 	lacks(t, report, note)
 
@@ -30,7 +30,8 @@ func TestIndependentClients(t *testing.T) {
 	expectFigure(t, run, "throughput", 76, 0.25)
 	expectFigure(t, run, "response.p50", 210e6, 0.25)
 
-	runLine(t, 0, "compare raft raft:blocking-sync=true --pairs 6 "+flags, "100ms to 150ms", "all sides get --think-time")
+	runLine(t, 0, "compare raft raft:blocking-sync=true --pairs 6 "+flags, "100ms to 150ms")
+	runLine(t, 0, "compare raft raft:storage=disk --pairs 1 -d 100ms --warmup 50ms", "all sides get --think-time")
 }
 
 func TestResultWithoutThinkTimeKeepsItsClients(t *testing.T) {

@@ -49,13 +49,18 @@ func (d *diagnosis) disks() result.Bottleneck {
 	b := result.Bottleneck{Resource: result.ResourceDisk}
 	bulky := d.Config.Network != config.NetworkSim && d.ofAllHosts(activity.SyncBytes) >= bulkSync*d.ofAllHosts(activity.Syncs)
 	if d.run.Storage != nil && (d.Config.Policy() == wal.Always || bulky) {
-		b.Busy = d.ofNeededDisks(func(c *activity.Counts) float64 { return d.share(c[activity.SyncTime] / d.logsPerHost()) })
+		b.Busy = d.ofNeededDisks(d.syncShare)
 	}
 	writing := d.ofNeededDisks(func(c *activity.Counts) float64 { return d.share(c[measure.DiskWriting]) })
 	if writing > b.Busy/2 { // The bytes take most of the time of a sync.
 		b.Busy, b.Amount = max(b.Busy, writing), float64(d.Config.DiskBandwidth)
 	}
 	return b
+}
+
+// syncShare returns the share of the time in which a log of a host was syncing.
+func (d *diagnosis) syncShare(c *activity.Counts) float64 {
+	return d.share(c[activity.SyncTime] / d.logsPerHost())
 }
 
 // ofNeededDisks returns the highest value of a figure among the disks that commands must wait for.
@@ -79,6 +84,8 @@ func (d *diagnosis) isSyncBound() bool {
 	if d.Config.BlockingSync {
 		const inTurn = 3 // the sync in progress at the leader, the command's own, and the one that delays its commit
 		syncing *= inTurn
+	} else { // A command that finds a sync in progress waits for half of it on average.
+		syncing *= 1 + d.ofNeededDisks(d.syncShare)/2
 	}
 	if d.Config.Topology == "" { // The estimate is an upper bound, and the round trips give another.
 		syncing = min(syncing, d.writeTime-float64(2*d.Config.Delay+d.Config.LocalTrip()))

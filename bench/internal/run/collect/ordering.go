@@ -6,11 +6,12 @@ import "fmt"
 const maxOrderWait = 0.1
 
 // ordering warns if messages took noticeably longer than the configured delay because they had to
-// wait for earlier messages on their link.
+// wait for earlier messages on their link. The waiting that the default jitter causes is part of the default links.
 func (r *Run) ordering() []string {
 	delay := float64(r.After.Totals.LinkDelay - r.Before.Totals.LinkDelay)
 	wait := float64(r.After.Totals.OrderWait - r.Before.Totals.OrderWait)
-	if delay == 0 || wait <= maxOrderWait*delay {
+	allowed := max(maxOrderWait, r.Config.DefaultJitterShare())
+	if delay == 0 || wait <= allowed*delay {
 		return nil
 	}
 	return []string{fmt.Sprintf("messages took %.0f%% longer than their delay on average, because links deliver in order: "+

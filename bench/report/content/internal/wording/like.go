@@ -29,9 +29,5 @@ func Like(c *config.Config) doc.Facts {
 		return nil
 	}
 	flags := lists.Map(c.LikeFlags(), func(f config.Flag) string { return doc.Keep(f.String()) })
-	items := []string{doc.List(flags...), "the CPU time and the capacity of " + c.Like + " are not modelled"}
-	if c.Durable() && !c.SyncsTakeTime() {
-		items = append(items, "syncs take no time; set --sync-latency")
-	}
-	return doc.Labeled("Like "+c.Like, items...)
+	return doc.Labeled("Like "+c.Like, doc.List(flags...), "the CPU time and the capacity of "+c.Like+" are not modelled")
 }
