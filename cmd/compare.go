@@ -58,6 +58,7 @@ type comparing struct {
 	anyDuration bool // nothing fixes the duration of the runs
 	onlyFaults  bool // nothing but their faults does
 	anyWarmup   bool // nothing fixes their warm-up
+	anyLoad     bool // nothing describes their load
 
 	results []string // the saved results that serve as scenarios
 	matched []string // see [result.Comparison.Matched]
@@ -132,7 +133,7 @@ func (k *comparing) runSettings() config.Settings {
 			s.Help, s.DefaultHelp = "comma-separated protocols to run a scenario with", "from the scenario"
 		case "duration":
 			s.DefaultLive(pairDuration, hasSchedule)
-			s.DefaultHelp = "5s in simulation, or longer if a percentile needs more samples; " + workload.FormatDuration(pairDuration) + " in live runs, or longer for slow links, a light load or slow servers"
+			s.DefaultHelp = "5s in simulation, or longer if a figure needs that; " + workload.FormatDuration(pairDuration) + " in live runs, or longer for slow links, a light load or slow servers"
 		case "rate":
 			s.DefaultHelp = config.RegionalRate.String() + " with --topology, unless the load is set otherwise"
 		case "warmup":
@@ -272,6 +273,14 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 	file, err := compare.Run(ctx, sides, options)
 	if file == nil {
 		return nil, failed(err)
+	}
+	if setting := hiddenSetting(finding.Compare(file).Caveats); setting != "" && k.anyLoad && !file.Interrupted {
+		c.AssignFlag("clients", "max")
+		if sides, err = k.sides(c); err != nil {
+			return nil, noCapacityFor(setting)
+		}
+		ex.progress.notice(repeatsAtCapacity(setting))
+		return k.run(ctx, ex, c, sides)
 	}
 	k.annotate(ex, c, sides, file)
 	return k.judgedOutcome(file, file.Rerun, ex.status()), nil

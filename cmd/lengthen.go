@@ -18,24 +18,33 @@ import (
 // A run is not lengthened beyond these limits, which take some seconds to simulate.
 const (
 	longestChosenDuration = time.Hour
-	mostChosenCommands    = 500_000
+	mostChosenCommands    = 2_000_000
 )
 
-// durationForLimits returns the duration that gives each percentile with a limit enough samples, if a plain simulation
-// of cfg has had too few in file. Otherwise it returns 0. A longer run would dilute the effect of a schedule.
-func (in *invocation) durationForLimits(cfg *config.Config, file *result.File, expected []scenario.Expected) time.Duration {
+// neededDuration returns a longer duration for a plain simulation of cfg, if the runs in file were too short for their
+// throughput, for the rare stalls of their disks, or for a percentile with a limit. Otherwise it returns 0. A longer run
+// would dilute the effect of a schedule.
+func (in *invocation) neededDuration(cfg *config.Config, file *result.File, expected []scenario.Expected) time.Duration {
 	hasSchedule := slices.ContainsFunc(scheduleSettings, func(name string) bool { return name != "duration" && in.IsSet(name) })
 	isPlain := cfg.Network == config.NetworkSim && !cfg.RunsProgram() && !cfg.Saturate && !hasSchedule
 	isUnusual := func(r result.Run) bool { return r.Outcome() != result.OutcomeCorrect || r.State != result.StateSteady }
 	if !isPlain || file == nil || file.Interrupted || slices.ContainsFunc(file.Runs, isUnusual) {
 		return 0
 	}
-	needed := lists.MaxOf(evaluate(expected, file), func(x result.Expectation) time.Duration {
+	rate := lists.MaxOf(file.Runs, func(r result.Run) float64 { return r.Throughput })
+	wanted := lists.Map(evaluate(expected, file), func(x result.Expectation) time.Duration {
 		return finding.DurationForSamples(file.RunOf(&x), x.Metric)
 	})
-	commands := needed.Seconds() * lists.MaxOf(file.Runs, func(r result.Run) float64 { return r.Throughput })
-	if needed <= cfg.Duration || needed > longestChosenDuration || commands > mostChosenCommands {
-		return 0
+	wanted = append(wanted, lists.Map(lists.Pointers(file.Runs), (*result.Run).DurationForPrecision)...)
+	if cfg.MissesStalls() {
+		wanted = append(wanted, cfg.DiskSpan())
+	}
+	var needed time.Duration
+	for _, d := range wanted {
+		isAffordable := d <= longestChosenDuration && d.Seconds()*rate <= mostChosenCommands
+		if d > cfg.Duration && isAffordable {
+			needed = max(needed, d)
+		}
 	}
 	return needed
 }

@@ -192,7 +192,7 @@ func (in *invocation) executeRun(
 	}
 	var file *result.File
 	var runErr error
-	var needed time.Duration // by the limits, if the first duration was too short for them
+	var needed time.Duration // 0 unless the first duration was too short
 	err := withTranscript(transcript, in.stdout, func(w io.Writer) {
 		cfg.Transcript = w
 		o := bench.Options{
@@ -207,7 +207,7 @@ func (in *invocation) executeRun(
 		})
 		run := runBench(o)
 		file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
-		needed = in.durationForLimits(&cfg, file, expected)
+		needed = in.neededDuration(&cfg, file, expected)
 		if runErr == nil && needed > 0 && in.choosesDuration() {
 			cfg.Duration = needed
 			file, runErr = run(ctx, cfg, in.known(), ex.progress.update)

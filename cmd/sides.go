@@ -157,6 +157,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	k.onlyFaults = stored == nil && !k.anyDuration && !slices.ContainsFunc(fresh, func(in *config.Input) bool {
 		return slices.ContainsFunc(scheduleSettings, func(name string) bool { return name != "fault" && in.IsSet(name) })
 	})
+	k.anyLoad = stored == nil && !k.scenarios && !slices.ContainsFunc(fresh, (*config.Input).DescribesLoad)
 	if stored == nil && !k.scenarios { // a stored configuration keeps its closed loop
 		config.OpenLoopAcrossRegions(fresh)
 	}
@@ -165,8 +166,8 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	chosePause := slices.ContainsFunc(fresh, setsPause) || stored != nil
 	config.ShareWorkload(fresh, stored)
 	if !chosePause && slices.ContainsFunc(fresh, setsPause) {
-		c.warn("all sides get --think-time " + config.IndependentClients + ", because one has blocking syncs, " +
-			"--fsync always or --batch 1; their figures may differ from those of consbench run")
+		c.warn("all sides get --think-time " + config.IndependentClients + ", because one has syncs that take time " +
+			"or --batch 1; their figures may differ from those of consbench run")
 	}
 	c.noEffect = config.NoEffect(c.protocols, fresh...)
 	if len(fresh) == 0 {

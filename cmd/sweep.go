@@ -131,7 +131,9 @@ func (p program) sweepCommand() command {
 			if err == nil && c.scenario == nil && len(o.Objective) == 0 && c.addFailover(k.timeoutConfigs(o.Over)) {
 				o, err = k.options(out)
 			}
-			return func(ctx context.Context, ex *execution) (*outcome, error) { return k.run(ctx, ex, o) }, err
+			return func(ctx context.Context, ex *execution) (*outcome, error) {
+				return k.runAtSuitableLoad(ctx, ex, o, out)
+			}, err
 		},
 	}
 }
@@ -229,10 +231,12 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 	file.Metrics = lists.Map(o.Metrics, func(m measure.Metric) string { return m.Name })
 	flags := config.RerunFlags(o.Base)
 	// A search chooses the duration and the warm-up unless a flag sets them, even to their defaults.
-	hasDuration := slices.ContainsFunc(flags, func(f config.Flag) bool { return f.Setting.Name == "duration" })
-	losesDuration := len(o.Objective) > 0 && k.IsSet("duration") && !hasDuration
+	loses := func(name string) bool {
+		return k.IsSet(name) && !slices.ContainsFunc(flags, func(f config.Flag) bool { return f.Setting.Name == name })
+	}
+	losesDuration := len(o.Objective) > 0 && loses("duration")
 	losesNetwork := slices.ContainsFunc(liveOnlySettings, func(setting string) bool { return sweepsSeveral(o.Over, setting) })
-	if o.Base.Saturate || losesDuration || losesNetwork {
+	if o.Base.Saturate || losesDuration || losesNetwork || loses("clients") {
 		flags = k.With("seed", fmt.Sprint(o.Base.Seed)).RunFlags()
 	}
 	if k.scenario != nil {

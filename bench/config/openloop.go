@@ -37,6 +37,9 @@ var (
 // DescribesLoad reports whether the named setting takes the place of the default load.
 func DescribesLoad(name string) bool { return slices.Contains(loadSettings, name) }
 
+// DescribesLoad reports whether in has a setting that takes the place of the default load.
+func (in *Input) DescribesLoad() bool { return slices.ContainsFunc(loadSettings, in.IsSet) }
+
 func defaultRate(c *Config, isSet IsSet) {
 	followLoad(c, isSet)
 	if !slices.ContainsFunc(loadSettings, isSet) && c.opensLoopByDefault() {
@@ -71,7 +74,7 @@ func (c *Config) rateForOutages() workload.Rate {
 
 // hasDefaultRate reports whether in has an open loop that the user did not ask for. c is its configuration.
 func (in *Input) hasDefaultRate(c *Config) bool {
-	return c.Rate > 0 && !slices.ContainsFunc(loadSettings, in.IsSet)
+	return c.Rate > 0 && !in.DescribesLoad()
 }
 
 // KeepClosedLoop prevents the open loop that the faults of in would give it by default. Call it for a limit on
@@ -125,7 +128,7 @@ func shareOpenLoop(variants []*Input, stored *Config) {
 		switch {
 		case keepsClosedLoop:
 			in.KeepClosedLoop()
-		case !slices.ContainsFunc(loadSettings, in.IsSet) && len(configs[i].Endpoints) == 0:
+		case !in.DescribesLoad() && len(configs[i].Endpoints) == 0:
 			in.share("rate", rate.String())
 		}
 	}

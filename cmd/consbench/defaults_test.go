@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -40,8 +41,63 @@ func TestRandomLossCostsWhatItCostsTCP(t *testing.T) {
 }
 
 func TestASimulatedDiskTakesTime(t *testing.T) {
-	run, _ := runWithReport(t, "--storage disk -d 200ms --warmup 100ms")
-	expectFigure(t, run, "response.p50", 3e6, 0.05)
+	// A command takes a round trip of 2 ms and a sync, and waits for half of the sync in progress.
+	run, _ := runWithReport(t, "--storage disk -d 1s")
+	expectFigure(t, run, "response.p50", 3.5e6, 0.05)
+	if len(run.Warnings) > 0 {
+		t.Errorf("the defaults cause warnings: %v", run.WarningCodes)
+	}
+}
+
+func TestTheDefaultDurationGivesAPreciseFigure(t *testing.T) {
+	const slowRounds = "--delay 200ms --election-timeout 2s-4s"
+	for _, c := range []struct {
+		flags, metric string
+		want          float64
+		warning       result.WarningCode
+	}{
+		{slowRounds, "throughput", 64 / 0.4, result.WarnImprecise},
+		{"--apply-latency 10ms", "response.mean", 64 * 10e6, result.WarnFirstRound},
+		{"--rate 50/s --arrival constant --sync-latency 'p0=1ms p99=2ms p100=90ms'", "throughput", 50, result.WarnTooShort},
+	} {
+		run, _ := runWithReport(t, c.flags)
+		expectFigure(t, run, c.metric, c.want, result.ThroughputTolerance)
+		chosen, _ := runWithReport(t, c.flags+" -d 5s")
+		if run.Warned(c.warning) || !chosen.Warned(c.warning) {
+			t.Errorf("%s: the warnings are %v by default, and %v with -d 5s", c.flags, run.WarningCodes, chosen.WarningCodes)
+		}
+	}
+
+	t.Chdir(t.TempDir())
+	runLine(t, 0, "compare raft paxos --pairs 2 -o c.json "+slowRounds)
+	for _, sample := range savedTable(t, "c.json").Sides[1].Samples {
+		if got := sample.Values["throughput"]; math.Abs(got/80-1) > result.ThroughputTolerance {
+			t.Errorf("the throughput of paxos is %g, want 80", got)
+		}
+	}
+	runLine(t, 0, "run -o old.json --apply-latency 1ms")
+	runLine(t, 0, "run -o new.json --apply-latency 10ms")
+	runLine(t, 2, "gate old.json new.json", "save both with --duration 40s")
+}
+
+func TestASettingForCapacityIsComparedAtTheCapacity(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const compare = "compare raft:bandwidth=1Gbit/s raft:bandwidth=2Gbit/s --size 64B -d 100ms --warmup 50ms --pairs 2 -o c.json"
+	gain := func() float64 {
+		sides := savedTable(t, "c.json").Sides
+		return sides[1].Samples[0].Values["throughput"] / sides[0].Samples[0].Values["throughput"]
+	}
+	if runLine(t, 0, compare, "--clients max"); math.Abs(gain()-2) > 0.1 {
+		t.Errorf("twice the bandwidth gives %g times the throughput", gain())
+	}
+	if runLine(t, 0, compare+" --clients 64"); math.Abs(gain()-1) > 0.05 {
+		t.Errorf("with the user's clients, twice the bandwidth gives %g times the throughput", gain())
+	}
+	runLine(t, 0, "sweep --over bandwidth=1Gbit/s,2Gbit/s --size 64B -d 100ms --warmup 50ms --repeat 1", "AT THE PEAK")
+
+	const sweep = "sweep --over window=128KiB,1MiB -d 100ms --warmup 50ms"
+	runLine(t, 2, sweep, "--window", "--cost epyc")
+	runLine(t, 0, sweep+" --clients 64", "--clients 64")
 }
 
 func TestSingleCommandsShareFewMessages(t *testing.T) {

@@ -24,7 +24,7 @@ func TestDoubtedLimitsAreInconclusive(t *testing.T) {
 		"no commands":     {flags: "--rate 0.1/s", doubted: "refused<=0"},
 		"rare stalls":     {rareStalls, "p50<=50ms", "p50<=1s"},
 		"unreliable disk": {"--rate 50/s -d 1s --sync-latency '" + writeFewSyncs(t) + "'", "p50<=1s", "messages/commit<=100"},
-		"empty queues":    {"--clients 150 --apply-latency 10ms", "response.mean<=1.4s", "response.mean<=1.6s"},
+		"empty queues":    {"--clients 150 --apply-latency 10ms -d 5s", "response.mean<=1.4s", "response.mean<=1.6s"},
 		"few rounds":      {"--clients 8 --client-delay 150ms -d 1s", "throughput>=30/s", "throughput>=10/s"},
 	} {
 		t.Run(name, func(t *testing.T) {

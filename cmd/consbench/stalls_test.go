@@ -25,7 +25,7 @@ func checkOutput(t *testing.T, args []string, patterns ...string) {
 func withDisk(command, syncs string) []string { return append(words(command), "--sync-latency", syncs) }
 
 func TestRunTooShortForStalls(t *testing.T) {
-	checkOutput(t, withDisk("run --rate 1k/s", "p0=1ms p99=3ms p99.9=20ms p100=2s"),
+	checkOutput(t, withDisk("run --rate 1k/s -d 5s", "p0=1ms p99=3ms p99.9=20ms p100=2s"),
 		`figures are uncertain, because the run is too short.* It needs -d 7m17s\..*THROUGHPUT`)
 
 	const disk = "p0=1ms p99=2ms p100=40ms"

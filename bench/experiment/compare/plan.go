@@ -12,8 +12,8 @@ import (
 )
 
 // The first seed of a simulated comparison is its pilot. The pilot's counts of commands and events decide
-// how long the runs last and how many seeds follow. Its latencies play no part in that, so the plan does not
-// change the rate of false verdicts.
+// how long the runs last and how many seeds follow. The differences between the sides play no part in that, so the
+// plan does not change the rate of false verdicts.
 const (
 	// usualSeeds is the number of seeds without faults. The budget can lower it to [stat.MinPairs].
 	usualSeeds = 12
@@ -45,7 +45,7 @@ type pilot struct {
 	failovers int // the lowest number of the sides that had any
 
 	// shortfalls holds, for each percentile that the report shows, the factor by which the runs must be
-	// longer so that every seed has enough samples for it.
+	// longer so that every seed has enough samples for it. An imprecise throughput adds another factor.
 	shortfalls []float64
 
 	rate      float64       // the highest [LoadOf] of the runs
@@ -82,6 +82,9 @@ func (p *pilot) observe(run *result.Run, s *result.Sample) {
 	for i := range run.Regions {
 		g := &run.Regions[i]
 		need(medianSamples, byKind(&g.Response, g.Read, g.Write))
+	}
+	if needed := run.DurationForPrecision(); needed > 0 {
+		p.shortfalls = append(p.shortfalls, float64(needed)/float64(run.Measured))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // checkFinished returns an error unless each run of s is correct and complete, or has stalled. It covers all
@@ -141,6 +142,8 @@ func (p *filePair) checkSameLoad(g *ledger) error {
 			fix = "save both with a fixed number of clients instead of --clients max"
 		} else if advice := p.pinAdvice(); advice != "" {
 			fix = advice
+		} else if before, after := p.configs[0].Duration, p.configs[1].Duration; before != after && len(refused) == 1 {
+			fix = "save both with --duration " + workload.FormatDuration(max(before, after)) // A run may choose its own.
 		}
 		return fmt.Errorf("%s and %s have different loads: %s; %s", p.Old.Name, p.New.Name, strings.Join(refused, ", "), fix)
 	}

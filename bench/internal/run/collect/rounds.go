@@ -12,9 +12,6 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// throughputTolerance is the error of throughput, as a fraction, above which a run gets a warning.
-const throughputTolerance = 0.02
-
 // imprecision is a known error of a figure. It is zero if there is none.
 type imprecision struct {
 	share   float64 // of the figure
@@ -48,7 +45,7 @@ func (r *Run) aboveCapacity(run *result.Run) imprecision {
 		return imprecision{}
 	}
 	capacity := float64(r.Config.Bandwidth) / r.Config.MeanSize()
-	exceeds := writeThroughput(run) > (1+throughputTolerance)*capacity
+	exceeds := writeThroughput(run) > (1+result.ThroughputTolerance)*capacity
 	// The sizes that a run draws can be larger than their mean, so a full link may carry fewer commands than that.
 	mayExceed := r.Config.Sizes != "" && run.Limit.Is(result.ResourceLink) && run.Limit.Saturated
 	if !exceeds && !mayExceed {
@@ -61,7 +58,7 @@ func (r *Run) aboveCapacity(run *result.Run) imprecision {
 		}
 	}
 	share := float64(shift) / float64(run.Measured)
-	if share <= throughputTolerance {
+	if share <= result.ThroughputTolerance {
 		return imprecision{}
 	}
 	link := "a link is saturated"
@@ -77,7 +74,7 @@ func (r *Run) aboveCapacity(run *result.Run) imprecision {
 func (r *Run) fewBatches(run *result.Run, l *client.Ledger) imprecision {
 	// An open loop that keeps up has the throughput that it was offered. One that falls behind is
 	// answered a batch at a time.
-	behind := float64(l.Throughput) < (1-throughputTolerance)*float64(l.Issued)
+	behind := float64(l.Throughput) < (1-result.ThroughputTolerance)*float64(l.Issued)
 	if !behind || len(r.injected())+len(r.Operations) > 0 || r.Groups.Many() {
 		return imprecision{}
 	}
@@ -87,7 +84,7 @@ func (r *Run) fewBatches(run *result.Run, l *client.Ledger) imprecision {
 // farApart warns if the longest gap between responses is a noticeable part of the measured period.
 func farApart(run *result.Run) imprecision {
 	share := float64(run.Unavailable) / float64(run.Measured)
-	if share <= throughputTolerance {
+	if share <= result.ThroughputTolerance {
 		return imprecision{}
 	}
 	warning := fmt.Sprintf("throughput may be off by %.0f%%, because responses arrived in batches up to %v apart: raise --duration",
@@ -103,15 +100,16 @@ func farApart(run *result.Run) imprecision {
 // client has joined a queue that was still filling.
 func (r *Run) fewRounds(run *result.Run, l *client.Ledger) (ofThroughput, ofMean imprecision) {
 	round := l.Service.Observed().Mean()
-	if round == 0 || r.inFlight == 0 || l.Unanswered() > 0 || float64(run.Measured)/round > 1/throughputTolerance {
+	hasManyRounds := round < result.ThroughputTolerance*float64(run.Measured)
+	if round == 0 || r.inFlight == 0 || l.Unanswered() > 0 || hasManyRounds {
 		return imprecision{}, imprecision{}
 	}
 	steady := float64(r.inFlight / round * float64(time.Second))
 	off := math.Abs(run.Throughput-steady) / steady
-	if off <= throughputTolerance {
+	if off <= result.ThroughputTolerance {
 		return imprecision{}, imprecision{}
 	}
-	enough := time.Duration(round/throughputTolerance).Truncate(time.Second) + time.Second
+	enough := time.Duration(round/result.ThroughputTolerance).Truncate(time.Second) + time.Second
 	gapShare := float64(run.Unavailable) / float64(run.Measured)
 	hasQueue := run.Limit != nil && run.Limit.Saturated
 	if hasQueue && run.Throughput < steady && gapShare < off/2 {

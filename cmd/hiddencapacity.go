@@ -1,0 +1,56 @@
+//go:build !js
+
+package cmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/sweep"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// Some settings change only how much a cluster can do. If the default clients are too few to show that, compare and
+// sweep repeat their runs with --clients max.
+
+// hiddenSetting returns the setting whose effect the clients of an experiment have hidden, or "" if there is none.
+func hiddenSetting(caveats []finding.Caveat) string {
+	hidden := lists.Find(caveats, func(c finding.Caveat) bool { return c.Kind == finding.HiddenByClosedLoop })
+	if hidden == nil {
+		return ""
+	}
+	return hidden.Setting
+}
+
+func repeatsAtCapacity(setting string) string {
+	return "the default clients are too few to show the effect of --" + setting + ", so the runs are repeated with --clients max"
+}
+
+// noCapacityFor returns the error of an experiment that needs --clients max, but cannot use it.
+func noCapacityFor(setting string) error {
+	return fmt.Errorf("the default clients are too few to show the effect of --%s, and this simulation has no capacity to "+
+		"search for; add --cost epyc or --network tcp, or give your load with --rate or --clients", setting)
+}
+
+// runAtSuitableLoad runs a sweep, and repeats it at the capacity if the default load has hidden its setting.
+func (k *sweeping) runAtSuitableLoad(ctx context.Context, ex *execution, o sweep.Options, out *output) (*outcome, error) {
+	first, err := k.run(ctx, ex, o)
+	hasOwnLoad := k.scenario != nil || k.DescribesLoad() || slices.ContainsFunc(k.swept(), config.DescribesLoad)
+	if err != nil || first.status != exitGood || hasOwnLoad || len(o.Objective) > 0 {
+		return first, err
+	}
+	setting := hiddenSetting(finding.OfSweep(first.file.(*result.Sweep), o.Metrics).Caveats)
+	if setting == "" {
+		return first, nil
+	}
+	k.AssignFlag("clients", "max")
+	if o, err = k.options(out); err != nil {
+		return nil, noCapacityFor(setting)
+	}
+	ex.progress.notice(repeatsAtCapacity(setting))
+	return k.run(ctx, ex, o)
+}
