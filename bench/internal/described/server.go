@@ -229,7 +229,7 @@ func (s *Server) Status(ctx context.Context) (status Status, _ error) {
 	for _, r := range s.status {
 		a := s.ask(ctx, r, Operands{})
 		if !a.tellsStatus() {
-			return status, s.failure(&a, "did not tell its status; "+r.statusAdvice())
+			return status, s.failure(&a, "did not tell its status; "+a.statusAdvice())
 		}
 		id, hasID := r.finds["id"].find(a.reply)
 		if r.finds["id"] != nil && !hasID {
@@ -264,11 +264,11 @@ func (a *Answer) tellsStatus() bool {
 }
 
 // statusAdvice says how to make a request of the section status work at every node.
-func (r *request) statusAdvice() string {
-	switch r.protocol {
-	case byHTTP:
+func (a *Answer) statusAdvice() string {
+	switch {
+	case a.err == nil && a.reply.status != 0:
 		return "correct the request, or if this reply is normal for a follower, list all normal HTTP statuses under ok"
-	case byCommand:
+	case a.request.protocol == byCommand:
 		return "correct the command, which must exit with the status 0 at followers too"
 	}
 	return "correct the request, which must succeed at followers too"
