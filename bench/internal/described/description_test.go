@@ -37,7 +37,7 @@ func testLayout(dir string) *Layout {
 	}
 }
 
-func mustServer(t *testing.T, text string, l *Layout, id smr.NodeID) (*Description, *Server) {
+func mustServer(t testing.TB, text string, l *Layout, id smr.NodeID) (*Description, *Server) {
 	t.Helper()
 	d, err := parse("s.yaml", []byte(text))
 	if err != nil {

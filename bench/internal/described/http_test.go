@@ -16,7 +16,7 @@ import (
 )
 
 // serveConnections calls handle for each connection, and closes that afterwards.
-func serveConnections(t *testing.T, handle func(net.Conn)) (address string, accepted *atomic.Int32) {
+func serveConnections(t testing.TB, handle func(net.Conn)) (address string, accepted *atomic.Int32) {
 	listener := listen(t)
 	accepted = new(atomic.Int32)
 	go func() {

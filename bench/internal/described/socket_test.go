@@ -108,24 +108,39 @@ func TestRequestLargerThanTheSocketBuffers(t *testing.T) {
 	}
 }
 
+// repeatableWrite returns a function that sends a write to a server which gives each request the same reply.
+func repeatableWrite(t testing.TB, description, reply string) func() {
+	address, _ := serveConnections(t, func(conn net.Conn) {
+		request, reply := make([]byte, 1000), []byte(reply)
+		for _, err := conn.Read(request); err == nil; _, err = conn.Read(request) {
+			conn.Write(reply)
+		}
+	})
+	_, s := mustServer(t, description, at(address), 1)
+	var caller Caller
+	ctx := t.Context()
+	return func() {
+		if a := caller.Do(ctx, time.Now().Add(time.Hour), s, command.Write, smallWrite); a.Outcome != Done {
+			t.Fatal(a.Text())
+		}
+	}
+}
+
 func TestWriteDoesNotAllocate(t *testing.T) {
 	for name, p := range wireProtocols {
-		address, _ := serveConnections(t, func(conn net.Conn) {
-			request, reply := make([]byte, 1000), []byte(p.reply)
-			for _, err := conn.Read(request); err == nil; _, err = conn.Read(request) {
-				conn.Write(reply)
-			}
-		})
-		_, s := mustServer(t, p.description, at(address), 1)
-		var caller Caller
-		ctx := t.Context()
-		allocations := testing.AllocsPerRun(200, func() {
-			if a := caller.Do(ctx, time.Now().Add(time.Hour), s, command.Write, smallWrite); a.Outcome != Done {
-				t.Fatal(a.Text())
-			}
-		})
-		if allocations > 0 {
+		if allocations := testing.AllocsPerRun(200, repeatableWrite(t, p.description, p.reply)); allocations > 0 {
 			t.Errorf("%s: a write allocates %v times", name, allocations)
 		}
+	}
+}
+
+func BenchmarkWrite(b *testing.B) {
+	for name, p := range wireProtocols {
+		b.Run(name, func(b *testing.B) {
+			write := repeatableWrite(b, p.description, p.reply)
+			for b.Loop() {
+				write()
+			}
+		})
 	}
 }
