@@ -221,6 +221,7 @@ accuracy: ## slow: compare the cost model with live runs of all protocols (6 min
 reference: ## other: regenerate the reference of settings, metrics and warnings
 	$(GO) test -vet=off -count=1 ./bench/internal/test/reference -update
 	$(GO) test -vet=off -count=1 ./bench/config/scenario -run SchemaIsFresh -update
+	$(GO) test -vet=off -count=1 ./bench/internal/described -run TestSchema -update
 
 docs: reference pictures ## regenerate the reference, output and pictures in the docs
 	$(GO) test -vet=off -tags long -count=1 ./cmd/consbench -run 'TestLongDocs|TestIntegrationGuides' -update

@@ -47,7 +47,7 @@
 //
 //	config               the settings of a run, and scenario files
 //	internal/node        the replica, the load generator, and the consistency checks of their logs and histories
-//	internal/described   the descriptions of --server, and their HTTP, Redis and SQL clients
+//	internal/described   the descriptions of --server, and their client protocols
 //	machine/copyonly     the copy-only upper bound on throughput
 //
 //	result               result files, their metrics and the store

@@ -2,13 +2,14 @@ package described
 
 import (
 	"cmp"
-	"encoding/base64"
-	"net/http"
+	"errors"
+	"fmt"
 	"slices"
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Access holds the flags with which a user reaches a running cluster. Each field that is set overrides the description.
@@ -40,15 +41,18 @@ func (d *Description) UnencryptedSecrets(endpoints []Endpoint) (addresses []stri
 	return addresses, nil
 }
 
-// The keys of the sections redis and http.
-var (
-	redisKeys = []string{"user", "password", "ports"}
-	httpKeys  = []string{"user", "password", "ports", "login"}
-)
+// loginSectionKeys returns the keys of the section that has the login of a protocol.
+func loginSectionKeys(p *protocol.Protocol) []string {
+	keys := []string{"user", "password", "ports"}
+	if p.HasTokens {
+		keys = append(keys, loginSection)
+	}
+	return keys
+}
 
-// portLogin is the login of the section redis or http.
+// portLogin is the login in such a section.
 type portLogin struct {
-	sqlclient.Login
+	protocol.Login
 	ports []string // those that get it; nil stands for all
 }
 
@@ -60,27 +64,23 @@ func (d *Description) flags() Access {
 	return *d.access
 }
 
-// decodeAccess reads the sections tls, sql, redis and http.
+// decodeAccess reads the sections tls and sql, and those with the logins of the other protocols.
 func (d *decoder) decodeAccess(top map[string]*yaml.Node) {
 	d.decodeTLS(top["tls"])
-	d.writeRequest = top["write"]
-	d.decodeSQL(top["sql"])
-	d.portLogins = map[string]portLogin{}
-	d.decodePortLogin(top[byRedis], byRedis, redisKeys)
-	keys := d.decodePortLogin(top[byHTTP], byHTTP, httpKeys)
-	d.decodeTokenLogin(keys["login"])
-}
-
-// decodePortLogin reads the section that is named after a protocol, and returns its keys. n is nil if it is missing.
-func (d *decoder) decodePortLogin(n *yaml.Node, protocol string, names []string) (keys map[string]*yaml.Node) {
-	if n != nil {
-		keys = d.fields(n, protocol, names)
+	clients := protocolOf(top["write"])
+	d.decodeSQL(top["sql"], clients != nil && clients.IsSQL)
+	if flags := d.flags(); clients != nil && !clients.HasLogin && flags.User+flags.Password != "" {
+		d.flagErr = errors.Join(d.flagErr, fmt.Errorf("--user: %s has no login; remove the flag", clients.Title))
 	}
-	d.portLogins[protocol] = portLogin{
-		Login: d.sectionLogin(keys, protocol, protocol),
-		ports: d.portNames(keys["ports"], protocol+".ports"),
+	d.portLogins = map[*protocol.Protocol]portLogin{}
+	for _, p := range withLoginSection() {
+		var keys map[string]*yaml.Node
+		if n := top[p.Key]; n != nil {
+			keys = d.fields(n, p.Key, loginSectionKeys(p))
+		}
+		d.portLogins[p] = portLogin{d.sectionLogin(keys, p.Key, p == clients), d.portNames(keys["ports"], p.Key+".ports")}
+		d.decodeTokenLogin(p, keys[loginSection])
 	}
-	return keys
 }
 
 // portNames reads one name of a port or a list of them. It returns nil if n is nil.
@@ -94,48 +94,48 @@ func (d *decoder) portNames(n *yaml.Node, path string) (names []string) {
 // covers reports whether a port is one of the given ones. nil stands for all.
 func covers(ports []string, port string) bool { return ports == nil || slices.Contains(ports, port) }
 
-// sectionLogin returns the login in the keys of a section for the given protocols. It does not read a key that --user
-// overrides, so that the variable of that key need not be set.
-func (d *decoder) sectionLogin(keys map[string]*yaml.Node, path string, protocols ...string) sqlclient.Login {
+// sectionLogin returns the login in the keys of a section. If the clients use it, --user overrides it. An overridden key
+// is not read, so that its variable need not be set.
+func (d *decoder) sectionLogin(keys map[string]*yaml.Node, path string, isOfClients bool) protocol.Login {
 	var flags Access
-	if slices.ContainsFunc(protocols, d.clientsSpeak) {
+	if isOfClients {
 		flags = d.flags()
 	}
 	value := func(key, override string) string {
 		if override != "" {
 			return override
 		}
-		return d.fixed(keys[key], path+"."+key, verbatim)
+		return d.fixed(keys[key], path+"."+key, protocol.Verbatim)
 	}
-	login := sqlclient.Login{
+	login := protocol.Login{
 		User: value("user", flags.User), Password: value("password", flags.Password), Database: value("database", ""),
 	}
 	d.addSecret(login.Password)
 	return login
 }
 
-// clientsSpeak reports whether the request write has the key of a protocol.
-func (d *decoder) clientsSpeak(protocol string) bool {
-	if d.writeRequest == nil {
-		return false
+// protocolOf returns the protocol of a request that has not been decoded yet, or nil if it has none.
+func protocolOf(n *yaml.Node) *protocol.Protocol {
+	if n == nil {
+		return nil
 	}
-	for pair := range slices.Chunk(d.writeRequest.Content, 2) {
-		if pair[0].Value == protocol {
-			return true
+	for pair := range slices.Chunk(n.Content, 2) {
+		if i := slices.Index(lists.Map(protocols, keyOf), pair[0].Value); i >= 0 {
+			return protocols[i]
 		}
 	}
-	return false
+	return nil
 }
 
 // loginOf returns the login of a request whose port is known. That is the login of its protocol's section, changed by
 // the request's own keys. A password belongs to its user.
-func (d *decoder) loginOf(r *request, keys map[string]*yaml.Node, path string) (login sqlclient.Login) {
+func (d *decoder) loginOf(r *request, keys map[string]*yaml.Node, path string) (login protocol.Login) {
 	if section := d.portLogins[r.protocol]; r.isSQL() {
 		login = d.login
 	} else if covers(section.ports, r.port) && r.section != loginSection {
 		login = section.Login
 	}
-	value := func(key string) string { return d.fixed(keys[key], path+"."+key, verbatim) }
+	value := func(key string) string { return d.fixed(keys[key], path+"."+key, protocol.Verbatim) }
 	if user := value("user"); user != "" {
 		login.User, login.Password = user, ""
 	}
@@ -147,29 +147,23 @@ func (d *decoder) loginOf(r *request, keys map[string]*yaml.Node, path string) (
 	return login
 }
 
-// authorize gives an HTTP request its login, as a token or by basic authentication.
-func (d *decoder) authorize(r *request, header http.Header) {
-	login, section := r.pool.login, d.portLogins[byHTTP]
-	if !hasCredentials(login) {
-		return
+// authorize gives a request the token of its login, if it has one, and lets its message add credentials.
+func (d *decoder) authorize(r *request, source *protocol.Source) {
+	login, section := r.pool.login, d.portLogins[r.protocol]
+	hasToken := d.token != nil && d.token.request.protocol == r.protocol
+	if hasToken && login.User == section.User && login.Password == section.Password {
+		r.token, source.TokenHeader = d.token, d.token.header
 	}
-	if d.token != nil && login.User == section.User && login.Password == section.Password {
-		r.token = d.token
-		header.Del(d.token.header)
-		return
+	source.AddCredentials = func(secrets ...string) {
+		r.hasCredentials = true
+		d.addSecret(secrets...)
 	}
-	credentials := base64.StdEncoding.EncodeToString([]byte(login.User + ":" + login.Password))
-	d.addSecret(credentials)
-	header.Set("Authorization", "Basic "+credentials)
 }
-
-func hasCredentials(login sqlclient.Login) bool { return login.User != "" || login.Password != "" }
 
 // noteUnencrypted records the address of a request that would send a secret without TLS. usesVariable is set if the
 // request contains {env.NAME}.
 func (d *decoder) noteUnencrypted(r *request, usesVariable bool) {
-	hasHeader := r.head.sample != nil && r.head.sample.Header.Get("Authorization") != ""
-	hasSecret := usesVariable || hasHeader || r.pool.login.Password != "" || r.section == loginSection
+	hasSecret := usesVariable || r.hasCredentials || r.pool.login.Password != "" || r.section == loginSection
 	if hasSecret && r.pool.login.TLS == nil && !slices.Contains(d.server.unencrypted, r.pool.address) {
 		d.server.unencrypted = append(d.server.unencrypted, r.pool.address)
 	}

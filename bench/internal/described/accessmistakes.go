@@ -9,12 +9,11 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 )
 
@@ -44,14 +43,13 @@ func (f *Failure) explainTLS(ctx context.Context) string {
 // lacksTLS reports whether a request without TLS has failed because the server wants it.
 func (f *Failure) lacksTLS(ctx context.Context) bool {
 	a := f.answer
+	cause := a.cause()
 	if a.request.isSQL() {
-		e, isSQLError := errors.AsType[*sqlclient.Error](a.err)
-		return isSQLError && (e.RequiresTLS() || e.MayRequireTLS() && a.request.pool.admitsOnlyTLS(ctx))
+		return cause.NeedsTLS || cause.MayNeedTLS && a.request.pool.admitsOnlyTLS(ctx)
 	}
-	_, gotReply := errors.AsType[*loginError](a.err)
+	_, gotReply := errors.AsType[*protocol.ServerError](a.err)
 	isCutOff := a.err != nil && !gotReply && !isDialError(a.err) && !isTimeout(a.err)
-	isBadRequest := a.httpStatus() == http.StatusBadRequest // Some servers answer plain text like this.
-	return (isCutOff || isBadRequest) && a.request.pool.speaksTLS(ctx)
+	return (isCutOff || cause.MayNeedTLS) && a.request.pool.speaksTLS(ctx)
 }
 
 // explainHandshake is [Failure.explainTLS] for a port with TLS.
@@ -61,8 +59,7 @@ func (f *Failure) explainHandshake(ctx context.Context) string {
 		return f.explainCertificate(e)
 	}
 	_, isOtherProtocol := errors.AsType[tls.RecordHeaderError](err)
-	sqlError, isSQLError := errors.AsType[*sqlclient.Error](err)
-	isRejected := rejectsCertificate(err) || isSQLError && sqlError.RejectsCertificate()
+	isRejected := protocol.RejectsCertificate(err) || protocol.CauseOf(err).WrongCertificate
 	certificate := d.fix("tls.cert and tls.key", "--cert and --key")
 	switch {
 	case isRejected && p.login.TLS.GetClientCertificate == nil:
@@ -70,11 +67,11 @@ func (f *Failure) explainHandshake(ctx context.Context) string {
 	case isRejected:
 		return "rejects the client certificate; give one that is valid for this user, from an authority that the server " +
 			"trusts, with " + certificate
-	case remoteAlert(err) != "" && errors.Is(err, errNotSent):
+	case protocol.RemoteAlert(err) != "" && errors.Is(err, protocol.ErrNotSent):
 		return "ends the TLS handshake; if it requires a client certificate, check " + certificate +
 			", and otherwise let it accept TLS 1.2 or later"
-	case errors.Is(err, sqlclient.ErrNoTLS), isOtherProtocol && errors.Is(err, errNotSent),
-		errors.Is(err, errHandshake) && p.speaksPlainText(ctx):
+	case errors.Is(err, protocol.ErrNoTLS), isOtherProtocol && errors.Is(err, protocol.ErrNotSent),
+		errors.Is(err, protocol.ErrHandshake) && p.speaksPlainText(ctx):
 		fix := "remove the key tls, or list only the other ports under tls.ports"
 		if d.flags().wantsTLS() {
 			fix = "to connect without encryption, remove the flags for TLS and a scheme such as tls://"
@@ -122,55 +119,47 @@ const etcdRejectsCommonName = "CommonName of client sending a request against ga
 // explainLogin returns what is wrong with the login of a failed request, or "" if that is not the cause.
 func (f *Failure) explainLogin() string {
 	a, d := f.answer, f.server.Description
-	r, login := a.request, a.request.pool.login
-	isRedisError := func(code string) bool {
-		return a.err == nil && r.protocol == byRedis && a.reply.failed && bytes.HasPrefix(a.reply.body, []byte(code))
-	}
-	isUnauthorized := a.httpStatus() == http.StatusUnauthorized || isRedisError("NOAUTH")
-	hasHeader := r.protocol == byHTTP && r.head.sample.Header.Get("Authorization") != ""
-	hasLogin := hasCredentials(login) || hasHeader
-	keys := d.fix("user and password under "+r.protocol, "--user")
+	r, cause := a.request, a.cause()
+	hasLogin := r.pool.login.HasCredentials() || r.hasCredentials
+	keys := d.fix("user and password under "+r.protocol.Key, "--user")
 	switch {
 	case strings.Contains(a.rawText(), etcdRejectsCommonName):
 		return "rejects a client certificate with a common name, as the HTTP gateway of etcd does if it requires a login; " +
 			"give one without a common name with " + d.fix("tls.cert and tls.key", "--cert and --key")
 	case errors.Is(a.err, errNoToken):
 		return "answers the login without a token; correct http.login.token"
-	case rejectsLogin(a.err) && r.isSQL():
-		return "rejects the login; " + d.sqlLoginAdvice(r)
-	case rejectsLogin(a.err) || isUnauthorized && hasLogin:
+	case cause.WrongLogin && r.isSQL():
+		return "rejects the login; " + d.sqlLoginAdvice(cause)
+	case cause.WrongLogin || cause.NeedsLogin && hasLogin:
 		return "rejects the login; correct " + keys + ", or leave that out if this port needs no login"
-	case isUnauthorized:
+	case cause.NeedsLogin:
 		return "requires a login; add " + keys
-	case !hasLogin && f.server.offersLogin && a.httpStatus() == http.StatusBadRequest: // etcd answers like this.
+	case !hasLogin && f.server.offersLogin && cause.MayNeedLogin:
 		return "rejects a request without a login; if it requires one, add " + keys
-	case isRedisError("NOPERM") || hasLogin && a.httpStatus() == http.StatusForbidden:
+	case cause.Forbidden:
 		return "does not allow this request for the user; grant the permission, or use another login"
 	}
 	return ""
 }
 
-// sqlLoginAdvice says what to do if a database rejects the login of a request.
-func (d *Description) sqlLoginAdvice(r *request) string {
+// sqlLoginAdvice says what to do if a database rejects a login.
+func (d *Description) sqlLoginAdvice(cause protocol.Cause) string {
 	advice := "correct user, password, database or settings under sql, or let the server allow them"
 	if d.access != nil {
 		advice = "correct " + d.fix("the keys under sql", "--user or the database in the address")
 	}
-	if r.protocol == byMySQL && r.pool.login.TLS != nil { // MySQL has the same error for both.
+	if cause.MayNeedCertificate {
 		advice += "; if the account requires a client certificate, check " + d.fix("tls.cert", "--cert")
 	}
 	return advice
 }
 
-// httpStatus returns the status with which an HTTP server has answered the request or its login, or 0.
-func (a *Answer) httpStatus() int {
-	if e, ok := errors.AsType[*loginError](a.err); ok {
-		return e.status
-	}
+// cause returns what the server's error points to, whether it has answered the request or its login.
+func (a *Answer) cause() protocol.Cause {
 	if a.err != nil {
-		return 0
+		return protocol.CauseOf(a.err)
 	}
-	return a.reply.status
+	return a.reply.Cause
 }
 
 func isDialError(err error) bool {
@@ -195,10 +184,10 @@ func (p *pool) speaksTLS(ctx context.Context) bool {
 	trustsNobody := &tls.Config{ServerName: "localhost", RootCAs: x509.NewCertPool()}
 	err = tls.Client(conn, trustsNobody).HandshakeContext(ctx)
 	_, gotCertificate := errors.AsType[*tls.CertificateVerificationError](err)
-	return gotCertificate || remoteAlert(err) != ""
+	return gotCertificate || protocol.RemoteAlert(err) != ""
 }
 
-// speaksPlainText reports whether an HTTP or a Redis server answers without TLS, and not with it. Such a server may
+// speaksPlainText reports whether the server answers its greeting without TLS, and not with it. Such a server may
 // wait for the end of a line when it gets a handshake.
 func (p *pool) speaksPlainText(ctx context.Context) bool {
 	limited, cancel := context.WithTimeout(ctx, probeLimit)
@@ -207,17 +196,13 @@ func (p *pool) speaksPlainText(ctx context.Context) bool {
 	if err != nil {
 		return false
 	}
-	greeting, firstBytes := "OPTIONS * HTTP/1.0\r\n\r\n", "H"
-	if p.protocol == byRedis {
-		greeting, firstBytes = "PING\r\n", "+-"
-	}
 	conn.SetDeadline(time.Now().Add(probeLimit))
 	first := make([]byte, 1)
-	if _, err = io.WriteString(conn, greeting); err == nil {
+	if _, err = io.WriteString(conn, p.protocol.Greeting); err == nil {
 		_, err = conn.Read(first)
 	}
 	conn.Close()
-	return err == nil && bytes.ContainsAny(first, firstBytes) && !p.speaksTLS(ctx)
+	return err == nil && bytes.ContainsAny(first, p.protocol.FirstBytes) && !p.speaksTLS(ctx)
 }
 
 // admitsOnlyTLS reports whether a database that has rejected a login without TLS lets it go further with TLS. The probe
@@ -233,8 +218,8 @@ func (p *pool) admitsOnlyTLS(ctx context.Context) bool {
 			conn.Close()
 			return false
 		}
-		e, isSQLError := errors.AsType[*sqlclient.Error](err)
-		return !isSQLError || e.MayRequireTLS()
+		e, gotReply := errors.AsType[*protocol.ServerError](err)
+		return !gotReply || e.Cause.MayNeedTLS
 	}
 	// The login without TLS is repeated, because the user may have been created in the meantime.
 	return !isStopped(&tls.Config{InsecureSkipVerify: true}) && isStopped(nil)

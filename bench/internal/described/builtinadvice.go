@@ -26,7 +26,7 @@ func (f *Failure) adviseForBuiltin() {
 	if !hasAdvice {
 		return
 	}
-	f.Rejected = a.err == nil && a.reply.failed
+	f.Rejected = a.err == nil && a.reply.Failed
 	advice := "check that each address leads to a healthy node of one cluster, and that one of them leads"
 	switch {
 	case a.isMoved():

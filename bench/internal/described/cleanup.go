@@ -123,7 +123,7 @@ func (s *Server) clean(ctx context.Context, steps []cleanupStep, next int) (done
 	for ; next < len(steps); next++ {
 		r := s.cleanup[steps[next].index]
 		a := send(r, steps[next].key)
-		wasAbsent := a.Outcome == Unknown && a.err == nil && a.reply.empty // A write of unknown outcome may have had no effect.
+		wasAbsent := a.Outcome == Unknown && a.err == nil && a.reply.Empty // A write of unknown outcome may have had no effect.
 		if a.Outcome != Done && !wasAbsent {
 			return next, s.failure(&a, "did not accept the cleanup")
 		}

@@ -41,8 +41,8 @@ func (d *decoder) forEachLeader(n *yaml.Node, path string) (all []*request) {
 	d.namesLeader = false
 	for i := range d.layout.Dirs {
 		d.leader = smr.NodeID(i + 1)
-		r := &request{protocol: byCommand}
-		d.decodeShellCommand(r, n, path, nil)
+		r := &request{protocol: shell}
+		r.message = d.compileCommand(requestValue{d: d, r: r, node: n, path: path})
 		all, d.allRequests = append(all, r), append(d.allRequests, r)
 		if !d.namesLeader {
 			break
@@ -115,7 +115,7 @@ func (s *Server) Command(ctx context.Context, name string, leader smr.NodeID) (*
 		}
 		r = byLeader[leader-1]
 	}
-	c := &Command{Text: r.describe(Operands{}), server: s, cmd: r.shellCommand(ctx, Operands{})}
+	c := &Command{Text: r.describe(Operands{}), server: s, cmd: r.process(ctx, Operands{})}
 	c.cmd.Stdout, c.cmd.Stderr = &c.output, &c.output
 	return c, nil
 }

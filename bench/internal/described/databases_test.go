@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol/sqlclient"
 	"github.com/consbench/consbench/bench/support/child"
 )
 
@@ -67,7 +68,7 @@ func startServer(t *testing.T, protocol, script string) *database {
 	db := &database{t: t, protocol: protocol, dir: t.TempDir(), process: exec.Command("/bin/sh", "-ec", script)}
 	db.process.SysProcAttr = child.OwnGroup()
 	db.process.SysProcAttr.Pdeathsig = syscall.SIGKILL
-	if os.Getuid() == 0 && (protocol == byPostgres || protocol == byMySQL) {
+	if os.Getuid() == 0 && (protocol == "postgres" || protocol == "mysql") {
 		dir, err := os.MkdirTemp("/tmp", "database") // $TMPDIR may be closed to others.
 		must(t, err)
 		t.Cleanup(func() { os.RemoveAll(dir) })
@@ -158,7 +159,7 @@ func (db *database) session() func(statement string) Answer {
 	s.setup[0].pool.login.Database = db.database
 	return func(statement string) Answer {
 		r := *s.setup[0]
-		r.statement = statement
+		r.message = &sqlclient.Statement{Text: statement}
 		return s.ask(db.t.Context(), &r, Operands{})
 	}
 }

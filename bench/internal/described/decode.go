@@ -3,8 +3,6 @@ package described
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"net/http"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -29,15 +27,14 @@ var format = strictyaml.Format{
 
 // The keys of the file. examples/servers/server.schema.json has them too.
 var (
-	topKeys = []string{
+	topKeys = append([]string{
 		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql", "witnesses", "commands",
 		"quorum",
-		"preflight", "cleanup", "connections", "tls", "redis", "http",
-	}
-	allProtocols = []string{byHTTP, byRedis, byPostgres, byMySQL, byCommand}
-	listKeys     = []string{"each", "of", "separator"}
-	requestKeys  = []string{"http", "body", "headers", "redis", "postgres", "mysql", "port", "ok"}
+		"preflight", "cleanup", "connections", "tls",
+	}, lists.Map(withLoginSection(), keyOf)...)
+	listKeys    = []string{"each", "of", "separator"}
+	requestKeys = append(protocolKeys(), "port", "ok")
 
 	// furtherKeys has the keys that a request may have in addition, by its section.
 	furtherKeys = map[string][]string{
@@ -72,18 +69,17 @@ type decoder struct {
 	leader      smr.NodeID // the leader for which an entry of the section commands is being read, or None
 	namesLeader bool       // that entry has one of its placeholders
 
-	login         sqlclient.Login // of the section sql
-	sqlPort       string          // of that section, or ""
-	sqlUnknown    selectors       // of that section
-	sqlWritable   string          // of that section, or ""
-	hasStatements bool            // some request is an SQL statement
+	login         protocol.Login // of the section sql
+	sqlPort       string         // of that section, or ""
+	sqlUnknown    selectors      // of that section
+	sqlWritable   string         // of that section, or ""
+	hasStatements bool           // some request is an SQL statement
 
-	tls          tlsSection
-	portLogins   map[string]portLogin // of the sections redis and http
-	token        *token               // nil unless HTTP requests need one
-	loginValues  map[string]string    // the placeholders that only the request http.login has
-	writeRequest *yaml.Node           // the value of write, or nil
-	flagErr      error                // a mistake in a file that a flag names
+	tls         tlsSection
+	portLogins  map[*protocol.Protocol]portLogin
+	token       *token            // nil unless requests need one
+	loginValues map[string]string // the placeholders that only the request http.login has
+	flagErr     error             // a mistake in a file that a flag names
 
 	keepsVariables bool     // {env.NAME} stands for itself
 	variablesUsed  int      // how often it has occurred
@@ -141,8 +137,8 @@ func (d *decoder) scalar(n *yaml.Node, path string) string {
 }
 
 // fixed returns a single value that has no operands, with its placeholders replaced.
-func (d *decoder) fixed(n *yaml.Node, path string, escape escape) string {
-	return d.expand(n, path, d.scalar(n, path), escape, nil).tail
+func (d *decoder) fixed(n *yaml.Node, path string, escape protocol.Escape) string {
+	return d.expand(n, path, d.scalar(n, path), escape, nil).Tail
 }
 
 // decode reads the file. It takes the keys that define placeholders first.
@@ -265,7 +261,7 @@ func (d *decoder) files(n *yaml.Node, path string) map[string]string {
 		if !filepath.IsLocal(name) || name != filepath.Base(name) || name == "." {
 			d.At(n, path, "the file is written to {dir}, so give only a name, such as server.conf")
 		}
-		files[name] = d.fixed(n, path, verbatim)
+		files[name] = d.fixed(n, path, protocol.Verbatim)
 	})
 	return files
 }
@@ -332,7 +328,7 @@ func (d *decoder) decodeRequests(top map[string]*yaml.Node) {
 	for _, r := range s.status {
 		d.FindsLeader = d.FindsLeader || r.findsLeader()
 		d.FindsApplied = d.FindsApplied || r.finds["applied"] != nil
-		d.PollsCommand = d.PollsCommand || r.protocol == byCommand
+		d.PollsCommand = d.PollsCommand || r.isCommand()
 	}
 }
 
@@ -342,11 +338,14 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 	keys := d.fields(n, path, names)
 	r := &request{origin: fmt.Sprintf("%s:%d:%d: %s", d.Path, n.Line, n.Column, path), finds: map[string]selectors{}}
 	d.allRequests = append(d.allRequests, r)
-	protocols := lists.Filter(allProtocols, func(p string) bool { return slices.Contains(names, p) })
-	given := lists.Filter(protocols, func(p string) bool { return keys[p] != nil })
+	allowed := protocols
+	if slices.Contains(names, shell.Key) {
+		allowed = append(slices.Clip(protocols), shell)
+	}
+	given := lists.Filter(allowed, func(p *protocol.Protocol) bool { return keys[p.Key] != nil })
 	if len(given) != 1 {
 		if n.Kind == yaml.MappingNode {
-			d.At(n, path, "needs exactly one of the keys %s", strings.Join(protocols, ", "))
+			d.At(n, path, "needs exactly one of the keys %s", strings.Join(lists.Map(allowed, keyOf), ", "))
 		}
 		return r
 	}
@@ -359,17 +358,13 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 		}
 	}
 	for _, key := range append([]string{"ok"}, furtherKeys[section]...) {
-		if key != byCommand && key != "decode" && key != "message" && !slices.Contains(loginKeys, key) {
+		if key != shell.Key && key != "decode" && key != "message" && !slices.Contains(loginKeys, key) {
 			r.finds[key] = d.selectors(keys[key], path+"."+key)
 		}
 	}
 	r.base64 = d.choice(keys["decode"], path+".decode", "base64") != ""
 	if section == "status" && (keys["leader"] == nil) != (keys["id"] == nil) {
 		d.At(n, path, "leader and id need each other, because a node leads if the two are equal; or use leads")
-	}
-	if section == "cas" && keys["mismatch"] == nil && r.hidesMatches() {
-		d.At(n, path, "with TLS, MySQL's driver does not tell whether this statement has matched a row; "+
-			"use UPDATE or SELECT, or return a row and add the key mismatch")
 	}
 	if section == "cas" && keys["mismatch"] == nil && !r.isSQL() {
 		d.At(n, path, "the key mismatch is missing; it recognizes the reply if the key has another value")
@@ -381,117 +376,55 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 func (r *request) findsLeader() bool { return r.finds["leads"] != nil || r.finds["leader"] != nil }
 
 // uses reports whether the request contains an operand.
-func (r *request) uses(operand string) bool {
-	return slices.ContainsFunc(r.words, func(t template) bool {
-		return slices.ContainsFunc(t.parts, func(p part) bool { return operandNames[p.operand] == operand })
-	})
-}
-
-var (
-	requestLine = regexp.MustCompile(`^([A-Z]+) +(/\S*)$`)
-	headerName  = regexp.MustCompile(`^[\w-]+$`)
-
-	// controlCharacter matches what the value of a header cannot contain. A tab is allowed.
-	controlCharacter = regexp.MustCompile(`[\x00-\x08\x0a-\x1f\x7f]`)
-)
+func (r *request) uses(operand string) bool { return slices.Contains(r.operands, operand) }
 
 // decodeMessage reads what a request sends, and where.
-func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, section string, operands []string) {
-	n, path := keys[r.protocol], section+"."+r.protocol
-	add := func(n *yaml.Node, path, text string, escape escape) {
-		r.words = append(r.words, d.expand(n, path, text, escape, operands))
-	}
+func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, path string, operands []string) {
+	p := r.protocol
 	r.secrets = d.hidden
-	variablesBefore := d.variablesUsed
-	isHTTP := r.protocol == byHTTP
-	applies := map[string]bool{"body": isHTTP, "headers": isHTTP, "port": r.protocol != byCommand}
-	applies["user"], applies["password"], applies["database"] = applies["port"], applies["port"], r.isSQL()
-	for _, key := range slices.Sorted(maps.Keys(applies)) {
+	applies := map[string]bool{"port": !r.isCommand(), "user": p.HasLogin, "password": p.HasLogin, "database": p.IsSQL}
+	values := map[string]protocol.Value{}
+	for _, key := range keysOf(p) {
+		applies[key] = true
+		if keys[key] != nil {
+			values[key] = requestValue{d, r, keys[key], path + "." + key, operands}
+		}
+	}
+	for _, key := range slices.Concat(protocolKeys(), loginKeys, []string{"port"}) {
 		if keys[key] != nil && !applies[key] {
-			d.At(keys[key], section+"."+key, "cannot be combined with %s", r.protocol)
+			d.At(keys[key], path+"."+key, "cannot be combined with %s", p.Key)
 		}
 	}
-	switch {
-	case r.protocol == byCommand:
-		d.decodeShellCommand(r, n, path, operands)
+	if r.isCommand() {
+		r.message = d.compileCommand(values[shell.Key])
 		return
-	case r.isSQL():
-		d.decodeStatement(r, n, path, operands)
-	case r.protocol == byRedis && n.Kind == yaml.SequenceNode:
-		d.items(n, path, func(n *yaml.Node, path string) { add(n, path, d.scalar(n, path), verbatim) })
-	case r.protocol == byRedis:
-		for word := range strings.FieldsSeq(d.scalar(n, path)) {
-			add(n, path, word, verbatim)
-		}
-		if r.words == nil || strings.ContainsAny(n.Value, `"'`) {
-			d.At(n, path, "expected words without quotes; for an argument with spaces, use a list of arguments")
-		}
-	default:
-		line := requestLine.FindStringSubmatch(d.scalar(n, path))
-		if line == nil {
-			d.At(n, path, "expected a method and a path, such as GET /kv/{key}; consbench chooses the host and the port")
-			line = []string{"", "", n.Value}
-		}
-		r.method = line[1]
-		add(n, path, line[2], inURL)
-		add(keys["body"], section+".body", d.scalar(keys["body"], section+".body"), verbatim)
 	}
-	port := d.choice(keys["port"], section+".port", slices.Concat(d.Ports, d.PeerPorts)...)
-	if r.isSQL() {
+	variablesBefore := d.variablesUsed
+	port := d.choice(keys["port"], path+".port", slices.Concat(d.Ports, d.PeerPorts)...)
+	source := protocol.Source{Values: values, Reads: r.section == "read", NeedsMatch: r.section == "cas" && keys["mismatch"] == nil}
+	if p.IsSQL {
 		port = cmp.Or(port, d.sqlPort)
+		d.applySQLSection(r, &source)
 	}
 	r.port = cmp.Or(port, clientPort)
-	r.pool = d.server.poolFor(r, d.layout.Listen(d.server.ID, r.port), d.loginOf(r, keys, section))
-	if isHTTP {
-		d.decodeHead(r, keys, section)
-	}
+	r.pool = d.server.poolFor(r, d.layout.Listen(d.server.ID, r.port), d.loginOf(r, keys, path))
+	source.Address, source.Login = r.pool.address, &r.pool.login
+	d.authorize(r, &source)
+	r.message = p.Compile(source)
 	d.noteUnencrypted(r, d.variablesUsed > variablesBefore)
 }
 
-// decodeHead reads the headers of an HTTP request whose path and pool are known.
-func (d *decoder) decodeHead(r *request, keys map[string]*yaml.Node, section string) {
-	header := d.header(keys["headers"], section+".headers")
-	if r.method == "" { // The request line has caused an error.
-		return
-	}
-	d.authorize(r, header)
-	var err error
-	r.head, err = newHTTPHead(r.method, r.pool.address, r.words[0], header, keys["body"] != nil)
-	if err != nil {
-		d.At(keys[byHTTP], section+"."+byHTTP, "cannot be sent: %v; correct the path, in which %% is written as %%25", err)
-	}
-}
-
-// decodeShellCommand reads what a request of the protocol [byCommand] runs.
-func (d *decoder) decodeShellCommand(r *request, n *yaml.Node, path string, operands []string) {
-	r.words = []template{d.expand(n, path, d.scalar(n, path), inShell, operands)}
-	r.dir = d.Dir()
-	r.env, _ = d.Environment()
-}
-
-func (d *decoder) header(n *yaml.Node, path string) http.Header {
-	header := http.Header{}
-	if n == nil {
-		return header
-	}
-	d.Fields(n, path, nil, func(name string, value *yaml.Node, path string) {
-		if !headerName.MatchString(name) {
-			d.At(value, path, "is not the name of a header")
-		}
-		text := strings.TrimSpace(d.fixed(value, path, verbatim))
-		if controlCharacter.MatchString(text) {
-			d.At(value, path, "contains a line break or another control character; write the value on one line")
-		}
-		header.Set(name, text)
-	})
-	return header
+// compileCommand reads a shell command.
+func (d *decoder) compileCommand(v protocol.Value) *shellCommand {
+	env, _ := d.Environment()
+	return &shellCommand{text: v.Expand(v.Text(), inShell), dir: d.Dir(), env: env}
 }
 
 func (d *decoder) selectors(n *yaml.Node, path string) (all selectors) {
 	d.items(n, path, func(n *yaml.Node, path string) {
 		escape := inPattern
 		if strings.HasPrefix(n.Value, "$") {
-			escape = verbatim
+			escape = protocol.Verbatim
 		}
 		s, err := parseSelector(d.fixed(n, path, escape))
 		if err != nil {

@@ -12,11 +12,8 @@
 //	selector.go     finding something in a reply
 //	request.go      sending a request once, or running it as a command
 //	pool.go         the idle connections to a port
-//	socket.go       time limits, and connections that the server has closed
-//	socket_tls.go   the same with TLS
-//	http.go         requests over HTTP
-//	redis.go        requests over the Redis protocol; redisreply.go parses the replies
-//	sql.go          requests that are SQL statements, and their sessions
+//	protocols.go    the table of client protocols; package protocol has their contract
+//	sql.go          the section sql, and the sessions that it configures
 //	sqlabandoned.go sessions that stay at a database after their clients have given up
 //	sharedmemory.go what a killed PostgreSQL leaves outside its directory
 //	server.go       what the replies of a server mean

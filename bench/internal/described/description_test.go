@@ -1,11 +1,9 @@
 package described
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -13,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/child"
@@ -200,41 +199,11 @@ status: {http: "GET /{dir}?{name:base64}", leads: "^{dir}$"}
 		t.Errorf("the shell printed %q (%v), want %q", out, err, want)
 	}
 	status := s.status[0]
-	if got := status.words[0].tail; got != "/%2Fa%20b%27c%22%24%28d%29%60e%60%5C%3B%2A?bjI%3D" {
+	if got := status.describe(Operands{}); !strings.HasSuffix(got, "/%2Fa%20b%27c%22%24%28d%29%60e%60%5C%3B%2A?bjI%3D ") {
 		t.Errorf("the path is %s", got)
 	}
-	if leads := status.finds["leads"]; !leads.match(&reply{body: []byte(dir)}) {
+	if leads := status.finds["leads"]; !leads.match(&protocol.Reply{Body: []byte(dir)}) {
 		t.Errorf("%v does not match the directory", leads[0].pattern)
-	}
-}
-
-// TestSchema compares the keys that editors offer with those that the decoder accepts.
-func TestSchema(t *testing.T) {
-	type object struct {
-		Properties map[string]any
-		Defs       map[string]object `json:"$defs"`
-	}
-	var schema object
-	text, err := os.ReadFile(filepath.Join(examplesDir, "server.schema.json"))
-	if err = errors.Join(err, json.Unmarshal(text, &schema)); err != nil {
-		t.Fatal(err)
-	}
-	compare := func(name string, o object, keys []string) {
-		if got, want := slices.Sorted(maps.Keys(o.Properties)), slices.Sorted(slices.Values(keys)); !slices.Equal(got, want) {
-			t.Errorf("%s has the keys %q in the schema, want %q", name, got, want)
-		}
-	}
-	compare("the file", schema, topKeys)
-	compare("operations", schema.Defs["operations"], operationKeys)
-	compare("sql", schema.Defs["sql"], sqlKeys)
-	compare("tls", schema.Defs["tls"], tlsKeys)
-	compare("the section redis", schema.Defs["redis-section"], redisKeys)
-	compare("the section http", schema.Defs["http-section"], httpKeys)
-	compare("http.login", schema.Defs["login"], tokenKeys)
-	compare("a witness", schema.Defs["witness"], witnessKeys)
-	compare("a list", schema.Defs["list"], listKeys)
-	for section, keys := range furtherKeys {
-		compare(section, schema.Defs[section], slices.Concat(requestKeys, keys))
 	}
 }
 

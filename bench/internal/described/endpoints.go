@@ -3,6 +3,7 @@ package described
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"regexp"
 	"slices"
@@ -26,10 +27,13 @@ type Endpoint struct {
 func (e Endpoint) Address() string { return e.Ports[clientPort] }
 
 // schemes says for each scheme of an endpoint whether it asks for TLS.
-var schemes = map[string]bool{
-	"tls": true, "https": true, "rediss": true,
-	"tcp": false, "http": false, "redis": false, "postgres": false, "postgresql": false, "mysql": false,
-}
+var schemes = func() map[string]bool {
+	all := map[string]bool{"tls": true, "tcp": false}
+	for _, p := range protocols {
+		maps.Copy(all, p.Schemes)
+	}
+	return all
+}()
 
 var (
 	namedEndpoint = regexp.MustCompile(`^(\w[\w.-]*)=(.*)$`)

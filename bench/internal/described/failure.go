@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -48,13 +48,13 @@ func (f *Failure) Error() string {
 func (s *Server) failure(a *Answer, what string) *Failure {
 	f := &Failure{
 		Node: s.ID, Origin: a.request.origin, What: what, Request: a.request.describe(a.operands), Reply: a.Text(),
-		Passing: (a.err != nil || a.Outcome == Refused) && !rejectsLogin(a.err), server: s, answer: a,
+		Passing: (a.err != nil || a.Outcome == Refused) && !a.cause().WrongLogin, server: s, answer: a,
 	}
 	if s.Description.isBuiltin() {
 		f.adviseForBuiltin()
 	}
 	f.blameSetting()
-	if errors.Is(a.err, sqlclient.ErrLongReply) {
+	if errors.Is(a.err, protocol.ErrLongReply) {
 		f.What = "sent too long a reply on " + f.port() + "; check that this is the right server, and the right request"
 		f.Passing, f.Final = false, true
 	}

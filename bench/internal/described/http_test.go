@@ -12,6 +12,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
+	"github.com/consbench/consbench/bench/internal/described/protocol/httpclient"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 )
 
@@ -97,7 +99,7 @@ func TestOversizedRepliesAreNotRead(t *testing.T) {
 	for _, start := range []string{"HTTP/1.1 200 OK\r\nX: ", "HTTP/1.1 200 OK\r\n\r\n"} {
 		address, _ := serveConnections(t, func(conn net.Conn) {
 			readRequest(bufio.NewReader(conn))
-			io.WriteString(conn, start+strings.Repeat("x", maxReply)+"\r\n\r\n")
+			io.WriteString(conn, start+strings.Repeat("x", protocol.MaxReply)+"\r\n\r\n")
 		})
 		_, s := mustServer(t, minimal, at(address), 1)
 		if a := s.Do(t.Context(), command.Read, Operands{Key: "1"}); a.Outcome != Unknown {
@@ -113,7 +115,7 @@ func TestChangedHeadIsParsed(t *testing.T) {
 		want  Outcome
 	}{{"200a", Done}, {"200b", Done}, {"200cc", Done}, {"404dd", Absent}, {"500dd", Unknown}, {"200e", Done}} {
 		a := s.Do(t.Context(), command.Read, Operands{Key: c.reply})
-		if a.Outcome != c.want || string(a.reply.body) != c.reply[3:] {
+		if a.Outcome != c.want || string(a.reply.Body) != c.reply[3:] {
 			t.Errorf("read %d got outcome %d and %q, want %d and %q", i, a.Outcome, a.Text(), c.want, c.reply)
 		}
 	}
@@ -131,7 +133,15 @@ func TestBytesOfRequests(t *testing.T) {
 			"PUT /k HTTP/1.1\r\nHost: n1.test\r\nUser-Agent: u\r\nX: y\r\nContent-Length: 5\r\n\r\na\r\nb/",
 	} {
 		_, s := mustServer(t, `{start: s, read: {http: "GET /{key}"}, write: {`+write+`}}`, at("127.0.0.1:1"), 1)
-		if got := new(httpConnection).encode(s.write, &call{operands: Operands{Key: "k", Value: "a\r\nb/"}}); string(got) != want {
+		client, server := net.Pipe()
+		go func() {
+			conn, _ := httpclient.Protocol.Open(t.Context(), protocol.NewSocket(client), nil)
+			conn.Exchange(&protocol.Call{Context: t.Context(), Operands: Operands{Key: "k", Value: "a\r\nb/"}}, s.write.message)
+		}()
+		got := make([]byte, 1000)
+		n, _ := server.Read(got)
+		server.Close()
+		if got = got[:n]; string(got) != want {
 			t.Errorf("%s:\n got %q\nwant %q", write, got, want)
 		}
 	}

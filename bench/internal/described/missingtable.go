@@ -9,7 +9,7 @@ import (
 // the run does not exist. A standby that was promoted before it had received the table can then serve the clients, as it
 // would serve an application whose tables are older, and the final reads show what it has lost.
 func (s *Server) RestoreTable(ctx context.Context, a *Answer) {
-	lacksTable := a.reply != nil && a.reply.lacksTable && a.request == s.write
+	lacksTable := a.reply != nil && a.reply.Cause.MissingTable && a.request == s.write
 	if !lacksTable || slices.ContainsFunc(s.setup, func(r *request) bool { return !r.isSQL() }) {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -140,7 +141,7 @@ func (s *Server) Members(ctx context.Context) (*Members, error) {
 		return nil, s.failure(&list.answer, "did not list its members")
 	}
 	for _, text := range requests[0].finds["each"].each(list.answer.reply) {
-		entry := &reply{body: text}
+		entry := &protocol.Reply{Body: text}
 		i := slices.IndexFunc(requests, func(r *request) bool { return r.finds["is"].match(entry) })
 		if i < 0 {
 			return nil, s.failure(&list.answer, "listed a member that is not recognized as a node; correct the keys each and is")

@@ -7,46 +7,39 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
 
-// A connection carries one request at a time. The pools of the client libraries are not used, because they repeat
-// requests, and a repeated write can look like a violation of linearizability.
-type connection interface {
-	// exchange sends a request, and stores its reply in the call. If an earlier request has used the connection and the
-	// server has closed it since, it sends nothing and returns [errClosedWhileIdle].
-	exchange(*call, *request) (reusable bool, err error)
-	Close() error
-}
-
-// pool keeps the idle connections to one port. It is safe for concurrent use.
+// pool keeps the idle connections to one port. The pools of the client libraries are not used, because
+// they repeat requests. It is safe for concurrent use.
 type pool struct {
-	protocol, address string
-	login             sqlclient.Login   // HTTP and Redis use only its user, password and TLS
-	abandoned         abandonedSessions // only for SQL
-	connectLimit      time.Duration     // for opening a connection; 0 if only its request limits that
-	opened            atomic.Int32      // the connections that are idle or in use
-	freed             chan struct{}     // wakes a request that waits for a connection
+	protocol     *protocol.Protocol
+	address      string
+	login        protocol.Login
+	abandoned    abandonedSessions
+	connectLimit time.Duration // for opening a connection; 0 if only its request limits that
+	opened       atomic.Int32  // the connections that are idle or in use
+	freed        chan struct{} // wakes a request that waits for a connection
 
 	mu        sync.Mutex
-	idle      []connection
+	idle      []*protocol.Conn
 	limit     error     // with which the server last rejected a login because of its limit on connections
 	nextLogin time.Time // when to try again after that
 
 	// The connections are numbered in the order of their dials. See [pool.retire].
-	numbers             map[connection]uint64
+	numbers             map[*protocol.Conn]uint64
 	dials, firstCurrent uint64
 	keepsOldest         bool
-	oldest              connection // of the retired ones; nil if none is kept
-	isSealed            bool       // it opens no connection
+	oldest              *protocol.Conn // of the retired ones; nil if none is kept
+	isSealed            bool           // it opens no connection
 
 	hasShakenHands atomic.Bool   // a TLS handshake has succeeded
 	handshakes     chan struct{} // has an item for each one that a request has begun; nil for SQL and without TLS
 }
 
-func newPool(protocol, address string, login sqlclient.Login) *pool {
-	p := &pool{protocol: protocol, address: address, login: login, freed: make(chan struct{}, 1), numbers: map[connection]uint64{}}
-	if login.TLS != nil && (protocol == byHTTP || protocol == byRedis) { // SQL has few connections anyway.
+func newPool(speaks *protocol.Protocol, address string, login protocol.Login) *pool {
+	p := &pool{protocol: speaks, address: address, login: login, freed: make(chan struct{}, 1), numbers: map[*protocol.Conn]uint64{}}
+	if login.TLS != nil && !speaks.IsSQL { // SQL has few connections anyway.
 		p.handshakes = make(chan struct{}, maxHandshakes)
 	}
 	return p
@@ -61,23 +54,23 @@ const loginPause = time.Second
 
 // acquire returns an idle or a new connection, and notes in a what has delayed that. If the server grants no further
 // connection, it waits for one of those that are in use.
-func (p *pool) acquire(c *call, a *Answer) (connection, error) {
-	if err := c.ended(); err != nil {
+func (p *pool) acquire(c *protocol.Call, a *Answer) (*protocol.Conn, error) {
+	if err := c.Ended(); err != nil {
 		return nil, err
 	}
 	if conn := p.take(); conn != nil {
 		return conn, nil
 	}
-	if c.deadline.IsZero() {
-		return p.await(c.ctx, a)
+	if c.Deadline.IsZero() {
+		return p.await(c.Context, a)
 	}
-	ctx, cancel := context.WithDeadline(c.ctx, c.deadline)
+	ctx, cancel := context.WithDeadline(c.Context, c.Deadline)
 	defer cancel()
 	return p.await(ctx, a)
 }
 
 // await is [pool.acquire] for a request that has found no idle connection.
-func (p *pool) await(ctx context.Context, a *Answer) (connection, error) {
+func (p *pool) await(ctx context.Context, a *Answer) (*protocol.Conn, error) {
 	for {
 		if conn := p.take(); conn != nil {
 			return conn, nil
@@ -112,7 +105,7 @@ func (p *pool) await(ctx context.Context, a *Answer) (connection, error) {
 		if err == nil {
 			a.Opening = time.Since(began)
 		}
-		if !exceedsConnections(err) {
+		if !protocol.CauseOf(err).TooManyConnections {
 			return conn, err
 		}
 		a.limit = err
@@ -134,7 +127,7 @@ func (p *pool) wake() {
 var dial = new(net.Dialer).DialContext
 
 // open returns a new connection, which must be passed to put or discard.
-func (p *pool) open(ctx context.Context) (connection, error) {
+func (p *pool) open(ctx context.Context) (*protocol.Conn, error) {
 	if p.isSealed {
 		return nil, errSealed
 	}
@@ -153,7 +146,7 @@ func (p *pool) open(ctx context.Context) (connection, error) {
 		p.mu.Lock()
 		p.numbers[conn] = number
 		p.mu.Unlock()
-	} else if exceedsConnections(err) {
+	} else if protocol.CauseOf(err).TooManyConnections {
 		err = p.abandoned.explain(err)
 		p.mu.Lock()
 		p.limit, p.nextLogin = err, time.Now().Add(loginPause)
@@ -162,43 +155,34 @@ func (p *pool) open(ctx context.Context) (connection, error) {
 	return conn, err
 }
 
-func (p *pool) connect(ctx context.Context) (connection, error) {
+func (p *pool) connect(ctx context.Context) (*protocol.Conn, error) {
 	conn, err := dial(ctx, "tcp", p.address)
 	if err != nil {
 		return nil, err
 	}
-	if p.protocol == byHTTP || p.protocol == byRedis {
-		s := newSocket(conn)
-		opened, err := p.begin(ctx, s)
-		if err != nil {
-			s.Close()
+	socket := protocol.NewSocket(conn)
+	if p.login.TLS != nil && !p.protocol.IsSQL {
+		if err := p.shakeHands(ctx, socket); err != nil {
+			socket.Close()
+			return nil, err
 		}
-		return opened, err
 	}
-	session, err := sqlclient.Open(ctx, sqlclient.Protocol(p.protocol), conn, &p.login)
-	if err != nil {
-		return nil, err
-	}
-	return &sqlConnection{session, newSocket(conn)}, nil
+	return p.protocol.Open(ctx, socket, &p.login)
 }
 
-// begin prepares a new socket for HTTP or for Redis.
-func (p *pool) begin(ctx context.Context, s *socket) (connection, error) {
-	if p.login.TLS != nil {
-		if err := p.shakeHands(ctx, s); err != nil {
-			return nil, err
-		}
+// shakeHands encrypts a new socket. It gives up early until the port is known to have TLS, because a server without TLS
+// may wait for the end of a line for ever.
+func (p *pool) shakeHands(ctx context.Context, s *protocol.Socket) error {
+	if !p.hasShakenHands.Load() {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, AttemptLimit)
+		defer cancel()
 	}
-	if p.protocol == byHTTP {
-		return newHTTPConnection(s), nil
+	if err := s.Encrypt(ctx, p.login.TLS); err != nil {
+		return err
 	}
-	conn := newRedisConnection(s)
-	if hasCredentials(p.login) {
-		if err := conn.authenticate(ctx, p.login.User, p.login.Password); err != nil {
-			return nil, err
-		}
-	}
-	return conn, nil
+	p.hasShakenHands.Store(true)
+	return nil
 }
 
 // knock returns an error unless the port accepts a connection. It closes that connection, because some servers wait
@@ -212,7 +196,7 @@ func (p *pool) knock(ctx context.Context) error {
 }
 
 // take removes the idle connection that was used last, or returns nil.
-func (p *pool) take() (conn connection) {
+func (p *pool) take() (conn *protocol.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if last := len(p.idle) - 1; last >= 0 {
@@ -229,7 +213,7 @@ func (p *pool) close() {
 }
 
 // discard closes a connection that is not idle.
-func (p *pool) discard(conn connection) {
+func (p *pool) discard(conn *protocol.Conn) {
 	conn.Close()
 	p.mu.Lock()
 	delete(p.numbers, conn)
@@ -238,7 +222,7 @@ func (p *pool) discard(conn connection) {
 	p.wake()
 }
 
-func (p *pool) put(conn connection) {
+func (p *pool) put(conn *protocol.Conn) {
 	p.mu.Lock()
 	isRetired := p.numbers[conn] < p.firstCurrent
 	if !isRetired {

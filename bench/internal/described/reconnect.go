@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -32,7 +33,7 @@ func (p *pool) retire(keepsOldest bool) {
 }
 
 // dismiss closes a retired connection, unless it is to be kept.
-func (p *pool) dismiss(conn connection) {
+func (p *pool) dismiss(conn *protocol.Conn) {
 	p.mu.Lock()
 	if p.keepsOldest && (p.oldest == nil || p.numbers[conn] < p.numbers[p.oldest]) {
 		conn, p.oldest = p.oldest, conn
@@ -54,7 +55,7 @@ func (p *pool) takeOldest() *pool {
 		return nil
 	}
 	only := newPool(p.protocol, p.address, p.login)
-	only.isSealed, only.idle = true, []connection{p.oldest}
+	only.isSealed, only.idle = true, []*protocol.Conn{p.oldest}
 	only.opened.Add(1)
 	p.opened.Add(-1)
 	delete(p.numbers, p.oldest)

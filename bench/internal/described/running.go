@@ -151,7 +151,7 @@ func (d *Description) CheckEndpoints(endpoints []Endpoint) error {
 	if first.Database != "" && !d.UsesSQL {
 		return fmt.Errorf("%s has no SQL database; remove /%s from the address", d.Path, first.Database)
 	}
-	if d.Path == byMySQL && first.Database == "" { // The built-in description
+	if d.isBuiltin() && d.Path == "mysql" && first.Database == "" {
 		return fmt.Errorf("MySQL needs a database for the table of the run; add yours to the address, as in %s/app", first.Address())
 	}
 	return nil

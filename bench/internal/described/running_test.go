@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
 
 func TestParseEndpoints(t *testing.T) {
@@ -101,7 +103,7 @@ func TestBuiltinDescriptionsGiveNoAdviceAboutKeys(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := Answer{Outcome: c.outcome, request: s.read, reply: &reply{failed: true, body: []byte(c.reply)}}
+		a := Answer{Outcome: c.outcome, request: s.read, reply: &protocol.Reply{Failed: true, Body: []byte(c.reply)}}
 		f := s.failure(&a, "did not accept the request; correct its key ok")
 		f.endsAtOnce(t.Context())
 		text := f.Error()
@@ -128,7 +130,7 @@ cleanup: {command: "redis-cli -a hunter3 DEL {run_id}"}`))
 		t.Fatal(err)
 	}
 	const repeated = "1hunter2hunter3"
-	a := Answer{request: s.read, reply: &reply{body: []byte(repeated)}}
+	a := Answer{request: s.read, reply: &protocol.Reply{Body: []byte(repeated)}}
 	for _, text := range []string{d.Redact(repeated), a.Text(), s.CleanupRequests()} {
 		if strings.Contains(text, "hunter") {
 			t.Errorf("%q has a password", text)

@@ -9,18 +9,9 @@ import (
 	"strings"
 
 	"github.com/buger/jsonparser"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
-
-// reply is what a server has answered.
-type reply struct {
-	status   int    // of HTTP; 0 for the other protocols
-	failed   bool   // it has an HTTP status other than 2xx, is an error of Redis or SQL, or is the output of a failed command
-	empty    bool   // it has the HTTP status 404, is Redis's nil, or has no row or only NULL
-	noEffect bool   // it is a standard error of SQL that says so
-	body     []byte // without the white space around it
-
-	lacksTable bool // it is the error of SQL for a table that does not exist
-}
 
 // A selector finds something in a reply. Exactly one of status, path and pattern is set.
 type selector struct {
@@ -56,21 +47,21 @@ func parseSelector(text string) (s selector, err error) {
 
 // find returns what the first selector that matches has selected: a field that is neither null nor false, the first
 // group of a pattern or else its whole match, or the body of a reply with the right status.
-func (all selectors) find(r *reply) (found []byte, ok bool) {
+func (all selectors) find(r *protocol.Reply) (found []byte, ok bool) {
 	for _, s := range all {
 		switch {
 		case s.pattern != nil:
-			if match := s.pattern.FindSubmatch(r.body); match != nil {
+			if match := s.pattern.FindSubmatch(r.Body); match != nil {
 				return match[min(1, len(match)-1)], true
 			}
 		case s.status == 0:
-			value, kind := lookUp(r.body, s.path)
+			value, kind := lookUp(r.Body, s.path)
 			isFalse := kind == jsonparser.Boolean && string(value) == "false"
 			if kind != jsonparser.NotExist && kind != jsonparser.Null && !isFalse {
 				return decodeJSON(value, kind), true
 			}
-		case s.status == r.status:
-			return r.body, true
+		case s.status == r.Status:
+			return r.Body, true
 		}
 	}
 	return nil, false
@@ -124,7 +115,7 @@ func decodeJSON(value []byte, kind jsonparser.ValueType) []byte {
 }
 
 // match reports whether any selector finds something.
-func (all selectors) match(r *reply) bool {
+func (all selectors) match(r *protocol.Reply) bool {
 	_, ok := all.find(r)
 	return ok
 }
@@ -140,7 +131,7 @@ func (all selectors) nameStatus(status int) bool {
 }
 
 // matching returns the place of the first selector that finds something, or "".
-func (all selectors) matching(r *reply) (origin string) {
+func (all selectors) matching(r *protocol.Reply) (origin string) {
 	for i := range all {
 		if all[i : i+1].match(r) {
 			return all[i].origin
@@ -150,11 +141,11 @@ func (all selectors) matching(r *reply) (origin string) {
 }
 
 // each returns all matches of the patterns, and the items of the arrays that the paths select.
-func (all selectors) each(r *reply) (items [][]byte) {
+func (all selectors) each(r *protocol.Reply) (items [][]byte) {
 	for _, s := range all {
 		if s.pattern != nil {
-			items = append(items, s.pattern.FindAll(r.body, -1)...)
-		} else if array, kind := lookUp(r.body, s.path); s.status == 0 && kind == jsonparser.Array {
+			items = append(items, s.pattern.FindAll(r.Body, -1)...)
+		} else if array, kind := lookUp(r.Body, s.path); s.status == 0 && kind == jsonparser.Array {
 			add := func(item []byte, kind jsonparser.ValueType, _ int, _ error) {
 				items = append(items, decodeJSON(item, kind))
 			}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
 
 var jsonKeys = []string{"a", "b", "0", "my-key"}
@@ -72,12 +74,12 @@ func TestJSONPaths(t *testing.T) {
 			want = []byte(text)
 		}
 		s := mustSelectors(t, path)
-		got, found := s.find(&reply{body: body})
+		got, found := s.find(&protocol.Reply{Body: body})
 		if found != (selected != nil && selected != false) || found && string(got) != string(want) {
 			t.Fatalf("%s in %s: got %q (found: %v), want %s", path, body, got, found, want)
 		}
-		if array, _ := selected.([]any); len(s.each(&reply{body: body})) != len(array) {
-			t.Fatalf("%s in %s: got the items %q, want %d", path, body, s.each(&reply{body: body}), len(array))
+		if array, _ := selected.([]any); len(s.each(&protocol.Reply{Body: body})) != len(array) {
+			t.Fatalf("%s in %s: got the items %q, want %d", path, body, s.each(&protocol.Reply{Body: body}), len(array))
 		}
 	}
 }
@@ -90,7 +92,7 @@ func TestJSONPathsInUnusualReplies(t *testing.T) {
 		{"$.a", `[INFO] {"a": 1}`, "1"},
 		{"$.", `[1]`, "[1]"},
 	} {
-		if got, _ := mustSelectors(t, c.path).find(&reply{body: []byte(c.body)}); string(got) != c.want {
+		if got, _ := mustSelectors(t, c.path).find(&protocol.Reply{Body: []byte(c.body)}); string(got) != c.want {
 			t.Errorf("%s in %s: got %q, want %q", c.path, c.body, got, c.want)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -42,7 +42,8 @@ type Server struct {
 
 // poolKey says which requests share their connections.
 type poolKey struct {
-	protocol, address string
+	protocol *protocol.Protocol
+	address  string
 
 	// The status keeps a connection of its own, because a server whose requests block may accept no new one.
 	ofStatus bool
@@ -55,7 +56,7 @@ type poolKey struct {
 }
 
 // poolFor returns the pool of a request to the given address.
-func (s *Server) poolFor(r *request, address string, login sqlclient.Login) *pool {
+func (s *Server) poolFor(r *request, address string, login protocol.Login) *pool {
 	key := poolKey{protocol: r.protocol, address: address, ofStatus: r.section == "status"}
 	key.user, key.password, key.database, key.isEncrypted = login.User, login.Password, login.Database, login.TLS != nil
 	if r.isSQL() {
@@ -99,7 +100,7 @@ type Answer struct {
 	limit    error // see [Answer.ConnectionLimit]
 	request  *request
 	operands Operands
-	reply    *reply // nil if err is set
+	reply    *protocol.Reply // nil if err is set
 	err      error
 }
 
@@ -110,16 +111,12 @@ func (a *Answer) rawText() string {
 	switch r := a.reply; {
 	case a.err != nil:
 		return "no reply: " + a.err.Error()
-	case r.status != 0:
-		return fmt.Sprintf("HTTP %d %s", r.status, r.body)
-	case a.request.isSQL() && len(r.body) == 0 && r.empty:
-		return "(no row, or NULL)"
-	case a.request.isSQL() && len(r.body) == 0:
-		return "(it matched a row)"
-	case r.empty:
-		return "(nil)"
+	case r.Status != 0:
+		return fmt.Sprintf("HTTP %d %s", r.Status, r.Body)
+	case len(r.Body) == 0:
+		return r.Summary
 	default:
-		return string(r.body)
+		return string(r.Body)
 	}
 }
 
@@ -140,22 +137,22 @@ func (s *Server) requestFor(op command.Op) *request {
 }
 
 // A Caller sends one request after another, and reuses its memory. The zero value is ready for use.
-type Caller struct{ call call }
+type Caller struct{ call protocol.Call }
 
 // Do is like [Server.Do], but also gives up at the deadline. It is cheapest if all calls have the same ctx. The answer is
 // valid until the next call.
 func (c *Caller) Do(ctx context.Context, deadline time.Time, s *Server, op command.Op, o Operands) Answer {
-	c.call = call{ctx: ctx, deadline: deadline, operands: o, body: Recycle(c.call.body)}
+	c.call = protocol.Call{Context: ctx, Deadline: deadline, Operands: o, Buffer: protocol.Recycle(c.call.Buffer)}
 	return s.answer(s.requestFor(op), &c.call)
 }
 
 // ask sends a request and classifies its reply.
 func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
-	return s.answer(r, &call{ctx: ctx, operands: o})
+	return s.answer(r, &protocol.Call{Context: ctx, Operands: o})
 }
 
 // answer is [Server.ask] for a call that its caller provides.
-func (s *Server) answer(r *request, c *call) Answer {
+func (s *Server) answer(r *request, c *protocol.Call) Answer {
 	a := s.sendAndClassify(r, c)
 	if s.visit != nil {
 		s.visit.note(a)
@@ -163,9 +160,9 @@ func (s *Server) answer(r *request, c *call) Answer {
 	return a
 }
 
-func (s *Server) sendAndClassify(r *request, c *call) Answer {
+func (s *Server) sendAndClassify(r *request, c *protocol.Call) Answer {
 	a := r.send(c)
-	if errors.Is(a.err, errNotSent) {
+	if errors.Is(a.err, protocol.ErrNotSent) {
 		a.Outcome = Refused
 	}
 	if a.err != nil {
@@ -175,14 +172,14 @@ func (s *Server) sendAndClassify(r *request, c *call) Answer {
 	// Without a selector for success, any reply may look like one, so the other selectors come first.
 	// They also do for an HTTP error that ok admits.
 	hasSelector := r.finds["ok"] != nil || r.finds["value"] != nil
-	isCertain := succeeded && hasSelector && !a.reply.empty && !a.reply.failed
-	absentByDefault := r.section == "read" && r.finds["absent"] == nil && a.reply.empty
-	mismatchByDefault := r.section == "cas" && r.finds["mismatch"] == nil && a.reply.empty
-	mayBeRefusal := !r.isSQL() || a.reply.failed // The number of an error can also occur in a value.
+	isCertain := succeeded && hasSelector && !a.reply.Empty && !a.reply.Failed
+	absentByDefault := r.section == "read" && r.finds["absent"] == nil && a.reply.Empty
+	mismatchByDefault := r.section == "cas" && r.finds["mismatch"] == nil && a.reply.Empty
+	mayBeRefusal := !r.isSQL() || a.reply.Failed // The number of an error can also occur in a value.
 	switch {
 	case isCertain:
 		a.Outcome, a.Value = Done, value
-	case a.reply.noEffect:
+	case a.reply.NoEffect:
 		a.Outcome = Refused
 	case mayBeRefusal && s.refused.match(a.reply):
 		a.Outcome, a.Rule = Refused, s.refused.matching(a.reply)
@@ -197,16 +194,16 @@ func (s *Server) sendAndClassify(r *request, c *call) Answer {
 }
 
 // success reports whether a reply can be a success, and returns the value in it.
-func (r *request) success(answer *reply) (value []byte, ok bool) {
+func (r *request) success(answer *protocol.Reply) (value []byte, ok bool) {
 	selectors := r.finds["ok"]
-	isError := answer.failed && !selectors.nameStatus(answer.status)
+	isError := answer.Failed && !selectors.nameStatus(answer.Status)
 	if isError || selectors != nil && !selectors.match(answer) {
 		return nil, false
 	}
-	if r.isSQL() && r.section == "joined" && answer.empty {
+	if r.isSQL() && r.section == "joined" && answer.Empty {
 		return nil, false
 	}
-	value, ok = answer.body, true
+	value, ok = answer.Body, true
 	if find := r.finds["value"]; find != nil {
 		value, ok = find.find(answer)
 	}
@@ -256,8 +253,7 @@ func (s *Server) Status(ctx context.Context) (status Status, _ error) {
 // answers with an HTTP error, so any HTTP status is allowed if the description tells replies apart by their status.
 func (a *Answer) tellsStatus() bool {
 	ok, leads := a.request.finds["ok"], a.request.finds["leads"]
-	allowsErrors := a.request.protocol == byHTTP && (ok.hasStatus() || leads.hasStatus())
-	if a.err == nil && allowsErrors {
+	if a.err == nil && a.reply.Status != 0 && (ok.hasStatus() || leads.hasStatus()) {
 		return ok == nil || ok.match(a.reply)
 	}
 	return a.Outcome == Done
@@ -266,9 +262,9 @@ func (a *Answer) tellsStatus() bool {
 // statusAdvice says how to make a request of the section status work at every node.
 func (a *Answer) statusAdvice() string {
 	switch {
-	case a.err == nil && a.reply.status != 0:
+	case a.err == nil && a.reply.Status != 0:
 		return "correct the request, or if this reply is normal for a follower, list all normal HTTP statuses under ok"
-	case a.request.protocol == byCommand:
+	case a.request.isCommand():
 		return "correct the command, which must exit with the status 0 at followers too"
 	}
 	return "correct the request, which must succeed at followers too"

@@ -50,7 +50,7 @@ func (t *trial) offerSetup(ctx context.Context, index int, p Patience) (failures
 	defer cancel()
 	candidates, _ := t.findLeader(limited) // There may be no leader before the setup.
 	for _, s := range candidates {
-		isSameRequest := s.setup[index].protocol == byCommand && s.setup[index].describe(Operands{}) == failures[0].Request
+		isSameRequest := s.setup[index].isCommand() && s.setup[index].describe(Operands{}) == failures[0].Request
 		if s == first || isSameRequest {
 			continue
 		}
@@ -66,13 +66,13 @@ func (t *trial) offerSetup(ctx context.Context, index int, p Patience) (failures
 // so it gets the whole time that the description allows for the start.
 func (s *Server) sendSetup(ctx context.Context, index int, p Patience) *Failure {
 	r, limit := s.setup[index], p.Request
-	if r.protocol == byCommand {
+	if r.isCommand() {
 		limit = max(limit, s.Description.StartTimeout)
 	}
 	began := time.Now()
 	limited, cancel := p.limit(ctx, limit)
 	defer cancel()
-	if p.Waiting != nil && r.protocol == byCommand {
+	if p.Waiting != nil && r.isCommand() {
 		timer := time.AfterFunc(MistakeLimit, func() { p.Waiting(s.stillRunning(r)) })
 		defer timer.Stop()
 	}
@@ -81,11 +81,11 @@ func (s *Server) sendSetup(ctx context.Context, index int, p Patience) *Failure 
 		return nil
 	}
 	failure := s.failure(&a, "did not accept the request; correct the request or its key ok")
-	if r.protocol == byCommand && limited.Err() != nil {
+	if r.isCommand() && limited.Err() != nil {
 		failure.Reply = fmt.Sprintf("none, because consbench killed the command after %s; start-timeout gives it longer",
 			workload.FormatDuration(time.Since(began).Round(time.Second)))
-		if a.reply != nil && len(a.reply.body) > 0 {
-			failure.Reply += ". Its output was: " + s.Redact(string(a.reply.body))
+		if a.reply != nil && len(a.reply.Body) > 0 {
+			failure.Reply += ". Its output was: " + s.Redact(string(a.reply.Body))
 		}
 	}
 	return failure

@@ -5,17 +5,12 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
-
-// protocolNames has the protocols whose missing replies [Failure.examine] can explain.
-var protocolNames = map[string]string{
-	byHTTP: "HTTP/1.1", byRedis: "the Redis protocol", byPostgres: "PostgreSQL's protocol", byMySQL: "MySQL's protocol",
-}
 
 // wentToPort reports whether a single request has failed, and was not a command.
 func (f *Failure) wentToPort() bool {
-	return f.answer != nil && protocolNames[f.answer.request.protocol] != ""
+	return f.answer != nil && !f.answer.request.isCommand()
 }
 
 // endsAtOnce reports whether a running server has failed because of TLS or the login, and then explains f. Such a server
@@ -47,13 +42,12 @@ func (f *Failure) examine(ctx context.Context, goesOn bool) (isAboutTLS bool) {
 	}
 	a := f.answer
 	port, wrongLogin := f.port(), f.explainLogin()
-	_, isSQLError := errors.AsType[*sqlclient.Error](a.err)
-	_, isLoginError := errors.AsType[*loginError](a.err)
+	_, isLoginError := errors.AsType[*protocol.ServerError](a.err)
 	switch {
 	case wrongLogin != "":
 		f.What = wrongLogin
 	case a.err == nil:
-	case isSQLError || isLoginError:
+	case isLoginError:
 		f.What = "does not accept sessions; its output may say why"
 	case f.server.visit != nil && (isTimeout(a.err) || isDialError(a.err)):
 		f.What = "does not answer at " + a.request.pool.address + "; correct --endpoints, and check that this machine may connect"
@@ -68,11 +62,11 @@ func (f *Failure) examine(ctx context.Context, goesOn bool) (isAboutTLS bool) {
 		f.What = "does not listen on " + port + advice
 	case f.server.Description.isBuiltin():
 		f.What = fmt.Sprintf("closes the connection, or does not speak %s on %s; correct --endpoints or --server",
-			protocolNames[a.request.protocol], port)
+			a.request.protocol.Title, port)
 	default:
 		f.What = fmt.Sprintf("closes the connection, or does not speak %s on %s; "+
 			"check that the request belongs on this port, and that every node serves it",
-			protocolNames[a.request.protocol], port)
+			a.request.protocol.Title, port)
 	}
 	return false
 }

@@ -12,25 +12,21 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 )
 
 // wireProtocols has a description and the reply to a write for each protocol whose requests consbench writes itself.
 var wireProtocols = map[string]struct{ description, reply string }{
-	byHTTP:  {minimal, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"},
-	byRedis: {`{start: s, write: {redis: "SET {key} {value}"}, read: {redis: "GET {key}"}}`, "+OK\r\n"},
+	"http":  {minimal, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"},
+	"redis": {`{start: s, write: {redis: "SET {key} {value}"}, read: {redis: "GET {key}"}}`, "+OK\r\n"},
 }
 
 // smallWrite fits into one packet, so that a server gets it with one read.
 var smallWrite = Operands{Key: "1", Value: "2a"}
 
 // idleSocket returns the socket of the only idle connection for writes.
-func idleSocket(s *Server) *socket {
-	if conn, ok := s.write.pool.idle[0].(*httpConnection); ok {
-		return conn.socket
-	}
-	return s.write.pool.idle[0].(*redisConnection).socket
-}
+func idleSocket(s *Server) *protocol.Socket { return s.write.pool.idle[0].Socket }
 
 func TestClosedIdleConnectionIsNotUsed(t *testing.T) {
 	for name, p := range wireProtocols {
@@ -74,7 +70,7 @@ func TestUnansweredRequestEnds(t *testing.T) {
 			s.Do(earlier, command.Write, smallWrite)
 			endEarlier() // This must not affect the next request on the connection.
 			a := caller.Do(running, time.Now().Add(c.limit), s, command.Write, Operands{Key: c.key})
-			if errors.Is(a.err, errNotSent) && c.limit < time.Hour { // A busy machine has used up the time.
+			if errors.Is(a.err, protocol.ErrNotSent) && c.limit < time.Hour { // A busy machine has used up the time.
 				s.Disconnect()
 			} else if a.Outcome != Unknown || a.err != c.want || s.write.pool.opened.Load() != 0 {
 				t.Errorf("%s: got outcome %d and %q, want an unknown one and %v", name, a.Outcome, a.Text(), c.want)
@@ -95,7 +91,7 @@ func TestRequestLargerThanTheSocketBuffers(t *testing.T) {
 			if !readRequest(in) {
 				return
 			}
-			io.WriteString(conn, wireProtocols[byHTTP].reply)
+			io.WriteString(conn, wireProtocols["http"].reply)
 		}
 	})
 	_, s := mustServer(t, minimal+"refused: 413", at(address), 1)

@@ -131,7 +131,7 @@ func patroniClient(db *database) *Server {
 func TestDatabasePostgres(t *testing.T) {
 	t.Parallel()
 	bin := shellword.QuotePOSIX(filepath.Dir(findProgram(t, "postgres", "/usr/lib/postgresql/*/bin/postgres")))
-	db := startDatabase(t, byPostgres, bin+`/initdb --no-sync -U postgres -A trust --locale C data
+	db := startDatabase(t, "postgres", bin+`/initdb --no-sync -U postgres -A trust --locale C data
 		printf 'host all postgres 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n' >data/pg_hba.conf
 		exec `+bin+`/postgres -D data -h 127.0.0.1 -p $PORT -k '' -F -c dynamic_shared_memory_type=mmap`)
 	admin := db.session()
@@ -207,7 +207,7 @@ func TestDatabasePostgres(t *testing.T) {
 func TestDatabaseMariaDB(t *testing.T) {
 	t.Parallel()
 	server := shellword.QuotePOSIX(findProgram(t, "mariadbd", "/usr/sbin/mariadbd"))
-	db := startDatabase(t, byMySQL, `options="--no-defaults --datadir=$DIR/data --tmpdir=$DIR --innodb-log-file-size=4M"
+	db := startDatabase(t, "mysql", `options="--no-defaults --datadir=$DIR/data --tmpdir=$DIR --innodb-log-file-size=4M"
 		mariadb-install-db $options --auth-root-authentication-method=normal --innodb-flush-method=nosync
 		exec `+server+` $options --bind-address=127.0.0.1 --port=$PORT --socket=socket --skip-name-resolve --autocommit=0`)
 	admin := db.session()

@@ -3,14 +3,14 @@ package described
 import (
 	"context"
 	"fmt"
-	"net"
-	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
+	"github.com/consbench/consbench/bench/internal/described/protocol/postgresclient"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/support/secret"
 )
 
@@ -30,11 +30,10 @@ func TestOperandsAreBound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.write.statement != "UPSERT INTO n1 VALUES ($1, $2, $3)" || s.read.statement != "SELECT v FROM kv WHERE k = ?" {
-		t.Errorf("got the statements %q and %q", s.write.statement, s.read.statement)
-	}
-	if got := s.write.parameters(Operands{Key: "7", Value: "7a"}); !slices.Equal(got, []string{"7", "7a", "N2E="}) {
-		t.Errorf("got the parameters %q", got)
+	o := Operands{Key: "7", Value: "7a"}
+	write, read := s.write.describe(o), s.read.describe(o)
+	if write != "UPSERT INTO n1 VALUES ($1, $2, $3) -- with 7, 7a, N2E=" || read != "SELECT v FROM kv WHERE k = ? -- with 7" {
+		t.Errorf("got the statements %q and %q", write, read)
 	}
 }
 
@@ -56,18 +55,17 @@ func TestMistakesInSQL(t *testing.T) {
 	}
 }
 
-// openConnection is a connection that the server keeps open.
-type openConnection struct{ connection }
+var errTooManyConnections = &protocol.ServerError{Cause: protocol.Cause{TooManyConnections: true}}
 
 func TestRequestAtTheLimitWaitsForAConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p := newPool(byPostgres, "", sqlclient.Login{})
+		p := newPool(postgresclient.Protocol, "", protocol.Login{})
 		p.opened.Store(1)
-		p.limit, p.nextLogin = &sqlclient.Error{SQLState: "53300"}, time.Now().Add(loginPause)
+		p.limit, p.nextLogin = errTooManyConnections, time.Now().Add(loginPause)
 		began := time.Now()
-		time.AfterFunc(time.Millisecond, func() { p.put(openConnection{}) })
+		time.AfterFunc(time.Millisecond, func() { p.put(new(protocol.Conn)) })
 		a := Answer{request: &request{secrets: new(secret.Set)}}
-		_, err := p.acquire(&call{ctx: t.Context()}, &a)
+		_, err := p.acquire(&protocol.Call{Context: t.Context()}, &a)
 		if waited := time.Since(began); err != nil || waited != time.Millisecond || a.ConnectionLimit() == nil {
 			t.Errorf("got the error %v after %v, and the limit %v", err, waited, a.ConnectionLimit())
 		}
@@ -75,13 +73,13 @@ func TestRequestAtTheLimitWaitsForAConnection(t *testing.T) {
 }
 
 func TestDescriptionCanDistrustARefusal(t *testing.T) {
-	deadlock, readOnly := &sqlclient.Error{Number: 1213, SQLState: "40001"}, &sqlclient.Error{Number: 1290, SQLState: "HY000"}
+	const deadlock, readOnly = "ERROR 1213 (40001): deadlock", "ERROR 1290 (HY000): read-only"
 	text := minimalSQL + "cas: {mysql: 'CALL swap({key}, {value}, {expected})'}\n"
 	_, trusting := mustServer(t, text, at("127.0.0.1:1"), 1)
 	_, s := mustServer(t, text+"sql: {unknown: ^ERROR 1213}", at("127.0.0.1:1"), 1)
 	for _, c := range []struct {
 		request  *request
-		err      *sqlclient.Error
+		err      string
 		noEffect bool
 	}{
 		{trusting.write, deadlock, true},
@@ -90,24 +88,20 @@ func TestDescriptionCanDistrustARefusal(t *testing.T) {
 		{s.read, deadlock, true},
 		{s.write, readOnly, true},
 	} {
-		if got := c.request.replyOfError(c.err).noEffect; got != c.noEffect {
+		call := &protocol.Call{Reply: protocol.Reply{Failed: true, NoEffect: true, Body: []byte(c.err)}}
+		c.request.review(call)
+		if got := call.Reply.NoEffect; got != c.noEffect {
 			t.Errorf("%s with %v: no effect is %t", c.request.section, c.err, got)
 		}
 	}
 }
 
 func TestImpossibleSettingEndsTheStartAtOnce(t *testing.T) {
-	_, s := mustServer(t, minimalSQL+"sql: {settings: {sync: 1, Sync_Binlog: 1, other: 1}}", at("127.0.0.1:1"), 1)
-	for e, isFinal := range map[sqlclient.Error]bool{
-		{Number: 1229, SQLState: "HY000", Message: "Variable 'sync_binlog' is a GLOBAL variable"}: true,
-		{Number: 1193, SQLState: "HY000", Message: "Unknown system variable 'Sync_Binlog'"}:       true,
-		{SQLState: "55P02", Message: `parameter "sync_binlog" cannot be changed now`}:             true,
-		{SQLState: "42501", Message: `permission denied to set parameter "sync_binlog"`}:          false, // A grant may follow.
-		{SQLState: "57P03", Message: "the database system is starting up"}:                        false,
-	} {
+	_, s := mustServer(t, minimalSQL, at("127.0.0.1:1"), 1)
+	for e, isFinal := range map[protocol.ServerError]bool{{ImpossibleSetting: "Sync_Binlog"}: true, {Text: "starting up"}: false} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			a := Answer{request: s.write, Outcome: Refused, err: fmt.Errorf("%w: %w", errNotSent, &e)}
+			a := Answer{request: s.write, Outcome: Refused, err: fmt.Errorf("%w: %w", protocol.ErrNotSent, &e)}
 			p := Patience{Deadline: began.Add(time.Minute), Mistake: time.Minute}
 			err := p.repeatUnlimited(t.Context(), func() error { return s.passing(&a, "has not joined") })
 			atOnce, namesSetting := time.Since(began) == 0, strings.Contains(err.Error(), "Sync_Binlog")
@@ -118,32 +112,33 @@ func TestImpossibleSettingEndsTheStartAtOnce(t *testing.T) {
 	}
 }
 
-// hangingSession is a session whose statements get no reply.
+// hangingSession is a session whose client gives up while it waits for a reply.
 type hangingSession struct {
-	sqlclient.Conn
-	socket net.Conn
+	*protocol.Socket
+	giveUp func()
 }
 
-func (hangingSession) Prepare(string) error { return nil }
-
-func (s hangingSession) Execute(string, []string) (sqlclient.Result, error) {
-	_, err := s.socket.Read(make([]byte, 1))
-	return sqlclient.Result{}, err
+func (s hangingSession) Exchange(*protocol.Call, protocol.Message) (bool, error) {
+	s.giveUp()
+	_, err := s.Read(make([]byte, 1))
+	return false, err
 }
 
 func TestAbandonedSessionsExplainOnlyALimitThatHadRoom(t *testing.T) {
-	_, s := mustServer(t, minimalSQL, at("127.0.0.1:1"), 1)
-	ended, cancel := context.WithCancel(t.Context())
-	cancel()
+	_, s := mustServer(t, minimalSQL, at(serve(t, echo)), 1)
 	abandon := func() {
-		client, _ := net.Pipe()
-		conn := sqlConnection{hangingSession{socket: client}, newSocket(client)}
-		conn.exchange(&call{ctx: ended}, s.write)
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		connect := func(_ context.Context, socket *protocol.Socket, _ *protocol.Login) (protocol.Session, error) {
+			return hangingSession{socket, cancel}, nil
+		}
+		s.write.pool.protocol = &protocol.Protocol{Connect: connect}
+		s.Do(ctx, command.Write, Operands{})
 	}
 	expectBlamed := func(want int) {
 		t.Helper()
-		a := Answer{limit: s.write.pool.abandoned.explain(&sqlclient.Error{SQLState: "53300"})}
-		if got := a.AbandonedSessions(); got != want || !exceedsConnections(a.limit) {
+		a := Answer{limit: s.write.pool.abandoned.explain(errTooManyConnections)}
+		if got := a.AbandonedSessions(); got != want || !protocol.CauseOf(a.limit).TooManyConnections {
 			t.Errorf("%v is blamed on %d sessions, want %d", a.limit, got, want)
 		}
 	}

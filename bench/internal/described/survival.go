@@ -33,14 +33,13 @@ func (s *Server) AwaitSuccess(ctx context.Context) bool {
 		requests = s.joined
 	}
 	async.Each(requests, func(_ int, r *request) {
-		if r.protocol == byCommand {
+		if r.isCommand() {
 			return
 		}
-		alone := *r
-		alone.pool = newPool(r.protocol, r.pool.address, r.pool.login)
+		alone := r.alone()
 		defer alone.pool.close()
 		for ctx.Err() == nil {
-			a := s.ask(ctx, &alone, trialOperands(0))
+			a := s.ask(ctx, alone, trialOperands(0))
 			isSuccess := a.Outcome == Done || a.Outcome == Absent || r != s.read && a.tellsStatus()
 			if isSuccess && ctx.Err() == nil {
 				succeeded.Store(true)

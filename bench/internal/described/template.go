@@ -5,67 +5,28 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"maps"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/shellword"
 	"github.com/consbench/consbench/bench/support/suggest"
 )
 
-// Operands are the values of the placeholders that change with each request. None of them needs quotes.
-type Operands struct{ Key, Value, Expected, MemberID string }
+// Operands are the values of the placeholders that change with each request.
+type Operands = protocol.Operands
 
-// all returns the operands in the order of operandNames.
-func (o Operands) all() [4]string { return [...]string{o.Key, o.Value, o.Expected, o.MemberID} }
-
-// The names of the operands. A read has the first of them, a write two, and a compare-and-set three.
+// The names of the operands, in the order of their fields. A read has the first of them, a write two, and a compare-and-set three.
 var operandNames = []string{"key", "value", "expected", memberID}
 
 // memberID is the operand of an operation: the ID under which the servers list its target.
 const memberID = "target.member_id"
 
-// A template is a text in which only the operands are still open.
-type template struct {
-	parts []part
-	tail  string
-}
-
-// part is a fixed text and the operand that follows it.
-type part struct {
-	before  string
-	operand int // an index of operandNames
-	encode  func(string) string
-}
-
-// fill returns the text for one request.
-func (t *template) fill(o Operands) string {
-	if len(t.parts) == 0 {
-		return t.tail
-	}
-	return string(t.appendTo(nil, o))
-}
-
-// appendTo appends the text for one request.
-func (t *template) appendTo(text []byte, o Operands) []byte {
-	operands := o.all()
-	for _, p := range t.parts {
-		text = append(text, p.before...)
-		text = append(text, p.encode(operands[p.operand])...)
-	}
-	return append(text, t.tail...)
-}
-
-// An escape makes a value stand for itself in one kind of text. before is the text that precedes it.
-type escape func(before, value string) string
-
-func verbatim(_, value string) string  { return value }
 func inPattern(_, value string) string { return regexp.QuoteMeta(value) }
-func inURL(_, value string) string     { return strings.ReplaceAll(url.QueryEscape(value), "+", "%20") }
 
 var (
 	plainWord = regexp.MustCompile(`^[\w./:+=-]+$`)
@@ -109,16 +70,16 @@ type list struct {
 
 // expansion is a template under construction.
 type expansion struct {
-	template
-	escape   escape
+	protocol.Template
+	escape   protocol.Escape
 	operands []string // those that may occur
 }
 
 // expand returns the template for text, which is the value of n or a part of it.
-func (d *decoder) expand(n *yaml.Node, path, text string, escape escape, operands []string) template {
+func (d *decoder) expand(n *yaml.Node, path, text string, escape protocol.Escape, operands []string) protocol.Template {
 	e := expansion{escape: escape, operands: operands}
 	d.appendText(&e, n, path, text, d.server.ID, d.lists)
-	return e.template
+	return e.Template
 }
 
 // appendText adds a text to e, with the placeholders of one node.
@@ -134,12 +95,12 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 	for {
 		at := placeholder.FindStringIndex(text)
 		if at == nil {
-			e.tail += text
+			e.Tail += text
 			return
 		}
 		match := placeholder.FindStringSubmatch(text)
 		whole, literal, name, encode := match[0], match[1], match[2], encodings[match[3]]
-		e.tail += text[:at[0]]
+		e.Tail += text[:at[0]]
 		text = text[at[1]:]
 		value, isFixed := values[name]
 		l, isList := lists[name]
@@ -149,11 +110,11 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 		variable := variablePlaceholder.FindStringSubmatch(name)
 		switch operand := slices.Index(operandNames, name); {
 		case name == "":
-			e.tail += cmp.Or(literal, whole)
+			e.Tail += cmp.Or(literal, whole)
 		case encode == nil:
 			d.misplaced(n, path, whole, "the encodings are base64 and json")
 		case isFixed:
-			e.tail += e.escape(e.tail, encode(value))
+			e.Tail += e.escape(e.Tail, encode(value))
 			d.Advertises = d.Advertises || strings.Contains(name, advertised)
 			d.namesLeader = d.namesLeader || ofLeader[name] != ""
 			d.UsesDir = d.UsesDir || name == "dir"
@@ -162,8 +123,9 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 			d.appendVariable(e, n, path, whole, variable[1], encode)
 		case slices.Contains(e.operands, name):
 			escape := e.escape
-			e.parts = append(e.parts, part{e.tail, operand, func(value string) string { return escape("", encode(value)) }})
-			e.tail = ""
+			escaped := func(value string) string { return escape("", encode(value)) }
+			e.Parts = append(e.Parts, protocol.Part{Before: e.Tail, Operand: operand, Encode: escaped})
+			e.Tail = ""
 		case isList && match[3] != "":
 			d.misplaced(n, path, whole, "a list has no encoding; put that on the placeholders in the list")
 		case isList:
@@ -188,7 +150,7 @@ func (d *decoder) appendList(e *expansion, l list) {
 	separator := ""
 	for _, id := range d.layout.Members {
 		if !l.others || id != d.server.ID {
-			e.tail += separator
+			e.Tail += separator
 			d.appendText(e, l.each, l.path, l.each.Value, id, nil)
 			separator = l.separator
 		}

@@ -13,6 +13,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/support/textfile"
 )
 
@@ -36,7 +37,7 @@ func (d *decoder) decodeTLS(n *yaml.Node) {
 	} else if n != nil {
 		keys, isOn = d.fields(n, "tls", tlsKeys), true
 	}
-	d.tls.serverName = d.fixed(keys["server-name"], "tls.server-name", verbatim)
+	d.tls.serverName = d.fixed(keys["server-name"], "tls.server-name", protocol.Verbatim)
 	d.tls.ports = d.portNames(keys["ports"], "tls.ports")
 	if isOn && d.certificates == nil { // The files are read once for all nodes.
 		d.certificates = d.loadCertificates(keys)
@@ -56,7 +57,7 @@ func (d *decoder) choosePEM(keys map[string]*yaml.Node, key, flag, flagValue str
 		return pemFile{path: flagValue, flag: flag}
 	}
 	f := pemFile{key: "tls." + key, node: keys[key]}
-	if f.path = d.fixed(f.node, f.key, verbatim); f.path != "" && !filepath.IsAbs(f.path) {
+	if f.path = d.fixed(f.node, f.key, protocol.Verbatim); f.path != "" && !filepath.IsAbs(f.path) {
 		f.path = filepath.Join(d.Dir(), f.path)
 	}
 	return f

@@ -105,7 +105,7 @@ var (
 func TestDatabaseTLSPostgres(t *testing.T) {
 	t.Parallel()
 	bin := shellword.QuotePOSIX(filepath.Dir(findProgram(t, "postgres", "/usr/lib/postgresql/*/bin/postgres")))
-	s := startSecured(t, byPostgres, `echo secret >password
+	s := startSecured(t, "postgres", `echo secret >password
 		`+bin+`/initdb --no-sync -U bench --pwfile password -A scram-sha-256 --locale C data
 		echo 'hostssl all all 127.0.0.1/32 scram-sha-256 clientcert=verify-full' >data/pg_hba.conf
 		exec `+bin+`/postgres -D data -h 127.0.0.1 -p $PORT -k '' -F -c dynamic_shared_memory_type=mmap -c ssl=on \
@@ -118,7 +118,7 @@ write: {SQL: "INSERT INTO kv VALUES ({key}, {value}) ON CONFLICT (k) DO UPDATE S
 func TestDatabaseTLSMariaDB(t *testing.T) {
 	t.Parallel()
 	server := shellword.QuotePOSIX(findProgram(t, "mariadbd", "/usr/sbin/mariadbd"))
-	s := startSecured(t, byMySQL, `options="--no-defaults --datadir=$DIR/data --tmpdir=$DIR --innodb-log-file-size=4M"
+	s := startSecured(t, "mysql", `options="--no-defaults --datadir=$DIR/data --tmpdir=$DIR --innodb-log-file-size=4M"
 		mariadb-install-db $options --innodb-flush-method=nosync
 		cat >users.sql <<-END
 			GRANT ALL ON test.* TO bench IDENTIFIED BY 'secret' REQUIRE X509;
@@ -134,7 +134,7 @@ write: {SQL: "INSERT INTO kv VALUES ({key}, {value}) ON DUPLICATE KEY UPDATE v =
 
 func TestDatabaseTLSRedis(t *testing.T) {
 	t.Parallel()
-	s := startSecured(t, byRedis, `exec `+shellword.QuotePOSIX(findProgram(t, "redis-server", "/usr/bin/redis-server"))+` --save '' \
+	s := startSecured(t, "redis", `exec `+shellword.QuotePOSIX(findProgram(t, "redis-server", "/usr/bin/redis-server"))+` --save '' \
 		--bind 127.0.0.1 --port 0 --tls-port $PORT --tls-ca-cert-file ca.crt --tls-cert-file server.crt --tls-key-file server.key \
 		--requirepass unused --user bench on '>secret' '~*' +@all`,
 		`write: {redis: "SET {key} {value}"}`+"\n"+`read: {redis: "GET {key}"}`)
@@ -145,7 +145,7 @@ func TestDatabaseTLSEtcd(t *testing.T) {
 	t.Parallel()
 	built, err := filepath.Abs("../../../bin/etcd")
 	must(t, err)
-	s := startSecured(t, byHTTP, `exec `+shellword.QuotePOSIX(findProgram(t, "etcd", built))+` --data-dir data --bcrypt-cost 4 \
+	s := startSecured(t, "http", `exec `+shellword.QuotePOSIX(findProgram(t, "etcd", built))+` --data-dir data --bcrypt-cost 4 \
 		--listen-peer-urls http://127.0.0.1:0 --listen-client-urls https://127.0.0.1:$PORT --advertise-client-urls https://127.0.0.1:$PORT \
 		--heartbeat-interval 20 --election-timeout 100 --trusted-ca-file ca.crt --cert-file server.crt --key-file server.key`,
 		`write: {http: POST /v3/kv/put, body: '{"key": "{key:base64}", "value": "{value:base64}"}'}

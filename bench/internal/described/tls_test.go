@@ -12,10 +12,12 @@ import (
 	"net/http"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 )
 
@@ -69,17 +71,28 @@ func TestSessionTicketDoesNotEndAConnection(t *testing.T) {
 	address, accepted := serveConnections(t, func(tcp net.Conn) {
 		conn := tls.Server(tcp, config)
 		conn.Read(make([]byte, 1000))
-		io.WriteString(conn, wireProtocols[byHTTP].reply)
+		io.WriteString(conn, wireProtocols["http"].reply)
 	})
 	s := certs.server(t, minimal+"tls: {ca: ca.crt}", nil, at(address))
 	s.write.pool.login.TLS.ClientSessionCache = tls.NewLRUClientSessionCache(1) // Otherwise this server sends none.
+	var tcp net.Conn
+	realDial := dial
+	defer func() { dial = realDial }()
+	dial = func(ctx context.Context, network, address string) (_ net.Conn, err error) {
+		tcp, err = realDial(ctx, network, address)
+		return tcp, err
+	}
 	conn, err := s.write.pool.open(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.write.pool.put(conn)
-	idleSocket(s).wasIdle = true
-	idleSocket(s).raw.Read(canRead) // It waits for the ticket.
+	conn.Prepare(t.Context(), s.write.message) // It then counts as idle.
+	raw, _ := tcp.(syscall.Conn).SyscallConn()
+	raw.Read(func(fd uintptr) (hasTicket bool) {
+		_, _, err := syscall.Recvfrom(int(fd), make([]byte, 1), syscall.MSG_PEEK)
+		return err == nil
+	})
 	if a := s.Do(t.Context(), command.Write, smallWrite); a.Outcome != Done || accepted.Load() != 1 {
 		t.Errorf("got outcome %d on connection %d: %s", a.Outcome, accepted.Load(), a.Text())
 	}
@@ -136,14 +149,14 @@ func TestWaitingRequestsShareFewHandshakes(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		for range 100 {
 			go func() {
-				if conn, err := p.acquire(&call{ctx: ctx}, new(Answer)); err == nil {
+				if conn, err := p.acquire(&protocol.Call{Context: ctx}, new(Answer)); err == nil {
 					served.Add(1)
 					p.put(conn)
 				}
 			}()
 		}
 		synctest.Wait()
-		p.put(openConnection{})
+		p.put(new(protocol.Conn))
 		synctest.Wait()
 		if dialed.Load() != maxHandshakes || served.Load() != 100-maxHandshakes {
 			t.Errorf("%d requests opened a connection, and %d used the existing one", dialed.Load(), served.Load())

@@ -1,25 +1,27 @@
 package described
 
 import (
+	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"regexp"
 	"sync/atomic"
+	"unicode"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
 
 // loginSection is the section of the request that exchanges a user and a password for a token.
 const loginSection = "login"
 
-var (
-	tokenKeys = []string{"http", "body", "headers", "port", "token", "header"}
+// tokenHeader matches the key header. Its groups are the header's name, and the texts around the token.
+var tokenHeader = regexp.MustCompile(`^([\w-]+): *([ -~]*)\{token\}([ -~]*)$`)
 
-	// tokenHeader matches the key header. Its groups are the header's name, and the texts around the token.
-	tokenHeader = regexp.MustCompile(`^([\w-]+): *([ -~]*)\{token\}([ -~]*)$`)
-)
+// tokenKeys returns the keys of the request for a token.
+func tokenKeys(p *protocol.Protocol) []string { return append(keysOf(p), "port", "token", "header") }
 
 // token is the login of the HTTP requests to one node, if the server wants a token instead of the password. All
 // connections share it, because checking a password is slow by design. It is safe for concurrent use.
@@ -31,21 +33,21 @@ type token struct {
 	fetching chan struct{}          // has an item during a login
 }
 
-// decodeTokenLogin reads the key http.login. n is nil if it is missing. Without a user, requests need no token.
-func (d *decoder) decodeTokenLogin(n *yaml.Node) {
+// decodeTokenLogin reads the key login in a protocol's section. n is nil if it is missing. Without a user, requests need no token.
+func (d *decoder) decodeTokenLogin(p *protocol.Protocol, n *yaml.Node) {
 	if n == nil {
 		return
 	}
-	const path = "http.login"
+	path := p.Key + "." + loginSection
 	d.server.offersLogin = true
-	keys := d.fields(n, path, tokenKeys)
-	if keys[byHTTP] == nil || keys["token"] == nil {
-		d.At(n, path, "needs the keys http and token, which are the request and the selector of the token in its reply")
+	keys := d.fields(n, path, tokenKeys(p))
+	if keys[p.Key] == nil || keys["token"] == nil {
+		d.At(n, path, "needs the keys %s and token, which are the request and the selector of the token in its reply", p.Key)
 		return
 	}
-	r := &request{protocol: byHTTP, section: loginSection}
+	r := &request{protocol: p, section: loginSection}
 	r.finds = map[string]selectors{"token": d.selectors(keys["token"], path+".token")}
-	login, unencrypted := d.portLogins[byHTTP].Login, d.server.unencrypted
+	login, unencrypted := d.portLogins[p].Login, d.server.unencrypted
 	d.loginValues = map[string]string{"user": login.User, "password": login.Password}
 	d.decodeMessage(r, keys, path, nil)
 	d.loginValues = nil
@@ -57,7 +59,7 @@ func (d *decoder) decodeTokenLogin(n *yaml.Node) {
 	switch parts := tokenHeader.FindStringSubmatch(header); {
 	case parts == nil:
 		d.At(keys["header"], path+".header", `expected a header with {token}, such as "Authorization: Bearer {token}"`)
-	case hasCredentials(login):
+	case login.HasCredentials():
 		d.token = &token{request: r, header: parts[1], before: parts[2], after: parts[3], fetching: make(chan struct{}, 1)}
 	default:
 		d.server.unencrypted = unencrypted // The request is never sent.
@@ -65,14 +67,14 @@ func (d *decoder) decodeTokenLogin(n *yaml.Node) {
 }
 
 // get returns the header with the token. It logs in unless another call has done so.
-func (t *token) get(c *call) (line *string, _ error) {
+func (t *token) get(c *protocol.Call) (line *string, _ error) {
 	if line := t.line.Load(); line != nil {
 		return line, nil
 	}
-	ctx := c.ctx
-	if !c.deadline.IsZero() {
+	ctx := c.Context
+	if !c.Deadline.IsZero() {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithDeadline(ctx, c.deadline)
+		ctx, cancel = context.WithDeadline(ctx, c.Deadline)
 		defer cancel()
 	}
 	select {
@@ -88,23 +90,25 @@ func (t *token) get(c *call) (line *string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	line = new(t.header + ": " + t.before + value + t.after + endOfLine)
+	line = new(t.header + ": " + t.before + value + t.after)
 	t.line.Store(line)
 	return line, nil
 }
 
 // fetch sends the request for a token.
 func (t *token) fetch(ctx context.Context) (string, error) {
-	a := t.request.send(&call{ctx: ctx})
+	a := t.request.send(&protocol.Call{Context: ctx})
 	if a.err != nil {
 		return "", a.err
 	}
-	if a.reply.failed {
-		isBusy := a.reply.status >= http.StatusInternalServerError || a.reply.status == http.StatusTooManyRequests
-		return "", &loginError{reply: a.Text(), status: a.reply.status, isRejection: !isBusy}
+	if a.reply.Failed {
+		isBusy := a.reply.Status >= http.StatusInternalServerError || a.reply.Status == http.StatusTooManyRequests
+		cause := a.reply.Cause
+		cause.WrongLogin = !isBusy
+		return "", &protocol.ServerError{Text: "the login failed with " + a.Text(), Cause: cause}
 	}
 	value, _ := t.request.finds["token"].find(a.reply)
-	if len(value) == 0 || controlCharacter.Match(value) {
+	if len(value) == 0 || bytes.ContainsFunc(value, unicode.IsControl) {
 		return "", errNoToken // The reply may contain the token, so it is not shown.
 	}
 	return string(value), nil
@@ -114,18 +118,9 @@ var errNoToken = errors.New("http.login.token finds no token in the reply to the
 
 // check is called with the reply to a request that had the given header. The status 401 says that the token has
 // expired, and that the request has not been applied. The next request then logs in again.
-func (t *token) check(line *string, r *reply) {
-	if r.status == http.StatusUnauthorized {
+func (t *token) check(line *string, r *protocol.Reply) {
+	if r.Cause.NeedsLogin {
 		t.line.CompareAndSwap(line, nil)
-		r.noEffect = true
+		r.NoEffect = true
 	}
 }
-
-// loginError is the reply with which a Redis or an HTTP server has answered a login.
-type loginError struct {
-	reply       string
-	status      int  // only of HTTP
-	isRejection bool // it points to a wrong login, and not to the state of the server
-}
-
-func (e *loginError) Error() string { return fmt.Sprintf("the login failed with %s", e.reply) }

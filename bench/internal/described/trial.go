@@ -1,7 +1,6 @@
 package described
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -11,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -23,7 +23,7 @@ func (s *Server) AwaitListening(ctx context.Context, p Patience) error {
 
 func (s *Server) checkListening(ctx context.Context) error {
 	if err := s.write.pool.knock(ctx); err != nil {
-		a := Answer{request: s.write, operands: trialOperands(0), err: fmt.Errorf("%w: %w", errNotSent, err)}
+		a := Answer{request: s.write, operands: trialOperands(0), err: fmt.Errorf("%w: %w", protocol.ErrNotSent, err)}
 		return s.failure(&a, "does not listen on its port")
 	}
 	return nil
@@ -51,7 +51,7 @@ const checkPeers = "check that the commands give each node the addresses of the 
 func (s *Server) checkJoined(ctx context.Context, nodes int) error {
 	for _, r := range s.joined {
 		a := s.ask(ctx, r, Operands{})
-		if r.isSQL() && a.err == nil && !a.reply.failed && a.reply.empty {
+		if r.isSQL() && a.err == nil && !a.reply.Failed && a.reply.Empty {
 			return s.passing(&a, "has not joined the cluster, because the query returns no row; correct the query, "+
 				"check that its user has the privileges to see that row, or "+checkPeers)
 		}
@@ -267,10 +267,8 @@ func (s *Server) refusal(a *Answer, requests string) *Failure {
 // isRefusal reports whether the server has replied that the request had no effect.
 func (a *Answer) isRefusal() bool { return a.Outcome == Refused && a.err == nil }
 
-// isMoved reports whether a node of a Redis Cluster has replied that another node serves the key.
-func (a *Answer) isMoved() bool {
-	return a.err == nil && a.request.protocol == byRedis && a.reply.failed && bytes.HasPrefix(a.reply.body, []byte("MOVED "))
-}
+// isMoved reports whether the server has replied that another shard serves the key.
+func (a *Answer) isMoved() bool { return a.cause().OtherShard }
 
 // sharded returns the failure of a leader that does not serve all keys. Waiting does not help, even if the
 // description lists the reply under refused.
@@ -328,11 +326,11 @@ func (s *Server) expectAbsent(a Answer) error {
 		"gave a reply for a key without a value that is not recognized as such; set absent, and value if the status is no error")
 }
 
-// readClientKeys shows that the servers have no data from an earlier run, which would have written the key 0. A Redis
-// server gets several keys, because each may belong to another shard.
+// readClientKeys shows that the servers have no data from an earlier run, which would have written the key 0. If
+// the replies can show that another shard serves a key, it tries several keys.
 func (t *trial) readClientKeys(ctx context.Context) error {
 	keys := 1
-	if t.leader.read.protocol == byRedis {
+	if t.leader.read.protocol.NamesShards {
 		keys = 4
 	}
 	for key := range keys {

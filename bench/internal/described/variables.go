@@ -15,7 +15,7 @@ var variablePlaceholder = regexp.MustCompile(`^env\.(\w+)$`)
 func (d *decoder) appendVariable(e *expansion, n *yaml.Node, path, placeholder, name string, encode func(string) string) {
 	d.variablesUsed++
 	if d.keepsVariables {
-		e.tail += placeholder
+		e.Tail += placeholder
 		return
 	}
 	value, isSet := os.LookupEnv(name)
@@ -23,8 +23,8 @@ func (d *decoder) appendVariable(e *expansion, n *yaml.Node, path, placeholder, 
 		d.misplaced(n, path, placeholder, "the environment variable "+name+" is not set; export it before the run")
 		return
 	}
-	escaped := e.escape(e.tail, encode(value))
-	e.tail += escaped
+	escaped := e.escape(e.Tail, encode(value))
+	e.Tail += escaped
 	quoted := encodings["json"](value)
 	d.addSecret(value, quoted[1:len(quoted)-1], encode(value), escaped)
 }

@@ -93,7 +93,7 @@ func (v *Visit) note(a Answer) {
 		r.pool.close()
 	}
 	isWrite := r.section == "write" || r.section == "cas"
-	isRejected := a.Outcome == Refused || a.err == nil && a.reply.failed && r.section == "setup"
+	isRejected := a.Outcome == Refused || a.err == nil && a.reply.Failed && r.section == "setup"
 	if isRejected || !isWrite && r.section != "setup" {
 		return
 	}
@@ -184,7 +184,7 @@ func (s *Server) existingData(a *Answer) *Failure {
 // Responds reports whether the server gives any reply to its status, or without one to a read.
 func (s *Server) Responds(ctx context.Context) bool {
 	r := s.read
-	if i := slices.IndexFunc(s.status, func(r *request) bool { return r.protocol != byCommand }); i >= 0 {
+	if i := slices.IndexFunc(s.status, func(r *request) bool { return !r.isCommand() }); i >= 0 {
 		r = s.status[i]
 	}
 	return s.ask(ctx, r, trialOperands(0)).err == nil

@@ -1,19 +1,19 @@
 package servers
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/described"
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
 	"github.com/consbench/consbench/bench/result"
 )
 
 func TestRejectedLoginsReplaceTheAdviceToAddConnections(t *testing.T) {
 	s, d := new(connectionCounts), &described.Description{UsesSQL: true, Connections: 32}
 	s.queued.Add(5)
-	s.rejectedLogins.add(1, &sqlclient.Error{Number: 1040, SQLState: "08004", Message: "Too many connections"}, 0)
+	s.rejectedLogins.add(1, errors.New("ERROR 1040 (08004): Too many connections"), 0)
 	var o cluster.Outcome
 	s.report(&o, d, 95)
 	if w := o.Warnings; len(w) != 1 || w[0].Code != result.WarnNodeErrors || !strings.Contains(w[0].Text, "ERROR 1040") {
@@ -24,7 +24,7 @@ func TestRejectedLoginsReplaceTheAdviceToAddConnections(t *testing.T) {
 func TestAbandonedSessionsAreBlamedInsteadOfTheLimit(t *testing.T) {
 	s, d := new(connectionCounts), &described.Description{UsesSQL: true, Connections: 32}
 	for _, abandoned := range []int{70, 93} {
-		s.rejectedLogins.add(2, &sqlclient.Error{SQLState: "53300"}, abandoned)
+		s.rejectedLogins.add(2, errors.New("ERROR 53300: too many clients"), abandoned)
 	}
 	var o cluster.Outcome
 	s.report(&o, d, 100)

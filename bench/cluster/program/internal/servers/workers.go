@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -84,11 +85,11 @@ func (n *node) Send(_ smr.Time, r gateway.Request, expectedSize int) {
 	w.key = strconv.AppendUint(w.key[:0], uint64(r.Key), 10)
 	j.operands.Key = borrowed(w.key)
 	if r.Op != command.Read {
-		w.value = values.AppendText(described.Recycle(w.value), r.ID, r.Size)
+		w.value = values.AppendText(protocol.Recycle(w.value), r.ID, r.Size)
 		j.operands.Value = borrowed(w.value)
 	}
 	if r.Op == command.CompareAndSwap {
-		w.expected = values.AppendText(described.Recycle(w.expected), r.Expect, expectedSize)
+		w.expected = values.AppendText(protocol.Recycle(w.expected), r.Expect, expectedSize)
 		j.operands.Expected = borrowed(w.expected)
 	}
 	w.jobs <- j

@@ -1,7 +1,6 @@
-package described
+package protocol
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -10,13 +9,13 @@ import (
 	"time"
 )
 
-// errClosedWhileIdle says that a request was not sent, because the server has closed the connection since its last
+// ErrClosedWhileIdle says that a request was not sent, because the server has closed the connection since its last
 // reply, or has sent something that answers no request. Its outcome would have been unknown.
-var errClosedWhileIdle = errors.New("the server has closed an idle connection")
+var ErrClosedWhileIdle = errors.New("the server has closed an idle connection")
 
-// socket is a TCP connection on which one goroutine at a time sends a request and reads the reply. It needs no goroutine,
+// Socket is a TCP connection on which one goroutine at a time sends a request and reads the reply. It needs no goroutine,
 // timer or context of its own for a request.
-type socket struct {
+type Socket struct {
 	net.Conn
 	raw     syscall.RawConn // nil if the connection is simulated
 	records *recordStream   // nil unless Conn is a TLS connection
@@ -26,16 +25,17 @@ type socket struct {
 	watched <-chan struct{} // closes when the context of the latest call ends
 	unwatch func() bool     // nil before the first call
 
-	// These belong to the current call of send.
+	// These belong to the current call of Send.
 	unsent   []byte
 	hasBegun bool
 	isClosed bool
-	onReady  func(fd uintptr) bool // is [socket.sendOnce], which would otherwise be allocated for each request
+	onReady  func(fd uintptr) bool // is [Socket.sendOnce], which would otherwise be allocated for each request
 	restSent chan error            // nil unless a goroutine sends the rest of a large request
 }
 
-func newSocket(conn net.Conn) *socket {
-	s := &socket{Conn: conn, raw: rawConnOf(conn)}
+// NewSocket wraps a new TCP connection.
+func NewSocket(conn net.Conn) *Socket {
+	s := &Socket{Conn: conn, raw: rawConnOf(conn)}
 	s.onReady = s.sendOnce
 	return s
 }
@@ -44,20 +44,20 @@ func newSocket(conn net.Conn) *socket {
 var longAgo = time.Unix(1, 0)
 
 // begin makes reads and writes fail when the call ends. Consecutive calls with the same context share one registration.
-func (s *socket) begin(c *call) {
+func (s *Socket) begin(c *Call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.SetDeadline(c.deadline)
-	if done := c.ctx.Done(); done != s.watched {
-		s.watch(c.ctx)
+	s.SetDeadline(c.Deadline)
+	if done := c.Context.Done(); done != s.watched {
+		s.watch(c.Context)
 	}
-	if c.ctx.Err() != nil { // Its interruption may have come before the new deadline.
+	if c.Context.Err() != nil { // Its interruption may have come before the new deadline.
 		s.SetDeadline(longAgo)
 	}
 }
 
 // watch replaces the context whose end interrupts the socket. The caller holds the lock.
-func (s *socket) watch(ctx context.Context) {
+func (s *Socket) watch(ctx context.Context) {
 	if s.unwatch != nil {
 		s.unwatch()
 	}
@@ -72,7 +72,7 @@ func (s *socket) watch(ctx context.Context) {
 }
 
 // Close closes the connection, and stops watching its last context.
-func (s *socket) Close() error {
+func (s *Socket) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.unwatch != nil {
@@ -84,15 +84,12 @@ func (s *socket) Close() error {
 	return s.Conn.Close()
 }
 
-// cause returns the error to report for a call whose connection has failed with err. The libraries describe an
-// interruption in different ways.
-func cause(c *call, err error) error { return cmp.Or(c.ended(), err) }
-
-// send writes a request, and waits until the reply begins to arrive.
+// Send writes a request, and waits until the reply begins to arrive. The request must stay unchanged until the
+// next one.
 //
-// A read right after a write would find nothing yet, and waste a system call. send spends that call before the write
+// A read right after a write would find nothing yet, and waste a system call. Send spends that call before the write
 // instead, to find out whether the server has closed the connection.
-func (s *socket) send(request []byte) error {
+func (s *Socket) Send(request []byte) error {
 	if s.records != nil {
 		return s.sendEncrypted(request)
 	}
@@ -105,7 +102,7 @@ func (s *socket) send(request []byte) error {
 	rest := s.unsent
 	s.unsent = nil
 	if s.isClosed {
-		return errClosedWhileIdle
+		return ErrClosedWhileIdle
 	}
 	if err == nil && len(rest) > 0 {
 		s.sendInBackground(rest)
@@ -114,7 +111,7 @@ func (s *socket) send(request []byte) error {
 }
 
 // sendInBackground writes the rest of a large request, because the server may reply before it has read everything.
-func (s *socket) sendInBackground(rest []byte) {
+func (s *Socket) sendInBackground(rest []byte) {
 	sent := make(chan error, 1)
 	s.restSent = sent
 	go func() {
@@ -124,7 +121,7 @@ func (s *socket) sendInBackground(rest []byte) {
 }
 
 // sendOnce is called at once, and again when the socket has input. It reports whether the wait for input is over.
-func (s *socket) sendOnce(fd uintptr) (done bool) {
+func (s *Socket) sendOnce(fd uintptr) (done bool) {
 	if s.hasBegun {
 		return true
 	}
@@ -138,7 +135,7 @@ func (s *socket) sendOnce(fd uintptr) (done bool) {
 }
 
 // hasSentAll is called after a reply. It reports whether the whole request was written, as the next one requires.
-func (s *socket) hasSentAll() bool {
+func (s *Socket) hasSentAll() bool {
 	s.wasIdle = true
 	sent := s.restSent
 	if sent == nil {
@@ -154,8 +151,8 @@ func (s *socket) hasSentAll() bool {
 	}
 }
 
-// closedWhileIdle is the check of [socket.send] for a library that writes its own requests.
-func (s *socket) closedWhileIdle() bool {
+// ClosedWhileIdle is the check of [Socket.Send] for a library that writes its own requests.
+func (s *Socket) ClosedWhileIdle() bool {
 	if !s.wasIdle || s.raw == nil {
 		return false
 	}

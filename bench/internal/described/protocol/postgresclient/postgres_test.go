@@ -1,15 +1,16 @@
-package sqlclient
+package postgresclient
 
 import (
-	"errors"
 	"maps"
 	"net"
 	"os"
 	"path/filepath"
-	"reflect"
 	"testing"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
 
 func listen(t *testing.T) net.Listener {
@@ -73,8 +74,8 @@ func TestEnvironmentIsIgnored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = Open(t.Context(), Postgres, socket, &Login{})
-	if e, ok := errors.AsType[*Error](err); !ok || !e.RejectsLogin() {
+	_, err = Protocol.Open(t.Context(), protocol.NewSocket(socket), new(protocol.Login))
+	if !protocol.CauseOf(err).WrongLogin {
 		t.Errorf("got the error %v, want the server's rejection", err)
 	}
 	if got, want := <-sent, map[string]string{"user": "postgres", "password": ""}; !maps.Equal(got, want) {
@@ -84,13 +85,19 @@ func TestEnvironmentIsIgnored(t *testing.T) {
 
 // The tests against real servers cannot cause these errors.
 func TestAmbiguousErrorsMayHaveHadAnEffect(t *testing.T) {
-	for _, e := range []Error{
-		{SQLState: "40003"}, {SQLState: "08007"}, {SQLState: "57P01"}, {SQLState: "57014"},
-		{SQLState: "HY000", Number: 1180}, {SQLState: "HY000", Number: 3100}, {SQLState: "08S01", Number: 1053},
-		{SQLState: "40000", Number: 3101},
-	} {
-		if e.HadNoEffect() {
-			t.Errorf("%v counts as having had no effect", &e)
+	for _, state := range []string{"40003", "08007", "57P01", "57014"} {
+		if serverError(state, "").NoEffect {
+			t.Errorf("%s counts as having had no effect", state)
+		}
+	}
+}
+
+func TestImpossibleSettings(t *testing.T) {
+	login := &protocol.Login{Settings: []protocol.Setting{{Name: "fsync"}}}
+	for state, want := range map[string]string{"55P02": "fsync", "42501": ""} { // A grant may follow the latter.
+		err := loginError(&pgconn.PgError{Code: state, Message: `parameter "fsync" cannot be set`}, login)
+		if got := err.(*protocol.ServerError).ImpossibleSetting; got != want {
+			t.Errorf("%s blames the setting %q, want %q", state, got, want)
 		}
 	}
 }
@@ -101,27 +108,9 @@ func TestErrorsOfPgBouncer(t *testing.T) {
 		"unsupported startup parameter: work_mem": true, "server login has been failing, try again later": false,
 		"query_wait_timeout": false, "no more connections allowed (max_client_conn)": false,
 	} {
-		if e := (Error{SQLState: protocolViolation, Message: message}); e.RejectsLogin() != want {
+		err := loginError(&pgconn.PgError{Code: protocolViolation, Message: message}, new(protocol.Login))
+		if protocol.CauseOf(err).WrongLogin != want {
 			t.Errorf("%q rejects the login: got %v", message, !want)
-		}
-	}
-}
-
-func TestOnlyByteaIsDecoded(t *testing.T) {
-	for _, c := range []struct {
-		isBytea    bool
-		text, want []byte
-	}{
-		{true, []byte(`\x3161`), []byte("1a")},
-		{true, []byte(`\x`), []byte{}},
-		{true, []byte("3161"), []byte("3161")},
-		{true, nil, nil},
-		{false, []byte(`\x3161`), []byte(`\x3161`)},
-	} {
-		r := Result{Rows: [][][]byte{{c.text}}, isBytea: c.isBytea}
-		r.DecodeBytes()
-		if got := r.Rows[0][0]; !reflect.DeepEqual(got, c.want) {
-			t.Errorf("%#v became %#v, want %#v", c.text, got, c.want)
 		}
 	}
 }

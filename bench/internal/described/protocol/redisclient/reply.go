@@ -1,4 +1,4 @@
-package described
+package redisclient
 
 import (
 	"bufio"
@@ -8,60 +8,60 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
 
 // errNotRedis is the error of a reply that does not follow the protocol RESP2.
 var errNotRedis = errors.New("the reply is not in the Redis protocol")
 
-// redisReader parses replies of at most [maxReply] bytes. The usual libraries allocate whatever length a server
+// reader parses replies of at most [protocol.MaxReply] bytes. The usual libraries allocate whatever length a server
 // announces.
-type redisReader struct {
+type reader struct {
 	in   *bufio.Reader
 	room int // the bytes that the current reply may still have
 }
 
 // read returns the next reply. Its body uses the memory of text, and has one line for each item of an array.
-func (r *redisReader) read(text []byte) (answer reply, err error) {
-	r.room = maxReply
+func (r *reader) read(text []byte) (answer protocol.Reply, err error) {
+	r.room = protocol.MaxReply
 	for unread, isFirst := 1, true; unread > 0; unread, isFirst = unread-1, false {
 		var kind byte
 		start := len(text)
 		if kind, text, err = r.appendLine(text); err != nil {
-			return reply{}, err
+			return protocol.Reply{}, err
 		}
 		length := 0
 		if kind == '*' || kind == '$' {
 			if length, err = r.parseLength(text[start:]); err != nil {
-				return reply{}, err
+				return protocol.Reply{}, err
 			}
 			text = text[:start]
 		}
 		isNull := length < 0
 		if isFirst {
-			answer.failed, answer.empty = kind == '-', isNull
+			answer.Failed, answer.Empty = kind == '-', isNull
 		}
 		switch {
 		case isNull:
 		case kind == '*':
 			unread += length
 			if unread > r.room {
-				return reply{}, sqlclient.ErrLongReply
+				return protocol.Reply{}, protocol.ErrLongReply
 			}
 			continue
 		case kind == '$':
 			if text, err = r.appendBulk(text, length); err != nil {
-				return reply{}, err
+				return protocol.Reply{}, err
 			}
 		}
 		text = append(text, '\n')
 	}
-	answer.body = text
+	answer.Body = text
 	return answer, nil
 }
 
 // appendLine appends a line without its end and without its first byte, which is the kind of an item.
-func (r *redisReader) appendLine(text []byte) (kind byte, _ []byte, err error) {
+func (r *reader) appendLine(text []byte) (kind byte, _ []byte, err error) {
 	if kind, err = r.in.ReadByte(); err != nil {
 		return 0, nil, err
 	}
@@ -75,7 +75,7 @@ func (r *redisReader) appendLine(text []byte) (kind byte, _ []byte, err error) {
 	for {
 		part, err := r.in.ReadSlice('\n')
 		if r.room -= len(part); r.room < 0 {
-			return 0, nil, sqlclient.ErrLongReply
+			return 0, nil, protocol.ErrLongReply
 		}
 		text = append(text, part...)
 		if err == nil {
@@ -89,11 +89,11 @@ func (r *redisReader) appendLine(text []byte) (kind byte, _ []byte, err error) {
 }
 
 // parseLength returns the length of an array or of a bulk string, which is -1 for null.
-func (r *redisReader) parseLength(digits []byte) (int, error) {
+func (r *reader) parseLength(digits []byte) (int, error) {
 	length, err := strconv.Atoi(string(digits))
 	switch {
 	case length > r.room: // A number that is out of range gives the largest one.
-		return 0, sqlclient.ErrLongReply
+		return 0, protocol.ErrLongReply
 	case err != nil || length < -1:
 		return 0, errNotRedis
 	}
@@ -101,7 +101,7 @@ func (r *redisReader) parseLength(digits []byte) (int, error) {
 }
 
 // appendBulk appends the contents of a bulk string.
-func (r *redisReader) appendBulk(text []byte, length int) ([]byte, error) {
+func (r *reader) appendBulk(text []byte, length int) ([]byte, error) {
 	start, size := len(text), length+len(endOfLine)
 	r.room -= size
 	text = slices.Grow(text, size)[:start+size]

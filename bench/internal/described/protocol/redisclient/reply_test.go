@@ -1,4 +1,4 @@
-package described
+package redisclient
 
 import (
 	"bufio"
@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/consbench/consbench/bench/internal/described/sqlclient"
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
 
 func TestRedisReplies(t *testing.T) {
@@ -29,12 +29,12 @@ func TestRedisReplies(t *testing.T) {
 		{text: "$-2\r\n", err: errNotRedis},
 		{text: "$1\r\nabc", err: errNotRedis},
 		{text: "*2\r\n:1\r\n", err: io.EOF},
-		{text: "$99999999999999999999\r\n", err: sqlclient.ErrLongReply},
-		{text: "*9000000\r\n*9000000\r\n", err: sqlclient.ErrLongReply},
+		{text: "$99999999999999999999\r\n", err: protocol.ErrLongReply},
+		{text: "*9000000\r\n*9000000\r\n", err: protocol.ErrLongReply},
 	} {
-		r := redisReader{in: bufio.NewReader(strings.NewReader(c.text))}
+		r := reader{in: bufio.NewReader(strings.NewReader(c.text))}
 		got, err := r.read(nil)
-		if !errors.Is(err, c.err) || string(got.body) != c.body || got.failed != c.failed || got.empty != c.empty {
+		if !errors.Is(err, c.err) || string(got.Body) != c.body || got.Failed != c.failed || got.Empty != c.empty {
 			t.Errorf("%.40q: got %+v and the error %v", c.text, got, err)
 		}
 	}

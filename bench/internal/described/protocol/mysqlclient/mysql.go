@@ -1,4 +1,5 @@
-package sqlclient
+// Package mysqlclient is MySQL's client protocol, which MariaDB and TiDB speak too.
+package mysqlclient
 
 import (
 	"bytes"
@@ -14,7 +15,28 @@ import (
 	"sync/atomic"
 
 	"github.com/go-sql-driver/mysql"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
+	"github.com/consbench/consbench/bench/internal/described/protocol/sqlclient"
 )
+
+// Protocol is MySQL's protocol.
+var Protocol = &protocol.Protocol{
+	Key: "mysql", Title: "MySQL's protocol",
+	Schema:  map[string]string{"mysql": sqlclient.Schema},
+	Compile: compile, Connect: connect,
+	Schemes:  map[string]bool{"mysql": false},
+	HasLogin: true, IsSQL: true,
+}
+
+func compile(s protocol.Source) protocol.Message {
+	statement := sqlclient.Compile(s, "mysql", func(int) string { return "?" })
+	if s.NeedsMatch && s.Login.TLS != nil && !showsMatchesWithTLS(statement.Text) {
+		s.Values["mysql"].Reject("with TLS, MySQL's driver does not tell whether this statement has matched a row; " +
+			"use UPDATE or SELECT, or return a row and add the key mismatch")
+	}
+	return statement
+}
 
 // mysqlSession has the parts of the driver that are used.
 type mysqlSession interface {
@@ -50,9 +72,9 @@ func onlyCounts(statement string) bool {
 	return changesRows.MatchString(statement) && !returnsRows.MatchString(statement)
 }
 
-// ShowsMatchesWithTLS reports whether [Result.Matched] is reliable for a statement of MySQL that has parameters, if the
+// showsMatchesWithTLS reports whether [sqlclient.Result.Matched] is reliable for a statement that has parameters, if the
 // session has TLS. For any other statement, such as CALL, it then shows only whether a row was returned.
-func ShowsMatchesWithTLS(statement string) bool {
+func showsMatchesWithTLS(statement string) bool {
 	return onlyCounts(statement) || returnsRows.MatchString(mysqlComment.ReplaceAllString(statement, " "))
 }
 
@@ -87,7 +109,7 @@ func (s *mysqlSocket) Read(data []byte) (int, error) {
 	n, err := s.Conn.Read(data)
 	s.filled += copy(s.start[s.filled:], data[:n])
 	if s.isPlain && s.announcesTooManyColumns() {
-		return 0, ErrLongReply
+		return 0, protocol.ErrLongReply
 	}
 	return n, err
 }
@@ -108,11 +130,11 @@ func (s *mysqlSocket) hasMatched() bool {
 
 var number = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
 
-func openMySQL(ctx context.Context, tcp net.Conn, login *Login) (Conn, error) {
-	socket := &mysqlSocket{Conn: tcp}
+func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (protocol.Session, error) {
+	socket := &mysqlSocket{Conn: sqlclient.Limit(s)}
 	config := mysql.NewConfig()
 	config.User, config.Passwd, config.DBName = cmp.Or(login.User, "root"), login.Password, login.Database
-	config.Net, config.Addr, config.DialFunc = "tcp", socket.RemoteAddr().String(), dialOnce(socket)
+	config.Net, config.Addr, config.DialFunc = "tcp", socket.RemoteAddr().String(), sqlclient.DialOnce(socket)
 	logged := new(firstError)
 	config.Logger, config.TLS = logged, login.TLS
 	config.ClientFoundRows = true // Otherwise an update to the same value would seem to have matched no row.
@@ -128,17 +150,17 @@ func openMySQL(ctx context.Context, tcp net.Conn, login *Login) (Conn, error) {
 	conn, err := connector.Connect(ctx)
 	switch cause := logged.Load(); {
 	case errors.Is(err, mysql.ErrNoTLS):
-		return nil, ErrNoTLS
+		return nil, protocol.ErrNoTLS
 	case errors.Is(err, mysql.ErrInvalidConn) && cause != nil:
 		return nil, fmt.Errorf("%w: %w", err, *cause)
 	case err != nil:
-		return nil, mysqlError(err)
+		return nil, loginError(err, login)
 	}
 	c := &mysqlConn{mysqlSession: conn.(mysqlSession), prepared: map[string]mysqlStatement{}, logged: logged}
 	if login.TLS == nil {
 		c.socket, socket.isPlain = socket, true
 	}
-	return c, nil
+	return &sqlclient.Session{Conn: c, Socket: s}, nil
 }
 
 // mysqlLiteral returns the value of a variable for SET, which accepts no string for a number.
@@ -155,7 +177,7 @@ func (c *mysqlConn) Prepare(statement string) error {
 	}
 	prepared, err := c.PrepareContext(context.Background(), statement)
 	if err != nil {
-		return mysqlError(err)
+		return statementError(err)
 	}
 	s := mysqlStatement{StmtQueryContext: prepared.(driver.StmtQueryContext)}
 	if c.socket == nil && onlyCounts(statement) {
@@ -165,15 +187,15 @@ func (c *mysqlConn) Prepare(statement string) error {
 	return nil
 }
 
-func (c *mysqlConn) Execute(statement string, parameters []string) (Result, error) {
+func (c *mysqlConn) Execute(statement string, parameters []string) (sqlclient.Result, error) {
 	result, err := c.execute(statement, parameters)
-	if cause := c.logged.Load(); err != nil && cause != nil && errors.Is(*cause, ErrLongReply) {
-		return Result{}, ErrLongReply
+	if cause := c.logged.Load(); err != nil && cause != nil && errors.Is(*cause, protocol.ErrLongReply) {
+		return sqlclient.Result{}, protocol.ErrLongReply
 	}
 	return result, err
 }
 
-func (c *mysqlConn) execute(statement string, parameters []string) (Result, error) {
+func (c *mysqlConn) execute(statement string, parameters []string) (sqlclient.Result, error) {
 	ctx := context.Background()
 	if len(parameters) == 0 { // Many administrative statements cannot be prepared.
 		return c.readRows(c.QueryContext(ctx, statement, nil))
@@ -189,18 +211,18 @@ func (c *mysqlConn) execute(statement string, parameters []string) (Result, erro
 	}
 	counted, err := prepared.counter.ExecContext(ctx, arguments)
 	if err != nil {
-		return Result{}, mysqlError(err)
+		return sqlclient.Result{}, statementError(err)
 	}
 	matched, err := counted.RowsAffected()
-	return Result{Matched: matched > 0}, err
+	return sqlclient.Result{Matched: matched > 0}, err
 }
 
 // readRows reads the result of a query to its end, where the server may still report an error.
-func (c *mysqlConn) readRows(rows driver.Rows, err error) (Result, error) {
+func (c *mysqlConn) readRows(rows driver.Rows, err error) (sqlclient.Result, error) {
 	if err != nil {
-		return Result{}, mysqlError(err)
+		return sqlclient.Result{}, statementError(err)
 	}
-	var result Result
+	var result sqlclient.Result
 	values := make([]driver.Value, len(rows.Columns()))
 	for len(values) > 0 {
 		if err = rows.Next(values); err != nil {
@@ -210,7 +232,7 @@ func (c *mysqlConn) readRows(rows driver.Rows, err error) (Result, error) {
 		for i, value := range values {
 			row[i] = asText(value)
 		}
-		if err = result.addRow(row); err != nil {
+		if err = result.AddRow(row); err != nil {
 			break
 		}
 	}
@@ -218,7 +240,7 @@ func (c *mysqlConn) readRows(rows driver.Rows, err error) (Result, error) {
 		err = nil
 	}
 	result.Matched = len(result.Rows) > 0 || c.socket != nil && c.socket.hasMatched()
-	return result, mysqlError(cmp.Or(err, rows.Close()))
+	return result, statementError(cmp.Or(err, rows.Close()))
 }
 
 func asText(value driver.Value) []byte {
@@ -233,13 +255,3 @@ func asText(value driver.Value) []byte {
 }
 
 func (c *mysqlConn) IsClosed() bool { return !c.IsValid() }
-
-// mysqlError converts an error that the server has reported, and returns any other as it is.
-func mysqlError(err error) error {
-	e, ok := errors.AsType[*mysql.MySQLError](err)
-	if !ok {
-		return err
-	}
-	state := strings.TrimRight(string(e.SQLState[:]), "\x00") // An error before the handshake has none.
-	return &Error{SQLState: cmp.Or(state, "HY000"), Number: e.Number, Message: e.Message}
-}

@@ -1,6 +1,6 @@
 //go:build unix
 
-package described
+package protocol
 
 import (
 	"net"

@@ -1,20 +1,34 @@
-package sqlclient
+// Package postgresclient is PostgreSQL's client protocol, which CockroachDB and others speak too.
+package postgresclient
 
 import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"net"
 	"os"
 	"strconv"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgproto3"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
+	"github.com/consbench/consbench/bench/internal/described/protocol/sqlclient"
 	"github.com/consbench/consbench/bench/support/lists"
 )
+
+// Protocol is PostgreSQL's protocol.
+var Protocol = &protocol.Protocol{
+	Key: "postgres", Title: "PostgreSQL's protocol",
+	Schema:  map[string]string{"postgres": sqlclient.Schema},
+	Compile: compile, Connect: connect,
+	Schemes:  map[string]bool{"postgres": false, "postgresql": false},
+	HasLogin: true, IsSQL: true,
+}
+
+func compile(s protocol.Source) protocol.Message {
+	return sqlclient.Compile(s, "postgres", func(number int) string { return "$" + strconv.Itoa(number) })
+}
 
 // postgresDefaults is computed while the program is initialized, when no goroutine can use the environment yet.
 var postgresDefaults, errPostgresDefaults = parseWithoutEnvironment()
@@ -38,38 +52,42 @@ type postgresConn struct {
 	prepared map[string]*pgconn.StatementDescription // nil if statements must have no names
 
 	// unreplicated is the warning that the current statement has stopped waiting for a synchronous standby, or nil.
-	unreplicated *Error
+	unreplicated *protocol.ServerError
 }
 
-func openPostgres(ctx context.Context, socket net.Conn, login *Login) (Conn, error) {
+func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (protocol.Session, error) {
 	if errPostgresDefaults != nil {
 		return nil, errPostgresDefaults
 	}
+	socket := sqlclient.Limit(s)
 	c := &postgresConn{socket: socket}
-	if !login.MayBePooled {
+	if !login.MayBePooled { // Otherwise no statement gets a name, so the server parses it each time.
 		c.prepared = map[string]*pgconn.StatementDescription{}
 	}
 	config := postgresDefaults.Copy()
 	config.User, config.Password, config.Database = cmp.Or(login.User, "postgres"), login.Password, login.Database
 	config.Port = uint16(socket.RemoteAddr().(*net.TCPAddr).Port) // Only the text of an error uses it.
-	config.DialFunc, config.OnNotice = dialOnce(socket), c.noticed
+	config.DialFunc, config.OnNotice = sqlclient.DialOnce(socket), c.noticed
 	config.TLSConfig, config.Fallbacks = login.TLS, nil
-	config.MaxProtocolMessageBodyLen = MaxReply
+	config.MaxProtocolMessageBodyLen = protocol.MaxReply
 	for _, s := range login.Settings {
 		config.RuntimeParams[s.Name] = s.Value
 	}
 	var err error
 	c.conn, err = pgconn.ConnectConfig(ctx, config)
 	if err != nil && strings.HasSuffix(err.Error(), "server refused TLS connection") { // pgx does not export this error.
-		return nil, ErrNoTLS
+		return nil, protocol.ErrNoTLS
 	}
-	return c, postgresError(err)
+	if err != nil {
+		return nil, loginError(err, login)
+	}
+	return &sqlclient.Session{Conn: c, Socket: s}, nil
 }
 
 // noticed recognizes the warning by its source, because its text may be translated.
 func (c *postgresConn) noticed(_ *pgconn.PgConn, n *pgconn.Notice) {
 	if n.SeverityUnlocalized == "WARNING" && n.Routine == "SyncRepWaitForLSN" {
-		c.unreplicated = &Error{SQLState: n.Code, Message: n.Message + ": " + n.Detail}
+		c.unreplicated = serverError(n.Code, n.Message+": "+n.Detail)
 	}
 }
 
@@ -79,13 +97,13 @@ func (c *postgresConn) Prepare(statement string) error {
 	}
 	description, err := c.conn.Prepare(context.Background(), "consbench_"+strconv.Itoa(len(c.prepared)), statement, nil)
 	if err != nil {
-		return postgresError(err)
+		return statementError(err)
 	}
 	c.prepared[statement] = description
 	return nil
 }
 
-func (c *postgresConn) Execute(statement string, parameters []string) (Result, error) {
+func (c *postgresConn) Execute(statement string, parameters []string) (sqlclient.Result, error) {
 	ctx := context.Background()
 	c.unreplicated = nil
 	// The server infers the type of each parameter, and converts it from text.
@@ -97,22 +115,22 @@ func (c *postgresConn) Execute(statement string, parameters []string) (Result, e
 		reader = c.conn.ExecParams(ctx, statement, values, nil, nil, nil)
 	}
 	const byteaOID = 17
-	var result Result
+	var result sqlclient.Result
 	for reader.NextRow() {
 		columns := reader.FieldDescriptions()
-		result.isBytea = len(columns) > 0 && columns[0].DataTypeOID == byteaOID
-		if err := result.addRow(lists.Map(reader.Values(), bytes.Clone)); err != nil { // pgx reuses its buffer.
+		result.IsHex = len(columns) > 0 && columns[0].DataTypeOID == byteaOID
+		if err := result.AddRow(lists.Map(reader.Values(), bytes.Clone)); err != nil { // pgx reuses its buffer.
 			c.socket.Close()
 			_, _ = reader.Close() // It can only fail.
-			return Result{}, err
+			return sqlclient.Result{}, err
 		}
 	}
 	tag, err := reader.Close()
 	if c.unreplicated != nil { // PostgreSQL reports success, but a failover may lose this commit.
-		return Result{}, c.unreplicated
+		return sqlclient.Result{}, c.unreplicated
 	}
 	if err != nil {
-		return Result{}, postgresError(err)
+		return sqlclient.Result{}, statementError(err)
 	}
 	result.Matched = len(result.Rows) > 0 || tag.RowsAffected() > 0
 	return result, nil
@@ -123,15 +141,4 @@ func (c *postgresConn) IsClosed() bool { return c.conn.IsClosed() }
 func (c *postgresConn) Close() error {
 	defer c.socket.Close() // After an error, pgx would wait for the server to close it.
 	return c.conn.Close(context.Background())
-}
-
-// postgresError converts an error that the server has reported, and returns any other as it is.
-func postgresError(err error) error {
-	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return &Error{SQLState: e.Code, Message: e.Message}
-	}
-	if _, ok := errors.AsType[*pgproto3.ExceededMaxBodyLenErr](err); ok {
-		return ErrLongReply
-	}
-	return err
 }

@@ -1,4 +1,4 @@
-package described
+package protocol
 
 import (
 	"context"
@@ -13,31 +13,16 @@ import (
 	"time"
 )
 
-// errHandshake is wrapped by the error of a TLS handshake that has failed.
-var errHandshake = errors.New("TLS handshake")
+// ErrHandshake is wrapped by the error of a TLS handshake that has failed.
+var ErrHandshake = errors.New("TLS handshake")
 
-// shakeHands encrypts a new socket. It gives up early until the port is known to have TLS, because a server without TLS
-// may wait for the end of a line for ever.
-func (p *pool) shakeHands(ctx context.Context, s *socket) error {
-	if !p.hasShakenHands.Load() {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, AttemptLimit)
-		defer cancel()
-	}
-	if err := s.encrypt(ctx, p.login.TLS); err != nil {
-		return err
-	}
-	p.hasShakenHands.Store(true)
-	return nil
-}
-
-// encrypt performs a TLS handshake on a new socket. Its reads and writes are encrypted afterwards.
-func (s *socket) encrypt(ctx context.Context, config *tls.Config) error {
+// Encrypt performs a TLS handshake on a new socket. Its reads and writes are encrypted afterwards.
+func (s *Socket) Encrypt(ctx context.Context, config *tls.Config) error {
 	s.records = &recordStream{Conn: s.Conn, raw: s.raw}
 	s.records.peek = func(fd uintptr) { s.records.isReadable = canRead(fd) }
 	conn := tls.Client(s.records, config)
 	if err := conn.HandshakeContext(ctx); err != nil {
-		return fmt.Errorf("%w: %w", errHandshake, err)
+		return fmt.Errorf("%w: %w", ErrHandshake, err)
 	}
 	s.Conn = conn
 	return nil
@@ -50,7 +35,7 @@ type recordStream struct {
 	polls      bool             // a read fails at once if nothing has arrived
 	peek       func(fd uintptr) // sets isReadable
 	isReadable bool
-	surplus    [1]byte // a buffer for [socket.hasEnded]
+	surplus    [1]byte // a buffer for [Socket.hasEnded]
 	isClosing  atomic.Bool
 }
 
@@ -77,7 +62,7 @@ func (r *recordStream) SetWriteDeadline(t time.Time) error {
 // hasEnded reports whether the server has closed an idle TLS connection, or has sent data that answers no request.
 // The descriptor does not show that: a session ticket makes it readable too, and package tls may already have taken
 // the closing alert from it together with the last reply. So package tls processes all records that have arrived.
-func (s *socket) hasEnded() bool {
+func (s *Socket) hasEnded() bool {
 	if s.raw == nil {
 		return false
 	}
@@ -87,11 +72,11 @@ func (s *socket) hasEnded() bool {
 	return !errors.Is(err, errNoInput)
 }
 
-// sendEncrypted is [socket.send] with TLS. It does not wait for the reply.
-func (s *socket) sendEncrypted(request []byte) error {
+// sendEncrypted is [Socket.Send] with TLS. It does not wait for the reply.
+func (s *Socket) sendEncrypted(request []byte) error {
 	const fitsSocketBuffer = 16 << 10
 	if s.wasIdle && s.hasEnded() {
-		return errClosedWhileIdle
+		return ErrClosedWhileIdle
 	}
 	if len(request) > fitsSocketBuffer {
 		s.sendInBackground(request)
@@ -99,20 +84,11 @@ func (s *socket) sendEncrypted(request []byte) error {
 	}
 	_, err := s.Write(request)
 	if err != nil && !s.wasIdle { // The server may have said why it has closed the connection.
-		if _, alert := s.Read(s.records.surplus[:]); rejectsCertificate(alert) {
+		if _, alert := s.Read(s.records.surplus[:]); RejectsCertificate(alert) {
 			return alert
 		}
 	}
 	return err
-}
-
-// failed returns the error of a request whose connection has failed with err. In TLS 1.3, the client's handshake ends
-// before the server checks the client's certificate. A server that then rejects it has not read the request.
-func (s *socket) failed(c *call, err error) error {
-	if s.records != nil && !s.wasIdle && rejectsCertificate(err) {
-		return fmt.Errorf("%w: %w: %w", errNotSent, errHandshake, err)
-	}
-	return cause(c, err)
 }
 
 // certificateAlerts has the alerts of RFC 8446 with which a server ends a handshake because of the client's certificate.
@@ -127,17 +103,17 @@ var certificateAlerts = []tls.AlertError{
 	116, // certificate_required
 }
 
-// remoteAlert returns the text of the TLS alert that the server has sent, or "" if err has another cause. Package tls
+// RemoteAlert returns the text of the TLS alert that the server has sent, or "" if err has another cause. Package tls
 // does not export its type.
-func remoteAlert(err error) string {
+func RemoteAlert(err error) string {
 	if e, ok := errors.AsType[*net.OpError](err); ok && e.Op == "remote error" {
 		return e.Err.Error()
 	}
 	return ""
 }
 
-// rejectsCertificate reports whether the server has refused the client's certificate, or misses one.
-func rejectsCertificate(err error) bool {
-	text := remoteAlert(err)
+// RejectsCertificate reports whether the server has refused the client's certificate, or misses one.
+func RejectsCertificate(err error) bool {
+	text := RemoteAlert(err)
 	return slices.ContainsFunc(certificateAlerts, func(a tls.AlertError) bool { return a.Error() == text })
 }

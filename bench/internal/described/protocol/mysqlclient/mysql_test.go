@@ -1,9 +1,14 @@
-package sqlclient
+package mysqlclient
 
 import (
 	"io"
 	"net"
 	"testing"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
+	"github.com/consbench/consbench/bench/internal/described/protocol/sqlclient"
 )
 
 // packet returns a packet of MySQL's protocol.
@@ -48,11 +53,12 @@ func TestMySQLMatchesDoNotDependOnTheText(t *testing.T) {
 		for _, statement := range []string{"CALL swap(?)", "-- a comment\nUPDATE kv SET v = ?", "UPDATE /* returning */ kv SET v = ?"} {
 			client, server := net.Pipe()
 			go playMySQL(server, prepared, c.reply)
-			conn, err := Open(t.Context(), MySQL, client, &Login{})
-			if err == nil {
-				err = conn.Prepare(statement)
-			}
+			session, err := connect(t.Context(), protocol.NewSocket(client), new(protocol.Login))
 			if err != nil {
+				t.Fatal(err)
+			}
+			conn := session.(*sqlclient.Session).Conn
+			if err := conn.Prepare(statement); err != nil {
 				t.Fatal(err)
 			}
 			got, err := conn.Execute(statement, []string{"a"})
@@ -60,6 +66,25 @@ func TestMySQLMatchesDoNotDependOnTheText(t *testing.T) {
 				t.Errorf("%q with %s: got %+v and the error %v", statement, c.name, got, err)
 			}
 			conn.Close()
+		}
+	}
+}
+
+// The tests against real servers cannot cause these errors.
+func TestAmbiguousErrorsMayHaveHadAnEffect(t *testing.T) {
+	for _, number := range []uint16{1053, 1180, 3100, 3101} {
+		if serverError(&mysql.MySQLError{Number: number}).NoEffect {
+			t.Errorf("%d counts as having had no effect", number)
+		}
+	}
+}
+
+func TestImpossibleSettings(t *testing.T) {
+	login := &protocol.Login{Settings: []protocol.Setting{{Name: "sync"}, {Name: "Sync_Binlog"}, {Name: "other"}}}
+	for number, want := range map[uint16]string{1193: "Sync_Binlog", 1229: "Sync_Binlog", 1227: ""} {
+		err := loginError(&mysql.MySQLError{Number: number, Message: "Variable 'sync_binlog' cannot be set"}, login)
+		if got := err.(*protocol.ServerError).ImpossibleSetting; got != want {
+			t.Errorf("%d blames the setting %q, want %q", number, got, want)
 		}
 	}
 }

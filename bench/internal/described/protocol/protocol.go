@@ -1,0 +1,115 @@
+// Package protocol is the contract between the descriptions of servers and a client protocol, such as HTTP. Each protocol
+// is a package below this one. CONTRIBUTING.md lists the steps that add one.
+//
+// A protocol compiles the requests of a description, logs in, exchanges one request for one reply, and classifies that
+// reply. Package described does the rest: it dials, keeps the connections, applies the time limits and the selectors,
+// and words the advice. A protocol must never repeat a request or contact another address, because a repeated write can
+// look like a violation of linearizability.
+package protocol
+
+import (
+	"context"
+	"crypto/tls"
+	"time"
+)
+
+// Protocol describes a client protocol. The fields after Connect are optional.
+type Protocol struct {
+	Key   string // the key of a request in a description, such as redis
+	Title string // its name in the sentence "the server does not speak ..."
+
+	// Schema has a JSON schema for Key, and for each further key that its requests may have.
+	Schema map[string]string
+
+	// Compile reads a request of a description. It reports mistakes with [Value.Reject], and its result is then not used.
+	Compile func(Source) Message
+
+	// Connect begins a session on a new socket, and logs in. If the server refuses, it returns a [*ServerError].
+	// The caller closes the socket after an error.
+	Connect func(context.Context, *Socket, *Login) (Session, error)
+
+	// Schemes has the schemes that an address of --endpoints may begin with, and says whether each asks for TLS.
+	Schemes map[string]bool
+
+	// Greeting is a harmless request that needs no login, and a reply to it begins with one of the bytes in FirstBytes.
+	// They show that a port has no TLS if its server does not react to a handshake.
+	Greeting, FirstBytes string
+
+	// HasLogin is set if Connect or Compile uses the user and the password. Unless the protocol is SQL, a description
+	// gives them in a section that is named after Key.
+	HasLogin bool
+
+	// HasTokens is set if the session sends [Call.Token]. The section of its login then has the key login.
+	HasTokens bool
+
+	// NamesShards is set if a reply can have [Cause.OtherShard].
+	NamesShards bool
+
+	// IsSQL is set if the requests are statements. The section sql then configures the sessions, Connect negotiates
+	// TLS itself, and the clients open their sessions before the load. Any other socket is already encrypted.
+	IsSQL bool
+}
+
+// Message is a compiled request. All connections to a node share it, so it must not change.
+type Message interface {
+	// Describe returns what the request sends, for an error message.
+	Describe(Operands) string
+}
+
+// Session is a connection that has logged in. It carries one request at a time.
+type Session interface {
+	// Exchange sends a message of its own protocol once, and stores the reply in the call. An error that the server
+	// reports is a reply too. After any other error, the outcome is unknown unless the error wraps [ErrNotSent], and the
+	// session is closed. reusable says whether the session can carry a further request.
+	//
+	// The socket applies the time limit of the call. Exchange should not allocate, which would add to each latency.
+	Exchange(*Call, Message) (reusable bool, err error)
+
+	// Close ends the session in good order, and closes its socket.
+	Close() error
+}
+
+// Preparer is a [Session] that can prepare a message before the load, without an effect on the data.
+type Preparer interface {
+	Prepare(Message) (reusable bool)
+}
+
+// Login holds the properties of a session.
+type Login struct {
+	User, Password string
+	Database       string // by default the server's choice
+	Settings       []Setting
+	TLS            *tls.Config // nil for plain text; otherwise the server must accept TLS
+
+	// MayBePooled says that a pooler may give each request another session of the server, and share those sessions
+	// with other clients.
+	MayBePooled bool
+}
+
+// HasCredentials reports whether the login has a user or a password.
+func (l *Login) HasCredentials() bool { return l.User != "" || l.Password != "" }
+
+// Setting is the value of a session variable.
+type Setting struct{ Name, Value string }
+
+// Call is one use of a message.
+type Call struct {
+	Context  context.Context
+	Deadline time.Time // zero if only Context limits the call
+	Operands Operands
+	Token    *string // the header with the token, as NAME: VALUE; nil if there is none
+
+	Reply  Reply
+	Buffer []byte // memory for the body of the reply, which the next call reuses
+}
+
+// Ended returns why the call may not go on, or nil.
+func (c *Call) Ended() error {
+	if err := c.Context.Err(); err != nil {
+		return err
+	}
+	if !c.Deadline.IsZero() && time.Until(c.Deadline) <= 0 {
+		return context.DeadlineExceeded
+	}
+	return nil
+}
