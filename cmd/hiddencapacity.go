@@ -14,10 +14,10 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Some settings change only how much a cluster can do. If the default clients are too few to show that, compare and
+// Some settings change only how much a cluster can do. If the default load is too light to show that, compare and
 // sweep repeat their runs with --clients max.
 
-// hiddenSetting returns the setting whose effect the clients of an experiment have hidden, or "" if there is none.
+// hiddenSetting returns the setting whose effect the load of an experiment has hidden, or "" if there is none.
 func hiddenSetting(caveats []finding.Caveat) string {
 	hidden := lists.Find(caveats, func(c finding.Caveat) bool { return c.Kind == finding.HiddenByClosedLoop })
 	if hidden == nil {
@@ -27,12 +27,12 @@ func hiddenSetting(caveats []finding.Caveat) string {
 }
 
 func repeatsAtCapacity(setting string) string {
-	return "the default clients are too few to show the effect of --" + setting + ", so the runs are repeated with --clients max"
+	return "the default load is too light to show the effect of --" + setting + ", so the runs are repeated with --clients max"
 }
 
 // noCapacityFor returns the error of an experiment that needs --clients max, but cannot use it.
 func noCapacityFor(setting string) error {
-	return fmt.Errorf("the default clients are too few to show the effect of --%s, and this simulation has no capacity to "+
+	return fmt.Errorf("the default load is too light to show the effect of --%s, and this simulation has no capacity to "+
 		"search for; add --cost epyc or --network tcp, or give your load with --rate or --clients", setting)
 }
 

@@ -143,6 +143,7 @@ func TestMigrations(t *testing.T) {
 		"batch=1":                                "think-time=0s",
 		"sync-latency=2ms":                       "think-time=0s",
 		"like=etcd":                              "sync-latency=0s",
+		"sync-latency=1ms-5ms":                   "think-time=0s",
 		"storage=disk fsync=always sync-latency=1ms": "think-time=0s",
 		crash + "batch=1 loss=1%":                    "clients=64 packets=none think-time=0s",
 		crash + "rate=1k/s batch=1":                  "",

@@ -48,11 +48,12 @@ func defaultRate(c *Config, isSet IsSet) {
 }
 
 // opensLoopByDefault reports whether c has an open loop unless a setting describes its load. The clients of a closed
-// loop send nothing during an outage, so their percentiles would hide it. A cluster that consbench has not started may
-// serve other users, and gets only the load that the user asks for.
+// loop send nothing during an outage or a stall of a disk, so their percentiles would hide it. A cluster that consbench
+// has not started may serve other users, and gets only the load that the user asks for.
 func (c *Config) opensLoopByDefault() bool {
 	isOwnCluster := len(c.Endpoints) == 0 && (c.System == "" || c.Start != "")
-	return isOwnCluster && slices.ContainsFunc(c.parsedFaults(), canStopService)
+	hasStalls := c.SyncDistribution != nil && c.SyncDistribution.Stalls()
+	return isOwnCluster && (hasStalls || slices.ContainsFunc(c.parsedFaults(), canStopService))
 }
 
 // canStopService reports whether f can do more than slow a cluster down. A wrong clock can cause an election.

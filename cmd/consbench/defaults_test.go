@@ -20,6 +20,9 @@ func TestAnOutageShowsInThePercentiles(t *testing.T) {
 	runLine(t, 0, run+"--threshold 'p99<=10ms' --clients 64")
 	runLine(t, 0, run+"--threshold 'throughput>=5k/s'")
 
+	const stalls = "run --sync-latency 'p0=1ms p99=2ms p100=200ms' -n 1 --threshold 'p99<=50ms' -d 5s"
+	runLine(t, 99, stalls)
+
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("own.yaml", []byte("expect: [throughput>=5k/s]\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -97,6 +100,7 @@ func TestASettingForCapacityIsComparedAtTheCapacity(t *testing.T) {
 
 	const sweep = "sweep --over window=128KiB,1MiB -d 100ms --warmup 50ms"
 	runLine(t, 2, sweep, "--window", "--cost epyc")
+	runLine(t, 2, "compare raft raft:window=65KiB --topology wan5 --pairs 1", "--window", "--cost epyc")
 	runLine(t, 0, sweep+" --clients 64", "--clients 64")
 }
 

@@ -99,13 +99,20 @@ var capacitySettings = []string{
 }
 
 // hiddenByClosedLoop returns a caveat if the sides differ in a setting for capacity, but all have about the same
-// throughput, because their clients limit it.
+// figures, because a closed loop or the default rate across regions is too light a load.
 func hiddenByClosedLoop(configs []config.Config, sides []result.Side) []Caveat {
 	const alike = 1.05
 	setting := lists.Find(capacitySettings, func(name string) bool { return differIn(configs, name) })
-	limitedByClients := func(s result.Side) bool { return s.Limit().WhileServing().Is(result.ResourceClients) }
-	throughput := func(values map[string]float64) float64 { return values["throughput"] }
-	if setting == nil || configs[0].Rate > 0 || lists.Count(sides, limitedByClients) < len(sides) || spread(sides, throughput) > alike {
+	if setting == nil {
+		return nil
+	}
+	load, metric := result.ResourceClients, "throughput"
+	if c := &configs[0]; c.Topology != "" && c.Rate == float64(config.RegionalRate) && len(c.Faults) == 0 {
+		load, metric = result.ResourceRate, "response.mean"
+	}
+	limitedByLoad := func(s result.Side) bool { return s.Limit().WhileServing().Is(load) }
+	figure := func(values map[string]float64) float64 { return values[metric] }
+	if lists.Count(sides, limitedByLoad) < len(sides) || spread(sides, figure) > alike {
 		return nil
 	}
 	return []Caveat{{Kind: HiddenByClosedLoop, Setting: *setting}}
