@@ -68,7 +68,7 @@ func (r *runner) abandon(err error) error {
 // leave is like [runner.abandon] for described servers that are already running. It follows the search for the cause of
 // err, which needs their nodes.
 func (r *runner) leave(err error) error {
-	if s, ok := r.system.(cluster.Leaver); ok && r.cfg.IsRunning() {
+	if s, ok := r.system.(cluster.Leaver); ok {
 		return r.withHealth(err, s.Leave())
 	}
 	return err

@@ -5,51 +5,156 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
-	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/cluster/program/internal/host"
 	"github.com/consbench/consbench/bench/cluster/program/internal/options"
 	"github.com/consbench/consbench/bench/cluster/program/internal/servers"
 	"github.com/consbench/consbench/bench/cluster/program/internal/stdio"
-	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/child"
-	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/netsim"
 	"github.com/consbench/consbench/netsim/inproc"
 	"github.com/consbench/consbench/netsim/park"
 )
 
-// Cluster is a cluster of programs or of described servers. It implements [cluster.System].
-type Cluster struct {
-	*host.Host
-	cluster.Links
-
-	// Either programs or servers is nil, and kind is the other one.
-	kind     kind
-	programs *stdio.Cluster
-	servers  *servers.Cluster
-
-	finishing bool // Freeze has been called
-	guessed   bool // a fault has chosen its target while nothing showed who led
-}
-
-// kind is what differs between programs and servers for the cluster as a whole. [gateway.Adapter] is what differs for
-// one node. Only the event loop calls these methods.
+// kind is what differs between programs, started servers and running servers for the cluster as a whole.
+// [gateway.Adapter] is what differs for one node.
 type kind interface {
+	// Only the event loop calls these methods.
+
 	// StartNodes starts the first incarnations.
 	StartNodes()
 	// KnowsLeader reports whether the leader is more than a guess.
 	KnowsLeader() bool
+	// Statuses returns the status of each node.
+	Statuses() []cluster.ReplicaStatus
+	// Quiet reports whether no node may be hanging.
+	Quiet() bool
 
-	// BeforeFault and FaultBegan surround the start of a fault. A disk fault gets only the first call.
-	BeforeFault(cluster.Fault)
-	FaultBegan(cluster.Fault)
-	// FaultEnded follows the end of a fault.
-	FaultEnded(cluster.Fault)
+	// The end of a run calls these in turn, outside the event loop.
+
+	// LookLast takes what can be seen only while the nodes run.
+	LookLast()
+	// End ends the nodes and all that works with them. It may be called again.
+	End()
+	// Soundness returns the check that the nodes have passed unless one of them has ended the run.
+	Soundness() result.Check
+	// Report adds to o what only this kind knows.
+	Report(o *cluster.Outcome)
+	// AddFacts completes the result, and may add warnings to o.
+	AddFacts(o *cluster.Outcome, run *result.Run)
 }
 
-// New starts the nodes and their clients. A node that fails, even at once, makes Await return an error.
-func New(o options.Options) (*Cluster, error) {
+// common is the part of a [cluster.System] that all kinds share. Each of the three types below adds the optional
+// interfaces that its kind has.
+type common struct {
+	*host.Host
+	kind kind
+}
+
+// Cluster is a cluster of programs.
+type Cluster struct {
+	*started
+	programAbilities
+}
+
+type programAbilities interface {
+	// Rivalry describes the first term that had two leaders, or returns "".
+	Rivalry() string
+	// PartialExtensions describes the extensions that only some nodes have declared, or returns "".
+	PartialExtensions() string
+	// MaelstromAdvice suggests --maelstrom if the nodes may have been written for Maelstrom, or returns "".
+	MaelstromAdvice() string
+
+	AskOnceMore()
+	AddStats(*cluster.Totals)
+}
+
+// startedServers is a cluster of described servers that consbench starts.
+type startedServers struct {
+	*started
+	startedAbilities
+}
+
+// runningServers is a cluster of described servers that are already running.
+type runningServers struct {
+	*common
+	runningAbilities
+}
+
+type serverAbilities interface {
+	cluster.Limiter
+	cluster.Commander
+	cluster.EndWatcher
+}
+
+type startedAbilities interface {
+	serverAbilities
+	cluster.Starter
+	cluster.Witnessed
+	cluster.Dispatcher
+	Rejoining() bool
+}
+
+type runningAbilities interface {
+	serverAbilities
+	cluster.Disconnector
+	cluster.InterimReporter
+	cluster.Leaver
+	Supports(cluster.FaultKind) bool
+	Inject(cluster.Fault) error
+	Heal(cluster.Fault) error
+}
+
+// New starts programs and their clients. A node that fails, even at once, makes Await return an error.
+func New(o options.Options) (*Cluster, error) { return start(o, newPrograms) }
+
+// NewServers is like [New] for the servers of o.Description.
+func NewServers(o options.Options) (cluster.System, error) {
+	if o.Running != nil {
+		return start(o, newRunningServers)
+	}
+	return start(o, newStartedServers)
+}
+
+// NewManual returns a cluster without clients whose nodes are all down, for a caller that decides when
+// each one starts ([Cluster.OpenReplica], [Cluster.StartReplica]) and gets requests ([Cluster.Probe]).
+func NewManual(o options.Options, d driver.Driver, network netsim.Network) (*Cluster, error) {
+	c, err := newCommon(o, d, network)
+	if err != nil {
+		return nil, err
+	}
+	return newPrograms(c)
+}
+
+func newCommon(o options.Options, d driver.Driver, network netsim.Network) (*common, error) {
+	if !child.HasJobControl {
+		return nil, errors.New("--exec and --server need a Unix system; on Windows, use WSL")
+	}
+	h, err := host.New(gateway.New(&o, d), network)
+	return &common{Host: h}, err
+}
+
+func newPrograms(c *common) (*Cluster, error) {
+	programs := stdio.New(c.Host)
+	c.kind = programs
+	return &Cluster{newStarted(c, programs), programs}, nil
+}
+
+func newStartedServers(c *common) (cluster.System, error) {
+	s, err := servers.NewStarted(c.Host)
+	c.kind = s
+	return startedServers{newStarted(c, s), s}, err
+}
+
+func newRunningServers(c *common) (cluster.System, error) {
+	s, err := servers.NewRunning(c.Host)
+	c.kind = s
+	return runningServers{c, s}, err
+}
+
+// start creates the event loop and the network, lets complete choose the kind, and starts the nodes and their clients.
+func start[S cluster.System](o options.Options, complete func(*common) (S, error)) (none S, _ error) {
 	var d driver.Driver
 	var network netsim.Network
 	var sim *netsim.Sim
@@ -69,74 +174,16 @@ func New(o options.Options) (*Cluster, error) {
 	if o.Explore {
 		o.Audit = gateway.ExploreAudit
 	}
-	c, err := NewManual(o, d, network)
+	c, err := newCommon(o, d, network)
 	if err != nil {
 		d.Stop()
-		return nil, err
+		return none, err
+	}
+	system, err := complete(c)
+	if err != nil {
+		d.Stop()
+		return none, errors.Join(err, c.Discard())
 	}
 	c.StartClients(sim, c.kind.StartNodes)
-	return c, nil
-}
-
-// NewManual returns a cluster without clients whose nodes are all down, for a caller that decides when
-// each one starts ([Cluster.OpenReplica], [Cluster.StartReplica]) and gets requests ([Cluster.Probe]).
-func NewManual(o options.Options, d driver.Driver, network netsim.Network) (*Cluster, error) {
-	if !child.HasJobControl {
-		return nil, errors.New("--exec and --server need a Unix system; on Windows, use WSL")
-	}
-	h, err := host.New(gateway.New(&o, d), network)
-	if err != nil {
-		return nil, err
-	}
-	c := &Cluster{Host: h, Links: cluster.NewLinks(o.Nodes, o.Link, o.Links, h)}
-	if o.Description == nil {
-		c.programs = stdio.New(h)
-		c.kind = c.programs
-		return c, nil
-	}
-	if c.servers, err = servers.New(h); err != nil {
-		return nil, errors.Join(err, h.Discard())
-	}
-	c.kind = c.servers
-	return c, nil
-}
-
-// OpenReplica starts the process of a node that is down. Messages to it wait until StartReplica.
-func (c *Cluster) OpenReplica(id smr.NodeID) error {
-	c.Nodes[id-1].Open()
-	return c.Err()
-}
-
-// StartReplica sends init to a node that OpenReplica has started.
-func (c *Cluster) StartReplica(id smr.NodeID) { c.Nodes[id-1].Start() }
-
-// SaveLogs implements [nodelog.Source]. It ends the nodes first. A cluster with a [process.Pool] saves nothing, because its
-// processes serve many nodes.
-func (c *Cluster) SaveLogs(origin smr.Time, save nodelog.SaveFunc) (paths []string, _ error) {
-	c.end()
-	return nodelog.SaveAll(lists.Map(c.Runners, func(r *host.Runner) *nodelog.Log { return r.Log }), origin, save)
-}
-
-// Close implements [cluster.System].
-func (c *Cluster) Close() error {
-	c.end()
-	return c.CleanUp()
-}
-
-// end ends all processes and actors.
-func (c *Cluster) end() {
-	if c.servers != nil {
-		c.servers.StopBackground()
-	}
-	c.Do(func() {
-		c.CloseTransport()
-		for _, n := range c.Nodes {
-			n.Crash()
-		}
-	})
-	c.Driver.Stop()
-	c.Disks.Wait()
-	if c.isRunning() {
-		c.servers.Leave()
-	}
+	return system, nil
 }

@@ -1,27 +1,36 @@
 package program
 
+import (
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/smr"
+)
+
 // These methods concern only programs.
 
-// Rivalry describes the first term that had two leaders, or returns "".
-func (c *Cluster) Rivalry() string {
-	if c.programs == nil {
-		return ""
-	}
-	return c.programs.Rivalry()
+// OpenReplica starts the process of a node that is down. Messages to it wait until StartReplica.
+func (c *Cluster) OpenReplica(id smr.NodeID) error {
+	c.Nodes[id-1].Open()
+	return c.Err()
 }
 
-// PartialExtensions describes the extensions that only some nodes have declared, or returns "".
-func (c *Cluster) PartialExtensions() string {
-	if c.programs == nil {
-		return ""
-	}
-	return c.programs.PartialExtensions()
+// StartReplica sends init to a node that OpenReplica has started.
+func (c *Cluster) StartReplica(id smr.NodeID) { c.Nodes[id-1].Start() }
+
+// Up reports whether a node of a simulation is running, possibly paused.
+func (c *Cluster) Up(id smr.NodeID) bool { return c.Nodes[id-1].Up() }
+
+// Leader returns the current leader, as defined by [cluster.Leader].
+func (c *Cluster) Leader() smr.NodeID { return cluster.Leader(c.Replicas(), smr.ToLeader) }
+
+// Freeze implements [cluster.System].
+func (c *Cluster) Freeze() bool {
+	c.Do(c.AskOnceMore)
+	return c.Settled()
 }
 
-// MaelstromAdvice suggests --maelstrom if the nodes may have been written for Maelstrom, or returns "".
-func (c *Cluster) MaelstromAdvice() string {
-	if c.programs == nil {
-		return ""
-	}
-	return c.programs.MaelstromAdvice()
+// Stats implements [cluster.System].
+func (c *Cluster) Stats() cluster.Stats {
+	s := c.started.Stats()
+	c.Do(func() { c.AddStats(&s.Totals) })
+	return s
 }

@@ -1,86 +1,64 @@
 package program
 
 import (
-	"slices"
-
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
-	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
+	"github.com/consbench/consbench/bench/cluster/program/internal/host"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Replicas implements [cluster.System].
-func (c *Cluster) Replicas() (all []cluster.ReplicaStatus) {
-	c.Do(func() {
-		all = lists.Map(c.Nodes, (*gateway.Node).ReplicaStatus)
-		if c.servers != nil {
-			c.servers.CompleteStatus(all)
-		}
-	})
+func (c *common) Replicas() (all []cluster.ReplicaStatus) {
+	c.Do(func() { all = c.kind.Statuses() })
 	return all
 }
 
 // Ready implements [cluster.Preparing]. The load starts when a write has succeeded.
-func (c *Cluster) Ready() (ready bool) {
+func (c *common) Ready() (ready bool) {
 	c.Do(func() { ready = !c.Probing() })
 	return ready && c.Settled()
 }
 
-// Settled implements [cluster.System]. The logs are not visible, so it only waits for the nodes that may
-// be hanging.
-func (c *Cluster) Settled() (settled bool) {
-	c.Do(func() {
-		owesAnswer := slices.ContainsFunc(c.Nodes, func(n *gateway.Node) bool { return n.OwesAnswer() && !c.Faulty() })
-		isSuspicious := c.programs != nil && c.programs.Suspicious()
-		settled = !owesAnswer && !isSuspicious
-	})
-	return settled
-}
-
-// Freeze implements [cluster.System]. Its first call sends one last read to each program, because a node that
-// no client uses could otherwise hang unnoticed.
-func (c *Cluster) Freeze() bool {
-	c.Do(func() {
-		if !c.finishing && c.programs != nil {
-			c.programs.AskOnceMore()
-		}
-		c.finishing = true
-	})
-	return c.Settled()
-}
-
 // GuessesLeader implements [cluster.Guesser].
-func (c *Cluster) GuessesLeader() (guesses bool) {
+func (c *common) GuessesLeader() (guesses bool) {
 	c.Do(func() { guesses = !c.kind.KnowsLeader() })
 	return guesses
 }
 
 // LosesLogs implements [cluster.Volatile].
-func (c *Cluster) LosesLogs() (loses bool) {
+func (c *common) LosesLogs() (loses bool) {
 	c.Do(func() { loses = !c.Uses(extension.DataDir) })
 	return loses
 }
 
-// Up reports whether a node of a simulation is running, possibly paused.
-func (c *Cluster) Up(id smr.NodeID) bool { return c.Nodes[id-1].Up() }
+// Settled implements [cluster.System]. The logs are not visible, so it only waits for the nodes that may be hanging.
+func (c *common) Settled() (settled bool) {
+	c.Do(func() { settled = c.kind.Quiet() })
+	return settled
+}
 
-// Leader returns the current leader, as defined by [cluster.Leader].
-func (c *Cluster) Leader() smr.NodeID { return cluster.Leader(c.Replicas(), smr.ToLeader) }
+// Freeze implements [cluster.System].
+func (c *common) Freeze() bool { return c.Settled() }
 
 // Stats implements [cluster.System]. Its Usage is that of consbench, without the nodes.
-func (c *Cluster) Stats() cluster.Stats {
-	s := cluster.Stats{Usage: measure.ReadUsage(), Nodes: c.NodeUsage()}
-	c.Do(func() {
-		s.Totals = c.Totals
-		if s.Totals.Fsyncs == 0 { // The nodes do not report their syncs.
-			s.Totals.Fsyncs = c.Disks.Syncs()
-		}
-		c.AddProxyStats(&s.Totals)
-		if c.programs != nil {
-			c.programs.AddStats(&s.Totals)
-		}
-	})
+func (c *common) Stats() cluster.Stats {
+	s := cluster.Stats{Usage: measure.ReadUsage()}
+	c.Do(func() { s.Totals = c.Totals })
 	return s
+}
+
+// SaveLogs implements [nodelog.Source]. It ends the nodes first. A cluster with a [process.Pool] saves nothing, because its
+// processes serve many nodes.
+func (c *common) SaveLogs(origin smr.Time, save nodelog.SaveFunc) (paths []string, _ error) {
+	c.kind.End()
+	return nodelog.SaveAll(lists.Map(c.Runners, func(r *host.Runner) *nodelog.Log { return r.Log }), origin, save)
+}
+
+// Close implements [cluster.System].
+func (c *common) Close() error {
+	c.kind.End()
+	return c.CleanUp()
 }

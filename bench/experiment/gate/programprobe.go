@@ -20,7 +20,7 @@ func probeProgram(ctx context.Context, o *Options, command, network string) (cod
 	c.Maelstrom = o.Config.Maelstrom
 	_, _ = o.Run(ctx, c, []smr.Protocol{smr.Exec(command)}, func(u bench.Update) {
 		if u.Phase == bench.Measuring && code == nil {
-			code = revision.CodeOf(program.RunningNodes())
+			code = revision.CodeOf(program.NodeProcesses())
 		}
 	})
 	return code

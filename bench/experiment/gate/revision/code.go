@@ -30,7 +30,7 @@ var (
 )
 
 // CodeOf returns the files that a majority of the nodes run. A node that is still starting may run others.
-func CodeOf(nodes [][]program.Running) (code Code) {
+func CodeOf(nodes [][]program.Process) (code Code) {
 	var all []string
 	for _, processes := range nodes {
 		if slices.ContainsFunc(processes, isRemoteClient) {
@@ -46,13 +46,13 @@ func CodeOf(nodes [][]program.Running) (code Code) {
 	return code
 }
 
-func isRemoteClient(p program.Running) bool {
+func isRemoteClient(p program.Process) bool {
 	return remoteClient.MatchString(filepath.Base(p.Executable))
 }
 
 // codeOfProcess returns the scripts of a process, or its executable if it has none. It adds the libraries
 // below the working directory, because the others belong to the system.
-func codeOfProcess(p program.Running) []string {
+func codeOfProcess(p program.Process) []string {
 	code := scripts(p)
 	// The command go run keeps executables in a cache, where equal sources share a path.
 	if code == nil && strings.Contains(p.Executable, "/go-build") {
@@ -68,7 +68,7 @@ func codeOfProcess(p program.Running) []string {
 // scripts returns the arguments of a process that are code and not data. For any program, these are the files
 // that begin with #! or have the extension of a programming language. For an interpreter, they also include
 // its first operand, and the directories that precede any file, such as those of a class path.
-func scripts(p program.Running) (code []string) {
+func scripts(p program.Process) (code []string) {
 	interprets := interpreter.MatchString(filepath.Base(p.Executable))
 	operands := lists.Filter(p.Args, func(arg string) bool { return !strings.HasPrefix(arg, "-") })
 	for i, operand := range operands {

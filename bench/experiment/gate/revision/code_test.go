@@ -28,9 +28,9 @@ func TestCodeOfTellsScriptsFromData(t *testing.T) {
 		"/bin/docker run -i node":                  "",
 	} {
 		fields := strings.Fields(command)
-		node := []program.Running{{Executable: fields[0], Args: fields[1:], Dir: dir}}
-		starting := []program.Running{{Executable: "/bin/sleep", Dir: dir}}
-		code := CodeOf([][]program.Running{node, starting, node})
+		node := []program.Process{{Executable: fields[0], Args: fields[1:], Dir: dir}}
+		starting := []program.Process{{Executable: "/bin/sleep", Dir: dir}}
+		code := CodeOf([][]program.Process{node, starting, node})
 		got := lists.Map(code, func(path string) string { return strings.TrimPrefix(path, dir+"/") })
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s: got %q, want %q", command, got, want)

@@ -89,6 +89,9 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		o.NeedsNetwork, o.NeedsCallers = false, false // A command disconnects a node.
 		o.ReadBackRate = c.Pace()
 	}
+	if isDescribed {
+		return program.NewServers(o)
+	}
 	return system(program.New(o))
 }
 

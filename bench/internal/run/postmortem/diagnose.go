@@ -15,12 +15,11 @@ type StallError struct {
 
 func (e *StallError) Error() string { return e.text }
 
-// diagnosable is the system of --exec, which helps its user to debug the nodes. ErrorAnswers and
-// MaelstromAdvice may be called only after it has stopped.
+// diagnosable is the system of --exec, which helps its user to debug the nodes. ErrorAnswers may be called only
+// after it has stopped.
 type diagnosable interface {
 	Failing() bool
 	GiveUpOnWrites() bool
 	ErrorAnswers() string
-	MaelstromAdvice() string
 	KeptDir() string
 }

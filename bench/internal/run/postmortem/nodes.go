@@ -18,8 +18,9 @@ func Nodes(system cluster.System, err error) error {
 		err = fmt.Errorf("%w\nUntil then, %s", err, answers)
 	}
 	stall, stalled := errors.AsType[*StallError](err)
-	if advice := nodes.MaelstromAdvice(); advice != "" && stalled && stall.Phase == result.StalledInElection {
-		err = fmt.Errorf("%w\n%s", err, advice)
+	programs, arePrograms := system.(interface{ MaelstromAdvice() string })
+	if arePrograms && stalled && stall.Phase == result.StalledInElection && programs.MaelstromAdvice() != "" {
+		err = fmt.Errorf("%w\n%s", err, programs.MaelstromAdvice())
 	}
 	if dir := nodes.KeptDir(); dir != "" {
 		err = fmt.Errorf("%w\nThe data directories are in %s", err, dir)

@@ -1,8 +1,12 @@
 package gateway
 
 import (
+	"fmt"
+
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -111,4 +115,24 @@ func (c *Gateway) appoint(n *Node) {
 	}
 	n.Status = smr.Status{Role: smr.Leader, Term: c.Term + 1}
 	c.Announce(n, c.Term+1)
+}
+
+// CheckTerms is the name of the check that no term had two leaders.
+const CheckTerms = "one leader per term"
+
+// ReportLeaders adds to o what is known about the leaders, apart from their terms.
+func (c *Gateway) ReportLeaders(o *cluster.Outcome) {
+	if first := c.Opts.First; first != smr.None && c.FirstLeader != smr.None && c.FirstLeader != first {
+		o.Warn(result.WarnWrongLeader,
+			fmt.Sprintf("%v led when the measured period began, although --leader gave %v a head start", c.FirstLeader, first))
+	}
+	switch {
+	case !c.Uses(extension.Status):
+		o.Skip(CheckTerms, "the nodes do not report their status")
+	case c.Termless:
+		o.Skip(CheckTerms, "the nodes do not report each of their terms")
+	default:
+		return
+	}
+	o.Hidden = append(o.Hidden, result.AspectElections)
 }

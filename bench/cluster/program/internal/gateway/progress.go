@@ -1,10 +1,13 @@
 package gateway
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
 	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // SetApplied records a position in the log, and notices if it cannot be compared with the earlier ones. A position may
@@ -41,4 +44,14 @@ func (n *Node) ReplicaStatus() cluster.ReplicaStatus {
 		ID: n.ID, Up: n.Up(), Live: n.Up() && !n.Paused(), Starting: n.Up() && !n.Serving(), Stopping: n.Adapter.Terminating(),
 		Opaque: true, View: view, Reported: n.ReportedAt, Contact: cluster.Reporting, Renumbered: c.renumbered,
 	}
+}
+
+// Statuses returns what the gateway knows about each node.
+func (c *Gateway) Statuses() []cluster.ReplicaStatus {
+	return lists.Map(c.Nodes, (*Node).ReplicaStatus)
+}
+
+// Quiet reports whether no node owes an answer. Under a fault, a correct node may have nothing to say.
+func (c *Gateway) Quiet() bool {
+	return !slices.ContainsFunc(c.Nodes, (*Node).OwesAnswer) || c.Faulty()
 }

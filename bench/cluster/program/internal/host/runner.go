@@ -115,8 +115,8 @@ func (r *Runner) logTime() smr.Time {
 	return r.host.Now()
 }
 
-// ReportRestarts adds the new version and a failed shutdown to o.
-func (c *Host) ReportRestarts(o *cluster.Outcome) {
+// reportRestarts adds the new version and a failed shutdown to o.
+func (c *Host) reportRestarts(o *cluster.Outcome) {
 	if c.failedShutdown != "" {
 		o.Warn(result.WarnOther, c.failedShutdown)
 	}

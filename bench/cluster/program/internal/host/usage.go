@@ -15,9 +15,9 @@ func (r *Runner) RecordUsage() {
 
 // NodeUsage returns the usage of all incarnations so far, or nil if it is unknown. It is unknown in a
 // simulation, where a node spends its CPU time on the steps of the simulator, and a process may have
-// served other runs. It is also unknown for servers that consbench has not started.
+// served other runs.
 func (c *Host) NodeUsage() *cluster.NodeUsage {
-	if c.Opts.Simulated || c.Opts.Running != nil {
+	if c.Opts.Simulated {
 		return nil
 	}
 	var meter usage.Meter

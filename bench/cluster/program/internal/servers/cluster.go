@@ -3,7 +3,6 @@ package servers
 import (
 	"context"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -18,15 +17,17 @@ import (
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Cluster is the state of a cluster of described servers.
+// Cluster is the state that [Started] and [Running] share.
 type Cluster struct {
 	*host.Host
 	description *described.Description // the one that the cluster starts with
 	nodes       []*node
 	ending      *endstate.Watch
-	running     *running // nil if consbench starts the servers
+
+	usualPoll, urgentPoll smr.Time // see [Cluster.pollIntervals]
 
 	background sync.WaitGroup  // for the start, and the checks of faults
 	lifetime   context.Context // ends with the cluster
@@ -39,8 +40,7 @@ type Cluster struct {
 
 	findings described.Findings // valid once tried is set
 
-	order      *order // nil if there is none
-	objections cluster.Objections
+	order *order // the step of an operation that is in progress, or nil
 
 	claims      rivalClaims
 	successions []succession
@@ -48,99 +48,26 @@ type Cluster struct {
 	commands    commandLog
 }
 
-// New gives each node of the gateway the adapter of a server, by the description in the options.
-func New(h *host.Host) (*Cluster, error) {
-	if err := h.UsePlainDirs(); err != nil {
-		return nil, err
-	}
-	if h.NoPorts != nil {
-		return nil, fmt.Errorf("cannot open loopback ports for the servers: %w", h.NoPorts)
-	}
+// newCluster returns a cluster whose nodes still need their kind, by the description in the options.
+func newCluster(h *host.Host) (*Cluster, error) {
 	c := &Cluster{Host: h, description: h.Opts.Description, formed: make(chan struct{})}
 	c.lifetime, c.stop = context.WithCancel(context.Background())
-	c.DialAdvice = c.dialAdvertised()
-	for i, shared := range h.Nodes {
-		n := &node{Node: shared, Runner: h.Runners[i], cluster: c}
-		shared.Adapter, n.Signals = n, n
-		c.nodes = append(c.nodes, n)
-	}
+	c.nodes = lists.Map(h.Nodes, func(shared *gateway.Node) *node { return &node{Node: shared, cluster: c} })
 	c.OnMove = c.clientsMoved
 	c.watchEnding()
 	c.declareDescribed()
-	if err := c.Err(); err != nil {
-		return nil, err
-	}
-	describe := c.describeNodes
-	if c.description.Running {
-		describe = c.describeRunning
-	}
-	if err := describe(); err != nil {
-		return nil, err
-	}
-	return c, nil
+	return c, c.Err()
 }
 
-// StartNodes begins to form the cluster in the background.
-func (c *Cluster) StartNodes() {
-	for _, n := range c.nodes {
-		n.Schedule()
-	}
-	c.background.Go(c.formCluster)
-}
-
-// StopBackground ends the start, the commands and the checks of faults, and waits for them.
-func (c *Cluster) StopBackground() {
+// End ends the start, the commands, the checks of faults and then the nodes.
+func (c *Cluster) End() {
 	c.stop()
 	c.background.Wait()
-}
-
-// dialAdvertised returns the advice for servers that bypass the proxy.
-func (c *Cluster) dialAdvertised() string {
-	const others = "close any connection to another node's client port, such as one for joining, before the load"
-	if !c.description.Advertises {
-		return "a server must reach the others at their peer ports, and " + others + " (see docs/your-system/server-description.md)"
-	}
-	return "a server must dial and announce only advertised addresses, such as {peer.advertised}, and " + others +
-		" (see docs/your-system/server-description.md)"
+	c.Host.End()
 }
 
 // defaultElectionMin is the lower end of the default --election-timeout of described servers.
 const defaultElectionMin = smr.Time(time.Second)
-
-// describeNodes gives each node its commands, its requests and its files.
-func (c *Cluster) describeNodes() error {
-	d, core := c.Opts.Description, &c.Opts.Replica.Core
-	ports := slices.Concat(d.PeerPorts, d.Ports)
-	index := func(id smr.NodeID, port string) int { return slices.Index(ports, port)*len(c.nodes) + int(id-1) }
-	layout := described.Layout{
-		Members: c.Members.Voters.IDs(), First: 1,
-		ElectionMin: time.Duration(core.ElectionMin), ElectionMax: time.Duration(core.ElectionMax),
-		Heartbeat: time.Duration(core.Heartbeat),
-	}
-	layout.Listen = func(id smr.NodeID, port string) string { return c.Ports.Addresses[index(id, port)] }
-	layout.Advertised = layout.Listen
-	if c.UsesCarrier() {
-		layout.Advertised = func(id smr.NodeID, port string) string { return c.Carrier.AdvertisedFor(index(id, port)) }
-		c.Callers.AdmitOwn()
-	}
-	for _, n := range c.nodes {
-		layout.Dirs = append(layout.Dirs, n.Dir)
-	}
-	for _, n := range c.nodes {
-		if !n.Votes() && !n.IsWitness() {
-			n.Leave()
-		}
-		n.layout = layout
-		n.layout.Adds = n.Absent()
-		if err := os.Mkdir(n.Dir, 0o700); err != nil {
-			return err
-		}
-		if err := n.describe(d); err != nil {
-			return err
-		}
-	}
-	return nil
-}
 
 // declareDescribed takes the extensions from the description, and checks them against the run.
 func (c *Cluster) declareDescribed() {
@@ -164,7 +91,7 @@ func (c *Cluster) declareDescribed() {
 	switch {
 	case o.NeedsLeader && !d.FindsLeader && len(c.DataNodes()) > 1:
 		c.Refuse("%s does not say how to find the leader, so no fault can choose a leader or a follower; "+
-			"%s (see docs/your-system/server-description.md); otherwise use run with a fault such as 'crash node 1 at 2s'", d.Path, c.LeaderAdvice())
+			"%s (see docs/your-system/server-description.md); otherwise use run with a fault such as 'crash node 1 at 2s'", d.Path, c.leaderAdvice())
 	case o.NeedsNetwork && !c.UsesCarrier():
 		c.RefuseLinks(d.Path+" does not use {peer.advertised}, so the proxy cannot delay or cut the connections of the servers",
 			"add --packets cubic, or use that placeholder (see docs/your-system/server-description.md)")
@@ -173,25 +100,12 @@ func (c *Cluster) declareDescribed() {
 	}
 }
 
-// dirAdvice names a likely reason why servers whose description lacks {dir} do not start.
-func (c *Cluster) dirAdvice() string {
-	return c.description.Path + " does not use {dir}, so the nodes may share their files with each other and with earlier runs."
-}
-
-// LeaderAdvice says how a description can name the leader.
-func (c *Cluster) LeaderAdvice() string {
+// leaderAdvice says how a description can name the leader.
+func (c *Cluster) leaderAdvice() string {
 	if c.description.HasStatus {
 		return "if the servers have a leader, add the key leads to the status"
 	}
 	return "if the servers have a leader, add status with the key leads"
-}
-
-// Rejoining reports whether a described server has restarted and not yet joined the cluster again.
-func (c *Cluster) Rejoining() (rejoining bool) {
-	c.Do(func() {
-		rejoining = slices.ContainsFunc(c.nodes, func(n *node) bool { return n.session != nil && !n.session.joined.Load() })
-	})
-	return rejoining
 }
 
 // quorumRule returns what the description says about the quorum.
@@ -202,17 +116,23 @@ func (c *Cluster) quorumRule() result.QuorumRule {
 	return result.QuorumRule(c.description.Quorum)
 }
 
-// Report adds to o what is particular to described servers.
-func (c *Cluster) Report(o *cluster.Outcome) {
+// reportLeaders adds to o what is known about the leaders.
+func (c *Cluster) reportLeaders(o *cluster.Outcome) {
+	c.ReportLeaders(o)
+	if !c.description.FindsLeader && len(c.DataNodes()) > 1 {
+		o.PresumedLeader = true
+		o.Warn(result.WarnOther, "the clients used the first server that answered, which may forward their requests; "+
+			c.leaderAdvice()+" in "+c.description.Path)
+	}
+}
+
+// report adds to o what is particular to described servers. It calls own when o has the end state, and own must set o.Files.
+func (c *Cluster) report(o *cluster.Outcome, own func(*cluster.Outcome)) {
 	s := c.description
 	c.reportWitnesses(o)
 	o.QuorumRule = c.quorumRule()
 	c.ending.Report(o)
-	if c.running != nil {
-		c.reportRunning(o)
-	} else {
-		c.reportSetup(o)
-	}
+	own(o)
 	c.commands.report(o)
 	setup := []string{"the servers of " + s.Path + ", which decide themselves when they sync"}
 	if s.FindsLeader || s.FindsApplied {
@@ -237,4 +157,5 @@ func (c *Cluster) Report(o *cluster.Outcome) {
 	o.Warn(result.WarnOther, c.claims.warning(s.Path))
 	c.ReportEmptyReads(o)
 	c.connections.report(o, s, uint64(c.Writing.Count()))
+	c.reportLeaders(o)
 }

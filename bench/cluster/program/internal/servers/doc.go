@@ -3,5 +3,6 @@
 //
 // The package also forms the cluster, changes its membership, and lets package endstate look at the servers.
 //
-// With --endpoints, the servers are already running. running.go replaces their processes, and strikes.go their faults.
+// [Started] gives the servers processes, and [Running] finds them at --endpoints. [Cluster] is what both share, and never
+// asks which of them it belongs to.
 package servers

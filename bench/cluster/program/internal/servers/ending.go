@@ -112,9 +112,9 @@ func (c *Cluster) WatchEnd() (left smr.Time, done bool) {
 	return left, done
 }
 
-// CutShort takes the end state as it is, if a node has ended the run or the wait was interrupted. It runs outside the
+// LookLast takes the end state as it is, if a node has ended the run or the wait was interrupted. It runs outside the
 // event loop, while the other nodes still run.
-func (c *Cluster) CutShort() {
+func (c *Cluster) LookLast() {
 	if !c.tried.Load() {
 		return
 	}

@@ -12,7 +12,7 @@ import (
 
 // recordStart adds the commands of the latest incarnation of a described server and its files to
 // n.starts, unless they are those of the previous one.
-func (n *node) recordStart() {
+func (n *startedNode) recordStart() {
 	var text strings.Builder
 	shown := n.server.Unexpanded()
 	for _, command := range n.commandsOf(shown) {
@@ -34,10 +34,10 @@ func indented(text string) string {
 
 // reportSetup adds to o what somebody needs to start the described servers again. That leaves out the environment,
 // which may hold secrets of any form.
-func (c *Cluster) reportSetup(o *cluster.Outcome) {
+func (c *Started) reportSetup(o *cluster.Outcome) {
 	d := c.Opts.Description
 	var nodes strings.Builder
-	for _, n := range c.nodes {
+	for _, n := range c.started {
 		dir := filepath.Join(c.Dir, filepath.Base(n.Dir))
 		fmt.Fprintf(&nodes, "%v\ndirectory: %s\n", n.ID, dir)
 		if n.Dir != dir {

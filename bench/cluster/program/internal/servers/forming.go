@@ -42,16 +42,32 @@ func (c *Cluster) requestLimit() time.Duration {
 	return max(least, time.Duration(c.Opts.Clients.Timeout))
 }
 
-// formCluster starts the servers and tries their requests. It runs outside the event loop.
-func (c *Cluster) formCluster() {
+// A startFunc makes the founders form a cluster, and tries their requests. It runs outside the event loop.
+type startFunc func(founders []*described.Server, p described.Patience) error
+
+// beginForming calls start in the background. explain returns the error of the run if that fails without a clear rejection.
+func (c *Cluster) beginForming(start startFunc, explain func(*described.Failure) error) {
+	for _, n := range c.nodes {
+		n.Schedule()
+	}
+	c.background.Go(func() { c.form(start, explain) })
+}
+
+func (c *Cluster) form(start startFunc, explain func(*described.Failure) error) {
 	defer close(c.formed)
 	p := described.Patience{
 		Deadline: time.Now().Add(time.Duration(c.Limits().Start)), Mistake: described.MistakeLimit,
-		Attempt: described.AttemptLimit, Request: c.requestLimit(), Waiting: c.noteHoldUp, NotStarting: c.running != nil,
+		Attempt: described.AttemptLimit, Request: c.requestLimit(), Waiting: c.noteHoldUp, NotStarting: c.description.Running,
 	}
-	err := c.startServers(p)
+	founders := lists.Map(c.initialNodes(), func(n *node) *described.Server { return n.server })
+	c.founders.Store(&founders)
+	err := start(founders, p)
 	if f, ok := errors.AsType[*described.Failure](err); ok && c.lifetime.Err() == nil {
-		c.Refuse("%w", c.explainStart(f))
+		if _, advice, _ := strings.Cut(f.What, ";"); f.Rejected {
+			c.Refuse("%v replied: %s\nTo fix this,%s.\nRequest: %s", f.Node, c.quote(f.Reply), advice, c.quote(f.Request))
+		} else {
+			c.Refuse("%w", explain(f))
+		}
 	}
 	if isInterrupted := err != nil && c.Err() == nil; isInterrupted {
 		c.warnOfHoldUp()
@@ -60,15 +76,11 @@ func (c *Cluster) formCluster() {
 	c.wakeNodes()
 }
 
+func (c *Cluster) initialNodes() []*node { return c.nodes[:c.Opts.Replica.Core.InitialVoters()] }
+
 // startServers starts the initial nodes in their order, and waits until they have formed a cluster.
-func (c *Cluster) startServers(p described.Patience) error {
-	initial := c.nodes[:c.Opts.Replica.Core.InitialVoters()]
-	founders := lists.Map(initial, func(n *node) *described.Server { return n.server })
-	c.founders.Store(&founders)
-	if c.running != nil { // MySQL blocks a host that often connects without a login, so nothing only knocks.
-		allowStart(initial...)
-		return c.try(founders, p)
-	}
+func (c *Started) startServers(founders []*described.Server, p described.Patience) error {
+	initial := c.initialNodes()
 	early := lists.Filter(c.witnesses(), func(n *node) bool { return n.server.Witness.StartsFirst })
 	late := lists.Filter(c.witnesses(), func(n *node) bool { return !n.server.Witness.StartsFirst })
 	allowStart(early...)
@@ -143,16 +155,10 @@ func (c *Cluster) exchange(f *described.Failure) string {
 }
 
 // explainStart returns the error of a start that has failed.
-func (c *Cluster) explainStart(f *described.Failure) error {
-	if _, advice, _ := strings.Cut(f.What, ";"); f.Rejected {
-		return fmt.Errorf("%v replied: %s\nTo fix this,%s.\nRequest: %s", f.Node, c.quote(f.Reply), advice, c.quote(f.Request))
-	}
+func (c *Started) explainStart(f *described.Failure) error {
 	text := c.exchange(f)
-	if c.running != nil { // The rest is about starting servers.
-		return fmt.Errorf("%w%s", f, text)
-	}
 	if f.Passing { // The server itself may explain the failure.
-		text += process.DescribeLog(c.nodes[f.Node-1].Log)
+		text += process.DescribeLog(c.started[f.Node-1].Log)
 	}
 	if suspects := c.suspectedWitnesses(f); len(suspects) > 0 {
 		f = blameWitnesses(f, suspects)

@@ -17,8 +17,6 @@ import (
 
 // tenure says how a described server belongs to the cluster.
 type tenure struct {
-	layout described.Layout
-
 	entersAt      smr.Time // while it is being added: the earliest time of its next attempt
 	failedEntries int      // its attempts that failed although no fault was active
 	firstExit     string   // describes the first attempt that failed
@@ -29,24 +27,24 @@ type tenure struct {
 // order is the step that the operator waits for.
 type order struct {
 	step    described.Step
-	target  *node
-	asked   *node    // the leader when it was given
-	sendAt  smr.Time // the earliest time of the next attempt
-	takenBy *session // of the leader that has accepted it; a later leader may not know of it
+	target  *startedNode
+	asked   *startedNode // the leader when it was given
+	sendAt  smr.Time     // the earliest time of the next attempt
+	takenBy *session     // of the leader that has accepted it; a later leader may not know of it
 }
 
 // Request implements [cluster.Administrator]. A membership change must concern only one node.
-func (c *Cluster) Request(id smr.NodeID, q replica.Request) error {
+func (c *Started) Request(id smr.NodeID, q replica.Request) error {
 	c.Do(func() {
-		for _, n := range c.nodes {
+		for _, n := range c.started {
 			step := stepFor(n.ID, q)
 			isNew := c.order == nil || c.order.step != step || c.order.target != n
 			if step != "" && isNew {
-				c.order = &order{step: step, target: n, asked: c.nodes[id-1]}
+				c.order = &order{step: step, target: n, asked: c.started[id-1]}
 				c.objections.Final = false
 				c.ending.Disturb()
 				n.leaving = n.leaving || step == described.Remove
-				c.nodes[id-1].Waker.Wake()
+				c.started[id-1].Waker.Wake()
 			}
 		}
 	})
@@ -69,25 +67,25 @@ func stepFor(id smr.NodeID, q replica.Request) described.Step {
 }
 
 // Transfers implements [cluster.Dispatcher].
-func (c *Cluster) Transfers() bool {
+func (c *Started) Transfers() bool {
 	has := func(d *described.Description) bool { return d != nil && d.Lacks(fault.Transfer) == "" }
 	return has(c.Opts.Description) && (c.Opts.UpgradeTo == "" || has(c.Opts.NewDescription))
 }
 
 // Objections implements [cluster.Dispatcher].
-func (c *Cluster) Objections() (objections cluster.Objections) {
+func (c *Started) Objections() (objections cluster.Objections) {
 	c.Do(func() { objections = c.objections })
 	return objections
 }
 
 // Withdraw implements [cluster.Dispatcher].
-func (c *Cluster) Withdraw() {
+func (c *Started) Withdraw() {
 	c.Do(func() { c.order, c.objections = nil, cluster.Objections{} })
 }
 
 // administer takes the results of the server's requests for operations. If it leads, it also sends those that are due.
-func (n *node) administer(now smr.Time) {
-	c, s := n.cluster, n.session
+func (n *startedNode) administer(now smr.Time) {
+	c, s := n.owner, n.session
 	for len(s.finished) > 0 && n.session == s { // A result may show that the server itself has been removed.
 		(<-s.finished)()
 	}
@@ -109,7 +107,7 @@ func (n *node) administer(now smr.Time) {
 }
 
 // inBackground calls ask outside the event loop, and the function that it returns inside. busy is set meanwhile.
-func (n *node) inBackground(busy *bool, limit time.Duration, ask func(context.Context) func()) {
+func (n *startedNode) inBackground(busy *bool, limit time.Duration, ask func(context.Context) func()) {
 	s := n.session
 	*busy = true
 	s.running.Go(func() {
@@ -124,11 +122,11 @@ func (n *node) inBackground(busy *bool, limit time.Duration, ask func(context.Co
 	})
 }
 
-// sendOrder asks the server for the step of an order; see [node.inBackground].
-func (n *node) sendOrder(ctx context.Context, o *order) func() {
+// sendOrder asks the server for the step of an order; see [startedNode.inBackground].
+func (n *startedNode) sendOrder(ctx context.Context, o *order) func() {
 	failure := n.server.Operate(ctx, o.step, o.target.ID)
 	return func() {
-		c := n.cluster
+		c := n.owner
 		if failure == nil {
 			c.Record("%v has accepted the step %s for %v", n.ID, o.step, o.target.ID)
 			o.takenBy, n.session.listedAt = n.session, 0
@@ -146,12 +144,12 @@ func (n *node) sendOrder(ctx context.Context, o *order) func() {
 	}
 }
 
-// listMembers asks the server for its members; see [node.inBackground]. Only that list starts or stops a server,
+// listMembers asks the server for its members; see [startedNode.inBackground]. Only that list starts or stops a server,
 // apart from one that must run in order to join.
-func (n *node) listMembers(ctx context.Context) func() {
+func (n *startedNode) listMembers(ctx context.Context) func() {
 	list, err := n.server.Members(ctx)
 	return func() {
-		c := n.cluster
+		c := n.owner
 		if err != nil || n.Node != c.CurrentLeader || list.Membership == c.Members.Membership {
 			return
 		}
@@ -160,7 +158,7 @@ func (n *node) listMembers(ctx context.Context) func() {
 		c.ending.Disturb()
 		c.RequestMarker()
 		c.AnnounceMembers()
-		for _, other := range c.nodes {
+		for _, other := range c.started {
 			if list.Contains(other.ID) {
 				other.enter()
 			} else if other.leaving {
@@ -172,7 +170,7 @@ func (n *node) listMembers(ctx context.Context) func() {
 }
 
 // enter lets a node that has been added start, unless it already has.
-func (n *node) enter() {
+func (n *startedNode) enter() {
 	if n.Absent() && !n.leaving {
 		n.Enter()
 	}
@@ -181,17 +179,17 @@ func (n *node) enter() {
 // mayEnterAgain reports whether an added node that has exited gets another attempt. It may have asked a member that
 // did not know of it yet, or that a fault kept from answering. A node gets three attempts, and those that fail while a
 // fault is active do not count.
-func (n *node) mayEnterAgain() bool {
+func (n *startedNode) mayEnterAgain() bool {
 	const attempts = 3
-	if !n.cluster.Faulty() {
+	if !n.owner.Faulty() {
 		n.failedEntries++
 	}
 	return n.failedEntries < attempts
 }
 
 // enterAgain lets an added node that has exited start again after an election timeout, as a service manager would.
-func (n *node) enterAgain(why error) {
-	c := n.cluster
+func (n *startedNode) enterAgain(why error) {
+	c := n.owner
 	c.Record("%v %v before it had joined, and will be started again", n.ID, why)
 	n.firstExit = cmp.Or(n.firstExit, why.Error())
 	n.RecordUsage()
@@ -202,26 +200,17 @@ func (n *node) enterAgain(why error) {
 }
 
 // retire stops a node for good. A removed server that kept running could answer with old values.
-func (n *node) retire() {
+func (n *startedNode) retire() {
 	n.RecordUsage()
 	n.Leave()
 }
 
-// ReportEntries warns of the added nodes that needed several attempts.
-func (c *Cluster) ReportEntries(o *cluster.Outcome) {
-	for _, n := range c.nodes {
+// reportEntries warns of the added nodes that needed several attempts.
+func (c *Started) reportEntries(o *cluster.Outcome) {
+	for _, n := range c.started {
 		if n.firstExit != "" {
 			const format = "%v %s before it had joined, so its catch-up includes the wait for a further start"
 			o.Warn(result.WarnOther, fmt.Sprintf(format, n.ID, n.firstExit))
-		}
-	}
-}
-
-// CheckDepartures fails the run if a node has exited after a request for its removal, but was never removed.
-func (c *Cluster) CheckDepartures() {
-	for _, n := range c.nodes {
-		if n.earlyExit != "" && c.Members.Contains(n.ID) {
-			c.Refuse("%v is still a member, but %s", n.ID, n.earlyExit)
 		}
 	}
 }

@@ -6,28 +6,35 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
-	"github.com/consbench/consbench/bench/cluster/program/internal/host"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// node is the state of a server across its incarnations. It implements [gateway.Adapter].
+// node is the state of a server across its incarnations. It has the methods of [gateway.Adapter] that its kinds share.
 type node struct {
 	*gateway.Node
-	*host.Runner
 	cluster *Cluster
+	kind    nodeKind
+	layout  described.Layout
 	server  *described.Server
 
 	mayStart atomic.Bool // its turn in the start of the cluster has come
 
 	isConfirmedWitness atomic.Bool // it is a witness, and its requests under joined have succeeded in the start
 
-	starts, lastStart string // see [node.recordStart]
-	endSilence        func() // see [node.expectSilence]; nil before the first fault
-
-	tenure
 	incarnation
 }
+
+// nodeKind is what differs between a [startedNode] and a [runningNode].
+type nodeKind interface {
+	gateway.Adapter
+	// perform sends a request, and returns its answer. It runs in the worker's goroutine.
+	perform(s *session, w *worker, j *job) gateway.Answer
+	// takePoll is told whether the server has responded to a poll, and reports whether that poll decides its role.
+	takePoll(responded bool) (decides bool)
+}
+
+func (n *node) setKind(kind nodeKind) { n.kind, n.Adapter = kind, kind }
 
 // incarnation is the state of a server that a crash discards.
 type incarnation struct {
@@ -46,15 +53,9 @@ func (n *node) HasRoom() bool { return true }
 func (n *node) formsCluster() bool { return n.Life == 1 && !n.layout.Adds }
 
 // Iterate implements [gateway.Adapter]. Every request has a time limit, so it needs no watchdog.
-func (n *node) Iterate(began smr.Time) (wake smr.Time, err error) {
+func (n *node) Iterate(smr.Time) (wake smr.Time, err error) {
 	c := n.cluster
 	if n.Life == 0 && n.mayStart.Load() && c.lifetime.Err() == nil {
-		n.Open()
-	}
-	if n.Entering() && !n.Up() && !n.Struck() {
-		if began < n.entersAt {
-			return n.entersAt, nil
-		}
 		n.Open()
 	}
 	if n.session == nil {
@@ -67,7 +68,7 @@ func (n *node) Iterate(began smr.Time) (wake smr.Time, err error) {
 		return smr.Never, err
 	}
 	if closed != nil {
-		return smr.Never, n.exited(closed)
+		return smr.Never, closed
 	}
 	wake = n.follow(now)
 	if n.IsWitness() {
@@ -82,27 +83,10 @@ func (n *node) Iterate(began smr.Time) (wake smr.Time, err error) {
 		return wake, nil
 	}
 	wake = min(wake, n.pollStatus(now), n.Serve(now))
-	n.administer(now)
 	if c.Opts.Measured.Has(now) {
 		c.Busy += c.Now() - now
 	}
 	return wake, nil
-}
-
-// exited handles the end of the server. It returns why if that end is a failure.
-func (n *node) exited(why error) error {
-	switch {
-	case n.Terminating():
-		n.HasShutDown = true
-	case n.leaving:
-		n.earlyExit = why.Error() + n.Process.Stderr.Describe("output")
-		n.retire()
-	case n.Entering() && n.mayEnterAgain():
-		n.enterAgain(why)
-	default:
-		return why
-	}
-	return nil
 }
 
 // answers reports whether a node that is up has finished its start. A learner may be unable to serve requests.
@@ -122,15 +106,13 @@ func (n *node) contact() cluster.Contact {
 	return cluster.Reporting
 }
 
-// CompleteStatus adds to the status of all nodes what the gateway does not know.
-func (c *Cluster) CompleteStatus(all []cluster.ReplicaStatus) {
+// Statuses is like [gateway.Gateway.Statuses], and adds what the gateway does not know.
+func (c *Cluster) Statuses() []cluster.ReplicaStatus {
+	all := c.Gateway.Statuses()
 	for i, n := range c.nodes {
 		all[i].Starting = n.Up() && !n.answers()
 		all[i].Contact = n.contact()
-		if c.running != nil { // The gateway takes such a node to be up during its faults.
-			all[i].Up = all[i].Up && !n.HasFault(cluster.ReplicaCrash)
-			all[i].Live = all[i].Up && !n.HasFault(cluster.ReplicaPause)
-		}
 	}
 	c.describeWitnesses(all)
+	return all
 }

@@ -27,10 +27,7 @@ func (c *Cluster) pollIntervals() (usual, urgent smr.Time) {
 	if c.description.PollsCommand {
 		return smr.Time(time.Second), smr.Time(100 * time.Millisecond)
 	}
-	if c.running != nil { // The servers have other users.
-		return smr.Time(100 * time.Millisecond), smr.Time(25 * time.Millisecond)
-	}
-	return smr.Time(50 * time.Millisecond), smr.Time(10 * time.Millisecond)
+	return c.usualPoll, c.urgentPoll
 }
 
 // pollStatus takes the result of the last poll, and starts the next one if it is due. It returns when to look again.
@@ -74,9 +71,7 @@ func (c *Cluster) awaitsLeader(now smr.Time) bool {
 // to lead, and a run is never judged by them.
 func (n *node) polled(p poll) {
 	c := n.cluster
-	if c.running != nil {
-		n.noteContact(!p.failed)
-	} else if p.failed && !c.Faulty() { // A busy leader is still the leader, unless the user may have caused a fault.
+	if !n.kind.takePoll(!p.failed) {
 		return
 	}
 	if !p.failed {

@@ -2,6 +2,7 @@ package servers
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -16,7 +17,7 @@ import (
 )
 
 // Launch implements [gateway.Adapter].
-func (n *node) Launch() error {
+func (n *startedNode) Launch() error {
 	n.allowAnswers()
 	if err := cmp.Or(n.Prepare(), n.describeAgain()); err != nil {
 		return err
@@ -30,8 +31,11 @@ func (n *node) Launch() error {
 	return nil
 }
 
+// errEnded closes the inbox of a session whose process has ended.
+var errEnded = errors.New("ended by itself")
+
 // watchProcess ends the session when the process has ended.
-func (n *node) watchProcess() {
+func (n *startedNode) watchProcess() {
 	s, p := n.session, n.Process
 	s.running.Go(func() {
 		<-p.Exited()
@@ -40,13 +44,13 @@ func (n *node) watchProcess() {
 		if p.Terminated() {
 			n.verifyShutdown()
 		}
-		s.inbox.close(fmt.Errorf("ended by itself (%v)", p.Exit()))
+		s.inbox.close(fmt.Errorf("%w (%v)", errEnded, p.Exit()))
 		n.Waker.Wake()
 	})
 }
 
 // Halt implements [gateway.Adapter].
-func (n *node) Halt() {
+func (n *startedNode) Halt() {
 	n.StopProcess(func() {
 		n.session.workers.dismiss()
 		n.session.running.Wait()
@@ -57,19 +61,19 @@ func (n *node) Halt() {
 }
 
 // Pause implements [host.Signals].
-func (n *node) Pause() {
+func (n *startedNode) Pause() {
 	n.Runner.Pause()
 	n.expectSilence("pause")
 }
 
 // Resume implements [host.Signals].
-func (n *node) Resume() {
+func (n *startedNode) Resume() {
 	n.allowAnswers()
 	n.Runner.Resume()
 }
 
 // Explain implements [gateway.Adapter].
-func (n *node) Explain(err error) error {
+func (n *startedNode) Explain(err error) error {
 	starved := n.Process.WasKilled()
 	n.Process.End() // That completes its output.
 	n.logExit()
@@ -82,7 +86,7 @@ func (n *node) Explain(err error) error {
 
 // describe gives a node that is down the commands and the requests of a description. It writes only the files that
 // differ from those of the previous one, because the server may have changed the others.
-func (n *node) describe(d *described.Description) error {
+func (n *startedNode) describe(d *described.Description) error {
 	server, err := d.Server(&n.layout, n.ID)
 	if err != nil {
 		return err
@@ -101,8 +105,8 @@ func (n *node) describe(d *described.Description) error {
 
 // describeAgain is called before each start. A node that is being added needs the current members, and an upgraded one
 // the new description.
-func (n *node) describeAgain() error {
-	c := n.cluster
+func (n *startedNode) describeAgain() error {
+	c := n.owner
 	d := c.Opts.Description
 	if n.Upgraded {
 		d = c.Opts.NewDescription
@@ -126,10 +130,10 @@ func (n *node) describeAgain() error {
 }
 
 // serverCommands returns the shell commands of the latest incarnation of a described server.
-func (n *node) serverCommands() []string { return n.commandsOf(n.server) }
+func (n *startedNode) serverCommands() []string { return n.commandsOf(n.server) }
 
 // commandsOf returns those of the commands of s that the latest incarnation uses.
-func (n *node) commandsOf(s *described.Server) []string {
+func (n *startedNode) commandsOf(s *described.Server) []string {
 	if n.Life > 1 && !n.Entering() {
 		return s.Restart
 	}
@@ -137,7 +141,7 @@ func (n *node) commandsOf(s *described.Server) []string {
 }
 
 // serverSpec says how to start the latest incarnation of a described server.
-func (n *node) serverSpec() processes.Spec {
+func (n *startedNode) serverSpec() processes.Spec {
 	d := n.server.Description
 	prelude := "exec >&2; cd " + shellword.QuotePOSIX(d.Dir()) + " || exit\n"
 	spec := processes.Spec{Commands: lists.Map(n.serverCommands(), func(c string) []string { return process.InShell(prelude, c) })}
@@ -149,7 +153,7 @@ func (n *node) serverSpec() processes.Spec {
 }
 
 // logExit adds to the output of a node that has ended which of its commands did so first, if it has several.
-func (n *node) logExit() {
+func (n *startedNode) logExit() {
 	if len(n.serverCommands()) == 1 {
 		return
 	}
@@ -162,7 +166,7 @@ func (n *node) logExit() {
 }
 
 // serverAdvice returns the likely fix for a server that has exited, or "".
-func (n *node) serverAdvice() string {
+func (n *startedNode) serverAdvice() string {
 	d := n.server.Description
 	switch n.Process.Exit().ExitStatus() {
 	case 0:
@@ -171,7 +175,7 @@ func (n *node) serverAdvice() string {
 		return "Install the program, or give its path relative to " + d.Path + "."
 	}
 	if !d.UsesDir {
-		return n.cluster.dirAdvice()
+		return n.owner.dirAdvice()
 	}
 	return ""
 }

@@ -11,6 +11,8 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
+	"github.com/consbench/consbench/bench/cluster/program/internal/host"
+	"github.com/consbench/consbench/bench/cluster/program/internal/options"
 	"github.com/consbench/consbench/bench/cluster/program/internal/phrase"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
@@ -19,10 +21,12 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// running is the state of a cluster that consbench has not started. Its nodes are up for the whole run, whatever happens
+// Running is a cluster that consbench has not started. Its nodes are up for the whole run, whatever happens
 // to their servers, so a fault of the schedule and one by hand look the same to the clients and to the polls.
-type running struct {
+type Running struct {
+	*Cluster
 	*described.Visit
+	options *options.Running
 	strikes
 
 	// hasBacklog is set from a request that has failed or was very slow until one finds a free connection. Meanwhile, a
@@ -33,14 +37,17 @@ type running struct {
 
 	lostConnection atomic.Bool // a server has closed an idle connection of the clients
 
-	reconnect sync.Once // before the first request after the load
+	reconnection sync.Once // before the first request after the load
 
 	leave    sync.Once
 	leftover string // see [result.Running.Leftover]
 }
 
-// runningNode is the [gateway.Adapter] of a server without a process.
-type runningNode struct{ *node }
+// runningNode is a server without a process. It implements [nodeKind].
+type runningNode struct {
+	*node
+	owner *Running
+}
 
 // Launch implements [gateway.Adapter].
 func (n runningNode) Launch() error {
@@ -57,39 +64,75 @@ func (n runningNode) Halt() {
 	n.incarnation = incarnation{}
 }
 
+// Terminating implements [gateway.Adapter].
+func (n runningNode) Terminating() bool { return false }
+
 // Impaired implements [gateway.Adapter].
 func (n runningNode) Impaired() bool { return n.Struck() || n.Unreachable() }
 
 // Explain implements [gateway.Adapter].
 func (n runningNode) Explain(err error) error { return fmt.Errorf("%v %w", n.ID, err) }
 
-// describeRunning gives each node the requests to its endpoint, and tells the user what the run will write.
-func (c *Cluster) describeRunning() error {
-	o := c.Opts.Running
-	c.running = &running{Visit: described.NewVisit(o.Endpoints, o.Pace), strikes: newStrikes(o)}
+// NewRunning gives each node of the gateway the requests to its endpoint, and tells the user what the run will write.
+func NewRunning(h *host.Host) (*Running, error) {
+	shared, err := newCluster(h)
+	if err != nil {
+		return nil, err
+	}
+	o := h.Opts.Running
+	c := &Running{Cluster: shared, Visit: described.NewVisit(o.Endpoints, o.Pace), options: o, strikes: newStrikes(o)}
+	c.usualPoll, c.urgentPoll = smr.Time(100*time.Millisecond), smr.Time(25*time.Millisecond) // The servers have other users.
+	c.OnMove = c.clientsMoved
 	c.claims.excused = true // A fault by hand can come at any time.
 	for _, n := range c.nodes {
-		n.Adapter, n.layout = runningNode{n}, c.running.Layout()
-		if err := n.describe(c.description); err != nil {
-			return err
+		n.setKind(runningNode{n, c})
+		n.layout = c.Layout()
+		if n.server, err = c.description.Server(&n.layout, n.ID); err != nil {
+			return nil, err
 		}
 	}
 	if o.Announce != nil {
 		o.Announce(fmt.Sprintf("run ID %s: %s.\nThe clients use at most %d connections to each address.\n"+
 			"consbench removes the data at the end, also after Ctrl-C. If it is killed, send:\n%s",
-			c.running.RunID, o.Plan, c.description.Connections, c.cleanupRequests()))
+			c.RunID, o.Plan, c.description.Connections, c.cleanupRequests()))
 	}
-	return nil
+	return c, nil
+}
+
+// StartNodes begins to try the requests in the background. MySQL blocks a host that often connects without a login, so
+// nothing only knocks.
+func (c *Running) StartNodes() {
+	allowStart(c.nodes...)
+	c.beginForming(c.try, func(f *described.Failure) error { return fmt.Errorf("%w%s", f, c.exchange(f)) })
+}
+
+// Statuses is like [Cluster.Statuses], but shows the faults, during which the gateway takes a node to be up.
+func (c *Running) Statuses() []cluster.ReplicaStatus {
+	all := c.Cluster.Statuses()
+	for i, n := range c.nodes {
+		all[i].Up = n.Up() && !n.HasFault(cluster.ReplicaCrash)
+		all[i].Live = n.Up() && !n.Struck()
+	}
+	return all
+}
+
+// clientsMoved is [gateway.Gateway.OnMove].
+func (c *Running) clientsMoved(from, to *gateway.Node) {
+	c.Cluster.clientsMoved(from, to)
+	if from != nil {
+		c.nodes[from.ID-1].session.freeConnections()
+		c.nodes[to.ID-1].session.freeConnections()
+	}
 }
 
 // notify tells the user of a problem at once, unless text is empty.
-func (c *Cluster) notify(text string) {
+func (c *Running) notify(text string) {
 	if text != "" && c.Opts.Notify != nil {
 		c.Opts.Notify(text)
 	}
 }
 
-func (c *Cluster) cleanupRequests() string {
+func (c *Running) cleanupRequests() string {
 	return "  " + strings.ReplaceAll(c.nodes[0].server.CleanupRequests(), "\n", "\n  ")
 }
 
@@ -105,7 +148,7 @@ const (
 
 // runningLimit returns how long a running server may take to reply. A database keeps the session of a statement that
 // its client has abandoned, so a short limit would use up the connections of its other users.
-func (c *Cluster) runningLimit() time.Duration {
+func (c *Running) runningLimit() time.Duration {
 	const defaultTimeout, least = time.Second, 2 * time.Second
 	if c.description.UsesSQL {
 		return c.requestLimit()
@@ -117,13 +160,12 @@ func (c *Cluster) runningLimit() time.Duration {
 	return max(least, timeout)
 }
 
-// performGently is [node.perform] for a running server.
-func (n *node) performGently(s *session, w *worker, j *job) gateway.Answer {
-	c, r := n.cluster, n.cluster.running
+func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
+	c := n.owner
 	if j.isFinal { // The checks must see the server that a new client gets.
-		r.reconnect.Do(c.reconnect)
+		c.reconnection.Do(c.reconnect)
 	}
-	if j.isFinal && !r.AwaitTurn(s.ctx) || !c.acquireGently(s, j) {
+	if j.isFinal && !c.AwaitTurn(s.ctx) || !c.acquireGently(s, j) {
 		return noConnection
 	}
 	began := time.Now() // A request that had little time left would only be abandoned.
@@ -137,30 +179,30 @@ func (n *node) performGently(s *session, w *worker, j *job) gateway.Answer {
 		<-s.connections
 	}
 	if j.isClient && (hasFailed || took > slowRequest) {
-		r.hasBacklog.Store(true)
+		c.hasBacklog.Store(true)
 		c.ending.Disturb()
 	}
 	if j.isClient && a.FoundClosed {
-		r.lostConnection.Store(true)
+		c.lostConnection.Store(true)
 	}
 	if j.isClient && hasFailed && j.due < c.Opts.Measured.From() {
-		r.failedEarly.Store(true)
+		c.failedEarly.Store(true)
 	}
 	if j.isClient && a.Outcome == described.Unknown && took >= c.runningLimit() {
-		r.timeouts.Add(1)
+		c.timeouts.Add(1)
 	}
 	n.countConnection(j, &a)
 	return answerOf(a)
 }
 
-func (c *Cluster) reconnect() {
+func (c *Running) reconnect() {
 	for _, n := range c.nodes {
 		n.server.Reconnect()
 	}
 }
 
-// acquireGently is [Cluster.acquire] for a running server.
-func (c *Cluster) acquireGently(s *session, j *job) bool {
+// acquireGently is [Started.acquire] for a running server.
+func (c *Running) acquireGently(s *session, j *job) bool {
 	isMeasured := j.isClient && c.Opts.Measured.Has(j.due)
 	if isMeasured {
 		c.Writing.Add(1, max(c.Now()-j.due, 0))
@@ -168,71 +210,89 @@ func (c *Cluster) acquireGently(s *session, j *job) bool {
 	select {
 	case s.connections <- struct{}{}:
 		if j.isClient && len(s.connections) == 1 {
-			c.running.hasBacklog.Store(false)
+			c.hasBacklog.Store(false)
 		}
 		return true
 	default:
 	}
 	acquired := s.awaitConnection(j.ctx, time.Now().Add(c.runningLimit()))
-	if isMeasured && acquired && !c.running.hasBacklog.Load() {
+	if isMeasured && acquired && !c.hasBacklog.Load() {
 		c.connections.queued.Add(1)
 	}
 	return acquired
 }
 
-// noteContact is called with the result of each poll of a running server.
-func (n *node) noteContact(responded bool) {
+// takePoll lets every poll count, because the user may have caused a fault.
+func (n runningNode) takePoll(responded bool) bool {
 	c := n.cluster
 	if n.NoteContact(responded) {
 		c.ending.Disturb()
 		c.RequestMarker()
 	}
+	return true
 }
 
-// Leave ends the faults that are still in force, and removes the data of the run. The nodes must have ended.
-func (c *Cluster) Leave() {
-	c.running.leave.Do(func() {
+// End ends the nodes and the faults that are still in force, and removes the data of the run.
+func (c *Running) End() {
+	c.Cluster.End()
+	c.leave.Do(func() {
 		c.restoreAll()
 		c.cleanUp()
 	})
 }
 
-func (c *Cluster) cleanUp() {
-	r := c.running
+// Leave implements [cluster.Leaver].
+func (c *Running) Leave() result.Health {
+	c.End()
+	return c.health
+}
+
+func (c *Running) cleanUp() {
 	servers := lists.Map(c.nodes, func(n *node) *described.Server { return n.server })
-	f := r.CleanUp(context.Background(), servers)
+	f := c.Visit.CleanUp(context.Background(), servers)
 	for _, s := range servers {
 		s.Disconnect()
 	}
-	r.leftover = ""
+	c.leftover = ""
 	if f != nil {
 		problem := c.noteLeftover(fmt.Sprintf("%v %s (%s)", f.Node, f.What, c.quote(f.Reply)))
 		repair := lists.Map(strings.Split(servers[0].CleanupRequests(), "\n"), func(text string) string { return "send " + text })
-		r.health = append(r.health, result.FailedCleanup(problem, repair...))
-		c.notify(r.leftover)
+		c.health = append(c.health, result.FailedCleanup(problem, repair...))
+		c.notify(c.leftover)
 	}
 }
 
 // noteLeftover records why the data of the run may be left, and returns that without the requests that remove it.
-func (c *Cluster) noteLeftover(reason string) (problem string) {
-	problem = fmt.Sprintf("data with the run ID %s may be left, because %s", c.running.RunID, reason)
-	c.running.leftover = problem + "; to remove it, send:\n" + c.cleanupRequests()
+func (c *Running) noteLeftover(reason string) (problem string) {
+	problem = fmt.Sprintf("data with the run ID %s may be left, because %s", c.RunID, reason)
+	c.leftover = problem + "; to remove it, send:\n" + c.cleanupRequests()
 	return problem
 }
 
-// Health returns the faults that could not be ended, and a cleanup that has failed. It is valid after [Cluster.Leave].
-func (c *Cluster) Health() result.Health { return c.running.health }
-
-// ReportInterim adds to o what is known about running servers before the final checks and the cleanup.
-func (c *Cluster) ReportInterim(o *cluster.Outcome) {
-	o.QuorumRule, o.PresumedLeader = c.quorumRule(), len(c.nodes) == 1
-	c.noteLeftover("the cleanup had not begun when this result was saved")
-	o.Warn(result.WarnExternalCluster, strings.Join(strings.Fields(c.running.leftover), " "))
+// ReportInterim implements [cluster.InterimReporter].
+func (c *Running) ReportInterim(use func(*cluster.Outcome)) {
+	c.Do(func() {
+		o := &cluster.Outcome{LostWrites: c.LostWrites(), QuorumRule: c.quorumRule(), PresumedLeader: len(c.nodes) == 1}
+		c.noteLeftover("the cleanup had not begun when this result was saved")
+		o.Warn(result.WarnExternalCluster, strings.Join(strings.Fields(c.leftover), " "))
+		c.reportLeaders(o)
+		o.Hidden = append(o.Hidden, result.AspectTimers) // Running servers have their own timeouts.
+		c.ReportTransport(o)
+		o.AddFacts = func(run *result.Run) { c.AddFacts(o, run) }
+		use(o)
+	})
 }
 
-// reportRunning adds to o what is particular to running servers.
-func (c *Cluster) reportRunning(o *cluster.Outcome) {
-	r, d := c.running, c.description
+// Soundness returns the check of the start, because the processes of the servers are not visible.
+func (c *Running) Soundness() result.Check {
+	return result.Check{Name: "unused keys", OK: true, Detail: "the keys that were read before the first write had no value"}
+}
+
+// Report adds to o what is particular to running servers.
+func (c *Running) Report(o *cluster.Outcome) { c.report(o, c.reportRunning) }
+
+func (c *Running) reportRunning(o *cluster.Outcome) {
+	d := c.description
 	o.Files = map[string]string{cluster.DescriptionFile: d.Text()}
 	c.reportStrikes(o)
 	if len(c.nodes) == 1 {
@@ -240,20 +300,20 @@ func (c *Cluster) reportRunning(o *cluster.Outcome) {
 		o.Setup = append(o.Setup, "the nodes behind the address, their leader and their end state are unknown")
 	}
 	o.Setup = append(o.Setup, "the servers' CPU time, memory and syncs are unknown")
-	if r.leftover == "" {
-		o.Setup = append(o.Setup, "the data of run ID "+r.RunID+" was removed")
+	if c.leftover == "" {
+		o.Setup = append(o.Setup, "the data of run ID "+c.RunID+" was removed")
 	}
-	if away := lists.Filter(c.nodes, func(n *node) bool { return n.Unreachable() }); len(away) > 0 && r.leftover == "" {
+	if away := lists.Filter(c.nodes, func(n *node) bool { return n.Unreachable() }); len(away) > 0 && c.leftover == "" {
 		names := phrase.AndList(lists.Map(away, func(n *node) string { return n.ID.String() }))
 		o.Warn(result.WarnExternalCluster, "the cleanup did not reach "+names+
-			", which may keep the data of run ID "+r.RunID+" unless it rejoins as a follower")
+			", which may keep the data of run ID "+c.RunID+" unless it rejoins as a follower")
 	}
 	c.warnOfFormerServer(o)
-	if r.failedEarly.Load() {
+	if c.failedEarly.Load() {
 		o.Warn(result.WarnExternalCluster, "requests failed during the warm-up, and an outage at that time is in no figure; "+
 			"cause a failover only once consbench is measuring")
 	}
-	if n := r.timeouts.Load(); n > 0 && !d.FindsLeader { // Otherwise the polls have moved the clients on.
+	if n := c.timeouts.Load(); n > 0 && !d.FindsLeader { // Otherwise the polls have moved the clients on.
 		limit := workload.FormatDuration(c.runningLimit())
 		o.Warn(result.WarnOther, fmt.Sprintf("%s of the requests got no reply, and each held its connection for %s; "+
 			"a client that gives up sooner may see an outage that is shorter by up to that time", workload.Count(n), limit))
@@ -261,29 +321,31 @@ func (c *Cluster) reportRunning(o *cluster.Outcome) {
 }
 
 // warnOfFormerServer says what is known about a server to which the only address no longer leads.
-func (c *Cluster) warnOfFormerServer(o *cluster.Outcome) {
-	r, losses := c.running, c.LostWrites()
+func (c *Running) warnOfFormerServer(o *cluster.Outcome) {
+	losses := c.LostWrites()
 	hasLoss := losses != nil && slices.ContainsFunc(losses.Leaders, func(at result.LostAt) bool { return at.Lost > 0 })
 	switch {
-	case len(c.nodes) > 1 || r.leftover != "":
-	case r.FoundFormer:
+	case len(c.nodes) > 1 || c.leftover != "":
+	case c.FoundFormer:
 		o.Warn(result.WarnExternalCluster, "the address led to another server at the end, while open connections stayed with the "+
 			"former one, which still served them; the final reads went to the new server, and the cleanup to both")
 	case hasLoss && !c.wasUndisturbed():
 		o.Warn(result.WarnExternalCluster, "the cleanup reached only the server that is now behind the address; "+
-			"the former one may keep the data of run ID "+r.RunID+" unless it rejoins as a follower")
+			"the former one may keep the data of run ID "+c.RunID+" unless it rejoins as a follower")
 	}
 }
 
 // wasUndisturbed returns [result.Running.Undisturbed].
-func (c *Cluster) wasUndisturbed() bool {
-	return !c.ClientsGotErrors() && !c.running.lostConnection.Load() && !c.running.FoundFormer
+func (c *Running) wasUndisturbed() bool {
+	return !c.ClientsGotErrors() && !c.lostConnection.Load() && !c.FoundFormer
 }
 
-// addRunningFacts adds the ID of the run, the changes of leader and the nodes that a fault has left out of service.
-func (c *Cluster) addRunningFacts(run *result.Run) {
-	facts := &result.Running{RunID: c.running.RunID, Leftover: c.running.leftover}
-	facts.Undisturbed, facts.NoFailoverExpected = c.wasUndisturbed(), c.Opts.Running.NoFailover
+// AddFacts is like [Cluster.AddFacts], and adds the ID of the run, the changes of leader and the nodes that a fault has
+// left out of service.
+func (c *Running) AddFacts(o *cluster.Outcome, run *result.Run) {
+	c.Cluster.AddFacts(o, run)
+	facts := &result.Running{RunID: c.RunID, Leftover: c.leftover}
+	facts.Undisturbed, facts.NoFailoverExpected = c.wasUndisturbed(), c.options.NoFailover
 	start, former := c.Opts.Measured.From(), smr.None
 	for _, s := range c.successions {
 		if former != smr.None && s.seen > start {
@@ -292,5 +354,5 @@ func (c *Cluster) addRunningFacts(run *result.Run) {
 		}
 		former = s.leader
 	}
-	run.Running, run.Health = facts, c.running.health
+	run.Running, run.Health = facts, c.health
 }

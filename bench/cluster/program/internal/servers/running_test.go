@@ -20,7 +20,8 @@ func TestTimeoutChangesTheLimitOfARequest(t *testing.T) {
 		{false, 5 * time.Second, 5 * time.Second},
 		{true, 500 * time.Millisecond, 10 * time.Second},
 	} {
-		c := &Cluster{Host: &host.Host{Gateway: new(gateway.Gateway)}, description: &described.Description{UsesSQL: tc.usesSQL}}
+		c := &Running{Cluster: &Cluster{Host: &host.Host{Gateway: new(gateway.Gateway)}}}
+		c.description = &described.Description{UsesSQL: tc.usesSQL}
 		c.Opts.Clients.Timeout = smr.Time(tc.timeout)
 		if got := c.runningLimit(); got != tc.want {
 			t.Errorf("%+v: the limit is %v", tc, got)

@@ -12,8 +12,8 @@ var stageNames = [...]string{described.Starting: "not started yet", described.St
 
 // StartProgress implements [cluster.Starter]. It gives no advice, because a slow start looks like a mistake until it
 // succeeds.
-func (c *Cluster) StartProgress() string {
-	if c.founders.Load() == nil || c.running != nil {
+func (c *Started) StartProgress() string {
+	if c.founders.Load() == nil {
 		return ""
 	}
 	var nodes [len(stageNames)][]string

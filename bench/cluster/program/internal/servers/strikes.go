@@ -58,18 +58,24 @@ func newStrikes(o *options.Running) strikes {
 	return strikes{hooks: shell.NewHooks(o.Hooks, addresses), active: map[strikeKey]*strike{}}
 }
 
-// Strike injects a fault into a running server. A [cluster.LinkFailure] disconnects f.Node completely. It runs outside
+// Supports implements [cluster.System].
+func (c *Running) Supports(kind cluster.FaultKind) bool { return strikeNouns[kind] != "" }
+
+// DisconnectsNodes implements [cluster.Disconnector].
+func (c *Running) DisconnectsNodes() bool { return true }
+
+// Inject implements [cluster.System]. A [cluster.LinkFailure] disconnects f.Node completely. It runs outside
 // the event loop.
-func (c *Cluster) Strike(f cluster.Fault) error {
-	r, key := c.running, strikeKey{f.Kind, f.Node}
-	if s := r.active[key]; s != nil {
+func (c *Running) Inject(f cluster.Fault) error {
+	key := strikeKey{f.Kind, f.Node}
+	if s := c.active[key]; s != nil {
 		s.users++
 		return nil
 	}
-	if !r.hooks.Supports(f.Kind) {
+	if !c.hooks.Supports(f.Kind) {
 		return cluster.ErrUnsupported
 	}
-	if f.Kind == cluster.ReplicaPause && r.active[strikeKey{cluster.ReplicaCrash, f.Node}] != nil {
+	if f.Kind == cluster.ReplicaPause && c.active[strikeKey{cluster.ReplicaCrash, f.Node}] != nil {
 		return nil // The injector repeats the pause after the restart.
 	}
 	if f.Kind == cluster.ReplicaCrash { // Container engines do not kill a paused container.
@@ -79,20 +85,20 @@ func (c *Cluster) Strike(f cluster.Fault) error {
 	}
 	c.HadFault.Store(true)
 	s := c.watchEffect(key)
-	if err := r.hooks.Strike(f.Kind, f.Node, r.Endpoints[f.Node-1].Name); err != nil {
+	if err := c.hooks.Strike(f.Kind, f.Node, c.Endpoints[f.Node-1].Name); err != nil {
 		s.stop()
 		return err
 	}
-	s.began, r.active[key] = c.Now(), s
-	r.struck = append(r.struck, f.Node)
+	s.began, c.active[key] = c.Now(), s
+	c.struck = append(c.struck, f.Node)
 	c.markStruck(key, true)
 	return nil
 }
 
-// Restore ends a fault that [Cluster.Strike] has injected.
-func (c *Cluster) Restore(f cluster.Fault) error {
+// Heal ends a fault that [Running.Inject] has injected.
+func (c *Running) Heal(f cluster.Fault) error {
 	key := strikeKey{f.Kind, f.Node}
-	if s := c.running.active[key]; s != nil && s.users > 1 {
+	if s := c.active[key]; s != nil && s.users > 1 {
 		s.users--
 		return nil
 	}
@@ -100,15 +106,14 @@ func (c *Cluster) Restore(f cluster.Fault) error {
 }
 
 // restore runs the command that undoes a fault, if that is in force.
-func (c *Cluster) restore(key strikeKey) error {
-	r := c.running
-	s := r.active[key]
+func (c *Running) restore(key strikeKey) error {
+	s := c.active[key]
 	if s == nil {
 		return nil
 	}
-	delete(r.active, key)
+	delete(c.active, key)
 	c.judgeEffect(key, s)
-	err := r.hooks.Restore(key.kind, key.node)
+	err := c.hooks.Restore(key.kind, key.node)
 	if err != nil {
 		text := fmt.Sprintf("its %s could not be ended: %v", strikeNouns[key.kind], err)
 		c.noteUnhealed(key.node, text)
@@ -121,25 +126,25 @@ func (c *Cluster) restore(key strikeKey) error {
 }
 
 // restoreAll ends the faults that the run has left in force.
-func (c *Cluster) restoreAll() {
-	for _, key := range slices.Collect(maps.Keys(c.running.active)) {
+func (c *Running) restoreAll() {
+	for _, key := range slices.Collect(maps.Keys(c.active)) {
 		_ = c.restore(key) // It has told the user.
 	}
 }
 
-func (c *Cluster) noteUnhealed(id smr.NodeID, problem string) {
-	r, name := c.running, c.endpointName(id)
-	r.effects.Unhealed = append(r.effects.Unhealed, name+": "+problem)
-	r.health = append(r.health, result.MemberHealth{Name: name, Problem: problem})
+func (c *Running) noteUnhealed(id smr.NodeID, problem string) {
+	name := c.endpointName(id)
+	c.effects.Unhealed = append(c.effects.Unhealed, name+": "+problem)
+	c.health = append(c.health, result.MemberHealth{Name: name, Problem: problem})
 }
 
 // endpointName returns what messages call a running server, such as "n2 (pg-1)".
-func (c *Cluster) endpointName(id smr.NodeID) string {
-	return fmt.Sprintf("%v (%s)", id, c.running.Endpoints[id-1].Name)
+func (c *Running) endpointName(id smr.NodeID) string {
+	return fmt.Sprintf("%v (%s)", id, c.Endpoints[id-1].Name)
 }
 
 // markStruck tells the gateway and the watch of the end state that a fault has begun or ended.
-func (c *Cluster) markStruck(key strikeKey, isActive bool) {
+func (c *Running) markStruck(key strikeKey, isActive bool) {
 	change := -1
 	if isActive {
 		change = 1
@@ -175,7 +180,7 @@ const (
 )
 
 // watchEffect asks a server until it shows the effect of a fault that is about to begin.
-func (c *Cluster) watchEffect(key strikeKey) *strike {
+func (c *Running) watchEffect(key strikeKey) *strike {
 	server, s := c.nodes[key.node-1].server, &strike{users: 1}
 	var ctx context.Context
 	ctx, s.stop = context.WithCancel(c.lifetime)
@@ -199,7 +204,7 @@ func (c *Cluster) watchEffect(key strikeKey) *strike {
 }
 
 // seemsIsolated reports whether a server that still responds has left the cluster, or competes with another leader.
-func (c *Cluster) seemsIsolated(ctx context.Context, server *described.Server) bool {
+func (c *Running) seemsIsolated(ctx context.Context, server *described.Server) bool {
 	seen := server.Look(ctx, c.expectedVoters())
 	otherLeads := func(other *node) bool {
 		status, _ := other.server.Status(ctx)
@@ -210,32 +215,31 @@ func (c *Cluster) seemsIsolated(ctx context.Context, server *described.Server) b
 
 // judgeEffect records it if a fault that is about to end has shown no effect. A command may return before it has taken
 // effect, so only an answer near the end of the fault proves that. An isolated server may answer in any case.
-func (c *Cluster) judgeEffect(key strikeKey, s *strike) {
+func (c *Running) judgeEffect(key strikeKey, s *strike) {
 	s.stop()
 	s.watching.Wait()
-	r, name, now := c.running, c.endpointName(key.node), c.Now()
+	name, now := c.endpointName(key.node), c.Now()
 	answeredLate := s.answeredAt > max(s.began+(now-s.began)/2, now-smr.Time(silenceLimit/2))
 	switch {
 	case s.hadEffect:
 	case answeredLate && key.kind != cluster.LinkFailure:
-		why := fmt.Sprintf("%s kept working after the command of %s", name, c.Opts.Running.Hooks[key.kind].BeginName)
-		r.effects.Ineffective = append(r.effects.Ineffective, cluster.Ineffective{Kind: key.kind, Node: key.node, At: s.began, Why: why})
+		why := fmt.Sprintf("%s kept working after the command of %s", name, c.options.Hooks[key.kind].BeginName)
+		c.effects.Ineffective = append(c.effects.Ineffective, cluster.Ineffective{Kind: key.kind, Node: key.node, At: s.began, Why: why})
 	default:
-		r.unverified = append(r.unverified, fmt.Sprintf("the %s of %s could not be verified, because it was too short, "+
+		c.unverified = append(c.unverified, fmt.Sprintf("the %s of %s could not be verified, because it was too short, "+
 			"or because neither status nor joined showed an effect", strikeNouns[key.kind], name))
 	}
 }
 
 // reportStrikes adds to o what is known about the effect and the end of the faults. o must have its end state.
-func (c *Cluster) reportStrikes(o *cluster.Outcome) {
-	r := c.running
+func (c *Running) reportStrikes(o *cluster.Outcome) {
 	if o.EndState != nil && !o.EndState.Early {
 		for _, n := range o.EndState.Nodes {
-			if id := smr.NodeID(n.Node); n.State == result.NodeSilent && slices.Contains(r.struck, id) {
+			if id := smr.NodeID(n.Node); n.State == result.NodeSilent && slices.Contains(c.struck, id) {
 				c.noteUnhealed(id, "it has not responded since its fault ended")
 			}
 		}
 	}
-	o.Faults = &r.effects
-	o.Warn(result.WarnExternalCluster, lists.Unique(r.unverified)...)
+	o.Faults = &c.effects
+	o.Warn(result.WarnExternalCluster, lists.Unique(c.unverified)...)
 }

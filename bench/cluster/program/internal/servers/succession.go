@@ -3,6 +3,7 @@ package servers
 import (
 	"slices"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
@@ -18,24 +19,18 @@ type succession struct {
 }
 
 // clientsMoved is [gateway.Gateway.OnMove].
-func (c *Cluster) clientsMoved(from, to *gateway.Node) {
+func (c *Cluster) clientsMoved(_, to *gateway.Node) {
 	n := c.nodes[to.ID-1]
 	s := succession{n.ID, n.followedAt, n.ClaimedAt, c.order != nil && c.order.step == described.Transfer}
 	if last := len(c.successions) - 1; last >= 0 && s.seen <= c.successions[last].seen { // They return to an earlier claim.
 		s.earliest, s.seen = c.Now(), c.Now()
 	}
 	c.successions = append(c.successions, s)
-	if c.running != nil && from != nil {
-		c.nodes[from.ID-1].session.freeConnections()
-		n.session.freeConnections()
-	}
 }
 
-// AddFacts adds the changes of leader to the faults of the result.
-func (c *Cluster) AddFacts(run *result.Run) {
-	if c.running != nil {
-		c.addRunningFacts(run)
-	}
+// AddFacts completes the result, and adds the changes of leader to its faults.
+func (c *Cluster) AddFacts(o *cluster.Outcome, run *result.Run) {
+	c.CompleteResult(o, run, "client", 1) // The messages between servers do not pass the event loop.
 	run.SecondLeader = c.claims.secondLeader()
 	addNewLeaders(run, c.successions, c.Opts.Measured.From(), c.Opts.Replica.Core.ElectionMax)
 }

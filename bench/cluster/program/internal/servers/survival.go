@@ -7,10 +7,10 @@ import (
 	"github.com/consbench/consbench/bench/support/async"
 )
 
-// expectSilence ends the run if a described server answers before the next call of [node.allowAnswers]. fault names
+// expectSilence ends the run if a described server answers before the next call of [startedNode.allowAnswers]. fault names
 // what has just been done to it.
-func (n *node) expectSilence(fault string) {
-	c, server := n.cluster, n.server
+func (n *startedNode) expectSilence(fault string) {
+	c, server := n.owner, n.server
 	n.allowAnswers()
 	ctx, cancel := context.WithCancel(c.lifetime)
 	n.endSilence = cancel
@@ -22,7 +22,7 @@ func (n *node) expectSilence(fault string) {
 }
 
 // allowAnswers must be called before the node is started or resumed.
-func (n *node) allowAnswers() {
+func (n *startedNode) allowAnswers() {
 	if n.endSilence != nil {
 		n.endSilence()
 	}
@@ -30,8 +30,8 @@ func (n *node) allowAnswers() {
 
 // verifyShutdown ends the run if a server answers although all its processes have ended. Its successor starts at once,
 // so this check must finish first. It takes time only if something still listens.
-func (n *node) verifyShutdown() {
-	c := n.cluster
+func (n *startedNode) verifyShutdown() {
+	c := n.owner
 	ctx, cancel := context.WithTimeout(c.lifetime, c.findings.PollLimit)
 	defer cancel()
 	if n.server.Listens(ctx) && n.server.AwaitSuccess(ctx) {

@@ -27,7 +27,7 @@ func (n *node) witnessName() string {
 
 // witnessOutput returns the lines of an error that show the end of a witness's log.
 func (n *node) witnessOutput() string {
-	return fmt.Sprintf("\nThe log of %s is %v.log in the evidence.", n.witnessName(), n.ID) + process.DescribeLog(n.Log)
+	return fmt.Sprintf("\nThe log of %s is %v.log in the evidence.", n.witnessName(), n.ID) + process.DescribeLog(n.cluster.Runners[n.ID-1].Log)
 }
 
 // suspectedWitnesses returns the witnesses that may explain a failed start. If no node with data passes joined, those

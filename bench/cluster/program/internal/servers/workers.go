@@ -51,7 +51,7 @@ func (n *node) idleWorker() *worker {
 	s.workers.all[w] = struct{}{}
 	s.running.Go(func() {
 		for j := range w.jobs {
-			answer := n.perform(s, w, &j)
+			answer := n.kind.perform(s, w, &j)
 			s.inbox.add(arrival{answer: answer, id: j.id, at: n.cluster.Now(), worker: w})
 			n.Waker.Wake()
 		}
@@ -98,22 +98,6 @@ func (n *node) Send(_ smr.Time, r gateway.Request, expectedSize int) {
 // borrowed returns a worker's buffer as a string without copying it. The string is valid until the worker's next job.
 func borrowed(buffer []byte) string { return unsafe.String(unsafe.SliceData(buffer), len(buffer)) }
 
-// perform sends a request, and returns its answer. It runs in the worker's goroutine.
-func (n *node) perform(s *session, w *worker, j *job) gateway.Answer {
-	c := n.cluster
-	if c.running != nil {
-		return n.performGently(s, w, j)
-	}
-	deadline := time.Now().Add(c.requestLimit())
-	if !c.acquire(s, j.due, deadline) {
-		return noConnection
-	}
-	a := w.caller.Do(s.ctx, deadline, n.server, j.op, j.operands)
-	<-s.connections
-	n.countConnection(j, &a)
-	return answerOf(a)
-}
-
 // countConnection records what opening a connection has added to a request.
 func (n *node) countConnection(j *job, a *described.Answer) {
 	c := n.cluster
@@ -125,25 +109,6 @@ func (n *node) countConnection(j *job, a *described.Answer) {
 			c.connections.rejectedLogins.add(n.ID, err, a.AbandonedSessions())
 		}
 	}
-}
-
-// acquire takes one of the connections of a session for a request that was due at the given time.
-func (c *Cluster) acquire(s *session, due smr.Time, deadline time.Time) bool {
-	isMeasured := c.Opts.Measured.Has(due)
-	select {
-	case s.connections <- struct{}{}:
-		if isMeasured {
-			c.Writing.Add(1, max(c.Now()-due, 0))
-		}
-		return true
-	default:
-	}
-	if isMeasured && !c.HadFault.Load() { // Under a fault, the server is the limit.
-		c.connections.queued.Add(1)
-	} else if isMeasured {
-		c.Writing.Add(1, max(c.Now()-due, 0))
-	}
-	return s.awaitConnection(s.ctx, deadline)
 }
 
 // awaitConnection takes the next connection that becomes free, unless the deadline passes or ctx ends.

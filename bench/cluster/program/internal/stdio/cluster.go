@@ -29,6 +29,9 @@ type Cluster struct {
 	// Without status messages: the node that made the last rounds, and how many it made in a row.
 	talker *node
 	rounds int
+
+	guessed          bool // a fault has chosen its target while nothing showed who led
+	hasAskedOnceMore bool
 }
 
 // New gives each node of the gateway the adapter of a program.
@@ -74,6 +77,7 @@ func (c *Cluster) release() {
 
 // BeforeFault is called in the event loop before a fault begins.
 func (c *Cluster) BeforeFault(f cluster.Fault) {
+	c.guessed = c.guessed || c.Opts.NeedsLeader && !c.KnowsLeader() && len(c.nodes) > 1
 	switch f.Kind {
 	case cluster.ReplicaCrash:
 		c.release()

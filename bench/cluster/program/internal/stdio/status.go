@@ -8,6 +8,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
+	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
@@ -81,8 +82,9 @@ func (c *Cluster) elected(now smr.Time, n *node) {
 // Rivalry describes the first term that had two leaders, or returns "".
 func (c *Cluster) Rivalry() string { return c.rivalry }
 
-// ReportTerms adds the check that each term had one leader, and the elections, to o. The nodes must report their terms.
-func (c *Cluster) ReportTerms(o *cluster.Outcome, name string) {
+// reportTerms adds the check that each term had one leader, and the elections, to o. The nodes must report their terms.
+func (c *Cluster) reportTerms(o *cluster.Outcome) {
+	const name = gateway.CheckTerms
 	detail := cmp.Or(c.rivalry, "terms with a leader in the status messages: "+workload.Count(uint64(len(c.winners))))
 	o.Checks = append(o.Checks, result.Check{Name: name, OK: c.rivalry == "", Detail: detail})
 	if c.rivalry != "" {

@@ -94,14 +94,19 @@ func (n *node) countStep(now smr.Time) error {
 	return nil
 }
 
-// Suspicious reports whether a node may have stopped reading its input, or may be flooding.
-func (c *Cluster) Suspicious() bool {
-	return slices.ContainsFunc(c.nodes, func(n *node) bool { return n.unread > 0 || n.excess > 0 })
+// Quiet is like [gateway.Gateway.Quiet], but is also false if a node may have stopped reading its input, or may be flooding.
+func (c *Cluster) Quiet() bool {
+	isSuspicious := func(n *node) bool { return n.unread > 0 || n.excess > 0 }
+	return c.Gateway.Quiet() && !slices.ContainsFunc(c.nodes, isSuspicious)
 }
 
 // AskOnceMore sends one last read to each follower in real time, because a node that no client uses could otherwise
-// hang unnoticed.
+// hang unnoticed. Only the first call has an effect.
 func (c *Cluster) AskOnceMore() {
+	if c.hasAskedOnceMore {
+		return
+	}
+	c.hasAskedOnceMore = true
 	for _, n := range c.nodes {
 		if n.pipes != nil && n.Status.Role != smr.Leader {
 			n.AskOnceMore()

@@ -7,27 +7,59 @@ import (
 	"github.com/consbench/consbench/bench/smr/watch"
 )
 
+// started adds what programs and started servers share: their processes, disks and links belong to the run.
+type started struct {
+	*common
+	cluster.Links
+	observer faultObserver
+}
+
+// faultObserver is told of the faults in the event loop.
+type faultObserver interface {
+	// BeforeFault and FaultBegan surround the start of a fault. A disk fault gets only the first call.
+	BeforeFault(cluster.Fault)
+	FaultBegan(cluster.Fault)
+	// FaultEnded follows the end of a fault.
+	FaultEnded(cluster.Fault)
+}
+
+func newStarted(c *common, observer faultObserver) *started {
+	o := &c.Opts
+	return &started{common: c, Links: cluster.NewLinks(o.Nodes, o.Link, o.Links, c.Host), observer: observer}
+}
+
+// Stats implements [cluster.System].
+func (c *started) Stats() cluster.Stats {
+	s := c.common.Stats()
+	s.Nodes = c.NodeUsage()
+	if s.Fsyncs == 0 { // The nodes do not report their syncs.
+		s.Fsyncs = c.Disks.Syncs()
+	}
+	c.Do(func() { c.AddProxyStats(&s.Totals) })
+	return s
+}
+
 // Supports implements [cluster.System].
-func (c *Cluster) Supports(kind cluster.FaultKind) bool {
+func (c *started) Supports(kind cluster.FaultKind) bool {
 	clock := kind == cluster.ClockDrift || kind == cluster.ClockJump
 	basic := kind == cluster.ReplicaCrash || kind == cluster.ReplicaPause || kind == cluster.LinkFailure
 	return basic || clock && c.Opts.Simulated || c.Disks.Supports(kind)
 }
 
 // SyncHold implements [cluster.SyncHolder].
-func (c *Cluster) SyncHold() smr.Time { return c.Disks.Hold() }
+func (c *started) SyncHold() smr.Time { return c.Disks.Hold() }
 
 // ExpectStall implements [cluster.SyncHolder].
-func (c *Cluster) ExpectStall(id smr.NodeID) { c.Disks.ExpectStall(id) }
+func (c *started) ExpectStall(id smr.NodeID) { c.Disks.ExpectStall(id) }
 
 // HoldSyncs implements [cluster.SyncHolder].
-func (c *Cluster) HoldSyncs(id smr.NodeID) { c.Disks.HoldSyncs(id) }
+func (c *started) HoldSyncs(id smr.NodeID) { c.Disks.HoldSyncs(id) }
 
 // injectDisk starts a disk fault. A stall may copy the node's files, so it must not block the event loop.
-func (c *Cluster) injectDisk(f cluster.Fault) error {
+func (c *started) injectDisk(f cluster.Fault) error {
 	var paused bool
 	c.Do(func() {
-		c.kind.BeforeFault(f)
+		c.observer.BeforeFault(f)
 		paused = c.Nodes[f.Node-1].Paused()
 	})
 	err := c.Disks.Inject(f, paused)
@@ -36,23 +68,17 @@ func (c *Cluster) injectDisk(f cluster.Fault) error {
 }
 
 // Inject implements [cluster.System].
-func (c *Cluster) Inject(f cluster.Fault) error {
+func (c *started) Inject(f cluster.Fault) error {
 	if !c.Supports(f.Kind) {
 		return cluster.ErrUnsupported
 	}
-	if c.isRunning() {
-		return c.servers.Strike(f)
-	}
 	c.HadFault.Store(true)
-	c.Do(func() {
-		c.guessed = c.guessed || c.Opts.NeedsLeader && !c.Uses(extension.Status) && !c.Inferred && len(c.Nodes) > 1
-	})
 	if f.Kind == cluster.DiskFailure {
 		return c.injectDisk(f)
 	}
 	c.Do(func() {
 		n := c.Nodes[f.Node-1]
-		c.kind.BeforeFault(f)
+		c.observer.BeforeFault(f)
 		c.RequestMarker()
 		switch f.Kind {
 		case cluster.ReplicaCrash:
@@ -76,16 +102,13 @@ func (c *Cluster) Inject(f cluster.Fault) error {
 			n.Clock.Inject(c.Now(), f)
 			n.Waker.Wake()
 		}
-		c.kind.FaultBegan(f)
+		c.observer.FaultBegan(f)
 	})
 	return nil
 }
 
 // Heal implements [cluster.System]. A node without a data directory stays down.
-func (c *Cluster) Heal(f cluster.Fault) error {
-	if c.isRunning() {
-		return c.servers.Restore(f)
-	}
+func (c *started) Heal(f cluster.Fault) error {
 	c.Do(func() {
 		switch n := c.Nodes[f.Node-1]; f.Kind {
 		case cluster.ReplicaCrash:
@@ -112,13 +135,13 @@ func (c *Cluster) Heal(f cluster.Fault) error {
 			n.Clock.Heal(c.Now(), f)
 			n.Waker.Wake()
 		}
-		c.kind.FaultEnded(f)
+		c.observer.FaultEnded(f)
 	})
 	return nil
 }
 
 // Terminate implements [cluster.Terminator]. The node keeps getting requests, as it would from real clients.
-func (c *Cluster) Terminate(id smr.NodeID) {
+func (c *started) Terminate(id smr.NodeID) {
 	c.HadFault.Store(true)
 	c.Do(func() {
 		n := c.Nodes[id-1]
@@ -132,7 +155,7 @@ func (c *Cluster) Terminate(id smr.NodeID) {
 }
 
 // Terminating implements [cluster.Terminator].
-func (c *Cluster) Terminating(id smr.NodeID) (terminating bool) {
+func (c *started) Terminating(id smr.NodeID) (terminating bool) {
 	c.Do(func() { terminating = c.Runners[id-1].Terminating() && !c.Runners[id-1].HasShutDown })
 	return terminating
 }

@@ -11,16 +11,16 @@ import (
 	"github.com/consbench/consbench/bench/support/proctree"
 )
 
-// RunningNodes returns the processes of each node that is running, or nil if /proc does not show them. It
+// NodeProcesses returns the processes of each node that is running, or nil if /proc does not show them. It
 // takes every child of this process for a node. Wrappers are left out: a wrapper is a process that has passed
 // its standard input on to a child.
-func RunningNodes() (nodes [][]Running) {
+func NodeProcesses() (nodes [][]Process) {
 	for _, leader := range proctree.Children(os.Getpid()) {
 		if inputOf(leader) == os.DevNull { // It asks a server for its status.
 			continue
 		}
 		pids := slices.DeleteFunc(child.Tree(leader), processes.IsReaper)
-		var node []Running
+		var node []Process
 		for _, pid := range slices.DeleteFunc(pids, isWrapper) {
 			process, err := describe(pid)
 			if err == nil { // It may just have exited.
@@ -48,7 +48,7 @@ func isWrapper(pid int) bool {
 }
 
 // describe reads the files of a process that proc_pid(5) describes.
-func describe(pid int) (p Running, err error) {
+func describe(pid int) (p Process, err error) {
 	dir := fmt.Sprintf("/proc/%d/", pid)
 	p.Executable, err = os.Readlink(dir + "exe")
 	if err != nil {
