@@ -82,13 +82,13 @@ func (c *started) Inject(f cluster.Fault) error {
 		c.RequestMarker()
 		switch f.Kind {
 		case cluster.ReplicaCrash:
-			n.BeginFault(f.Kind)
+			n.SetFault(f.Kind, true)
 			n.Tell(watch.Event{Kind: watch.Crashed})
 			c.Runners[f.Node-1].RecordUsage()
 			c.Disks.Crashing(f, c.Now())
 			n.Crash()
 		case cluster.ReplicaPause:
-			n.BeginFault(f.Kind)
+			n.SetFault(f.Kind, true)
 			n.Suspect()
 			n.SetPaused(true)
 			if n.Up() {
@@ -112,14 +112,14 @@ func (c *started) Heal(f cluster.Fault) error {
 	c.Do(func() {
 		switch n := c.Nodes[f.Node-1]; f.Kind {
 		case cluster.ReplicaCrash:
-			n.EndFault(f.Kind)
+			n.SetFault(f.Kind, false)
 			if !n.Up() && c.Uses(extension.DataDir) && !n.Absent() {
 				n.Open()
 				n.Tell(watch.Event{Kind: watch.Started, Text: "from its data directory"})
 				n.Start()
 			}
 		case cluster.ReplicaPause:
-			n.EndFault(f.Kind)
+			n.SetFault(f.Kind, false)
 			n.Returned(c.Now())
 			n.SetPaused(false)
 			if n.Up() {

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/hooks"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -73,8 +74,9 @@ func TestVerifyReconnection(t *testing.T) {
 		c.members.update(i, m, 1, 1)
 	}
 	c.health = compareMembers(before, []smr.Member{before[0], {ID: "b", Problem: "no leader"}}, nil)
-	o := cluster.Outcome{Faults: new(cluster.FaultEffects)}
-	if c.verifyReconnection(&o); len(o.Faults.Unhealed) != 1 || !strings.HasPrefix(o.Faults.Unhealed[0], "n2 (b) has not recovered") || len(c.health[1].Repair) != 1 {
+	c.faults = hooks.NewLedger(nil, &c)
+	var o cluster.Outcome
+	if c.reportFaults(&o); len(o.Faults.Unhealed) != 1 || !strings.HasPrefix(o.Faults.Unhealed[0], "n2 (b): it has not recovered") || len(c.health[1].Repair) != 1 {
 		t.Errorf("got %q and %+v", o.Faults.Unhealed, c.health)
 	}
 }

@@ -5,7 +5,7 @@
 // shared key cannot be retried safely, so its outcome may remain unknown.
 //
 // The servers' internals are not visible, so the verdict is based on what a client can verify; see
-// checks.go. Package servers injects the faults.
+// checks.go. Package hooks injects the faults.
 //
 // # The memory of the servers
 //

@@ -377,12 +377,12 @@ func (c *Cluster) Replicas() []cluster.ReplicaStatus {
 	all := make([]cluster.ReplicaStatus, len(members))
 	for i, m := range members {
 		id := smr.NodeID(i + 1)
-		r := cluster.ReplicaStatus{ID: id, Up: !c.isDown(cluster.ReplicaCrash, id)}
-		r.Live = r.Up && m.Err == nil && !c.isDown(cluster.ReplicaPause, id)
+		r := cluster.ReplicaStatus{ID: id, Up: !c.faults.Has(cluster.ReplicaCrash, id)}
+		r.Live = r.Up && m.Err == nil && !c.faults.Has(cluster.ReplicaPause, id)
 		r.View.Term, r.View.Applied, r.View.Last, r.View.Commit = m.Term, m.Applied, m.Applied, m.Applied
 		r.View.Members.Membership = roles
-		r.Reported, r.Starting = m.answered, r.Up && m.answered < c.restored[id]
-		switch shouldAnswer := r.Up && !r.Starting && !c.isDown(cluster.ReplicaPause, id); {
+		r.Reported, r.Starting = m.answered, r.Up && m.answered < c.faults.EndedAt(id)
+		switch shouldAnswer := r.Up && !r.Starting && !c.faults.Has(cluster.ReplicaPause, id); {
 		case shouldAnswer && m.missed == 1:
 			r.Contact = cluster.MissedOnce
 		case shouldAnswer && m.missed > 1:
@@ -407,7 +407,7 @@ func (c *Cluster) Settled() bool {
 	for i, m := range c.members.list() {
 		if m.answered == 0 && !c.opts.Safety.Starting {
 			complete = false
-		} else if !all[i].Live || m.answered < c.restored[all[i].ID] {
+		} else if !all[i].Live || m.answered < c.faults.EndedAt(all[i].ID) {
 			return false
 		}
 	}

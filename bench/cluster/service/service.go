@@ -15,6 +15,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/driver"
+	"github.com/consbench/consbench/bench/cluster/hooks"
 	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/internal/node/client"
@@ -106,18 +107,13 @@ type Cluster struct {
 
 	lateFailure atomic.Pointer[error] // the last error of a transfer that Request could not wait for
 
-	checkedAt   smr.Time                // when the preflight ended
-	down        map[downKey]span        // the active faults
-	restored    map[smr.NodeID]smr.Time // when the last fault of each member ended
-	ineffective []cluster.Ineffective
-	unverified  map[downKey]bool
-	reconnected []smr.NodeID          // the members whose isolation has ended, according to its command
-	unhealed    []string              // the faults that could not be ended
-	cut         map[[2]smr.NodeID]int // number of active faults on each directed link
-	impaired    map[smr.NodeID]int    // number of active faults on the links of each member in Options.Network
-	outcome     *cluster.Outcome      // set by Stop
-	health      result.Health         // the members after the clean-up; nil if the preflight found none that was usable
-	closing     error                 // from closing the connections to the endpoints
+	checkedAt   smr.Time           // when the preflight ended
+	faults      *hooks.Ledger      // of the crashes, pauses and disconnections
+	reconnected []smr.NodeID       // the members whose isolation has ended, according to its command
+	impaired    map[smr.NodeID]int // number of active faults on the links of each member in Options.Network
+	outcome     *cluster.Outcome   // set by Stop
+	health      result.Health      // the members after the clean-up; nil if the preflight found none that was usable
+	closing     error              // from closing the connections to the endpoints
 }
 
 // call is a command to send to the cluster.
@@ -144,9 +140,8 @@ func New(o Options) (*Cluster, error) {
 	}
 	c := &Cluster{
 		opts: o, kv: kv, probe: prober{available: measure.NewAvailability()}, stopProbe: make(chan struct{}),
-		down: map[downKey]span{}, restored: map[smr.NodeID]smr.Time{}, unverified: map[downKey]bool{},
 		invitations: make(chan *endpoint), preloaded: make(chan struct{}), shared: o.Clients.Keys > 0,
-		cut: map[[2]smr.NodeID]int{}, written: writes{of: make([][]uint64, o.sessions()+2)},
+		written:  writes{of: make([][]uint64, o.sessions()+2)},
 		impaired: map[smr.NodeID]int{}, jitter: rand.New(rand.NewPCG(o.Clients.Seed, 0)),
 		safety: safety{finals: finals{keys: map[string]*final{}}},
 	}
@@ -158,6 +153,7 @@ func New(o Options) (*Cluster, error) {
 	if err := c.connect(); err != nil {
 		return nil, err
 	}
+	c.faults = hooks.NewLedger(o.Servers, c)
 	c.members, c.trials = newMembership(o.Roster), time.NewTicker(trialEvery)
 	c.recovered.Store(new(make(chan struct{})))
 	c.ctx, c.end = context.WithCancel(context.Background())
@@ -382,11 +378,11 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	if started, ok := c.opts.Servers.(startedServers); ok {
 		started.Report(o)
 	}
-	c.faultResults(o)
+	c.findSilent()
 	c.outcome = o
 	c.conclude(o).addChecks(o, len(replicas))
 	c.reportAudits(o)
-	c.verifyReconnection(o)
+	c.reportFaults(o)
 	o.Evidence = c.disks().Evidence()
 	o.AddFacts = func(run *result.Run) {
 		members := cluster.Membership(replicas)

@@ -1,3 +1,4 @@
+// Package servers starts the servers of --start on this machine, and injects their faults with signals.
 package servers
 
 import (
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/hooks"
 	"github.com/consbench/consbench/bench/cluster/internal/disks"
 	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/cluster/internal/usage"
@@ -27,7 +29,7 @@ import (
 // Local is a set of servers that a run started on this machine's loopback interface.
 type Local struct {
 	dir     string
-	guard   *guard // removes dir, and kills the servers that have no reaper
+	guard   *hooks.Guard // removes dir, and kills the servers that have no reaper
 	all     []*server
 	network *Network // nil if the servers connect directly
 	ports   cluster.Reservation
@@ -67,7 +69,7 @@ func Start(command func(smr.ServerConfig) smr.Server, o Options) (*Local, error)
 		return nil, err
 	}
 	l := &Local{began: time.Now(), dir: dir}
-	if l.guard, err = newGuard(endAll(dir)); err != nil {
+	if l.guard, err = hooks.NewGuard(endAll(dir)); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
 	if err := l.start(command, o); err != nil {
@@ -293,5 +295,5 @@ func (l *Local) Close() error {
 	}
 	l.disks.Wait()
 	l.ports.Release()
-	return l.guard.release()
+	return l.guard.Release()
 }

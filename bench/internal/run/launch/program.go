@@ -55,7 +55,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		o.MaxNewKeys = c.MaxNewKeys()
 	}
 	if o.Running = program.RunningOf(c.Config); o.Running != nil {
-		o.Running.Hooks, o.Running.Announce = hooks(c), run.Announce
+		o.Running.Announce = run.Announce
 	}
 	isDescribed := run.Protocol.IsDescribed()
 	if isDescribed {

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/hooks"
 	"github.com/consbench/consbench/bench/cluster/service"
 	"github.com/consbench/consbench/bench/cluster/service/servers"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
-	"github.com/consbench/consbench/bench/internal/run/plan"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -88,7 +88,7 @@ func External(run *Setup) (_ cluster.System, err error) {
 		if err != nil {
 			return nil, errors.Join(err, o.Service.Close())
 		}
-		o.Servers = servers.NewHooks(hooks(c), o.Roster.Addresses())
+		o.Servers = hooks.NewCommands(&c.Service, o.Roster.Addresses())
 	}
 	s, err := service.New(o)
 	if err != nil {
@@ -146,14 +146,4 @@ func (run *Setup) safety() service.Safety {
 		s.FollowerPause = max(s.FollowerPause, length)
 	}
 	return s
-}
-
-// hooks returns the shell commands that inject and heal server faults.
-func hooks(c plan.Plan) map[cluster.FaultKind]servers.Hook {
-	s := &c.Service
-	return map[cluster.FaultKind]servers.Hook{
-		cluster.ReplicaCrash: {Begin: s.Kill, End: s.Restart, BeginName: "--kill", EndName: "--restart"},
-		cluster.ReplicaPause: {Begin: s.Pause, End: s.Resume, BeginName: "--pause", EndName: "--resume"},
-		cluster.LinkFailure:  {Begin: s.Disconnect, End: s.Reconnect, BeginName: "--disconnect", EndName: "--reconnect"},
-	}
 }

@@ -24,7 +24,7 @@ type Node struct {
 
 	standing standing
 	contact  contact
-	faults   uint8 // a bit for each [cluster.FaultKind] that is in force; see [Node.BeginFault]
+	faults   uint8 // a bit for each [cluster.FaultKind] that is in force; see [Node.SetFault]
 
 	restarted bool // it has been asked to shut down at least once
 

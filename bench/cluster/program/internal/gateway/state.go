@@ -144,11 +144,13 @@ func (n *Node) NoteContact(responded bool) (changed bool) {
 // ExpectReturn is called when a command has undone the fault of such a server.
 func (n *Node) ExpectReturn() { n.contact = returning }
 
-// BeginFault records that a crash or a pause of the schedule is in force, whether or not the node is up.
-func (n *Node) BeginFault(kind cluster.FaultKind) { n.faults |= 1 << kind }
-
-// EndFault undoes [Node.BeginFault].
-func (n *Node) EndFault(kind cluster.FaultKind) { n.faults &^= 1 << kind }
+// SetFault records whether a crash or a pause of the schedule is in force, whether or not the node is up.
+func (n *Node) SetFault(kind cluster.FaultKind, inForce bool) {
+	n.faults &^= 1 << kind
+	if inForce {
+		n.faults |= 1 << kind
+	}
+}
 
 // HasFault reports whether a crash or a pause of the schedule, as kind says, is in force.
 func (n *Node) HasFault(kind cluster.FaultKind) bool { return n.faults&(1<<kind) != 0 }

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/cluster/service/servers"
+	"github.com/consbench/consbench/bench/cluster/hooks"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -20,8 +20,7 @@ type Running struct {
 
 	NoFailover bool // see [config.Config.NoFailover]
 
-	Hooks    map[cluster.FaultKind]servers.Hook // the commands for the faults of the schedule
-	Announce func(text string)                  // is told the ID of the run before the first request; may be nil
+	Announce func(text string) // is told the ID of the run before the first request; may be nil
 
 	// Endpoints is set by [Options.LoadDescriptions].
 	Endpoints []described.Endpoint
@@ -86,4 +85,9 @@ func (r *Running) checkLogins(d *described.Description) error {
 		return err
 	}
 	return r.config.CheckPlainLogin(addresses, "add --cacert FILE, or put tls:// before the address if this machine trusts its authority")
+}
+
+// Commands returns the commands for the faults of the schedule. The descriptions must have been loaded.
+func (r *Running) Commands() *hooks.Commands {
+	return hooks.NewCommands(&r.config.Service, lists.Map(r.Endpoints, described.Endpoint.Address))
 }

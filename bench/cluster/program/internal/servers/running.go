@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/hooks"
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/cluster/program/internal/host"
 	"github.com/consbench/consbench/bench/cluster/program/internal/options"
@@ -27,7 +28,7 @@ type Running struct {
 	*Cluster
 	*described.Visit
 	options *options.Running
-	strikes
+	faults  *hooks.Ledger
 
 	// hasBacklog is set from a request that has failed or was very slow until one finds a free connection. Meanwhile, a
 	// wait for a connection is a result of an outage, and not a limit of the client.
@@ -39,8 +40,9 @@ type Running struct {
 
 	reconnection sync.Once // before the first request after the load
 
-	leave    sync.Once
-	leftover string // see [result.Running.Leftover]
+	leave     sync.Once
+	leftover  string        // see [result.Running.Leftover]
+	uncleaned result.Health // empty unless the cleanup has failed
 }
 
 // runningNode is a server without a process. It implements [nodeKind].
@@ -80,7 +82,8 @@ func NewRunning(h *host.Host) (*Running, error) {
 		return nil, err
 	}
 	o := h.Opts.Running
-	c := &Running{Cluster: shared, Visit: described.NewVisit(o.Endpoints, o.Pace), options: o, strikes: newStrikes(o)}
+	c := &Running{Cluster: shared, Visit: described.NewVisit(o.Endpoints, o.Pace), options: o}
+	c.faults = hooks.NewLedger(o.Commands(), c)
 	c.usualPoll, c.urgentPoll = smr.Time(100*time.Millisecond), smr.Time(25*time.Millisecond) // The servers have other users.
 	c.OnMove = c.clientsMoved
 	c.claims.excused = true // A fault by hand can come at any time.
@@ -236,7 +239,7 @@ func (n runningNode) takePoll(responded bool) bool {
 func (c *Running) End() {
 	c.Cluster.End()
 	c.leave.Do(func() {
-		c.restoreAll()
+		c.faults.HealAll()
 		c.cleanUp()
 	})
 }
@@ -244,8 +247,11 @@ func (c *Running) End() {
 // Leave implements [cluster.Leaver].
 func (c *Running) Leave() result.Health {
 	c.End()
-	return c.health
+	return c.health()
 }
+
+// health returns the faults that could not be ended, and a cleanup that has failed.
+func (c *Running) health() result.Health { return slices.Concat(c.faults.Unhealed, c.uncleaned) }
 
 func (c *Running) cleanUp() {
 	servers := lists.Map(c.nodes, func(n *node) *described.Server { return n.server })
@@ -257,7 +263,7 @@ func (c *Running) cleanUp() {
 	if f != nil {
 		problem := c.noteLeftover(fmt.Sprintf("%v %s (%s)", f.Node, f.What, c.quote(f.Reply)))
 		repair := lists.Map(strings.Split(servers[0].CleanupRequests(), "\n"), func(text string) string { return "send " + text })
-		c.health = append(c.health, result.FailedCleanup(problem, repair...))
+		c.uncleaned = result.Health{result.FailedCleanup(problem, repair...)}
 		c.notify(c.leftover)
 	}
 }
@@ -294,7 +300,7 @@ func (c *Running) Report(o *cluster.Outcome) { c.report(o, c.reportRunning) }
 func (c *Running) reportRunning(o *cluster.Outcome) {
 	d := c.description
 	o.Files = map[string]string{cluster.DescriptionFile: d.Text()}
-	c.reportStrikes(o)
+	c.reportFaults(o)
 	if len(c.nodes) == 1 {
 		o.PresumedLeader = true
 		o.Setup = append(o.Setup, "the nodes behind the address, their leader and their end state are unknown")
@@ -354,5 +360,5 @@ func (c *Running) AddFacts(o *cluster.Outcome, run *result.Run) {
 		}
 		former = s.leader
 	}
-	run.Running, run.Health = facts, c.health
+	run.Running, run.Health = facts, c.health()
 }

@@ -1,6 +1,6 @@
 //go:build long
 
-package servers
+package hooks
 
 import (
 	"os"

@@ -1,4 +1,4 @@
-package servers
+package hooks
 
 import (
 	"errors"
@@ -9,9 +9,9 @@ import (
 	"github.com/consbench/consbench/bench/support/child"
 )
 
-// guard is a shell that runs a cleanup command when it is released or when this process ends for
+// A Guard is a shell that runs a cleanup command when it is released or when this process ends for
 // any reason. The shell waits for the end of its standard input, which this process holds open.
-type guard struct {
+type Guard struct {
 	*shell
 	input *os.File
 }
@@ -21,7 +21,7 @@ type guard struct {
 var unreleased sync.Map
 
 // guardScript waits until the cleanup may start. The last line of its input is the process ID of a
-// command that [guard.run] has started and that may still be running. The cleanup must come after
+// command that [Guard.run] has started and that may still be running. The cleanup must come after
 // that command, so the script waits for it, and kills it at the timeout.
 var guardScript = fmt.Sprintf(`(
 	pid= waited=0
@@ -32,7 +32,8 @@ var guardScript = fmt.Sprintf(`(
 	done
 )`, limit.Seconds())
 
-func newGuard(command string) (*guard, error) {
+// NewGuard starts the guard of a cleanup command.
+func NewGuard(command string) (*Guard, error) {
 	r, w, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -42,24 +43,24 @@ func newGuard(command string) (*guard, error) {
 	if err != nil {
 		return nil, errors.Join(err, w.Close())
 	}
-	g := &guard{s, w}
+	g := &Guard{s, w}
 	unreleased.Store(g, nil)
 	return g, nil
 }
 
 // run runs the command that the cleanup undoes, and waits for it.
-func (g *guard) run(command string) error {
+func (g *Guard) run(command string) error {
 	s, err := startShell("echo $$ >&0", command, g.input)
 	if err != nil {
 		return err
 	}
 	err = s.wait(child.KillGroup) // no part of the command may take effect after the cleanup
-	_, _ = fmt.Fprintln(g.input)  // if the guard has ended, release reports it
+	_, _ = fmt.Fprintln(g.input)  // if the guard has ended, Release reports it
 	return err
 }
 
-// release runs the cleanup command and waits for it.
-func (g *guard) release() error {
+// Release runs the cleanup command and waits for it.
+func (g *Guard) Release() error {
 	unreleased.Delete(g)
 	g.input.Close()
 	return g.wait((*os.Process).Kill) // a timeout spares a server that the command has started

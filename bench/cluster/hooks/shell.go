@@ -1,4 +1,4 @@
-package servers
+package hooks
 
 import (
 	"bytes"
