@@ -132,7 +132,7 @@ func (l *Ledger) restore(f Fault) error {
 		l.ineffective = append(l.ineffective, cluster.Ineffective{Kind: f.Kind, Node: f.Node, At: e.Began, Why: why})
 	case Unverified:
 		l.unverified = append(l.unverified, fmt.Sprintf("the %s of %s could not be verified, because it was too short, "+
-			"or because no request could show its effect", f.Noun(), server))
+			"the server was already out of service, or no request could show its effect", f.Noun(), server))
 	}
 	err := l.servers.Restore(f.Kind, f.Node)
 	if err != nil {

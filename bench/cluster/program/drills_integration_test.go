@@ -3,6 +3,8 @@
 package program_test
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -159,5 +161,42 @@ func TestIntegrationDrillFreesTheConnectionsOfANewLeader(t *testing.T) {
 	r := s.drill(t, 2, allowLoss, "duration=6s")
 	if s.held < connections || r.UnavailableAtLeast || r.LostWrites.Takeovers != 1 {
 		t.Errorf("n2 held %d requests, and the run has the gaps %+v and the losses %+v", s.held, r.Gaps, r.LostWrites)
+	}
+}
+
+// Each case crashes the follower with commands that create and remove a file.
+func TestIntegrationDrillVerifiesItsCommands(t *testing.T) {
+	type outcome struct {
+		verdict             result.Outcome
+		isSkipped, isUnwell bool
+	}
+	for name, tc := range map[string]struct {
+		isDown  func(requestsSinceKill int) bool // gets 0 while the file does not exist
+		restart string
+		want    outcome
+	}{
+		"the commands work":      {func(since int) bool { return since > 0 }, "rm ", outcome{verdict: result.OutcomeCorrect}},
+		"--restart does nothing": {func(since int) bool { return since > 0 }, "ls ", outcome{result.OutcomeUndecided, false, true}},
+		"--kill does nothing":    {func(int) bool { return false }, "rm ", outcome{result.OutcomeUndecided, true, false}},
+		"--kill does nothing to a server that is still restarting": {
+			func(since int) bool { return since < 5 }, "ls ", outcome{result.OutcomeUndecided, true, false},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, killed, since := newStandIn(), filepath.Join(t.TempDir(), "killed"), 0
+			isDown := func() bool {
+				since++
+				if _, err := os.Stat(killed); err != nil {
+					since = 0
+				}
+				return tc.isDown(since)
+			}
+			s.script = map[int]func(){1: func() { s.n2.isDown = isDown }}
+			r := s.drill(t, 2, allowLoss, "kill=touch "+killed, "restart="+tc.restart+killed, "fault=crash node 2 at 1s for 2s")
+			if got := (outcome{r.Outcome(), r.Faults[0].Skipped != "", r.Health.Worse()}); got != tc.want {
+				t.Errorf("got %+v, want %+v; the verdict is %+v, and the warnings are %q", got, tc.want, r.Verdict, r.Warnings)
+			}
+		})
 	}
 }

@@ -48,6 +48,7 @@ type standInNode struct {
 	term    int
 	values  map[string]string
 	trouble trouble
+	isDown  func() bool // is asked for each request; it may be nil
 }
 
 // trouble is what a node does with the requests of clients instead of serving them.
@@ -82,6 +83,9 @@ func (s *standIn) serve(n *standInNode) http.Handler {
 		routes.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			s.mu.Lock()
 			defer s.mu.Unlock()
+			if n.isDown != nil && n.isDown() {
+				panic(http.ErrAbortHandler)
+			}
 			answer(w, r)
 		})
 	}

@@ -180,6 +180,7 @@ type member struct {
 	asked    smr.Time // when the request for this status began
 	answered smr.Time // when the latest request with a response began; 0 if there was none
 	silent   smr.Time // when the latest request without a response ended; 0 if there was none
+	stopped  smr.Time // the same for the latest one that followed a response
 	missed   int      // the requests without a response since the last response
 	leading  smr.Time // when it was first seen as the leader of Term; valid only if Leader is set
 }
@@ -237,6 +238,9 @@ func (m *membership) update(i int, status smr.Member, asked, now smr.Time) {
 		return
 	}
 	if one.asked = asked; status.Err != nil {
+		if one.answered != 0 && one.stopped <= one.answered {
+			one.stopped = now
+		}
 		one.Member, one.silent = smr.Member{ID: one.ID, Name: one.Name, Version: one.Version, NonVoter: one.NonVoter, Err: status.Err}, now
 		one.missed++
 		return

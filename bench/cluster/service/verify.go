@@ -23,10 +23,7 @@ func (c *Cluster) WatchFault(f hooks.Fault) func(hooks.Span) hooks.Effect {
 			return hooks.Verified
 		}
 		m := c.members.list()[f.Node-1]
-		seen := hooks.Evidence{Worked: m.answered, Silence: shortestSilence}
-		if m.answered != 0 {
-			seen.Stopped = m.silent
-		}
+		seen := hooks.Evidence{Worked: m.answered, Stopped: m.stopped, Silence: shortestSilence}
 		if f.Kind == cluster.LinkFailure { // An isolated server may respond, but it cannot reach a quorum.
 			seen.Worked = c.lastQuorum(f.Node)
 		}

@@ -74,7 +74,7 @@ const (
 	effectPause = 50 * time.Millisecond
 )
 
-// WatchFault implements [hooks.Cluster]. It asks the server until it shows the effect.
+// WatchFault implements [hooks.Cluster]. It asks the server once before the command, and then until it stops working.
 func (c *Running) WatchFault(f hooks.Fault) func(hooks.Span) hooks.Effect {
 	c.HadFault.Store(true)
 	server, seen := c.nodes[f.Node-1].server, hooks.Evidence{Silence: smr.Time(effectLimit / 2)}
@@ -86,12 +86,13 @@ func (c *Running) WatchFault(f hooks.Fault) func(hooks.Span) hooks.Effect {
 		isAffected := !server.Responds(limited) || f.Kind == cluster.LinkFailure && c.seemsIsolated(limited, server)
 		switch {
 		case ctx.Err() != nil:
-		case isAffected:
-			seen.Stopped = c.Now()
-		default:
+		case !isAffected:
 			seen.Worked = askedAt
+		case seen.Worked != 0:
+			seen.Stopped = c.Now()
 		}
 	}
+	look()
 	var watching sync.WaitGroup
 	watching.Go(func() {
 		for seen.Stopped == 0 && async.Sleep(ctx, effectPause) {
