@@ -100,7 +100,7 @@ func (r *runner) awaitProgress(ctx context.Context, poll func() (succeeded int, 
 
 // withGracePeriod returns a context that ends shortly after ctx. A user who interrupts a run still
 // wants its verdict, but does not want to wait long. A live run gets more time, because its
-// elections take real time. A running cluster gets all its checks, because an interruption is the usual end of a run that
+// elections take real time. A drill gets all its checks, because an interruption is the usual end of a run that
 // waits for a failover by hand. Only [ErrTerminated] limits those.
 func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.CancelFunc) {
 	grace := time.Second
@@ -112,7 +112,7 @@ func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.
 		if _, ok := errors.AsType[*machine.MemoryError](context.Cause(ctx)); ok {
 			cancel() // draining would take more memory
 		}
-		if r.cfg.IsRunning() {
+		if r.backend.Has(capability.Drills) {
 			if r.options.Announce != nil && !isTerminated(ctx) {
 				r.options.Announce("the load has ended, and the checks and the cleanup follow; another Ctrl-C would skip them")
 			}
@@ -187,7 +187,7 @@ func (r *runner) windowWriteTime() time.Duration {
 // waitsForTCP reports whether rising applied indexes show that TCP is draining a backlog. Those of an external cluster
 // also rise with every probe and retry, so the wait might never end.
 func (r *runner) waitsForTCP() bool {
-	return r.cfg.OverTCP() && !r.backend.Backend.In(capability.External)
+	return r.cfg.OverTCP() && r.backend.Has(capability.HostedReplicas)
 }
 
 // applied returns the sum of the applied indexes of all replicas.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 )
 
@@ -14,7 +15,7 @@ const rejoining Phase = "waiting for the nodes to rejoin and settle"
 func (r *runner) watchEnd(ctx context.Context, end *ending) error {
 	watcher, ok := r.system.(cluster.EndWatcher)
 	isWanted := len(r.schedule) > 0 && r.options.Failovers == nil && !end.interrupted
-	if r.cfg.IsRunning() { // The user may have caused faults. One address does not show the nodes.
+	if r.backend.Has(capability.Drills) { // The user may have caused faults. One address does not show the nodes.
 		isWanted = r.cfg.Nodes > 1
 	}
 	if !ok || !isWanted {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/async"
@@ -43,7 +44,7 @@ func untilCleanup(ctx context.Context) (context.Context, context.CancelFunc) {
 // savesInterim reports whether the run has yet to produce a result for [Options.Interim].
 func (r *runner) savesInterim() bool {
 	_, canReport := r.system.(cluster.InterimReporter)
-	return r.interim != nil && canReport && len(r.cfg.Endpoints) > 0 && r.cfg.Workers() == 1
+	return r.interim != nil && canReport && r.backend.Has(capability.FaultCommands) && r.cfg.Workers() == 1
 }
 
 // endLoad makes the clients give up on their remaining commands. The first call passes on the figures of the load.

@@ -321,6 +321,10 @@ var (
 		refused(External|RunningServers, "has a membership that consbench never changes"),
 	).onlyIf(changesMembers, Refused, "does not support membership changes")
 
+	// Drills are runs in which the user may cause faults by hand, at any time and without a schedule.
+	Drills = define(RunningServers,
+		refused(Cores|Library|startedPrograms|External, "gets its faults only from the schedule"))
+
 	// NamedCommands are the shell commands that a description names.
 	NamedCommands = define(described,
 		refused(Cores|Library|execNodes|External, "has no description that could name a command").instead("use --server"))

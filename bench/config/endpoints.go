@@ -127,6 +127,5 @@ func (in *Input) checkExistingLoad(c *Config, known []smr.Protocol) error {
 	if !c.saturatesExistingCluster() || in.HasFlag("clients") || !slices.ContainsFunc(c.Protocols, isService) {
 		return nil
 	}
-	return errors.New("is required for an existing cluster, which may serve other users; add one, such as --rate 100/s, " +
-		"or add --clients N to send as fast as the cluster allows")
+	return errors.New(whyRateIsRequired("an existing") + ", or add --clients N to send as fast as the cluster allows")
 }

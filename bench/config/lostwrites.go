@@ -27,7 +27,7 @@ func (c *Config) MaxNewKeys() int { return min(maxNewKeys, maxNewBytes/max(c.Siz
 
 // PlannedNewKeys returns how many keys an open loop with [Config.AllowLostWrites] is expected to write.
 func (c *Config) PlannedNewKeys() float64 {
-	return float64(c.plannedCommands() * (1 - c.ReadRatio))
+	return float64(c.PlannedCommands() * (1 - c.ReadRatio))
 }
 
 func (c *Config) validateLostWrites(v *validation) {

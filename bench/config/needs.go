@@ -53,6 +53,13 @@ func (c *Config) SystemOf(p *smr.Protocol) capability.System {
 	})
 }
 
+// ProgramHas reports whether the nodes of --exec or --server have a capability. It is for code without the protocols.
+func (c *Config) ProgramHas(needed *capability.Capability) bool {
+	p := smr.Exec(c.Exec)
+	p.Endpoints = c.RunningEndpoints()
+	return c.Exec != "" && c.SystemOf(&p).Has(needed)
+}
+
 // Systems returns the system of each protocol of the run. It leaves out the protocols that are not known.
 func (c *Config) Systems(known []smr.Protocol) (all []capability.System) {
 	for _, name := range c.Protocols {

@@ -46,8 +46,8 @@ type WritePlan struct {
 	Bytes        uint64 // of all writes, because many servers keep old versions for some time
 }
 
-// plannedCommands returns how many commands an open loop is expected to send in one run, including its warm-up.
-func (c *Config) plannedCommands() float64 {
+// PlannedCommands returns how many commands an open loop is expected to send in one run, including its warm-up.
+func (c *Config) PlannedCommands() float64 {
 	measured := float64(c.Rate * c.Duration.Seconds())
 	warmup := float64(float64(c.OpeningRate()) * c.Warmup.Seconds())
 	return measured + warmup
@@ -55,7 +55,7 @@ func (c *Config) plannedCommands() float64 {
 
 // PlannedWrites returns what an open loop writes in one run, including its warm-up.
 func (c *Config) PlannedWrites() WritePlan {
-	writes := math.Ceil(float64(c.plannedCommands() * (1 - c.Operations().Reads)))
+	writes := math.Ceil(float64(c.PlannedCommands() * (1 - c.Operations().Reads)))
 	keys := writes + ownKeys
 	if !c.AllowLostWrites {
 		keys = min(float64(c.Keys), writes) + ownKeys
@@ -77,6 +77,11 @@ func (p WritePlan) Size() string {
 // Pace returns how many requests per second a running cluster gets from the checks and the cleanup.
 func (c *Config) Pace() float64 { return max(c.Rate, leastPace) }
 
+// whyRateIsRequired returns the error for a closed loop on a cluster that consbench has not started.
+func whyRateIsRequired(adjective string) string {
+	return "is required for " + adjective + " cluster, which may serve other users; add one, such as --rate 100/s"
+}
+
 // validateRunning applies the rules that protect a running cluster.
 func (c *Config) validateRunning(v *validation) {
 	if !c.IsRunning() {
@@ -86,7 +91,7 @@ func (c *Config) validateRunning(v *validation) {
 	c.validateClients(v)
 	v.refuse(len(c.Protocols) > 1, "protocol", "cannot be combined with a running cluster; run the two separately")
 	v.refuse(c.Nodes != len(c.Endpoints), "nodes", "--endpoints gives the number of nodes of a running cluster; remove this setting")
-	v.refuse(c.Rate == 0 && !c.Saturate, "rate", "is required for a running cluster, which may serve other users; add one, such as --rate 100/s")
+	v.refuse(c.Rate == 0 && !c.Saturate, "rate", "%s", whyRateIsRequired("a running"))
 	v.refuse(c.Cold, "cold", "a running cluster has no cold start; remove this setting")
 	limit := workload.Size(defaultWriteLimit)
 	if c.Service.StorageLimit > 0 {

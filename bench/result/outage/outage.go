@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -76,7 +77,7 @@ func MarkUnscheduled(c *config.Config, r *result.Run, gaps []result.Gap) {
 		least = max(least, int64(busyPause))
 	}
 	for _, g := range lists.Pointers(gaps) {
-		isLong := g.Length() > least || c.IsRunning() // The user of a running cluster may have caused a short one.
+		isLong := g.Length() > least || c.ProgramHas(capability.Drills) // The user of a running cluster may have caused a short one.
 		if g.Kind == result.GapOutage && isLong && g.From < r.Measured && !isScheduled(c, r, *g, least) {
 			g.Kind = result.GapUnscheduled
 		}

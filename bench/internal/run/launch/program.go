@@ -55,7 +55,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		o.MaxNewKeys = c.MaxNewKeys()
 	}
 	if o.Running = program.RunningOf(c.Config); o.Running != nil {
-		o.Running.Announce = run.Announce
+		o.Running.Announce, o.ReadBackRate = run.Announce, c.Pace()
 	}
 	isDescribed := run.Protocol.IsDescribed()
 	if isDescribed {
@@ -66,7 +66,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 			return nil, &config.FieldError{Flag: "fault", Msg: err.Error()}
 		}
 		o.FollowsClaims = run.Explore || run.TimesElections
-		o.HasSchedule = len(run.Schedule) > 0 || c.IsRunning() // The user may cause faults.
+		o.HasSchedule = len(run.Schedule) > 0 || c.ProgramHas(capability.Drills)
 	}
 	if c.NeedsSizedValues() || isDescribed {
 		o.SmallestValue = c.SmallestSize()
@@ -85,9 +85,8 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 	}
 	o.NeedsNetwork = o.NeedsCallers || !o.Link.Perfect() || c.RealPackets()
 	o.LinkFlags = run.linkFlags()
-	if c.IsRunning() {
-		o.NeedsNetwork, o.NeedsCallers = false, false // A command disconnects a node.
-		o.ReadBackRate = c.Pace()
+	if c.ProgramHas(capability.FaultCommands) { // A command disconnects a node.
+		o.NeedsNetwork, o.NeedsCallers = false, false
 	}
 	if isDescribed {
 		return program.NewServers(o)

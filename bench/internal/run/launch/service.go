@@ -128,9 +128,7 @@ func (run *Setup) safety() service.Safety {
 		Duration: c.Duration, Starting: c.Start != "", StorageLimit: uint64(c.Service.StorageLimit),
 	}
 	if c.Rate > 0 {
-		measured := float64(c.Rate * c.Duration.Seconds())
-		warmup := float64(float64(c.OpeningRate()) * c.Warmup.Seconds())
-		s.Commands = uint64(math.Ceil(measured + warmup))
+		s.Commands = uint64(math.Ceil(c.PlannedCommands()))
 	}
 	if !c.LoadVaries() {
 		s.Rate = c.Rate

@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -33,9 +34,9 @@ func measuredCluster(c *config.Config, r *result.Run) string {
 	name := cmp.Or(protocolNames[r.Protocol], c.NameOf(r.Protocol))
 	simulated := r.Network == config.NetworkSim
 	switch isProgram := r.Protocol == smr.ExecName; {
-	case c.IsRunning() && r.Nodes == 1:
+	case c.ProgramHas(capability.Drills) && r.Nodes == 1:
 		return "The cluster at " + c.Endpoints[0]
-	case c.IsRunning():
+	case c.ProgramHas(capability.Drills):
 		return count + " running servers, described in " + name + ","
 	case isProgram && c.IsDescribed():
 		return count + " real server" + plural + wording.AndWitnesses(r) + ", described in " + name + ","
