@@ -167,8 +167,8 @@ func TestIntegrationDrillFreesTheConnectionsOfANewLeader(t *testing.T) {
 // Each case crashes the follower with commands that create and remove a file.
 func TestIntegrationDrillVerifiesItsCommands(t *testing.T) {
 	type outcome struct {
-		verdict             result.Outcome
-		isSkipped, isUnwell bool
+		verdict   result.Outcome
+		isSkipped bool
 	}
 	for name, tc := range map[string]struct {
 		isDown  func(requestsSinceKill int) bool // gets 0 while the file does not exist
@@ -176,10 +176,10 @@ func TestIntegrationDrillVerifiesItsCommands(t *testing.T) {
 		want    outcome
 	}{
 		"the commands work":      {func(since int) bool { return since > 0 }, "rm ", outcome{verdict: result.OutcomeCorrect}},
-		"--restart does nothing": {func(since int) bool { return since > 0 }, "ls ", outcome{result.OutcomeUndecided, false, true}},
-		"--kill does nothing":    {func(int) bool { return false }, "rm ", outcome{result.OutcomeUndecided, true, false}},
+		"--restart does nothing": {func(since int) bool { return since > 0 }, "ls ", outcome{verdict: result.OutcomeUnhealthy}},
+		"--kill does nothing":    {func(int) bool { return false }, "rm ", outcome{result.OutcomeUndecided, true}},
 		"--kill does nothing to a server that is still restarting": {
-			func(since int) bool { return since < 5 }, "ls ", outcome{result.OutcomeUndecided, true, false},
+			func(since int) bool { return since < 5 }, "ls ", outcome{result.OutcomeUndecided, true},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -194,7 +194,7 @@ func TestIntegrationDrillVerifiesItsCommands(t *testing.T) {
 			}
 			s.script = map[int]func(){1: func() { s.n2.isDown = isDown }}
 			r := s.drill(t, 2, allowLoss, "kill=touch "+killed, "restart="+tc.restart+killed, "fault=crash node 2 at 1s for 2s")
-			if got := (outcome{r.Outcome(), r.Faults[0].Skipped != "", r.Health.Worse()}); got != tc.want {
+			if got := (outcome{r.Outcome(), r.Faults[0].Skipped != ""}); got != tc.want {
 				t.Errorf("got %+v, want %+v; the verdict is %+v, and the warnings are %q", got, tc.want, r.Verdict, r.Warnings)
 			}
 		})
