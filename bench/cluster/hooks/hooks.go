@@ -5,11 +5,13 @@
 package hooks
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/config"
@@ -35,25 +37,19 @@ type Fault struct {
 // Noun returns what messages call the kind of f.
 func (f Fault) Noun() string { return kinds[f.Kind].noun }
 
-// named adds the name of a command to its error.
-func named(name string, err error) error {
-	if err == nil {
-		return nil
-	}
-	return fmt.Errorf("the %s command failed: %w", name, err)
-}
-
 // Commands are the [Servers] of a cluster that is already running. In each command, {node} is replaced by the name under
 // which the cluster knows the server, {host} by the host of its endpoint, and {id} by its number in the run.
 type Commands struct {
+	patience  context.Context
 	texts     map[cluster.FaultKind][2]string // that begin and end a fault
 	endpoints []string
 	active    map[Fault]*Guard
 }
 
-// NewCommands returns the commands of s for the servers at the given endpoints.
-func NewCommands(s *config.Service, endpoints []string) *Commands {
-	return &Commands{endpoints: endpoints, active: map[Fault]*Guard{}, texts: map[cluster.FaultKind][2]string{
+// NewCommands returns the commands of s for the servers at the given endpoints. When patience has ended, they
+// no longer wait for a slow command, which then continues by itself.
+func NewCommands(patience context.Context, s *config.Service, endpoints []string) *Commands {
+	return &Commands{patience: patience, endpoints: endpoints, active: map[Fault]*Guard{}, texts: map[cluster.FaultKind][2]string{
 		cluster.ReplicaCrash: {s.Kill, s.Restart},
 		cluster.ReplicaPause: {s.Pause, s.Resume},
 		cluster.LinkFailure:  {s.Disconnect, s.Reconnect},
@@ -81,8 +77,8 @@ func (h *Commands) Strike(kind cluster.FaultKind, id smr.NodeID, name string) er
 	if err != nil {
 		return err
 	}
-	if err := g.run(place.Replace(texts[0])); err != nil {
-		return errors.Join(named(flags.begin, err), named(flags.end, g.Release())) // the command may have partly succeeded
+	if err := h.await(flags.begin, func() error { return g.run(place.Replace(texts[0])) }); err != nil {
+		return errors.Join(err, h.await(flags.end, g.Release)) // the command may have partly succeeded
 	}
 	h.active[Fault{kind, id}] = g
 	return nil
@@ -96,7 +92,27 @@ func (h *Commands) Restore(kind cluster.FaultKind, id smr.NodeID) error {
 		return nil
 	}
 	delete(h.active, f)
-	return named(kinds[kind].end, g.Release())
+	return h.await(kinds[kind].end, g.Release)
+}
+
+// await runs the command of a flag, and adds that flag to its error.
+func (h *Commands) await(flag string, command func() error) (err error) {
+	const lastWait = 500 * time.Millisecond
+	ended := make(chan error, 1)
+	go func() { ended <- command() }()
+	select {
+	case err = <-ended:
+	case <-h.patience.Done():
+		select {
+		case err = <-ended:
+		case <-time.After(lastWait):
+			return fmt.Errorf("the %s command was still running when consbench had to terminate", flag)
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("the %s command failed: %w", flag, err)
+	}
+	return nil
 }
 
 // Err returns nil, because the commands do not monitor the servers.

@@ -3,6 +3,7 @@
 package hooks
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,7 +25,8 @@ func TestMain(m *testing.M) {
 	if !isVictim {
 		os.Exit(m.Run())
 	}
-	if err := NewCommands(&config.Service{Kill: begin, Restart: end}, []string{"a"}).Strike(cluster.ReplicaCrash, 1, "a"); err != nil {
+	commands := NewCommands(context.Background(), &config.Service{Kill: begin, Restart: end}, []string{"a"})
+	if err := commands.Strike(cluster.ReplicaCrash, 1, "a"); err != nil {
 		panic(err)
 	}
 	runtime.GC() // Nothing refers to the commands any more, and their fault must last nevertheless.
@@ -49,7 +51,7 @@ func exists(path string) bool {
 // TestIntegrationHooks: commands are given the server, quoted, and what fails is undone and told.
 func TestIntegrationHooks(t *testing.T) {
 	dir := t.TempDir()
-	h := NewCommands(&config.Service{
+	h := NewCommands(t.Context(), &config.Service{
 		Kill: "echo {host} {id} >" + dir + "/{node}", Restart: "rm " + dir + "/{node}",
 		Pause: "echo no such server >&2; exit 3", Resume: "touch " + dir + "/undone",
 	}, []string{"http://user:pass/word@[::1]:2379"})
@@ -105,7 +107,7 @@ func TestIntegrationUndoAfterKill(t *testing.T) {
 func TestIntegrationBackgroundServer(t *testing.T) {
 	t.Chdir(t.TempDir())
 	commands := config.Service{Kill: "echo {node} >node", Restart: chattyServer + " echo no luck; exit 4"}
-	h := NewCommands(&commands, []string{"nats://token@a:1"})
+	h := NewCommands(t.Context(), &commands, []string{"nats://token@a:1"})
 	if err := h.Strike(cluster.ReplicaCrash, 1, "nats://token@a:1"); err != nil {
 		t.Fatal(err)
 	}
@@ -124,4 +126,19 @@ func touch(t *testing.T, path string) {
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func TestIntegrationTerminationLeavesASlowUndoRunning(t *testing.T) {
+	t.Chdir(t.TempDir())
+	patience, terminate := context.WithCancel(t.Context())
+	h := NewCommands(patience, &config.Service{Kill: "true", Restart: "until [ -e go ]; do sleep 0.01; done; touch up"}, []string{"a"})
+	if err := h.Strike(cluster.ReplicaCrash, 1, "a"); err != nil {
+		t.Fatal(err)
+	}
+	terminate()
+	if err := h.Restore(cluster.ReplicaCrash, 1); err == nil {
+		t.Error("the fault counts as ended")
+	}
+	touch(t, "go")
+	eventually(t, "the command ends by itself", func() bool { return exists("up") })
 }

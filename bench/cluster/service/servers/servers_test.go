@@ -4,6 +4,7 @@ package servers
 
 import (
 	"bufio"
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -28,7 +29,8 @@ func TestMain(m *testing.M) {
 	if dir == "" {
 		os.Exit(m.Run())
 	}
-	commands := hooks.NewCommands(&config.Service{Kill: "touch " + dir + "/{node}", Restart: "rm " + dir + "/{node}"}, []string{"a"})
+	flags := config.Service{Kill: "touch " + dir + "/{node}", Restart: "rm " + dir + "/{node}"}
+	commands := hooks.NewCommands(context.Background(), &flags, []string{"a"})
 	if err := commands.Strike(cluster.ReplicaCrash, 1, "it's"); err != nil {
 		panic(err)
 	}

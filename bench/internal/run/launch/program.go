@@ -55,7 +55,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		o.MaxNewKeys = c.MaxNewKeys()
 	}
 	if o.Running = program.RunningOf(c.Config); o.Running != nil {
-		o.Running.Announce, o.ReadBackRate = run.Announce, c.Pace()
+		o.Running.Announce, o.Running.Checks, o.ReadBackRate = run.Announce, run.Checks, c.Pace()
 	}
 	isDescribed := run.Protocol.IsDescribed()
 	if isDescribed {

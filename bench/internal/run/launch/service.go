@@ -88,7 +88,7 @@ func External(run *Setup) (_ cluster.System, err error) {
 		if err != nil {
 			return nil, errors.Join(err, o.Service.Close())
 		}
-		o.Servers = hooks.NewCommands(&c.Service, o.Roster.Addresses())
+		o.Servers = hooks.NewCommands(run.Checks, &c.Service, o.Roster.Addresses())
 	}
 	s, err := service.New(o)
 	if err != nil {

@@ -1,6 +1,7 @@
 package options
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -20,6 +21,7 @@ type Running struct {
 
 	NoFailover bool // see [config.Config.NoFailover]
 
+	Checks   context.Context   // ends when the final checks must give way to the cleanup
 	Announce func(text string) // is told the ID of the run before the first request; may be nil
 
 	// Endpoints is set by [Options.LoadDescriptions].
@@ -89,5 +91,5 @@ func (r *Running) checkLogins(d *described.Description) error {
 
 // Commands returns the commands for the faults of the schedule. The descriptions must have been loaded.
 func (r *Running) Commands() *hooks.Commands {
-	return hooks.NewCommands(&r.config.Service, lists.Map(r.Endpoints, described.Endpoint.Address))
+	return hooks.NewCommands(r.Checks, &r.config.Service, lists.Map(r.Endpoints, described.Endpoint.Address))
 }
