@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -31,5 +32,14 @@ func TestFilesWithFailoversByHand(t *testing.T) {
 		if slices.Contains(g.Repeat, part) != want {
 			t.Errorf("%q is wrong about %q", g.Repeat, part)
 		}
+	}
+}
+
+func TestFilesOfARunningClusterCoverNoNetwork(t *testing.T) {
+	running := liveFile(simulatedFile(t), "drill.json", 1)
+	running.Config.Exec, running.Config.Endpoints = config.Described("redis"), []string{"a:1"}
+	g, errs := gate.CheckFiles(gate.FileOptions{Old: running, New: running})
+	if errs != nil || g.Coverage == nil || len(g.Coverage.Networks) > 0 {
+		t.Errorf("got the errors %v and the coverage %+v", errs, g.Coverage)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -140,6 +141,9 @@ func (o *FileOptions) coverage(checks []*check) *result.GateCoverage {
 		Protocols: lists.Distinct(decided, protocolOf), OmittedProtocols: []string{},
 		Networks: []string{o.New.Config.Network}, OmittedNetworks: []string{},
 		CPUTimeProtocols: append([]string{}, lists.Distinct(timed, protocolOf)...),
+	}
+	if o.New.Config.ProgramHas(capability.Drills) { // A running cluster has its own network.
+		c.Networks = []string{}
 	}
 	c.CPUTime = len(c.CPUTimeProtocols) == len(c.Protocols)
 	return c
