@@ -14,10 +14,11 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// This file rewrites a refused command line that has the flag of a neighbouring command, or those of wrk2.
+// This file rewrites a refused command line that lacks its command, or has the flags of a neighbouring command or of wrk2.
 
 // countFlags are the names that the commands give to their number of runs. A command may have several, of which the
 // first is suggested.
@@ -81,7 +82,8 @@ func (a typedArg) isList() bool {
 	if s == nil || a.setting == nil || a.setting.Hidden || !strings.Contains(a.value, ",") {
 		return false
 	}
-	if groupedDigits.MatchString(a.value) {
+	takesList := a.setting.Value(new(config.Config)).Type() == "list"
+	if takesList || groupedDigits.MatchString(a.value) {
 		return false
 	}
 	isInvalid := func(value string) bool {
@@ -123,6 +125,33 @@ func correction(root *cobra.Command, words []string) error {
 		return asSweep(root, args)
 	case renamed:
 		return errors.New("try: " + typedLine(name, args))
+	}
+	return nil
+}
+
+// missingCommand refuses a command line that begins with protocols or saved results, and names the command that takes
+// them. A protocol on its own is a help topic.
+func missingCommand(root *cobra.Command, protocols []smr.Protocol, words []string) error {
+	isResult := func(word string) bool { return strings.HasSuffix(word, ".json") }
+	isSide := func(word string) bool {
+		name, _, _ := strings.Cut(word, ":")
+		return isResult(name) || config.Find(protocols, name) != nil
+	}
+	c, _, _ := root.Find(words)
+	isCommand := c != root && c.Runnable()
+	if len(words) == 0 || isCommand || !isSide(words[0]) {
+		return nil
+	}
+	try := func(purpose, command string) error {
+		return fmt.Errorf("the command is missing; to %s, use: %s", purpose, typedLine(command, nil, words...))
+	}
+	switch {
+	case len(words) > 1 && isSide(words[1]):
+		return try("compare them", "compare")
+	case isResult(words[0]):
+		return try("show this result", "report")
+	case len(words) > 1 && !slices.Contains([]string{"-h", "--help"}, words[1]):
+		return try("measure this protocol", "run")
 	}
 	return nil
 }

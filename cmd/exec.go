@@ -56,7 +56,7 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 
 // checkDescriptions returns the mistakes in the files of --server and --upgrade-to, if p runs described servers.
 func checkDescriptions(settings *config.Input, p *smr.Protocol, cfg *config.Config) error {
-	if !p.IsDescribed() {
+	if !p.IsDescribed() || settings.Unreadable("endpoints") { // The addresses decide which descriptions apply.
 		return nil
 	}
 	for _, given := range [][2]string{{"server", p.Description}, {"upgrade-to", p.Upgrade}} {

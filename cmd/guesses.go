@@ -22,17 +22,18 @@ var guesses = []struct {
 	meant []string // a flag and any text that follows it; the first flag that the command has is suggested
 }{
 	{[]string{"connections", "conns", "threads"}, []string{"clients"}},
-	{[]string{"runs", "seeds", "iterations", "trials", "pairs", "repeat"}, countFlags},
+	{[]string{"runs", "seeds", "trials", "pairs", "repeat"}, countFlags},
 	{[]string{"rtt"}, []string{"delay, which is half the round-trip time"}},
 	{[]string{"disk"}, []string{"sync-latency, which sets how long the disk takes to sync"}},
 	{[]string{"stage", "stages"}, []string{"phase, as in --phase 'ramp 1k/s to 20k/s for 5s'"}},
 	{[]string{"consistency"}, []string{"read-mode, whose modes are linearizable except for stale"}},
 	{[]string{"servers"}, []string{"nodes"}},
-	{[]string{"expect", "slo"}, []string{"threshold", "find-max"}},
+	{[]string{"expect", "slo", "threshold"}, []string{"threshold", "find-max"}},
 	{[]string{"workload", "P"}, []string{"mix"}},
 	{[]string{"record-size", "fieldlength"}, []string{"size"}},
 	{[]string{"time", "runtime", "time-limit", "maxexecutiontime"}, []string{"duration"}},
 	{[]string{"total", "requests", "operationcount"}, []string{"duration, which limits a run by time"}},
+	{[]string{"iterations"}, []string{"duration, which limits a run by time", "trials"}}, // k6 counts requests with it.
 	{[]string{"nemesis"}, []string{"fault"}},
 	{[]string{"bin"}, []string{"exec"}},
 	{[]string{"live", "real", "real-time"}, []string{"network tcp"}},

@@ -77,7 +77,7 @@ func Main(protocols []smr.Protocol, args []string, stdout, stderr io.Writer) int
 		protocols: protocols, stdout: stdout, stderr: stderr, completes: completes, isWhole: isWholeProgram(args, stdout),
 	})
 	root.SetArgs(append([]string{}, args...)) // nil would mean os.Args
-	err := singleDash(root, args)
+	err := cmp.Or(missingCommand(root, protocols, args), singleDash(root, args))
 	if err == nil {
 		err = root.ExecuteContext(context.Background())
 	}

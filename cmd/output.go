@@ -157,6 +157,8 @@ func (o *output) check(in *config.Input) error {
 	switch {
 	case in.IsSet("output") && o.path == "":
 		return wrong("output", "needs a file name, such as result.json")
+	case strings.HasPrefix(o.path, "csv="):
+		return wrong("output", "always saves JSON; for CSV, redirect the output of --format csv to your file")
 	case in.IsSet("store") && o.isModel:
 		return wrong("store", "accepts only benchmark results; use -o to save this output")
 	case in.IsSet("store") && o.store == "":

@@ -50,6 +50,7 @@ type Assignment struct {
 
 	err   error   // error from setting a command-specific variable
 	saved *Config // the configuration that Value describes, or nil; see [restorer]
+	orLog bool    // the read mode was given as [linearizable]
 }
 
 // apply gives v the value of a.
@@ -97,6 +98,7 @@ func (in *Input) Assign(a Assignment) {
 		return
 	}
 	s := in.Settings.Find(a.Name)
+	a.orLog = a.orLog || a.Name == "read-mode" && fold(a.Value) == linearizable
 	a.Value = s.Spelling(a.Value)
 	if s.Var != nil { // set it only once, or a repeatable flag would collect duplicates
 		a.err = s.Value(nil).Set(a.Value)

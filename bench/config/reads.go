@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -194,4 +195,13 @@ func (in *Input) AmbiguousShares() (warnings []string) {
 		}
 	}
 	return warnings
+}
+
+// chooseLinearizableReads replaces the mode that [linearizable] usually stands for, if a protocol of c lacks it.
+func (in *Input) chooseLinearizableReads(c *Config, known []smr.Protocol) {
+	acceptsLog := slices.ContainsFunc(in.assigned, func(a Assignment) bool { return a.orLog })
+	lacksIndex := func(s capability.System) bool { return !s.Has(capability.Reads(smr.ReadIndex)) }
+	if acceptsLog && c.ReadMode == smr.ReadIndex && slices.ContainsFunc(c.Systems(known), lacksIndex) {
+		c.ReadMode = smr.ReadLog
+	}
 }

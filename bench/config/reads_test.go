@@ -171,3 +171,12 @@ func TestLeaseNote(t *testing.T) {
 		}
 	}
 }
+
+func TestLinearizableReads(t *testing.T) {
+	for protocols, want := range map[string]smr.ReadMode{"raft": smr.ReadIndex, "basic": smr.ReadLog, "raft,basic": smr.ReadLog} {
+		side := inputOf("read-mode=linearizable").Variant("protocol", protocols)
+		if got := validConfig(t, side).ReadMode; got != want {
+			t.Errorf("%s: the read mode is %q, want %q", protocols, got, want)
+		}
+	}
+}

@@ -70,6 +70,7 @@ func (in *Input) read() (Config, *refusals) {
 // line.
 func (in *Input) Config(protocols []smr.Protocol, others ...error) (Config, error) {
 	c, r := in.read()
+	in.chooseLinearizableReads(&c, protocols)
 	in.checkLoad(&c, r)
 	if in.IsSet("listen") && !r.refused["nodes"] {
 		r.add("listen", c.checkListen(protocols))

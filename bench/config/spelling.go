@@ -17,13 +17,16 @@ import (
 // noFaults is the value of --fault that removes the faults of a scenario or a result.
 const noFaults = "none"
 
+// linearizable is the value of --read-mode that stands for index, or for log if a protocol has no such reads.
+const linearizable = "linearizable"
+
 // synonyms maps the choices of settings to other words that mean exactly the same, in the form that [fold] gives.
 var synonyms = map[string][]string{
 	"sim":          {"simulated", "simulation", "simulator"},
 	"inproc":       {"inprocess"},
 	"memory":       {"mem", "ram", "inmemory"},
 	"off":          {"none", "never", "no", "false"},
-	"index":        {"readindex"},
+	"index":        {"readindex", linearizable},
 	"lease":        {"leaseread", "leasebased"},
 	"stale":        {"serializable"},
 	"zipfian":      {"zipf"},
@@ -40,7 +43,6 @@ var synonyms = map[string][]string{
 
 // equivalents explains the words of other tools that have no exact counterpart, by setting and word.
 var equivalents = map[[2]string]string{
-	{"read-mode", "linearizable"}: "etcd's linearizable reads are index; log and follower are linearizable too",
 	{"read-mode", "serializable"}: "etcd's serializable reads are stale",
 	{"arrival", "uniform"}:        "for evenly spaced commands, use constant",
 	{"fsync", "true"}:             "batch and always both make the log durable",
@@ -82,6 +84,8 @@ func (s *Setting) Spelling(value string) string {
 	switch {
 	case s.Writes && slices.Contains(printable, s.Name) && slices.Contains(stdoutPaths, value):
 		return "-"
+	case s.Name == "output" && strings.HasPrefix(value, "json="): // as in k6
+		return s.Spelling(strings.TrimPrefix(value, "json="))
 	case s.Name == "rate":
 		return perSecond(value)
 	case s.Name == "size":

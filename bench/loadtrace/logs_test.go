@@ -178,6 +178,9 @@ func TestRatesInLinesAndNames(t *testing.T) {
 	const (
 		sysbench = "sysbench 1.0\n[ 1s ] thds: 8 tps: 20.00 qps: 400.00 err/s: 0.00\n" +
 			"[ 2s ] thds: 8 tps: 40.00 qps: 800.00 err/s: 0.00\n[ 3s ] thds: 8 tps: 10.00 qps: 200.00 err/s: 0.00\n"
+		pgbench = "pgbench (16.8)\nstarting vacuum...end.\nprogress: 5.0 s, 240.0 tps, lat 5.9 ms stddev 5.8, 0 failed\n" +
+			"progress: 10.0 s, 300.0 tps, lat 5.5 ms stddev 5.0, 0 failed\nprogress: 15.0 s, 270.0 tps, lat 5.6 ms stddev 5.0, 0 failed\n" +
+			"transaction type: simple\nduration: 15 s\nlatency average = 5.6 ms\ntps = 270.0 (without initial connection time)\n"
 		kibana = "@timestamp per 30 seconds,Count\n0,300\n30,600\n"
 	)
 	for _, c := range []struct {
@@ -189,6 +192,7 @@ func TestRatesInLinesAndNames(t *testing.T) {
 		{sysbench, Selection{}, "", "--rate-column qps gives a mean of 467/s for 3s"},
 		{sysbench, Selection{Column: "tps", Match: "thds"}, "every 1s: 20 40 10", ""},
 		{"progress: 5.0 s, 9.5 tps, lat 3 ms\nprogress: 10.0 s, 7.0 tps, lat 4 ms", Selection{}, "every 5s: 9.5 7", ""},
+		{pgbench, Selection{}, "every 5s: 240 300 270", "left out"},
 		{lines("", "@:120 #0 sec: #00 operations; $ current ops/sec;", time.DateTime, 0, 10, 20, 30), Selection{}, "every 10s: 211 248 285 232", ""},
 		{lines("", `{"ts":"@","count":$}`, time.RFC3339, 0, 1, 2, 3), Selection{}, "every 1s: 211 248 285 232", ""},
 		{lines("", "@ INFO stats of web requests $", time.DateTime, 0, 5, 10), Selection{}, "every 5s: 211 248 285", countAdvice},

@@ -71,8 +71,8 @@ func TestOtherSpellings(t *testing.T) {
 		answers(t, 0, "scenario explain "+flags, want)
 	}
 	for flags, want := range map[string]string{
-		"--mix workloade": "needs range scans", "--read-mode linearizable": "linearizable reads are index",
-		"--no-prevote": "--pre-vote=false?", "--no-fsync": "--fsync off?", "--time 1s": "--duration?",
+		"--mix workloade": "needs range scans",
+		"--no-prevote":    "--pre-vote=false?", "--no-fsync": "--fsync off?", "--time 1s": "--duration?",
 		"--scenario steady": "as an argument",
 	} {
 		answers(t, 2, "run "+flags, want)

@@ -91,9 +91,10 @@ func (l *Log) HasOnlyFigures() bool {
 }
 
 const (
-	sampledLines = 200
-	sampledBytes = 2000 // of each line
-	enoughLines  = 5    // The title of a table may have a few times.
+	sampledLines  = 200
+	sampledBytes  = 2000 // of each line
+	enoughLines   = 5    // The title of a table may have a few times.
+	enoughReports = 3    // Lines with elapsed times count only if they name a rate, and a long summary may follow them.
 )
 
 // Log returns f as a log, or nil if its lines have no times or are the rows of a table.
@@ -152,7 +153,11 @@ func (f *File) logWith(entries, sample []sheet.Cell, areFew bool) *Log {
 				l.Places, l.Sample = append(l.Places, p), timed
 			}
 		}
-		if l.Places == nil || (len(l.Sample) < enoughLines && 2*len(l.Sample) <= len(sample)) {
+		needed := enoughLines
+		if l.Elapsed {
+			needed = enoughReports
+		}
+		if l.Places == nil || (len(l.Sample) < needed && 2*len(l.Sample) <= len(sample)) {
 			continue
 		}
 		isOfRequests := func(p Place) bool {
