@@ -95,7 +95,7 @@ func kindOfCode(e result.Explanation) (kind, role string) {
 	case isMinor:
 		return "minor warning", ofWarning
 	case slices.Contains(finding.PromotedWarnings(), e.Code):
-		return "warning", "A report also states this warning first. " + ofWarning
+		return "warning", "A report states this warning first. " + ofWarning
 	}
 	return "warning", ofWarning
 }
@@ -113,9 +113,9 @@ func pagesOfCode(e result.Explanation) []string {
 }
 
 const codesAbout = `A warning reports something that may have distorted the figures of a run, and a
-finding states a conclusion from them. Reports show only their texts, so look for
-the matching summary below. consbench help CODE explains a code and says what to
-do. In a result file, a run has its codes under warning_codes and findings.
+finding states a conclusion from them. A warning ends with its code in brackets.
+consbench help CODE explains a code and says what to do. In a result file, a run
+has its codes under warning_codes and findings.
 `
 
 // listCodes lists the codes by category, each with the first sentence of its meaning. The warnings come first.

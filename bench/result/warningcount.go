@@ -12,7 +12,7 @@ type CountedWarning struct {
 	Code     WarningCode `json:"code"`
 	Severity Severity    `json:"severity"`
 	Text     string      `json:"text"`              // from the first run that had it
-	Varies   bool        `json:"varies,omitempty"`  // the text has other numbers in other runs
+	Varies   bool        `json:"varies,omitempty"`  // the text has other details in other runs
 	Sources  []string    `json:"sources,omitempty"` // the sides, points or workloads that had it; empty if all did
 	Runs     int         `json:"runs"`              // the runs that had it
 	Of       int         `json:"of"`                // all runs of those sources
@@ -22,7 +22,7 @@ type CountedWarning struct {
 func (w CountedWarning) Serious() bool { return w.Severity != SeverityMinor }
 
 // WarningCounter collects the warnings of the runs of an experiment. Warnings that differ only in their numbers
-// count as the same. The zero value is ready to use.
+// or in their remarks in parentheses count as the same. The zero value is ready to use.
 type WarningCounter struct {
 	sources []string // of each run
 	kinds   lists.Groups[warningKind, occurrence]
@@ -31,7 +31,7 @@ type WarningCounter struct {
 type warningKind struct {
 	code     WarningCode
 	severity Severity
-	words    string // the text without its numbers
+	words    string // the text without its details
 }
 
 type occurrence struct {
@@ -39,14 +39,14 @@ type occurrence struct {
 	text string
 }
 
-// quantity matches a number with its unit, such as 1,024 or 1m2.5s.
-var quantity = regexp.MustCompile(`\d([.,]?[\dA-Za-zµ])*`)
+// details matches a number with its unit, such as 1,024 or 1m2.5s, and everything from the first parenthesis to the last.
+var details = regexp.MustCompile(`\d([.,]?[\dA-Za-zµ])*| \(.*\)`)
 
 // Add counts one run of a source. The experiment itself causes the warnings with the expected codes, so they
 // count as minor.
 func (c *WarningCounter) Add(source string, warnings []Warning, expected ...WarningCode) {
 	for _, w := range warnings {
-		kind := warningKind{code: w.Code, severity: w.Code.Severity(), words: quantity.ReplaceAllString(w.Text, "")}
+		kind := warningKind{code: w.Code, severity: w.Code.Severity(), words: details.ReplaceAllString(w.Text, "")}
 		if w.Code.IsFinding() { // Its words also vary with its evidence.
 			kind.words = ""
 		}
@@ -61,9 +61,14 @@ func (c *WarningCounter) Add(source string, warnings []Warning, expected ...Warn
 // AddSide counts the good runs of a side. No conclusion rests on the others, and reports list them separately.
 func (c *WarningCounter) AddSide(source string, side Side, expected ...WarningCode) {
 	for _, s := range lists.Pointers(side.Samples) {
-		if s.Status == Good {
-			c.Add(source, WithFindings(s.Findings, s.CodedWarnings()), expected...)
+		if s.Status != Good {
+			continue
 		}
+		minor := expected
+		if s.LongestOutage > 0 {
+			minor = slices.Concat(expected, SteadyStateWarnings)
+		}
+		c.Add(source, WithFindings(s.Findings, s.CodedWarnings()), minor...)
 	}
 }
 

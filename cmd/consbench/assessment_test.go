@@ -10,7 +10,7 @@ func TestFewArrivalsAreNoOverload(t *testing.T) {
 
 func TestShortOutageIsOneOutage(t *testing.T) {
 	const run = "run -d 2s --rate 1k/s --fault 'pause leader at 1s for 70ms'"
-	runLine(t, 0, run, "no command was acknowledged for 70.0ms", "BOTTLENECK none apart from the outage")
+	runLine(t, 0, run, "clients waited for 70.0ms", "BOTTLENECK none apart from the outage")
 	runLine(t, 0, run+" --format json", `"state": "outage"`, `"kind": "outage"`, `"outages": 1`)
 }
 
@@ -26,7 +26,7 @@ func TestSimultaneousFaultsShareTheBlame(t *testing.T) {
 	for _, faults := range []string{
 		"'disk slow 1200ms all at 1s; slow 100kB/s all at 1s'", "'slow 100kB/s all at 1s; disk slow 1200ms all at 1s'",
 	} {
-		runLine(t, 0, run+faults, "After 2 faults that began together (disk slow {n1 n2 n3} and slow {n1 n2 n3} at 1.00s)")
+		runLine(t, 0, run+faults, "After the worst of 2 faults (disk slow {n1 n2 n3} and slow {n1 n2 n3} at 1.00s)")
 	}
 }
 
@@ -79,7 +79,7 @@ func TestFailoverOfASlowClusterIsDowntime(t *testing.T) {
 		"delay 90ms node 1 at 500ms":        0,
 		"disk slow 2s all at 900ms for 1us": 0,
 	} {
-		runLine(t, status, run+"--fault '"+slow+"'", "the longest time without an acknowledgement")
+		runLine(t, status, run+"--fault '"+slow+"'", "the longest wait for any acknowledgement")
 	}
 }
 

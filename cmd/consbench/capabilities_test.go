@@ -50,7 +50,7 @@ func TestOptionsApplyToTheProtocolsThatHaveThem(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const options = " --out-of-order --q1 3 --q2 1"
 	wantInOutput(t, 0, "run -p raft,multipaxos,mencius -o all.json"+options+lightRun,
-		"out-of-order commit in mencius", "q1 3 q2 1 in multipaxos", "--q1 has no effect on raft")
+		"--out-of-order in mencius", "--q1 3 in multipaxos", "--q1 has no effect on raft")
 	latencies := func(path string) (histograms []string) {
 		file, err := result.Load(path)
 		if err != nil {

@@ -44,7 +44,7 @@ func TestLongMisleadingComparisons(t *testing.T) {
 		},
 		"failovers": {
 			"raft multipaxos --fault crash_leader_at_2s_for_1s",
-			[]string{`response.p90 \S+ \S+ (same|cannot tell)`, `election.unavailable \S+ \S+ (same|cannot tell) p90 few samples`, `CAUSE Another region won the election in \d+ of \d+ pairs`},
+			[]string{`response.p90 \S+ \S+ (same|cannot tell)`, `election.unavailable \S+ \S+ (same|cannot tell) p90 few samples`, `the sides elected different regions in \d+ pairs`},
 		},
 		"a list of regions": {
 			"raft:replica-regions=us-east-1,us-west-2,eu-west-1 raft:replica-regions=us-east-1,us-west-2,eu-west-1,us-west-1,batch=8 -d 3s",

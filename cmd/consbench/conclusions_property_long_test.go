@@ -114,6 +114,9 @@ func checkWarnings(t *testing.T, c *result.Comparison, reports ...string) (serio
 		}
 		for _, w := range lists.FlatMap(lists.Pointers(file.Runs), (*result.Run).CodedWarnings) {
 			want := 0
+			if slices.Contains(result.SteadyStateWarnings, w.Code) && slices.ContainsFunc(c.Sides, hadOutage) {
+				continue // Only the runs without an outage count.
+			}
 			if w.Code.Severity() != result.SeverityMinor {
 				want = 1
 			}
@@ -127,6 +130,10 @@ func checkWarnings(t *testing.T, c *result.Comparison, reports ...string) (serio
 		}
 	}
 	return serious
+}
+
+func hadOutage(side result.Side) bool {
+	return slices.ContainsFunc(side.Samples, func(s result.Sample) bool { return s.LongestOutage > 0 })
 }
 
 // TestLongEqualSides counts the comparisons that report any difference between equal sides with independent seeds.

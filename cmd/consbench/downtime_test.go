@@ -203,7 +203,7 @@ func TestNotesOnExpectationsAreNotRepeatedForEachSeed(t *testing.T) {
 
 func TestRepeatedRunsOpenWithTheDowntimeOfEachProtocol(t *testing.T) {
 	report := runLine(t, 0, "run -p raft,epaxos --repeat 2 --rate 100/s -d 1s --fault 'crash leader at 300ms'")
-	mustMatch(t, report, `worst-served clients was [^,]* with raft and [^,]* with epaxos\.`)
+	mustMatch(t, report, `worst-served clients was [^,]* with raft and [^,]* with epaxos per run\.`)
 }
 
 func TestOutageNamesALostQuorum(t *testing.T) {
@@ -220,7 +220,7 @@ func TestOutageNamesALostQuorum(t *testing.T) {
 		}
 	}
 
-	run, _ := runWithReport(t, removal+"'", "fewer than three voters were left")
+	run, _ := runWithReport(t, removal+"'")
 	if f, known := values.Of(run, "restart.catch_up"); known {
 		t.Errorf("the removed replica has a catch-up of %+v", f)
 	}
@@ -359,8 +359,8 @@ func TestDiffOfResultsWithFaultsHasTheDowntime(t *testing.T) {
 
 func TestSeveralRunsOpenWithTheDowntimeOfOperations(t *testing.T) {
 	const flags = " --rate 200/s -d 5s --fault 'restart all in turn at 1s for 1s' --repeat 2"
-	runLine(t, 0, "run -p raft,mencius"+flags, "the downtime of the worst-served clients was 0 with raft and")
-	lacks(t, runLine(t, 0, "run -p raft"+flags), "With the scheduled operations")
+	runLine(t, 0, "run -p raft,mencius"+flags, "The downtime of the worst-served clients was 0 with raft and")
+	lacks(t, runLine(t, 0, "run -p raft"+flags), "The downtime of")
 }
 
 func TestDowntimesWithDifferentLimitsHaveACaveat(t *testing.T) {

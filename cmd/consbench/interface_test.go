@@ -19,7 +19,7 @@ func TestInterfaceClosedForms(t *testing.T) {
 		run, _ = runWithReport(t, fmt.Sprint("-p mencius --clients 105 -n ", nodes, load))
 		expectFigure(t, run, "throughput", perSecond, 0.06)
 	}
-	run, _ := runWithReport(t, "--clients 16 --cost epyc"+load, "100Mbit/s interfaces")
+	run, _ := runWithReport(t, "--clients 16 --cost epyc"+load, "--interface 100Mbit/s")
 	expectFigure(t, run, "throughput", perSecond/2, 0.04)
 }
 
@@ -27,7 +27,7 @@ func TestInterfaceInput(t *testing.T) {
 	const short = " -d 200ms --warmup 100ms --size 4KiB"
 	runLine(t, 0, "compare raft:interface=200Mbit/s raft:interface=100Mbit/s --pairs 6"+short, "raft:interface=100Mbit/s did worse")
 	runLine(t, 0, "sweep --over interface=50Mbit/s,100Mbit/s --repeat 1"+short, "the leader's interface")
-	run, _ := runWithReport(t, "--cost epyc --interface 0"+short, "unlimited interfaces")
+	run, _ := runWithReport(t, "--cost epyc --interface 0"+short, "--interface 0")
 	if share := run.Bottleneck().Interface; share != 0 {
 		t.Errorf("an unlimited interface was busy for %g of the time", share)
 	}

@@ -34,7 +34,7 @@ func TestLongReportsOfLag(t *testing.T) {
 		"lossy region": {"--topology 'a b 20ms; a c 70ms; b c 80ms' --packets cubic --loss 0.5% --size 2KiB --rate 300/s -d 30s",
 			[]string{`^Replica n3 in c keeps falling behind.* limited by TCP's congestion control`}, nil},
 		"empty snapshot": {restart, []string{
-			`n2 was up to date 1\d\dms after its restart at 6.00s, but that was a snapshot without state; --keys, --size and --read-ratio 0% give it a size`,
+			`n2 was up to date 1\d\dms after its restart at 6.00s`, `MODEL A replica caught up by a snapshot without values`,
 		}, nil},
 		"catch-up from the log": {restart + "--retain 64MiB", []string{
 			`\(n2 was up to date 3\.[5-8]\ds after its restart at 6.00s`,
@@ -45,11 +45,11 @@ func TestLongReportsOfLag(t *testing.T) {
 		"new member": {"--keys 100000 --size 1000B --read-ratio 0% --rate 500/s --bandwidth 200Mbit/s --leader 1 -d 6s " +
 			"--fault 'crash node 3 at 500ms; replace node 3 at 1s'",
 			[]string{`kept up with the offered rate \(a link was 2% busy\)`, `n4 was up to date 4\.\d+s after it joined`},
-			[]string{"little or no room", "without state"}},
+			[]string{"little or no room", "without values"}},
 		"catch-up on a modelled interface": {"--cost epyc --keys 100000 --size 1000B --read-ratio 0% --rate 500/s -d 2s " +
 			"--fault 'add node 4 at 500ms'", []string{`kept up with the offered rate`}, []string{"little or no room"}},
 		"new member without state": {"--rate 5k/s --retain 256KiB -d 2s --fault 'replace follower at 1s'",
-			[]string{`longest pause for clients was .* The new replica only had to receive a snapshot without state`}, nil},
+			[]string{`longest pause for clients was .* MODEL A replica caught up by a snapshot without values`}, nil},
 		"burst": {"--leader 1 --size 1KiB --rate-file 'every 3s: 500 2000 500' --fault 'slow 1MB/s node 1 -> node 3 at 0s'",
 			[]string{`^Three simulated .* Replica n3 fell up to 3\.\d+s behind, and was 3\.\d+s behind at the end`}, []string{"keeps"}},
 		"long outage": {"--rate 500/s --election-timeout 2s-3s -d 6s --fault 'crash leader at 1s for 4s'", nil, []string{"behind"}},
@@ -84,7 +84,7 @@ func TestLongLagInLimitsAndExperiments(t *testing.T) {
 	runLine(t, 0, "compare raft mencius --pairs 6 --quiet -d 3s --leader 1 --rate 2k/s --size 1KiB "+
 		"--fault 'slow 1MB/s node 1 -> node 3 at 1s'", "keeps falling behind", "lag.max", "at_risk")
 	runLine(t, 0, "compare raft raft:retain=256KiB --pairs 6 --quiet --rate 2k/s -d 6s --bandwidth 1MB/s "+
-		"--fault 'crash follower at 0s for 2s'", "at_risk", "snapshot without state")
+		"--fault 'crash follower at 0s for 2s'", "at_risk", "snapshot without values")
 
 	const search = "sweep --quiet -d 3s --leader 1 --size 1KiB --fault 'slow 1MB/s node 1 -> node 3 at 0s' --repeat 1 " +
 		"--precision 10% --over rate=500/s..2k/s --find-max "

@@ -6,12 +6,12 @@ import (
 
 func TestLastGapOfSlowPeriodIsNoOutage(t *testing.T) {
 	const run = "run --like etcd --sync-latency 2ms --rate 500/s --fault 'disk slow 50ms leader at 2s for 2s'"
-	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median", "(no outage; the limit is"), "an outage", "the outage", "no command was acknowledged")
+	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median", "(no outage; the limit is"), "an outage", "the outage", "clients waited")
 }
 
 func TestSeveralRunsNameAnOutageOfWrites(t *testing.T) {
 	const run = "run -p raft,multipaxos --read-ratio 90% --read-mode index --rate 500/s -d 8s "
-	runLine(t, 0, run+"--fault 'disk stall all at 2s for 2400ms'", "for reads and 2.38s for writes.")
+	runLine(t, 0, run+"--fault 'disk stall all at 2s for 2400ms'", "The downtime of the worst-served clients was 2.38s")
 }
 
 func TestReportNamesBothIncidents(t *testing.T) {
@@ -24,7 +24,7 @@ func TestReportNamesBothIncidents(t *testing.T) {
 const largeWrites = "--blocking-sync --disk-bandwidth 3MB/s --size 200B=99.8%,1MiB=0.2% --rate 200/s -d 20s"
 
 func TestElectionsNameTheSlowWrite(t *testing.T) {
-	runLine(t, 0, "run "+largeWrites, "With commands of 1MiB, a sync took up to 356ms, which is longer than", "BOTTLENECK none apart from outages")
+	runLine(t, 0, "run "+largeWrites, "A sync took up to 356ms, which is longer than", "BOTTLENECK none apart from outages")
 }
 
 func TestSlowCommandsCanBeFollowed(t *testing.T) {

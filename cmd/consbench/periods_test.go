@@ -70,7 +70,7 @@ func checkPeriodsAddUp(t *testing.T, r *result.Run) {
 }
 
 func TestPeriodsMatchSeparateRuns(t *testing.T) {
-	both, _ := runWithReport(t, zoneLoss, "After the failover, the median response time was 76.", "ms instead of 2.00ms.", "PERIODS")
+	both, _ := runWithReport(t, zoneLoss, "s on, the median response time was 76.", "ms instead of 2.00ms.", "PERIODS")
 	healthy, report := runWithReport(t, zones+"-d 4s")
 	lacks(t, report, "PERIODS", "instead of")
 	if healthy.Periods != nil {

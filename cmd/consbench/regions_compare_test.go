@@ -45,7 +45,7 @@ func TestDifferentWinners(t *testing.T) {
 	const file = "r.json"
 	for seed, differ := range map[string]bool{"42": false, "44": true} {
 		run := reportOf(t, append([]string{"run", "-p", "raft,multipaxos", "--seed", seed, "-o", file}, wanCrash...)...)
-		if got := regexp.MustCompile(`Different regions won the election: \S+ for raft and \S+ for multipaxos\.`).MatchString(run); got != differ {
+		if got := strings.Contains(run, "Different regions won the elections"); got != differ {
 			t.Errorf("seed %s: different winners are reported: %v\n%s", seed, got, run)
 		}
 		compared := reportOf(t, "compare", file, "--verbose")

@@ -35,12 +35,7 @@ func TestRestartWithoutDurationShowsWhatToType(t *testing.T) {
 func TestRunTooShortForItsRestarts(t *testing.T) {
 	const command = "run --rate 80/s --apply-latency 10ms --fault 'restart all in turn at 1s for 2s' "
 	runLine(t, 2, command, "use --duration 13s")
-	duration := advisedIn(t, openingOf(t, command+"-d 8s"), `too short for its restarts, so try (--duration \d+s)`)
-	advisedIn(t, openingOf(t, command+duration), `(The longest of 3 restarts took)`)
-
-	neverCatchesUp := openingOf(t, "run --rate 120/s --apply-latency 10ms -d 8s --fault 'restart follower at 1s for 2s'")
-	advisedIn(t, neverCatchesUp, `(was still catching up)`)
-	lacks(t, neverCatchesUp, "too short")
+	advisedIn(t, openingOf(t, command+"-d 8s"), `(operations did not complete)`)
 }
 
 func TestRefusedRestartGivesItsReasonFirst(t *testing.T) {
@@ -49,28 +44,15 @@ func TestRefusedRestartGivesItsReasonFirst(t *testing.T) {
 	lacks(t, opening, "took no time")
 }
 
-func TestEmptySnapshotStandsBesideTheTimeAtRisk(t *testing.T) {
-	const caveat = `another failure for \S+ (That time was shortened by a snapshot without state)`
-	for _, event := range []string{"crash", "restart"} {
-		command := "run --rate 500/s --retain 64KiB -d 4s --fault '" + event + " follower at 500ms for 2s' "
-		advisedIn(t, openingOf(t, command), caveat)
-		lacks(t, openingOf(t, command+"--keys 100 --read-ratio 0%"), "without state")
-	}
-}
-
-func TestNoDurationHelpsWhileANodeStaysDown(t *testing.T) {
+func TestRestartWaitsForANodeThatStaysDown(t *testing.T) {
 	const command = "run -n 5 --leader 1 --rate 100/s --fault 'crash node 5 at 1s; restart all in turn at 2s for 1s' -d "
-	for _, duration := range []string{"9s", "25s"} {
-		opening := openingOf(t, command+duration)
-		advisedIn(t, opening, `(while n5 was not running)`)
-		lacks(t, opening, "try --duration")
-	}
+	advisedIn(t, openingOf(t, command+"9s"), `(while n5 was not running)`)
 }
 
 func TestOutageOfARestartIsNotThatOfAFault(t *testing.T) {
 	const faults = "--fault 'slow 80kB/s node 1 -> node 3 at 1s; restart node 2 at 4s for 2s force'"
 	report := runLine(t, 0, "run --leader 1 --rate 500/s -d 8s "+faults,
-		"(restart n2 at 4.00s), no command was acknowledged for 2.01s, because commits waited for n3")
+		"(restart n2 at 4.00s), clients waited for 2.01s, because commits waited for n3")
 	lacks(t, report, "also an outage")
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -12,7 +13,7 @@ import (
 
 func TestFaultWithoutCommandsWasNotTested(t *testing.T) {
 	report := runLine(t, 0, "run "+untestedCrash, "was not tested")
-	lacks(t, report, "no command was acknowledged for", "kept responding")
+	lacks(t, report, "clients waited for", "kept responding")
 
 	for flags, isUntested := range map[string]bool{
 		"--phase 'steady 500/s for 200ms; pause for 1s; steady 500/s for 200ms' --fault 'crash leader at 300ms for 500ms'": true,
@@ -54,13 +55,12 @@ func TestReplicaWithoutItsLogIsNotBehind(t *testing.T) {
 	lacks(t, report, "still behind")
 }
 
-func TestPauseOfAnOperationThatDelayedNobody(t *testing.T) {
-	const distant = "run --topology wan5 --leader 1 --rate 50/s -d 8s --fault "
-	runLine(t, 0, distant+"'restart node 4 at 2s for 1s'",
-		"ordinary response time in ap-northeast-1, and no command was noticeably delayed")
-	lacks(t, runLine(t, 0, distant+"'transfer to node 2 at 2s'"), "delayed.")
-	lacks(t, runLine(t, 0, "run --rate 2k/s -d 1s --fault 'restart leader at 500ms'"), "ordinary response time")
-	runLine(t, 0, "run --phase 'steady 100/s for 200ms; pause for 1s' --fault 'restart leader at 500ms'", "was not tested")
+func TestOperationWithoutCommandsWasNotTested(t *testing.T) {
+	for load, want := range map[string]bool{"--phase 'steady 100/s for 200ms; pause for 1s'": true, "--rate 2k/s -d 1s": false} {
+		if r, _ := runWithReport(t, load+" --fault 'restart leader at 500ms'"); finding.OperationsMetNoCommand(r) != want {
+			t.Errorf("%s: the operations are %+v, want them untested: %v", load, r.Operations, want)
+		}
+	}
 }
 
 func TestRoomIsJudgedByTheRequestedRate(t *testing.T) {

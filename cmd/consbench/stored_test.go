@@ -194,7 +194,7 @@ func TestStoredDefinitions(t *testing.T) {
 		want []string
 	}{
 		"then.json": {regexp.MustCompile(`"definitions": \d+,`).ReplaceAll(less, nil), []string{
-			" throughput redefined ", " messages/commit worse ", "an older definition of the metric"}},
+			" throughput redefined ", " messages/commit worse "}},
 		"less.json": {less, []string{" throughput better ", " messages/commit worse "}},
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), c.file, 0o600); err != nil {

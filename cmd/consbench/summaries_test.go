@@ -24,7 +24,7 @@ func TestUnrankedSweepSaysHowItsFiguresMoved(t *testing.T) {
 	const brief = " -d 100ms --jitter 0s --repeat 1 --quiet"
 	for flags, opening := range map[string]string{
 		"--over clients=1,4": `^From clients 1 to 4, throughput went from 500/s to 2,000/s and the median response time stayed at 2.00ms\. ` +
-			`The load set this throughput, so it is not the cluster's capacity\. The values of clients are not ranked\.`,
+			`The load limited this throughput, so it is not the cluster's capacity\. The values of clients are not ranked\.`,
 		"--over size=64B,1KiB": `^From size 64B to 1KiB, throughput stayed at 32,000/s`,
 		"--over nodes=3,5 --over size=64B,256B,1KiB": `^From nodes 3 to 5 with raft size=64B, .* From nodes 3 to 5 with raft size=1KiB, ` +
 			`.* Nothing is ranked`,

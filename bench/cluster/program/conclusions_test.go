@@ -27,7 +27,7 @@ func wantOpening(t *testing.T, r *result.Run, want string, settings ...string) {
 
 func TestErrorsAreNotOverload(t *testing.T) {
 	r := simulateStore(t, "+status fails", "CORRECT", "nodes=1", "arrival=constant", "read-ratio=0%")
-	wantOpening(t, r, "the nodes answered 50 of 100 commands with errors")
+	wantOpening(t, r, "50 of 100 commands failed with errors")
 	if c := simulateStore(t, "+status refuses-write", "CORRECT", "nodes=1").Commands; c.Errors != 0 || c.Retried == 0 {
 		t.Errorf("%+v, want no error for a command that succeeds later", c)
 	}

@@ -224,7 +224,7 @@ func SampleOf(run *result.Run, cfg *bench.Config, pair int) result.Sample {
 		return f.Code == result.FindingOverloaded || f.Code == result.FindingUnrecovered && s.State == result.StateStalled
 	})
 	s.Parts = run.Parts
-	s.EmptySnapshot = run.Lag != nil && slices.ContainsFunc(run.Lag.Recoveries, func(r result.LagRecovery) bool { return r.Stateless })
+	s.EmptySnapshot = finding.HadEmptySnapshot(run)
 	s.Bottleneck, s.Limit, s.Hidden = run.Bottleneck(), run.Limit, run.Hidden
 	s.Values, s.Elections, s.Never, s.Waited = map[string]float64{}, map[string][]int64{}, map[string]int{}, map[string][]int64{}
 	s.Faults = lists.Count(run.Faults, func(f result.Fault) bool { return f.Skipped == "" })

@@ -260,7 +260,7 @@ func TestGateFitsTheNodes(t *testing.T) {
 			if g.Verdict != c.verdict || fails != c.fails {
 				t.Errorf("the verdict is %s and %q failed, want %s and %q: %s", g.Verdict, fails, c.verdict, c.fails, text)
 			}
-			firstSentence, _, _ := strings.Cut(text, ". ")
+			firstSentence, _, _ := strings.Cut(strings.TrimPrefix(text, "The gate failed. "), ". ")
 			if strings.Contains(firstSentence, "failover was not judged") != c.noFailover {
 				t.Errorf("the first sentence is wrong about failover: %s", text)
 			}

@@ -9,8 +9,10 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/comparereport"
 	"github.com/consbench/consbench/bench/report/content/internal/contenttest"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/report/term"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // comparisons are hand-made. The figures are invented.
@@ -124,10 +126,13 @@ func TestComparisonGolden(t *testing.T) {
 	}
 }
 
-// Noise can make the medians of live runs contradict the ratio of their pairs. The report's values must not.
-func TestValuesAgreeWithTheirRatio(t *testing.T) {
+// The ratio of a live comparison is estimated within its pairs, so a figure that followed from it would be that of no run.
+func TestLiveFiguresAreObservedMedians(t *testing.T) {
 	c := comparisons(t)["live"]
-	c.Against[0].Lines[1].B.Median = 50e3
-	c.Against[0].Lines = c.Against[0].Lines[:2] // so that all columns fit
-	wantPhrases(t, oneLine(t, comparereport.Comparison(c, comparereport.Verbose, nil)), []string{"response.p50 54.0us 121us worse 2.2x", "response.p50 worse 54.0us 121us 2.24"}, nil)
+	line := &c.Against[0].Lines[1]
+	line.B.Median = 50e3
+	row := lists.Find(finding.Compare(c).Rows, func(r finding.Row) bool { return r.Cells[1].Line == line })
+	if row.Cells[0].Value != line.A.Median || row.Cells[1].Value != line.B.Median {
+		t.Errorf("the cells are %+v, want the medians of %+v", row.Cells, line)
+	}
 }

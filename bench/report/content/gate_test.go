@@ -95,17 +95,17 @@ func TestGateGolden(t *testing.T) {
 	}
 }
 
-// TestValuesAgreeWithChange checks that the two printed values of a row have the ratio that it prints.
-func TestValuesAgreeWithChange(t *testing.T) {
+// TestValuesAreObserved checks that a row has its two medians, although the change of live runs is estimated within pairs.
+func TestValuesAreObserved(t *testing.T) {
 	const live, exact = result.LayerMeasured, result.LayerExact
 	for _, c := range []struct {
 		layer, unit, limit string
 		old, now, change   float64
 		want               string
 	}{
-		{live, "1/s", ">=-3%", 294_312, 288_790, .092, "294,300/s 321,400/s +9.2%"},
-		{live, "1/s", ">=-3%", 1_383_296, 1_390_000, -.0001, "1,383,300/s 1,383,160/s -0.0100%"},
-		{live, "ns", "<=+5%", 2e6, 2e6, -.1, "2.00ms 1.80ms -10.0%"},
+		{live, "1/s", ">=-3%", 294_312, 288_790, .092, "294,300/s 288,800/s +9.2%"},
+		{live, "1/s", ">=-3%", 1_383_296, 1_390_000, -.0001, "1,383,000/s 1,390,000/s -0.0100%"},
+		{live, "ns", "<=+5%", 2e6, 2e6, -.1, "2.00ms 2.00ms -10.0%"},
 		{live, "ns", "<=2ms", 2e6, 2.5e6, -.1, "2.00ms 2.50ms +25.0%"},
 		{exact, "ns", "+-0.1%", 1_004_000, 1_006_000, .002, "1.004ms 1.006ms +0.20%"},
 		{exact, "1", "+-0.1%", 4, 5, .25, "4 5 +25.0%"},

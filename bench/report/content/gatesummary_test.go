@@ -93,7 +93,8 @@ func TestGateOpensWithGreatestHarm(t *testing.T) {
 			slices.Reverse(c.rows)
 			g := &result.Gate{Rows: c.rows, Failed: len(c.rows), Verdict: result.GateFail, Exit: 99}
 			g.Upgrade()
-			if got := contenttest.Show(t, gatereport.Gate(g, false), term.Options{Width: 80}); !strings.HasPrefix(got, c.want) {
+			got := contenttest.Show(t, gatereport.Gate(g, false), term.Options{Width: 200})
+			if !strings.HasPrefix(strings.Join(strings.Fields(got), " "), "The gate failed. "+strings.Join(strings.Fields(c.want), " ")) {
 				t.Errorf("%s: want the start %q:\n%s", name, c.want, got)
 			}
 			g.Verdict = result.GateIncorrect
@@ -146,7 +147,7 @@ func gateText(t *testing.T, g *result.Gate, all bool, width int) string {
 	return contenttest.Show(t, gatereport.Gate(g, all), term.Options{Width: width})
 }
 
-const largeGateHarm = "The longest outage of multipaxos rose by 200%, from 100ms to 300ms"
+const largeGateHarm = "The gate failed. The longest outage of multipaxos rose by 200%, from 100ms to 300ms"
 
 // TestGateSummary checks that a report starts with the greatest harm however much changed, that it still
 // mentions what was skipped, and that --verbose has the rest.
@@ -158,7 +159,7 @@ func TestGateSummary(t *testing.T) {
 				for _, width := range []int{80, 120} {
 					got := gateText(t, g, false, width)
 					lines := strings.Split(strings.TrimSuffix(got, "\n"), "\n")
-					if strings.Contains(got, "\nDEFAULT ") != (skipped > 1) || (outcome == "fail") != strings.HasPrefix(got, largeGateHarm) || !strings.Contains(got, "\nEXACT ") ||
+					if strings.Contains(got, "\nDEFAULT ") != (skipped > 1) || (outcome == "fail") != strings.HasPrefix(strings.Join(lines, " "), largeGateHarm) || !strings.Contains(got, "\nEXACT ") ||
 						strings.Contains(got, "\nSKIPPED ") != (skipped > 0) || !strings.Contains(got, fmt.Sprintf("exit %d", g.Exit)) {
 						t.Errorf("%s, %d sources, %d skipped, %d columns: %d lines:\n%s", outcome, sources, skipped, width, len(lines), got)
 					}

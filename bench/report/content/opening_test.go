@@ -49,7 +49,7 @@ func TestSideBySideComesFirst(t *testing.T) {
 		}
 	}
 	const ranges = "In these 2 simulated runs, throughput was 9,971 commands per second, and the median response time was " +
-		"1.90ms to 3.81ms. With injected faults, the longest time without an acknowledgement was 240ms to 480ms. " +
+		"1.90ms to 3.81ms. The longest wait for any acknowledgement was 240ms to 480ms. " +
 		"A new leader was elected 213ms after the fault."
 	if !slices.Equal(findings, []string{ranges, ranges}) {
 		t.Errorf("the report and the page must give ranges and name no winner, but they have the findings %q", findings)
@@ -64,9 +64,9 @@ func TestOpeningOfSeveralRunsSaysThatTheLoadIsTheLimit(t *testing.T) {
 		first, second *result.Bottleneck
 		want          string
 	}{
-		{load, load, "3.81ms. The load set this throughput, so it is not the cluster's capacity. With injected faults"},
-		{load, disk, "3.81ms. In 1 of them, the load set the throughput, so"},
-		{nearlyFull, disk, "3.81ms. With injected faults"},
+		{load, load, "3.81ms. The load limited this throughput, so it is not the cluster's capacity. The longest wait"},
+		{load, disk, "3.81ms. The load limited some of these throughputs, so"},
+		{nearlyFull, disk, "3.81ms. The longest wait"},
 	} {
 		f := contenttest.File(t, contenttest.OpenLoop(), contenttest.SimRun(t, "raft", 1), contenttest.SimRun(t, "paxos", 2))
 		f.Runs[0].Limit = c.first

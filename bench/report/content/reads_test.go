@@ -140,7 +140,7 @@ func TestStaleReadsDoNotHideAnOutageOfWrites(t *testing.T) {
 	if w := r.Writes; !w.UnavailableAtLeast || w.Unavailable < 1.4e9 || r.Reads.Unavailable > w.Unavailable/2 {
 		t.Errorf("reads: %+v, writes: %+v", r.Reads, w)
 	}
-	if !regexp.MustCompile(`The longest time without an acknowledgement was \S+ for reads and >1\.\d+s for writes`).MatchString(report) {
+	if !regexp.MustCompile(`The longest wait for any acknowledgement was \S+ for reads and >1\.\d+s for writes`).MatchString(report) {
 		t.Errorf("the outages are missing from: %s", report)
 	}
 }

@@ -107,7 +107,7 @@ func TestComparisonShowsTheWaitAtAFailedReplica(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantPhrases(t, oneLine(t, comparereport.Comparison(c, comparereport.Verbose, nil)), []string{
-		"response.max worse", "execution.p50", "fast_path", "the best case for epaxos", "The clients of epaxos use the nearest replica", "The commit latency of the other sides includes execution",
+		"response.max worse", "execution.p50", "fast_path", "the best case for epaxos",
 	}, nil)
 }
 

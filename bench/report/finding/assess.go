@@ -22,6 +22,12 @@ type Finding struct {
 
 	// Stored marks a warning that the run recorded itself. Its text is in Detail.
 	Stored bool
+	// Redundant marks such a warning if another finding states it, or if it doubts a figure that an outage has made
+	// meaningless anyway.
+	Redundant bool
+
+	// AnswersDrill marks the outage and the lost writes of a run on a running cluster, or of one that counts lost writes.
+	AnswersDrill bool
 }
 
 // Evidence supports a finding. Each kind of finding sets only the fields that it needs.
@@ -29,8 +35,6 @@ type Evidence struct {
 	Value  values.Figure // what was observed, in the unit of the first metric
 	Before values.Figure // what Value is compared with
 	Count  int           // of the events concerned, such as elections
-
-	Together int // of those events, the faults that began at the same time as the worst one, including that one
 
 	Clients result.Clients // those that had an outage, if the others were served
 
@@ -44,6 +48,11 @@ var aboutEndState = []result.WarningCode{
 	result.WarnTwoLeaders, result.FindingSecondLeader, result.WarnNoLeader, result.WarnNotRejoined, result.WarnCommandOutput,
 }
 
+// aboutDrill are the findings that a drill asks for.
+var aboutDrill = []result.WarningCode{
+	result.FindingOutage, result.FindingLostWrites, result.FindingUntestedLoss, result.FindingNoFailover, result.FindingNoLostWrites,
+}
+
 // Assess returns the findings of a run of c in the order of their harm to users, followed by the run's warnings.
 // The figures of a run that is not valid show nothing, so it has only its warnings, its end state and its failed
 // commands.
@@ -51,6 +60,7 @@ func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 	add := func(code result.WarningCode, f Finding) {
 		f.Code, f.Severity = code, code.Severity()
 		f.Until = cmp.Or(f.Until, r.Measured)
+		f.AnswersDrill = (r.Running != nil || r.LostWrites != nil) && slices.Contains(aboutDrill, code)
 		findings = append(findings, f)
 	}
 	isValid := r.Error == "" && r.Verdict.Correct
@@ -67,7 +77,10 @@ func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 		}
 	}
 	for _, w := range r.CodedWarnings() {
-		add(w.Code, Finding{Evidence: Evidence{Detail: w.Text}, Stored: true})
+		isStated := slices.ContainsFunc(findings, func(f Finding) bool { return f.Detail == w.WithCode() })
+		doubtsThroughput := w.Code == result.WarnImprecise && r.ThroughputError > 0 && w.Text != c.SyncNote()
+		isMoot := r.LongestOutage > 0 && (doubtsThroughput || slices.Contains(result.SteadyStateWarnings, w.Code))
+		add(w.Code, Finding{Evidence: Evidence{Detail: w.Text}, Stored: true, Redundant: isStated || isMoot})
 	}
 	return findings
 }
@@ -89,6 +102,9 @@ func Warnings(c *config.Config, r *result.Run) []result.Warning {
 
 // Serious reports whether f qualifies or invalidates a conclusion that rests on its run.
 func (f Finding) Serious() bool { return f.Severity != result.SeverityMinor }
+
+// IsAboutEndState reports whether f describes or explains the state in which a run has left described servers.
+func (f Finding) IsAboutEndState() bool { return slices.Contains(aboutEndState, f.Code) }
 
 // Rank is the position of f in the order of [Assess]. It orders the findings of different runs.
 func (f Finding) Rank() int {

@@ -1,13 +1,11 @@
 package finding
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
-	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -25,21 +23,24 @@ func outageByHand(r *result.Run) []Finding {
 	}
 	worst := outage.Longest(gaps)
 	f := Finding{Metrics: []string{"unavailable"}, From: worst.From, Until: min(worst.Until, r.Measured)}
-	f.Evidence = Evidence{Value: values.Figure{Value: float64(worst.Length()), AtLeast: worst.AtLeast}, Count: 1, Together: 1}
+	f.Evidence = Evidence{Value: values.Figure{Value: float64(worst.Length()), AtLeast: worst.AtLeast}, Count: 1}
 	what := "the cluster stopped serving"
 	if worst.Of != "" {
 		what += " " + worst.Of
 		f.Metrics = []string{"downtime"}
 	}
-	if change := LeaderChangeIn(r, worst); change != nil {
-		what = fmt.Sprintf("the leader (%v) stopped serving", smr.NodeID(change.From))
-	}
 	f.Event = what + " at " + TimeOfDay(r, worst.From) + " UTC"
 	return []Finding{f}
 }
 
-// TimeOfDay formats a time of the measured period by the clock of the machine that ran consbench, in UTC.
-func TimeOfDay(r *result.Run, at int64) string { return r.TimeOfDay(at).UTC().Format("15:04:05.000") }
+// TimeOfDay formats a time of the measured period by the clock of the machine that ran consbench, in UTC. It returns "" for
+// a simulation.
+func TimeOfDay(r *result.Run, at int64) string {
+	if r.MeasuredFrom == "" {
+		return ""
+	}
+	return r.TimeOfDay(at).UTC().Format("15:04:05.000")
+}
 
 // LeaderChangeIn returns the first change of leader in a running cluster that may have happened during a gap, or nil.
 func LeaderChangeIn(r *result.Run, g result.Gap) *result.LeaderChange {

@@ -34,5 +34,5 @@ func TestOutageByHand(t *testing.T) {
 	r.Running.LeaderChanges = []result.LeaderChange{changeAt(1, 3*second)}
 	wantEvent("the cluster stopped serving at 00:00:10.250 UTC")
 	r.Running.LeaderChanges = append(r.Running.LeaderChanges, changeAt(2, 25*second))
-	wantEvent("the leader (n2) stopped serving at 00:00:10.250 UTC")
+	wantEvent("the cluster stopped serving at 00:00:10.250 UTC") // The leader may only have lost its quorum.
 }

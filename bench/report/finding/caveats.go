@@ -2,7 +2,6 @@ package finding
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
@@ -10,7 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Caveat is something that limits the answer of a comparison, or explains a cell of its table.
+// Caveat is something that limits the answer of a comparison.
 type Caveat struct {
 	Kind  CaveatKind
 	Sides []int // the sides that it applies to, if not to the whole comparison
@@ -22,7 +21,7 @@ type Caveat struct {
 // CaveatKind identifies a caveat.
 type CaveatKind uint8
 
-// Kinds of caveats. Those before [Details] can change the reader's conclusion.
+// Kinds of caveats. Each can change the reader's conclusion.
 const (
 	NoCommonSeed         CaveatKind = iota // the sides have valid runs, but none that pair with one of the base
 	IndependentSyncs                       // the simulated syncs of separate logs do not compete for a device
@@ -40,6 +39,7 @@ const (
 	MessageLoss                            // the links of --network inproc lose whole messages instead of packets
 	OnlyCubic                              // the links lose packets, and the simulation has no other congestion control
 	ConnectedClients                       // a fault on the links between regions spares those of the clients
+	LocalClients                           // most reads of a side take no time, because the clients are next to the replicas
 	InstantRestarts                        // a simulated restart has no duration
 	HiddenByClosedLoop                     // the clients limit all sides, which differ in a setting for capacity
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
@@ -57,7 +57,6 @@ const (
 	ClosedLoop                             // the sides weight their regions differently
 	UnfinishedFailovers                    // no new leader acknowledged a command in N of the side's Of failovers
 	LowerBounds                            // the sides have figures that are only lower bounds
-	LagBounds                              // like LowerBounds, for the figures of lag
 	FewSeeds                               // a random simulation has too few seeds for verdicts
 	FewPairs                               // a live comparison needs at least N pairs for a verdict on a large difference
 	FewSamples                             // the runs are too short for a percentile
@@ -67,17 +66,6 @@ const (
 	LeaderClients                          // the clients of these external clusters use the leader, and others use the nearest replica
 	OwnLoads                               // --clients max gave the sides different numbers of clients
 	ElectedLeader                          // the regions of these sides' leaders were left to chance
-
-	Details // not a caveat; the kinds that follow explain the method
-
-	OfferedRate     // throughput equals the offered rate
-	Unsaturated     // throughput is not ranked, because the load limits that of the sides
-	ZeroLatency     // some clients get their responses in no time
-	Redefined       // a metric has different definitions on two sides
-	Nearest         // the sides' clients use the nearest replica
-	PartialOutages  // an outage may not include the wait of one replica's clients
-	Executes        // the sides' committed commands may wait to be executed, unlike those of the others
-	UnlikeElections // the failovers differ from those of consbench elections
 )
 
 func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out []Caveat) {
@@ -155,12 +143,9 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 			out = append(out, Caveat{Kind: UnfinishedFailovers, Sides: []int{i}, N: never, Of: c.Sides[i].Failovers()})
 		}
 	}
-	for _, kind := range []CaveatKind{LowerBounds, LagBounds} {
-		hasKind := func(metric string) bool { return boundCaveat(metric) == kind }
-		sides(kind, func(_ int, s *result.Side) bool {
-			return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return slices.ContainsFunc(s.AtLeast, hasKind) })
-		})
-	}
+	sides(LowerBounds, func(_ int, s *result.Side) bool {
+		return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { return len(s.AtLeast) > 0 })
+	})
 	add(OwnLoads, haveOwnLoads(configs))
 	add(FewSeeds, cell(func(l *result.Line) bool { return l.Lacks == result.LacksSeeds }))
 	needed := 0
@@ -184,22 +169,6 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	sides(ElectedLeader, func(i int, s *result.Side) bool {
 		return s.ClientRouting.UsesLeader() && configs[i].Topology != "" && configs[i].Leader == ""
 	})
-
-	add(OfferedRate, verdict(result.OfferedRate))
-	notRanked := verdict(result.NotRanked)
-	sides(Unsaturated, func(_ int, s *result.Side) bool {
-		limit := s.Limit().WhileServing()
-		return notRanked && (limit == nil || !limit.Saturated)
-	})
-	add(ZeroLatency, slices.ContainsFunc(f.Rows, func(r Row) bool {
-		return r.Region != "" && slices.ContainsFunc(r.Cells, func(c Cell) bool { return c.Known && c.Value == 0 })
-	}))
-	add(Redefined, verdict(result.Redefined))
-	sides(Nearest, func(_ int, s *result.Side) bool { return s.Nearest })
-	add(PartialOutages, cell(func(l *result.Line) bool { return l.Metric == "response.max" }))
-	applies := slices.ContainsFunc(c.Sides, func(s result.Side) bool { return has(&s, "commit.max") && !has(&s, "execution.max") })
-	sides(Executes, func(_ int, s *result.Side) bool { return applies && has(s, "execution.max") })
-	add(UnlikeElections, c.Exact && sampled && cell(func(l *result.Line) bool { return l.Metric == "election.unavailable" }))
 	return out
 }
 
@@ -232,12 +201,4 @@ func ThriftyMatters(c *config.Config, protocols ...string) bool {
 // has reports whether a run of s has a value for a metric.
 func has(s *result.Side, metric string) bool {
 	return slices.ContainsFunc(s.Samples, func(s result.Sample) bool { _, known := s.Values[metric]; return known })
-}
-
-// boundCaveat returns the caveat that explains why a metric of a run or a period is a lower bound.
-func boundCaveat(metric string) CaveatKind {
-	if strings.Contains(metric, "lag.") || strings.Contains(metric, "at_risk") {
-		return LagBounds
-	}
-	return LowerBounds
 }

@@ -2,7 +2,6 @@ package finding
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -39,6 +38,9 @@ type Comparison struct {
 	// MissesCapacity says that the clients limited all sides, although the cluster could have.
 	MissesCapacity bool
 
+	// RegionalOutage says that some clients had an outage while others were served, so that the downtime is only theirs.
+	RegionalOutage bool
+
 	Untried []Condition // the conditions that no side ran under
 
 	FailedRuns []result.FailedRuns // the runs that the answer leaves out
@@ -65,6 +67,8 @@ type Side struct {
 	Skipped, Scheduled int     // the faults of those runs that were not injected, and all of them
 	Winners            Winners // zero unless its first leader is in the same region as that of the base
 
+	Unavailable Cell // the mean of the longest outages of all its clients together
+
 	// These are the highest values of the same fields of its samples; see [result.Sample].
 	LongestUncounted int64
 	LoadHidOutage    bool
@@ -81,13 +85,10 @@ type Side struct {
 	Saving, Cost *Change
 	// Doubt is the largest change without a verdict, if it is large.
 	Doubt *Change
-	// Unanimous is like Doubt, but among the changes on which all pairs agree and that lack only more pairs.
-	Unanimous *Change
 	// Widest is the line without a verdict that has ruled out the least. It is nil if such a line has no bound.
 	Widest *result.Line
 
 	Hidden []*result.Line // the significant losses that no row shows, in a region or metric that no row marks worse
-	Losses []*result.Line // all significant losses
 	Open   []*result.Line // the rows without a verdict
 }
 
@@ -177,6 +178,7 @@ func compare(c *result.Comparison, brief bool) *Comparison {
 	}
 	f.GuaranteesDiffer = guaranteesDiffer(lists.Map(f.Sides, func(s Side) Guarantees { return s.Guarantees }))
 	f.Untried = untried(configs)
+	f.RegionalOutage = c.HasRegionalOutage()
 	f.MissesCapacity = missesCapacity(configs, c.Sides)
 	hasLeaderRegion := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Leader != "" })
 	mayDiffer := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Standing > Same })
@@ -201,12 +203,13 @@ func SideOf(c *result.Comparison, i int) Side {
 	s := &c.Sides[i]
 	cfg := configOf(s)
 	side := Side{
-		Name:       SideName(c, i),
-		Incorrect:  s.Incorrect > 0,
-		Guarantees: GuaranteesOf(&cfg).observed(s.Hides(result.AspectStorage), has(s, "stale_reads")),
-		Runs:       s.Good,
-		LeaderHits: leaderHitsOf(s),
-		gaps:       gapsOfRuns(s),
+		Name:        SideName(c, i),
+		Incorrect:   s.Incorrect > 0,
+		Guarantees:  GuaranteesOf(&cfg).observed(s.Hides(result.AspectStorage), has(s, "stale_reads")),
+		Runs:        s.Good,
+		LeaderHits:  leaderHitsOf(s),
+		Unavailable: MeanOf(s.Samples, "unavailable"),
+		gaps:        gapsOfRuns(s),
 	}
 	side.Skipped, side.Scheduled = s.SkippedFaults()
 	for _, sample := range s.Samples {
@@ -356,7 +359,7 @@ func (r *Row) baseCell() Cell {
 	return base
 }
 
-// setValues derives the figures of a row from its lines, so that they agree with the ratios.
+// setValues takes the figures of a row from its lines, so that they cover the same runs as the ratios.
 func (r *Row) setValues() {
 	base := &r.Cells[0]
 	if !base.Known {
@@ -364,15 +367,17 @@ func (r *Row) setValues() {
 	}
 	for i := range r.Cells {
 		if l := r.Cells[i].Line; l != nil {
-			r.Cells[i] = scaled(*base, l)
+			_, r.Cells[i] = Values(l)
 		}
 	}
 }
 
-// Values returns the figures of the two sides of a line. They agree with its ratio.
+// Values returns the observed figures of the two sides of a line. The ratio of a live comparison is estimated within the
+// pairs, so it can differ from theirs.
 func Values(l *result.Line) (base, side Cell) {
-	base = typical(l.A, l.MeanA)
-	return base, scaled(base, l)
+	base, side = typical(l.A, l.MeanA), typical(l.B, l.MeanB)
+	side.Line = l
+	return base, side
 }
 
 // typical returns the mean of a side's values if the ratio is one of means, and otherwise their median.
@@ -380,18 +385,6 @@ func typical(m result.Middle, mean *float64) Cell {
 	c := Cell{Value: m.Median, Known: m.Count > 0, AtLeast: m.AtLeast, Overloaded: m.Overloaded, Stalled: m.Stalled}
 	if mean != nil {
 		c.Value = *mean
-	}
-	return c
-}
-
-// scaled returns the figure of the second side of l, which is that of the base times the ratio. With means over
-// the same pairs, that is the side's own mean. In live runs, it is the value that the side would have had under
-// the conditions of the base's median run, which the side's own median is not.
-func scaled(base Cell, l *result.Line) Cell {
-	c := typical(l.B, l.MeanB)
-	c.Line = l
-	if l.Ratio != nil && base.Value > 0 && !base.AtLeast && !c.AtLeast {
-		c.Value = base.Value * *l.Ratio
 	}
 	return c
 }
@@ -417,19 +410,15 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 			s.Hidden = append(s.Hidden, l)
 		}
 	}
-	s.Losses = lists.Filter(judged, func(l *result.Line) bool { return l.Is(stat.Worse) })
 	s.Open = lists.Filter(outcomes, isOpen)
 	s.Standing = combineVerdicts(outcomes)
 	s.OnlyRanked = f.onlyRanked(side, outcomes)
 	s.Costs = combineVerdicts(costs)
 	s.Gain = f.largest(outcomes, stat.Better)
 	s.Loss = f.largest(outcomes, stat.Worse)
-	f.addLongestWait(s.Gain, outcomes)
-	f.addLongestWait(s.Loss, outcomes)
 	s.Saving = f.largest(costs, stat.Better)
 	s.Cost = f.largest(costs, stat.Worse)
 	s.Doubt = f.largest(lists.Filter(outcomes, mayBeLarge), stat.CannotTell)
-	s.Unanimous = f.largest(lists.Filter(outcomes, lacksOnlyPairs), stat.CannotTell)
 	s.Widest = widest(s.Open)
 }
 
@@ -525,15 +514,4 @@ func mayBeLarge(l *result.Line) bool {
 		return false
 	}
 	return l.Ratio == nil || *l.Ratio > largeChange || *l.Ratio < 1/largeChange
-}
-
-// lacksOnlyPairs reports whether l is a large change in the same direction in all pairs, which are too few for a verdict.
-func lacksOnlyPairs(l *result.Line) bool {
-	if !mayBeLarge(l) || l.Method != "signed-rank" || l.P == nil {
-		return false
-	}
-	pairs := l.A.Count
-	allAgree := *l.P <= math.Exp2(float64(1-pairs)) // This is the lowest p-value that the test can give.
-	hasOtherReason := l.A.AtLeast || l.B.AtLeast || l.Lacks == result.LacksLowerBound || l.Lacks == result.LacksPrecision
-	return allAgree && pairs >= stat.MinPairs && pairs < l.Needed && !hasOtherReason
 }

@@ -15,12 +15,18 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
+// Livelocks returns the livelocks of a run. An older file also lists outages in which nobody tried to hold an election.
+func Livelocks(r *result.Run) []result.Livelock {
+	return lists.Filter(r.Livelocks, func(l result.Livelock) bool { return l.Timeouts > 0 })
+}
+
 // livelock finds the longest livelock of a run.
 func livelock(_ *config.Config, r *result.Run) []Finding {
-	if len(r.Livelocks) == 0 {
+	all := Livelocks(r)
+	if len(all) == 0 {
 		return nil
 	}
-	l := slices.MaxFunc(r.Livelocks, func(a, b result.Livelock) int { return cmp.Compare(a.Until-a.From, b.Until-b.From) })
+	l := slices.MaxFunc(all, func(a, b result.Livelock) int { return cmp.Compare(a.Until-a.From, b.Until-b.From) })
 	length := values.Figure{Value: float64(l.Until - l.From)}
 	return []Finding{{Metrics: []string{"unavailable"}, From: l.From, Until: l.Until, Evidence: Evidence{Value: length}}}
 }
@@ -63,7 +69,7 @@ func shortTimeout(c *config.Config, r *result.Run) (found []Finding) {
 func electionsFailed(r *result.Run, from, until int64) bool {
 	const usualRounds = 2 // One split vote is common with any timeout.
 	overlaps := func(l result.Livelock) bool { return l.From < until && l.Until > from }
-	return slices.ContainsFunc(r.Livelocks, overlaps) || slices.ContainsFunc(values.Changes(r), func(c values.Change) bool {
+	return slices.ContainsFunc(Livelocks(r), overlaps) || slices.ContainsFunc(values.Changes(r), func(c values.Change) bool {
 		e := c.Election
 		return e != nil && e.Rounds > usualRounds && c.At() < until && (e.Elected == nil || *e.Elected > from)
 	})
@@ -88,12 +94,8 @@ func slowDisk(c *config.Config, r *result.Run) string {
 	if !known || longest.Value < float64(c.ElectionMin) {
 		return ""
 	}
-	what := "A sync"
-	if c.DiskBandwidth > 0 && float64(c.Size)/float64(c.DiskBandwidth) >= c.ElectionMin.Seconds() {
-		what = fmt.Sprintf("With commands of %v, a sync", workload.Size(c.Size))
-	}
-	return fmt.Sprintf(". %s took up to %s, which is longer than the minimum election timeout of %s",
-		what, timeText(longest), doc.Short(int64(c.ElectionMin)))
+	return fmt.Sprintf(". A sync took up to %s, which is longer than the minimum election timeout of %s",
+		timeText(longest), doc.Short(int64(c.ElectionMin)))
 }
 
 // causeOfNeedless says what is known about the cause of the n needless elections of a run.

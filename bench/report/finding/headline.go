@@ -23,10 +23,6 @@ type Change struct {
 	Setting    string // as in [Row]
 	Base, Side Cell
 
-	// Wait is the change in response.max that goes with a change in an outage. If clients use several replicas,
-	// some of them can wait much longer than the outage of the cluster.
-	Wait *Change
-
 	// OfStall says that a side ended in an outage, so that the size of the change depends on the length of the runs.
 	OfStall bool
 }
@@ -37,6 +33,8 @@ func (c *Change) Factor() float64 {
 	ratio := stat.Exact(c.Base.Value, c.Side.Value).Value
 	if c.Line.AllMessages != nil {
 		ratio = *c.Line.AllMessages
+	} else if c.Line.Ratio != nil && c.Base.Value > 0 && !c.Base.AtLeast && !c.Side.AtLeast {
+		ratio = *c.Line.Ratio
 	}
 	return math.Max(ratio, 1/ratio)
 }
@@ -52,6 +50,24 @@ func (c *Change) IsMinor() bool {
 	_, period := measure.SplitRegion(c.Line.Metric)
 	isSlight := math.Abs(c.Side.Value-c.Base.Value) < float64(outage.LeastLimit)
 	return period == measure.After || c.Line.Metric == "quorum.recovery" && isSlight
+}
+
+// ByImportance sorts the larger change first, except that minor ones come last.
+func ByImportance(a, b *Change) int {
+	switch {
+	case a.IsMinor() == b.IsMinor():
+		return cmp.Compare(b.Factor(), a.Factor())
+	case a.IsMinor():
+		return 1
+	}
+	return -1
+}
+
+// Changes returns the gain and the loss of s, as far as it has them, in the order of [ByImportance].
+func (s *Side) Changes() []*Change {
+	changes := lists.Filter([]*Change{s.Gain, s.Loss}, func(c *Change) bool { return c != nil })
+	slices.SortStableFunc(changes, ByImportance)
+	return changes
 }
 
 // ChangeOf returns the change of a line. If a row shows the line, the change has the figures of that row.
@@ -109,22 +125,6 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 	return slices.MaxFunc(changes, func(a, b *Change) int { return cmp.Compare(a.Factor(), b.Factor()) })
 }
 
-// addLongestWait sets [Change.Wait] if c is a change in an outage and lines has a wait that is longer.
-func (f *Comparison) addLongestWait(c *Change, lines []*result.Line) {
-	if c == nil || c.Metric.Kind != measure.LongestGap {
-		return
-	}
-	for _, l := range lines {
-		if l.Metric != "response.max" || f.GroupOf[l] != f.GroupOf[c.Line] {
-			continue
-		}
-		wait := f.ChangeOf(l)
-		if wait.Base.Value > harm.NoticeableFactor*c.Base.Value || wait.Side.Value > harm.NoticeableFactor*c.Side.Value {
-			c.Wait = wait
-		}
-	}
-}
-
 // LeaderHits divides the runs of a side by whether a fault hit the leader.
 type LeaderHits struct {
 	Hits, Runs int // Runs is 0 if the side had no faults or no leader
@@ -136,20 +136,25 @@ type LeaderHits struct {
 func (h LeaderHits) Mixed() bool { return h.HitOutage.Known && h.OtherOutage.Known }
 
 func leaderHitsOf(s *result.Side) LeaderHits {
-	meanOutage := func(hit bool) (mean Cell) {
-		var outages []float64
-		for _, sample := range s.Samples {
-			outage, known := sample.Values["unavailable"]
-			if known && sample.HitLeader != nil && *sample.HitLeader == hit {
-				outages = append(outages, outage)
-				mean.AtLeast = mean.AtLeast || slices.Contains(sample.AtLeast, "unavailable")
-			}
-		}
-		if len(outages) > 0 {
-			mean.Value, mean.Known = stat.Mean(outages), true
-		}
-		return mean
+	meanOutage := func(hit bool) Cell {
+		matches := func(s result.Sample) bool { return s.HitLeader != nil && *s.HitLeader == hit }
+		return MeanOf(lists.Filter(s.Samples, matches), "unavailable")
 	}
 	hits, runs := s.LeaderHits()
 	return LeaderHits{Hits: hits, Runs: runs, HitOutage: meanOutage(true), OtherOutage: meanOutage(false)}
+}
+
+// MeanOf returns the mean of a metric over the good samples that have it.
+func MeanOf(samples []result.Sample, metric string) (mean Cell) {
+	var all []float64
+	for _, s := range samples {
+		if value, known := s.Values[metric]; known && s.Status == result.Good {
+			all = append(all, value)
+			mean.AtLeast = mean.AtLeast || slices.Contains(s.AtLeast, metric)
+		}
+	}
+	if len(all) > 0 {
+		mean.Value, mean.Known = stat.Mean(all), true
+	}
+	return mean
 }

@@ -66,7 +66,7 @@ var kinds = []kind{
 		return "the cluster held " + doc.Plural(f.Count, "election") + " " + f.Detail
 	}},
 	{result.FindingUnscheduledOutage, unscheduledOutage, func(f Finding) string {
-		text := fmt.Sprintf("no %s were acknowledged for %s from %s, although no scheduled fault was in force",
+		text := fmt.Sprintf("%s waited for %s from %s, although no scheduled fault was in force",
 			f.Subject, timeText(f.Value), doc.Seconds(f.From))
 		if f.Count > 1 {
 			text += fmt.Sprintf(" (the longest of %d such outages)", f.Count)
@@ -83,21 +83,7 @@ var kinds = []kind{
 		return uncertain + missesStalls + ". It needs -d " + doc.Short(int64(f.Value.Value))
 	}},
 
-	{result.FindingOutage, worstOutage, func(f Finding) string {
-		when := "after the fault"
-		switch {
-		case f.Event != "":
-			return fmt.Sprintf("when %s, clients waited for %s%s", f.Event, timeText(f.Value), f.Detail)
-		case f.Together > 1:
-			when = fmt.Sprintf("after %d faults that began together", f.Together)
-		case f.Count > 1:
-			when = fmt.Sprintf("after the worst of %d faults", f.Count)
-		}
-		if f.Clients != (result.Clients{}) {
-			return fmt.Sprintf("%s (%s), %s got no response for %s%s", when, f.Subject, f.Clients, timeText(f.Value), f.Detail)
-		}
-		return fmt.Sprintf("%s (%s), no command was acknowledged for %s%s", when, f.Subject, timeText(f.Value), f.Detail)
-	}},
+	{result.FindingOutage, worstOutage, outageText},
 	{result.FindingNoLostWrites, noLostWrites, detail},
 	{result.FindingSkippedFault, skippedFaults, func(f Finding) string {
 		return fmt.Sprintf("the run skipped %s (%s)", doc.Plural(f.Count, "scheduled fault"), f.Detail)

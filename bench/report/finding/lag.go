@@ -115,3 +115,8 @@ func LimitOfReplica(b *result.Bottleneck) string {
 	}
 	return fmt.Sprintf("%s (%.0f%% busy)", name, 100*b.Busy)
 }
+
+// HadEmptySnapshot reports whether a replica caught up by a snapshot that had no values.
+func HadEmptySnapshot(r *result.Run) bool {
+	return r.Lag != nil && slices.ContainsFunc(r.Lag.Recoveries, func(recovery result.LagRecovery) bool { return recovery.Stateless })
+}

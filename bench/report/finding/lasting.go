@@ -92,16 +92,7 @@ func KindsDiffer(r *result.Run) bool {
 }
 
 // sinceText names the time from the start of period i to the end of the run.
-func sinceText(r *result.Run, i int) string {
-	start := doc.Seconds(r.Periods[i].From)
-	switch {
-	case !followsFailover(r, i):
-		return "from " + start + " on"
-	case len(r.Failovers()) == 1:
-		return "after the failover"
-	}
-	return "after the failover that ended at " + start
-}
+func sinceText(r *result.Run, i int) string { return "from " + doc.Seconds(r.Periods[i].From) + " on" }
 
 // lastBefore returns the period that ends at the first fault or operation, or nil if there is none.
 func lastBefore(r *result.Run) *result.Period {
@@ -187,15 +178,4 @@ func onset(r *result.Run, name string, final float64) int {
 		first = i
 	}
 	return first
-}
-
-// followsFailover reports whether the period before period i was an outage in which a fault led to a new leader.
-func followsFailover(r *result.Run, i int) bool {
-	if i == 0 || !r.Periods[i-1].Outage {
-		return false
-	}
-	outage := &r.Periods[i-1]
-	return slices.ContainsFunc(r.Elections, func(e result.Election) bool {
-		return e.Crash != nil && e.Elected != nil && outage.From <= *e.Elected && *e.Elected <= outage.Until
-	})
 }

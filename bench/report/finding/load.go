@@ -65,3 +65,9 @@ func smallPart(c *config.Config, _ *result.Run) []Finding {
 		"and if the load varies, --rate-from peak selects its busiest part", doc.Short(int64(c.Duration)), c.ReplayedPart())
 	return []Finding{{Evidence: Evidence{Detail: text}}}
 }
+
+// HasRoom reports whether the load, and not the cluster, limited the throughput apart from outages. limit may be nil.
+func HasRoom(limit *result.Bottleneck) bool {
+	limit = limit.WhileServing()
+	return limit != nil && limit.Resource.IsLoad() && !limit.NearlyFull()
+}

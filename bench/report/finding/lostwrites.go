@@ -21,6 +21,14 @@ const NoTakeover = "a fault hit the leader and no other node took over"
 // UnseenFailover is the reason why a limit on the lost writes of a run that [result.Run.LacksFailover] is inconclusive.
 const UnseenFailover = "no failover was seen"
 
+// LostWrites returns the number of acknowledged writes that are known to be lost.
+func LostWrites(r *result.Run) uint64 {
+	if !r.LostWrites.Counted() {
+		return 0
+	}
+	return r.LostWrites.Worst().Lost
+}
+
 // lostWrites finds the acknowledged writes that a leader lacked at the end.
 func lostWrites(_ *config.Config, r *result.Run) []Finding {
 	l := r.LostWrites
@@ -28,18 +36,18 @@ func lostWrites(_ *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	worst, all := l.Worst(), doc.Count(l.Acknowledged)
-	text := fmt.Sprintf("the cluster lost %s of %s acknowledged writes, %s", doc.Count(worst.Lost), all, originOfLoss(worst))
+	text := fmt.Sprintf("the cluster lost %s of %s acknowledged writes, %s", doc.Count(worst.Lost), all, originOfLoss(r, worst))
 	if leadersDiffer(l) {
 		counts := lists.Map(l.Leaders, func(at result.LostAt) string {
 			if at.Lost == 0 {
 				return fmt.Sprintf("n%d lacks none", at.Node)
 			}
-			return fmt.Sprintf("n%d lacks %s, %s", at.Node, doc.Count(at.Lost), originOfLoss(at))
+			return fmt.Sprintf("n%d lacks %s, %s", at.Node, doc.Count(at.Lost), originOfLoss(r, at))
 		})
 		text = "of " + all + " acknowledged writes, " + strings.Join(counts, "; ")
 	}
 	if r.Running != nil && r.Running.Undisturbed && l.Takeovers == 0 && len(l.Leaders) == 1 {
-		text += "; no request failed, so a possible cause is that the server evicted the keys"
+		text += "; no request failed and no failover was seen, so check whether the server evicts keys"
 	}
 	evidence := Evidence{Value: values.Figure{Value: float64(worst.Lost)}, Detail: text}
 	return []Finding{{Metrics: lossMetrics, From: worst.From, Until: worst.Until, Evidence: evidence}}
@@ -53,8 +61,11 @@ func leadersDiffer(l *result.LostWrites) bool {
 }
 
 // originOfLoss returns a relative clause that says who acknowledged the lost writes, and when.
-func originOfLoss(at result.LostAt) string {
+func originOfLoss(r *result.Run, at result.LostAt) string {
 	nodes := doc.And(lists.Map(at.AcknowledgedBy, func(id uint32) string { return fmt.Sprintf("n%d", id) }))
+	if r.Running != nil && r.Nodes == 1 { // The address may be that of a proxy.
+		nodes = "it"
+	}
 	from := "from " + doc.Seconds(at.From)
 	if at.From < 0 {
 		from = "from the warm-up on"
@@ -84,12 +95,8 @@ func whyLossIsUntested(r *result.Run) string {
 	case !l.TookOverSince(math.MinInt64):
 		return "no other node took over, so the run does not show what a failover loses"
 	}
-	schedule := fmt.Sprintf("'isolate node %d at 2s; crash node %[1]d at 3s'", l.FirstWriter)
-	if r.LastFaultOfLeader() == nil {
-		return "a failover can lose more, because no fault stopped the old leader or cut it off; to test the worst case, use " + schedule
-	}
-	return "a failover can lose more, because the old leader could deliver all that it had sent; to test the worst " +
-		"case, cut it off before it crashes, as in " + schedule
+	return fmt.Sprintf("the worst case was not tested, in which the leader is cut off before it crashes; "+
+		"for that, use 'isolate node %d at 2s; crash node %[1]d at 3s'", l.FirstWriter)
 }
 
 func noneLost(l *result.LostWrites) string {

@@ -2,6 +2,7 @@ package finding
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/config"
@@ -35,6 +36,15 @@ func TestFindingsOfLostWrites(t *testing.T) {
 		}
 		if !slices.Equal(got, test.want) {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestOneAddressNamesNoNode(t *testing.T) {
+	loss := result.LostAt{Lost: 1, AcknowledgedBy: []uint32{1}}
+	for nodes, namesNode := range map[int]bool{1: false, 3: true} {
+		if got := originOfLoss(&result.Run{Nodes: nodes, Running: new(result.Running)}, loss); strings.Contains(got, "n1") != namesNode {
+			t.Errorf("with %d addresses: %q", nodes, got)
 		}
 	}
 }

@@ -17,6 +17,7 @@ func (k CaveatKind) LimitsModel() bool {
 		IndependentSyncs, DrawnSyncs, SpreadSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
 		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause, SeparateLinks, QueuedEntries,
+		LocalClients,
 	}, k)
 }
 
@@ -43,6 +44,7 @@ func modelLimits(configs []config.Config, sides []result.Side) []Caveat {
 	add(SharedEntries, some(SharesEntries))
 	add(QueuedEntries, slices.ContainsFunc(sides, sideFilledEntries))
 	add(SimultaneousClients, !some(SharesEntries) && slices.ContainsFunc(sides, sideSharedSyncs))
+	add(LocalClients, slices.ContainsFunc(sides, sideHasInstantReads))
 	add(InstantRestarts, some(func(c config.Config) bool { return restartWithoutDuration(&c) != nil }))
 	add(SeparateLinks, RestsOnSeparateLinks(configs, lists.Map(lists.Pointers(sides), (*result.Side).Limit)))
 	add(LiveOnlySetting, differ("gogc", "verify-all"))
@@ -77,6 +79,19 @@ func sideFilledEntries(side result.Side) bool {
 func filledEntries(c *config.Config, commandsPerEntry float64) bool {
 	const noticeable = 1.2
 	return c.SyncsEachEntry() && !SharesEntries(*c) && commandsPerEntry >= noticeable
+}
+
+// HasInstantReads reports whether some reads of a simulated run took no time.
+func HasInstantReads(r *result.Run) bool {
+	shortest, known := values.Of(r, "read.min")
+	return known && shortest == values.Figure{} && r.Network == config.NetworkSim
+}
+
+func sideHasInstantReads(side result.Side) bool {
+	return slices.ContainsFunc(side.Samples, func(s result.Sample) bool {
+		median, known := s.Values["read.p50"]
+		return known && median == 0
+	})
 }
 
 // RestsOnSeparateLinks reports whether --bandwidth limited simulations that differ in their nodes or protocols, and

@@ -6,7 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/result/overload"
 )
 
-// errorAnswers finds that the nodes answered commands with errors. A few errors are normal in a failover, so a run with
+// errorAnswers finds that commands failed with errors. A few errors are normal in a failover, so a run with
 // faults has the finding only if the errors would otherwise be taken for overload.
 func errorAnswers(c *config.Config, r *result.Run) []Finding {
 	if !overload.ManyErrors(r) {
@@ -24,7 +24,7 @@ func promoted(code result.WarningCode) func(*config.Config, *result.Run) []Findi
 	return func(_ *config.Config, r *result.Run) (findings []Finding) {
 		for _, w := range r.CodedWarnings() {
 			if w.Code == code {
-				findings = append(findings, Finding{Evidence: Evidence{Detail: w.Text}})
+				findings = append(findings, Finding{Evidence: Evidence{Detail: w.WithCode()}})
 			}
 		}
 		return findings

@@ -2,10 +2,12 @@ package finding
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -18,9 +20,6 @@ func incompleteOperations(_ *config.Config, r *result.Run) []Finding {
 	e := Evidence{Count: r.OperationsNotDone(), Subject: "the operation", Detail: OperationAt(first) + " " + HowItEnded(first)}
 	if first.Status == result.OperationRefused || isRestart(*first) || first.Command != "" {
 		e.Detail += ", because " + first.Reason
-	}
-	if needed := durationForRestarts(r); needed > 0 {
-		e.Detail += fmt.Sprintf("; the run is too short for its restarts, so try --duration %.0fs", needed.Seconds())
 	}
 	if n := len(r.Operations); n > 1 {
 		e.Subject = fmt.Sprintf("%d of %d operations", e.Count, n)
@@ -51,4 +50,12 @@ func HowItEnded(o *result.Operation) string {
 		return verb + " immediately"
 	}
 	return verb + " after " + took
+}
+
+// OperationsMetNoCommand reports whether no command was waiting during any operation, so that a pause of 0 shows nothing.
+func OperationsMetNoCommand(r *result.Run) bool {
+	return !slices.ContainsFunc(r.Operations, func(o result.Operation) bool {
+		pause, known := values.OfOperation(r, &o, "operation.pause")
+		return !known || pause.Value > 0 || o.During == nil || o.During.Count > 0
+	})
 }

@@ -47,10 +47,11 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 	return MetricsNamed(names...)
 }
 
-// hadOutage reports whether a run had an outage or a failover after the start of a fault.
-func hadOutage(r *result.Run, first *result.Fault) bool {
-	followsFault := func(g result.Gap) bool { return g.Until > first.At && g.From < r.Measured }
-	metFailover := len(r.Failovers()) > 0 && !failedOverUnnoticed(r)
+// hadOutage reports whether clients met an outage or a failover after the start of the injected faults.
+func hadOutage(r *result.Run, faults []result.Fault) bool {
+	followsFault := func(g result.Gap) bool { return g.Until > faults[0].At && g.From < r.Measured }
+	wasMet := func(f result.Fault) bool { return f.Unavailable > 0 && !isUntested(r, &f) }
+	metFailover := len(r.Failovers()) > 0 && slices.ContainsFunc(faults, wasMet)
 	return slices.ContainsFunc(outage.Of(r), followsFault) || metFailover || endsInOutage(r)
 }
 
@@ -60,13 +61,13 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 		return outageByHand(r)
 	}
 	faults := lists.Filter(r.Faults, wasInjected)
-	if len(faults) == 0 || r.Commands.Acknowledged == 0 || !hadOutage(r, &faults[0]) {
+	if len(faults) == 0 || r.Commands.Acknowledged == 0 || !hadOutage(r, faults) {
 		return nil
 	}
 	worst := slices.MaxFunc(faults, func(a, b result.Fault) int { return cmp.Compare(a.Unavailable, b.Unavailable) })
 	f := Finding{Metrics: []string{"unavailable"}, From: worst.At, Until: min(worst.At+worst.Unavailable, r.Measured)}
 	together := beganWith(&worst, faults)
-	f.Evidence = Evidence{Value: values.Outage(&worst), Count: len(faults), Together: len(together), Subject: faultsAt(together)}
+	f.Evidence = Evidence{Value: values.Outage(&worst), Count: len(faults), Subject: faultsAt(together)}
 	hasLeader := r.Routing().HasLeader() && !r.PresumedLeader
 	hitOnlyLeader := worst.HitLeader != nil && *worst.HitLeader && len(worst.Nodes) == 1 && hasLeader
 	if r.Groups != nil {
@@ -79,19 +80,35 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 	if gap, op := outageOfOperation(r, worst.Unavailable); op != nil {
 		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
-		f.Count, f.Together, f.Subject, f.Event = 1, 1, OperationAt(op), ""
+		f.Count, f.Subject, f.Event = 1, OperationAt(op), ""
 	}
 	searchUntil := r.Measured
 	if gap, cause := regionalOutage(r, faults); cause != nil && float64(gap.Length()) > f.Value.Value {
 		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
 		searchUntil = f.Until
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
-		causes := beganWith(cause, faults)
 		f.Metrics, f.Event, f.Clients = []string{"downtime"}, "", gap.Clients()
-		f.Subject, f.Together = faultsAt(causes), len(causes)
+		f.Subject = faultsAt(beganWith(cause, faults))
+	}
+	if f.Value.Value == 0 {
+		return nil
 	}
 	f.Detail += CauseOfOutage(r, f.From, searchUntil)
 	return []Finding{f}
+}
+
+// outageText says how long clients waited. Under a light load, the cluster may have been unable to answer for longer.
+func outageText(f Finding) string {
+	when, who := "after the fault ("+f.Subject+")", "clients"
+	if f.Event != "" {
+		when = "when " + f.Event
+	} else if f.Count > 1 {
+		when = fmt.Sprintf("after the worst of %d faults (%s)", f.Count, f.Subject)
+	}
+	if f.Clients != (result.Clients{}) {
+		who = f.Clients.String()
+	}
+	return fmt.Sprintf("%s, %s waited for %s%s", when, who, timeText(f.Value), f.Detail)
 }
 
 // beganWith returns the faults that were scheduled for the same time as one of them, including that one.

@@ -440,7 +440,7 @@ func (f *Sweep) keyLines(exact bool, group string) [][]*result.Line {
 func (f *Sweep) addCaveats(c *result.Comparison, judged bool) {
 	for _, caveat := range Compare(c).Caveats {
 		limitsVerdicts := slices.Contains([]CaveatKind{
-			Disturbed, StaleReads, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds, LagBounds,
+			Disturbed, StaleReads, Pipes, OwnTimers, UnlabelledHeartbeats, ClosedLoop, LowerBounds,
 		}, caveat.Kind)
 		relevant := caveat.Kind.LimitsModel() || caveat.Kind.AboutRouting() || judged && limitsVerdicts
 		at := slices.IndexFunc(f.Caveats, func(c Caveat) bool { return c.Kind == caveat.Kind })

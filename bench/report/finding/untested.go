@@ -51,10 +51,3 @@ func endOf(r *result.Run, f *result.Fault) int64 {
 	}
 	return min(*f.Until, r.Measured)
 }
-
-// failedOverUnnoticed reports whether the failovers of a run caused no outage because no command met their faults.
-func failedOverUnnoticed(r *result.Run) bool {
-	hitLeader := lists.Filter(r.Faults, func(f result.Fault) bool { return f.HitLeader != nil && *f.HitLeader })
-	someTested := slices.ContainsFunc(hitLeader, func(f result.Fault) bool { return !isUntested(r, &f) })
-	return len(hitLeader) > 0 && !someTested
-}

@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/measure"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -15,10 +13,6 @@ type Winners struct {
 	Wins      map[string][2]int // by region, for the base and the other side
 	Pairs     int               // with a good run on both sides
 	Different int               // the pairs in which different regions won
-
-	// Decisive says that the winners explain the differences in latency: in the other pairs, the sides have
-	// the same median response time.
-	Decisive bool
 }
 
 // ElectionsWon counts the elections that each region won in the pairs of a.
@@ -29,7 +23,6 @@ func ElectionsWon(c *result.Comparison, a *result.Against) Winners {
 	for i, s := range sides {
 		configs[i], _ = config.Read(s.Config)
 	}
-	var medians [2][]float64 // of the pairs with the same winners
 	for _, pair := range result.GoodPairs(sides[0], sides[1]) {
 		var won [2][]string
 		for i, s := range pair {
@@ -43,16 +36,7 @@ func ElectionsWon(c *result.Comparison, a *result.Against) Winners {
 		w.Pairs++
 		if len(won[0]) > 0 && len(won[1]) > 0 && !slices.Equal(won[0], won[1]) {
 			w.Different++
-			continue
 		}
-		for i, s := range pair {
-			if median, known := s.Values["response.p50"]; known {
-				medians[i] = append(medians[i], median)
-			}
-		}
-	}
-	if e, err := stat.MeanRatio(medians[0], medians[1], stat.DefaultConfidence); err == nil {
-		w.Decisive = w.Different > 0 && e.Verdict(measure.Lower, stat.DefaultTolerance) == stat.Same
 	}
 	return w
 }

@@ -119,7 +119,7 @@ func ManyErrors(run *result.Run) bool {
 // Errors says how many commands of a run got errors.
 func Errors(run *result.Run) string {
 	c := &run.Commands
-	return fmt.Sprintf("the nodes answered %s of %s commands with errors", workload.Count(c.Errors), workload.Count(c.Offered))
+	return fmt.Sprintf("%s of %s commands failed with errors", workload.Count(c.Errors), workload.Count(c.Offered))
 }
 
 // externalOutages returns the outages that count as faults, because something outside a live run may have caused them.

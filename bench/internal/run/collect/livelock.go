@@ -17,7 +17,7 @@ import (
 const endless = 10
 
 // livelocks returns the outages in which no stable leader was elected, although some replica could
-// reach a quorum the whole time.
+// reach a quorum the whole time. An outage in which no election timer expired is none.
 func (r *Run) livelocks(o *measure.Outages) (out []result.Livelock) {
 	if !r.Protocol.Routing().HasLeader() || r.Hidden.Has(result.AspectElections) || r.Groups.Many() {
 		return nil
@@ -27,8 +27,11 @@ func (r *Run) livelocks(o *measure.Outages) (out []result.Livelock) {
 		if gap.Length() < endless*smr.Time(r.Config.ElectionMax) || r.hub(gap, true) == smr.None {
 			continue
 		}
-		// The length of the nodes' own timeouts is unknown, so they are counted.
-		if l := r.livelock(gap); !r.Hidden.Has(result.AspectTimers) || l.Timeouts >= endless {
+		leastTimeouts := 1
+		if r.Hidden.Has(result.AspectTimers) { // The length of the nodes' own timeouts is unknown, so they are counted.
+			leastTimeouts = endless
+		}
+		if l := r.livelock(gap); l.Timeouts >= leastTimeouts {
 			out = append(out, l)
 		}
 	}

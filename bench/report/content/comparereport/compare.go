@@ -94,10 +94,6 @@ func comparisonTitle(c *result.Comparison) string {
 	return doc.And(sides[1:]) + " against " + sides[0]
 }
 
-// longTable is the number of rows above which a loss is easy to miss in the main table. All losses are then
-// named before the table.
-const longTable = 20
-
 // comparison returns the answer, whose last block holds its facts, and then the sections with the details.
 func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	// The first section always ends with facts, even if there are none, because Comparison appends to them.
@@ -117,18 +113,13 @@ func comparison(c *result.Comparison, detail Detail) []doc.Section {
 	headline = withDropped(c, wording.WithAsked(headline, f, finding.MetricsNamed(c.Metrics...), !c.Exact))
 	top.Add(wording.StartWith(headline, wording.FailedRuns(f.FailedRuns), interruption(c))...)
 	top.Add(peaks.Figure())
-	headlineEnd := len(top.Blocks)
 	if len(f.Rows) > 0 {
 		layout := wording.Layout{Live: !c.Exact, Name: rowName}
 		top.Add(layout.Table(f.Sides, f.Rows), doc.Note(answerLegend(c, f)))
 	}
 	top.Add(peaks.Table())
-	alsoWorse := wording.AlsoWorse(f)
-	if all := wording.AllLosses(f); len(all) > 0 && len(f.Rows) > longTable {
-		top.Blocks = slices.Insert(top.Blocks, headlineEnd, doc.Block(all))
-		alsoWorse = nil
-	}
-	top.Blocks = append(top.Blocks, slices.Concat(alsoWorse, bottlenecks(c), wording.PartDifferences(c), excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f, false))))
+	top.Blocks = append(top.Blocks, slices.Concat(wording.AlsoWorse(f), bottlenecks(c), wording.PartDifferences(c),
+		excluded(c, f), conditionsOfSides(c, f), wording.Remarks(caveats(c, f))))
 	if detail == Answer {
 		return []doc.Section{top}
 	}

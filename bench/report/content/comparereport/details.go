@@ -134,9 +134,9 @@ func comparisonDetails(c *result.Comparison, f *finding.Comparison, detail Detai
 	if blocks := regionsOfComparison(c, f); len(blocks) > 0 {
 		sections = append(sections, doc.Section{Name: "Regions", Blocks: blocks})
 	}
-	if notes := wording.Remarks(notesOnMethod(c, f)); len(notes) > 0 {
-		notes[0].Label = "Method"
-		sections = append(sections, doc.Section{Name: "Method", Blocks: []doc.Block{append(notes, wording.MinorWarnings(f.Warnings)...)}})
+	method := wording.LabeledLines("Method", doc.Plain, notesOnMethod(c, f))
+	if notes := append(method, wording.MinorWarnings(f.Warnings)...); len(notes) > 0 {
+		sections = append(sections, doc.Section{Name: "Method", Blocks: []doc.Block{notes}})
 	}
 	return sections
 }

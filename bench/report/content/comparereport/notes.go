@@ -11,26 +11,23 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// caveats returns the notes that can change the reader's conclusion or, if ofMethod is set, the others. The
-// notes of the file are among the others if the first rules produced them.
-func caveats(c *result.Comparison, f *finding.Comparison, ofMethod bool) (notes []string) {
-	rejudged := false
+// caveats returns the notes that the headline does not have.
+func caveats(c *result.Comparison, f *finding.Comparison) (notes []string) {
+	outdated := false // The notes of the file come from the first rules.
 	for _, caveat := range f.Caveats {
-		rejudged = rejudged || caveat.Kind == finding.Rejudged
-		inHeadline := caveat.Kind.LimitsModel() || caveat.Kind.AboutRouting()
-		if !inHeadline && (caveat.Kind > finding.Details) == ofMethod {
+		outdated = outdated || caveat.Kind == finding.Rejudged && c.Rules == 0
+		if !caveat.Kind.LimitsModel() && !caveat.Kind.AboutRouting() {
 			notes = append(notes, wording.CaveatText(f, caveat))
 		}
 	}
-	if outdated := rejudged && c.Rules == 0; outdated == ofMethod {
-		notes = append(notes, wording.NotesBesides(c.Notes, f.Warnings)...)
+	if outdated {
+		return notes
 	}
-	return notes
+	return append(notes, wording.NotesBesides(c.Notes, f.Warnings)...)
 }
 
 // notesOnMethod explains the method and the columns of the detailed tables.
-func notesOnMethod(c *result.Comparison, f *finding.Comparison) []string {
-	notes := caveats(c, f, true)
+func notesOnMethod(c *result.Comparison, f *finding.Comparison) (notes []string) {
 	switch {
 	case len(f.Rows) == 0:
 		return notes
@@ -40,7 +37,7 @@ func notesOnMethod(c *result.Comparison, f *finding.Comparison) []string {
 	case slices.ContainsFunc(lists.Pointers(c.Sides), (*result.Side).Clustered):
 		notes = append(notes, "A pair is one run of each side. The figures are means, because a fault hit the leader in only some of the runs.")
 	default:
-		notes = append(notes, "A pair is one run of each side. The ratios are estimated within the pairs, which removes drift in the machine's speed. The figure of the first side is its median, and the others are that median times their ratio.")
+		notes = append(notes, "A pair is one run of each side. The ratios are estimated within the pairs, which removes drift in the machine's speed. The figures are the medians of the sides, so their quotient can differ from that ratio.")
 	}
 	return append(notes,
 		fmt.Sprintf("\"same\" means that the ratio is within %[1]s of 1, and that each end of its confidence interval is within %[1]s of the ratio or of 1. \"better\" and \"worse\" mean that the ratio is more than %[1]s from 1 and that the difference is significant. The test allows for the number of sides, metrics and regions (Holm's method).", wording.Share(c.Tolerance)),

@@ -156,7 +156,11 @@ func (g *report) exactNote() doc.Note {
 func (g *report) document(body []doc.Section, remarks doc.Facts) *doc.Document {
 	d := &doc.Document{Kind: "Gate"}
 	d.Title, d.Tone = gateTitle(g.Gate)
-	top := wording.Opening(wording.Sentences(g.missingRuns(), g.withOmissions(g.opening())), g.possibleHarm())
+	answer := wording.Sentences(g.missingRuns(), g.withOmissions(g.opening()))
+	if g.Verdict == result.GateFail && !strings.HasPrefix(answer, d.Title) {
+		answer = wording.Sentences(d.Title+".", answer)
+	}
+	top := wording.Opening(answer, g.possibleHarm())
 	if paths := written(g.Gate); paths != nil {
 		top.Add(doc.Text(commitAdvice(paths)))
 	}

@@ -212,7 +212,7 @@ func describeChange(c *finding.GateChange) string {
 		return metric + " has a new definition"
 	case first.New != nil && first.Old != nil && (first.OldAtLeast || first.NewAtLeast):
 		if wait := waitName(first); wait != "" {
-			return "The " + wait + " of " + who + " went from " + before + " to " + now
+			return "The " + wait + " of " + who + " went from " + before + " to " + now + onAverage(first)
 		}
 		return metric + " was " + before + " and is " + now
 	case first.New == nil:
@@ -264,7 +264,7 @@ func describeRatio(c *finding.GateChange) string {
 			from = ", at most from "
 		}
 		before, now := Values(c.Largest)
-		return "The " + wait + " of " + who + verb + by + from + before + " to " + now
+		return "The " + wait + " of " + who + verb + by + from + before + " to " + now + onAverage(c.Largest)
 	}
 	phrase, known := phrases[metric]
 	if !known {
@@ -282,6 +282,14 @@ func describeRatio(c *finding.GateChange) string {
 		ending = "s"
 	}
 	return who + " " + strings.NewReplacer("{s}", ending, "%", size).Replace(phrase.words)
+}
+
+// onAverage follows the values of a row if they are means over seeds.
+func onAverage(r *result.GateRow) string {
+	if r.Seeds == 0 || r.Elections {
+		return ""
+	}
+	return " on average"
 }
 
 // amount returns the size of the change in a row, without a sign.

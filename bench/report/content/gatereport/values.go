@@ -12,7 +12,7 @@ import (
 )
 
 // pairedNote defines the values of the rows for which [isPaired] is true.
-const pairedNote = "in live runs, before is a median, and now is that median with the change within pairs applied"
+const pairedNote = "in live runs, before and now are medians, and the change is estimated within the pairs"
 
 // limitsValue reports whether the limit of a row applies to its new value, such as <=2ms, and not to its change.
 func limitsValue(r *result.GateRow) bool { return r.LimitKind == result.LimitAbsolute }
@@ -44,8 +44,7 @@ func percent(share float64) string {
 	return fmt.Sprintf("%g%%", cmp.Or(math.Round(100*share), significant(100*share, 1)))
 }
 
-// Values formats the old and new values of a row in the same unit, so that their ratio agrees with [Change].
-// It marks lower bounds.
+// Values formats the old and new values of a row in the same unit. It marks lower bounds.
 func Values(r *result.GateRow) (before, now string) {
 	if showsShares(r) {
 		return percent(r.OldShare), percent(r.NewShare)
@@ -61,9 +60,6 @@ func meanValues(r *result.GateRow) (before, now string) {
 	unit := doc.Unit(r.Unit)
 	a := *cmp.Or(r.Old, r.New)
 	b := *cmp.Or(r.New, r.Old)
-	if isPaired(r) {
-		b = a * (1 + *r.Change)
-	}
 	digits := digitsFor(a, b)
 	if limitsValue(r) {
 		digits = max(digits, digitsOfMiss(r, b))

@@ -15,9 +15,9 @@ import (
 const briefFaults = 4
 
 // Brief returns the default terminal report of "consbench run". It leaves out the details, but it includes
-// every warning and the full explanation of a run that is not valid.
+// every warning that is not redundant, and the full explanation of a run that is not valid.
 func Brief(f *result.File, rerun []string) (*doc.Document, error) {
-	d, runs, err := beginReport(f)
+	d, runs, err := beginReport(f, false)
 	if err != nil {
 		return nil, err
 	}
@@ -33,6 +33,9 @@ func Brief(f *result.File, rerun []string) (*doc.Document, error) {
 	end.Add(latencyFigure(runs))
 	end.Add(briefExpectations(f)...)
 	last := doc.Labeled("More", "--verbose adds the timeline, the costs and the machine")
+	if seeWarnings(runs) != "" {
+		last.Add("", "consbench help CODE explains a warning by its [code]")
+	}
 	if len(rerun) > 0 {
 		last = append(last, doc.Fact{Label: "Rerun", Items: rerun, Command: true})
 	}
@@ -63,7 +66,7 @@ func briefRun(named namedRun) doc.Section {
 	s.Add(briefChart(named)...)
 	s.Add(ordinaryWait, briefRegions(r), generators(r))
 	s.Add(periodBlocks(named, briefPeriods)...)
-	s.Add(briefFaultTable(r)...)
+	s.Add(faultTable(r, briefFaults)...)
 	s.Add(faultNotes(r, false)...)
 	s.Add(outagesByTimeOfDay(r)...)
 	s.Add(endState(r)...)
@@ -86,19 +89,6 @@ func briefChart(r namedRun) []doc.Block {
 	f.Panels = f.Panels[1:] // The first is the throughput.
 	f.Panels[0].Y.To = 0
 	return []doc.Block{f}
-}
-
-// briefFaultTable is like [faultTable], but does not repeat the outage of a single failover.
-func briefFaultTable(r *result.Run) []doc.Block {
-	blocks := faultTable(r, briefFaults)
-	isOnlyOutage := len(r.Faults) == 1 && len(r.Failovers()) == 1 && r.Faults[0].Unavailable == r.Unavailable
-	for _, t := range doc.Only[*doc.Table](blocks) {
-		gap := slices.IndexFunc(t.Columns, func(c doc.Column) bool { return c.Name == "longest gap" })
-		if isOnlyOutage && gap >= 0 {
-			t.Columns[gap].Optional = doc.WideOnly
-		}
-	}
-	return blocks
 }
 
 // briefExpectations is like [expectations], but has only one line for each threshold that was met without a doubt.
@@ -180,9 +170,12 @@ func briefOverview(runs []namedRun) doc.Section {
 	s := overview(runs)
 	ordinary := slices.DeleteFunc(slices.Clone(runs), namedRun.needsSection)
 	var facts doc.Facts
-	if isRepeated(runs) {
+	switch {
+	case areDrills(runs):
+		keepFiguresOfDrills(doc.Only[*doc.Table](s.Blocks)[1])
+	case isRepeated(runs):
 		s.Add(overviewHistogram(runs))
-	} else {
+	default:
 		for _, text := range mergeTexts(runs, notesOfRun) {
 			s.Add(doc.Note(text))
 		}
@@ -196,15 +189,15 @@ func briefOverview(runs []namedRun) doc.Section {
 		}
 	}
 	s.Add(responseBySize(runs...)...)
-	s.Add(endStatesOfRuns(ordinary)...)
+	s.Add(endStatesOfRuns(lists.Filter(ordinary, namedRun.endedBadly))...)
 	s.Add(caveatsOfRuns(runs)...)
 	for _, g := range groupByFamily(runs) {
 		switch {
 		case slices.ContainsFunc(g, namedRun.needsSection):
 		case len(g) > 1:
-			facts = append(facts, correct(g[0], runsName(g)+" passed its checks in all "+doc.Plural(len(g), "run"))...)
+			facts = append(facts, correct(g, runsName(g)+" passed its checks in all "+doc.Plural(len(g), "run"))...)
 		default:
-			facts = append(facts, correct(g[0], g[0].name+" passed "+doc.Plural(len(g[0].Verdict.Checks), "check"))...)
+			facts = append(facts, correct(g, g[0].name+" passed "+doc.Plural(len(g[0].Verdict.Checks), "check"))...)
 		}
 	}
 	s.Add(slices.Concat(facts, omissions(runs), warningsOfRuns(runs, anyWarning)))

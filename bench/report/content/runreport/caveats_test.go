@@ -58,37 +58,6 @@ func TestExpectationsAndIncorrectRuns(t *testing.T) {
 	}
 }
 
-// TestSkippedFaults checks that the caveat appears only if skipped faults make the runs differ.
-func TestSkippedFaults(t *testing.T) {
-	of := func(injected, skipped int) (r result.Run) {
-		for range injected {
-			r.Faults = append(r.Faults, result.Fault{Action: "crash"})
-		}
-		for range skipped {
-			r.Faults = append(r.Faults, result.Fault{Action: "crash", Skipped: "no leader"})
-		}
-		return r
-	}
-	for _, c := range []struct {
-		runs []result.Run
-		want string
-	}{
-		{[]result.Run{of(4, 0), of(3, 1)}, "Some faults were skipped, so the number of injected faults differs: a 4, b 3."},
-		{[]result.Run{of(4, 0), of(3, 1), {Error: "disk full"}}, "Some faults were skipped, so the number of injected faults differs: a 4, b 3."},
-		{[]result.Run{of(4, 0), of(11, 0)}, ""},
-		{[]result.Run{of(4, 1), of(4, 1)}, ""},
-		{[]result.Run{of(4, 0), of(3, 1), of(4, 0), of(2, 2), of(4, 0), of(4, 0)}, "Some faults were skipped, so the number of injected faults varies from 2 to 4 per run."},
-	} {
-		var runs []namedRun
-		for i := range c.runs {
-			runs = append(runs, namedRun{Run: &c.runs[i], name: string(rune('a' + i))})
-		}
-		if got := skippedFaults(runs); got != c.want {
-			t.Errorf("%q, want %q", got, c.want)
-		}
-	}
-}
-
 // TestServiceDiffers checks that the row of service times is omitted if it repeats the response times.
 func TestServiceDiffers(t *testing.T) {
 	for service, want := range map[float64]bool{11_400: false, 11_380: false, 11_300: true, 5_000: true} {

@@ -27,7 +27,7 @@ func TestEndStateGolden(t *testing.T) {
 		{Node: 9, State: result.NodeJoined, Witness: "monitor"},
 		{Node: 10, State: result.NodeUnknown, Witness: "arbiter", WasOut: true},
 	}}
-	d, _, err := beginReport(f)
+	d, _, err := beginReport(f, false)
 	if err != nil {
 		t.Fatal(err)
 	}

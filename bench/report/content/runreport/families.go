@@ -131,7 +131,11 @@ func groupCell(g []namedRun, m measure.Metric) doc.Cell {
 // groupVerdict returns the verdict of a group, with the number of invalid runs if there are any.
 func groupVerdict(g []namedRun) doc.Cell {
 	bad := slices.IndexFunc(g, func(r namedRun) bool { return !r.valid() })
-	shown := g[max(bad, 0)].Run
+	lossy := slices.IndexFunc(g, func(r namedRun) bool { return finding.LostWrites(r.Run) > 0 })
+	shown := g[max(lossy, 0)].Run
+	if bad >= 0 {
+		shown = g[bad].Run
+	}
 	word := verdictWord(shown)
 	if shown.Outcome() == result.OutcomeIncorrect {
 		word.Link = g[bad].failure()

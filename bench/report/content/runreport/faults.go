@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
@@ -130,7 +131,7 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 	if !known || f.Value == 0 && len(values.Changes(r)) == 0 {
 		return nil
 	}
-	text := wording.Time(f) + ": the longest time without an acknowledgement" + inOneGroup(r)
+	text := wording.Time(f) + ": the longest wait for any acknowledgement" + inOneGroup(r)
 	d := r.Downtime
 	switch {
 	case f.AtLeast:
@@ -145,7 +146,7 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 	}
 	facts := doc.Labeled("Unavailable", text)
 	if writes, longer := longerWriteOutage(r); longer {
-		facts.Add("No writes", wording.Time(writes)+": the longest time without an acknowledged write")
+		facts.Add("No writes", wording.Time(writes)+": the longest wait for any acknowledged write")
 	}
 	return append(facts, downtime(c, r)...)
 }
@@ -178,10 +179,6 @@ func downtime(c *config.Config, r *result.Run) doc.Facts {
 	}
 	d := r.Downtime
 	text := wording.Time(total) + " in " + doc.Plural(d.Outages, "outage") + worstServed(d)
-	ofSomeClients := d.Clients != nil && *d.Clients != result.Clients{}
-	if d.Outages == 1 && ofSomeClients && wording.Time(total) != doc.Duration(float64(r.Unavailable)) {
-		text += " (a response to anyone ends UNAVAILABLE)"
-	}
 	if d.Total > r.Measured && !d.AtLeast {
 		text += ", including the wait after the end of the run"
 	}
@@ -236,8 +233,8 @@ func longerWriteOutage(r *result.Run) (writes values.Figure, longer bool) {
 }
 
 func livelocks(r *result.Run) (facts doc.Facts) {
-	for i := range r.Livelocks {
-		facts = append(facts, doc.Fact{Label: "Livelock", Tone: doc.Bad, Items: []string{livelock(&r.Livelocks[i])}})
+	for _, l := range finding.Livelocks(r) {
+		facts = append(facts, doc.Fact{Label: "Livelock", Tone: doc.Bad, Items: []string{livelock(&l)}})
 	}
 	return facts
 }
@@ -247,11 +244,8 @@ func livelock(l *result.Livelock) string {
 	if l.Elected > 0 {
 		text = "no leader lasted longer than " + doc.Duration(float64(l.Longest))
 	}
-	text += fmt.Sprintf(" in the %s starting at %s, although n%d could reach a quorum: ", doc.Duration(float64(l.Until-l.From)), doc.Duration(float64(l.From)), l.Hub)
-	switch {
-	case l.Timeouts == 0:
-		return text + "no election timer expired"
-	case l.Campaigns == 0:
+	text += fmt.Sprintf(" in the %s starting at %s, although n%d could reach a quorum: ", doc.Duration(float64(l.Until-l.From)), doc.Seconds(l.From), l.Hub)
+	if l.Campaigns == 0 {
 		return text + doc.Plural(l.Timeouts, "timeout") + ", but no replica won a pre-vote"
 	}
 	return text + doc.Plural(l.Timeouts, "timeout") + ", " + doc.Plural(l.Campaigns, "campaign") + ", " + doc.Plural(l.Elected, "election")

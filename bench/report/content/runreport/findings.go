@@ -54,11 +54,14 @@ func sharedSentence(found []occurrence, runs []namedRun) string {
 	affected := lists.Filter(runs, func(r namedRun) bool {
 		return slices.ContainsFunc(found, func(o occurrence) bool { return o.run.Run == r.Run })
 	})
-	subject := someOf(affected, runs)
+	subject := "With " + someOf(affected, runs)
+	if len(groupByFamily(runs)) == 1 {
+		subject = fmt.Sprintf("In %d of %d runs", len(affected), len(runs))
+	}
 	if slices.ContainsFunc(found, func(o occurrence) bool { return o.Text() != text }) {
 		subject += " (shown for " + worst.run.name + ")"
 	}
-	return "With " + subject + ", " + text + "."
+	return subject + ", " + text + "."
 }
 
 // has reports whether r has a finding with the given code.

@@ -37,6 +37,9 @@ func keysOfRuns(runs []namedRun) *doc.Table {
 			names = []string{"throughput", "read.p50", "write.p50", "read.unavailable", "write.unavailable"}
 		}
 	}
+	if slices.ContainsFunc(runs, namedRun.isDrill) {
+		names, last = slices.Clone(figuresOfDrills), "unavailable"
+	}
 	if last == "unavailable" && slices.ContainsFunc(runs, func(r namedRun) bool { return r.WriteOutage != nil }) {
 		names = append(names, "write.unavailable")
 	}

@@ -51,21 +51,7 @@ func atRisk(r *result.Run) doc.Facts {
 	default:
 		text += "replicas"
 	}
-	text += withTooFewVoters(r)
-	if riskEndedWithoutState(r.Lag) {
-		text += "; it was shortened by " + withoutState
-	}
 	return doc.Labeled("At risk", text)
-}
-
-// riskEndedWithoutState reports whether a replica caught up by a snapshot without state while the cluster was at risk.
-func riskEndedWithoutState(l *result.Lag) bool {
-	return slices.ContainsFunc(l.Recoveries, func(recovery result.LagRecovery) bool {
-		overlaps := func(risk result.LagSpan) bool {
-			return risk.From <= recovery.At+recovery.Took && recovery.At <= risk.Until
-		}
-		return recovery.Stateless && !recovery.AtLeast && slices.ContainsFunc(l.Risks, overlaps)
-	})
 }
 
 func timeAtRisk(l *result.Lag) string {
@@ -80,41 +66,23 @@ func butAtRisk(r *result.Run) string {
 	return ", but " + hadNoneToSpare(r)
 }
 
-// hadNoneToSpare is the predicate of a sentence about the time at risk, with the caveat that can decide that time.
+// hadNoneToSpare is the predicate of a sentence about the time at risk.
 func hadNoneToSpare(r *result.Run) string {
-	text := "could not have tolerated another failure for " + timeAtRisk(r.Lag) + withTooFewVoters(r)
-	if riskEndedWithoutState(r.Lag) {
-		text += ". That time was shortened by " + withoutState
-	}
-	return text
+	return "could not have tolerated another failure for " + timeAtRisk(r.Lag)
 }
 
-// withTooFewVoters names the part of the time at risk in which a change of the members had left no voter to spare. No fault
-// is to blame for that part. It returns "" if there is none.
-func withTooFewVoters(r *result.Run) string {
-	const enough = 3
-	changes := lists.FlatMap(r.Operations, func(o result.Operation) []result.MembershipChange { return o.Changes })
-	var total int64
-	until := r.Measured
-	for _, change := range slices.Backward(changes) {
-		if len(change.Voters) < enough {
-			total += max(until-change.At, 0)
-		}
-		until = min(until, change.At)
+// emptySnapshots says so if a replica of some run caught up by a snapshot without values.
+func emptySnapshots(runs []namedRun) doc.Facts {
+	if !slices.ContainsFunc(runs, func(r namedRun) bool { return finding.HadEmptySnapshot(r.Run) }) {
+		return nil
 	}
-	if total == 0 || r.Nodes < enough {
-		return ""
-	}
-	return " (for " + doc.Duration(float64(min(total, r.Lag.AtRisk))) + " of that time, fewer than three voters were left)"
+	return doc.Doubt.Labeled("Model", wording.EmptySnapshot)
 }
 
 // recoveryEvents names the causes of recoveries.
 var recoveryEvents = map[result.RecoveryCause]string{
 	result.AfterRestart: "its restart", result.AfterHealing: "the healing", result.AfterJoining: "it joined",
 }
-
-// withoutState qualifies the time of a catch-up.
-const withoutState = "a snapshot without state; --keys, --size and --read-ratio 0% give it a size"
 
 // recoveryNotes says how long replicas took to catch up and to be current. Of many recoveries, it has the longest.
 // Unless verbose is set, it gives the time of a catch-up only if the other time is unknown.
@@ -123,16 +91,8 @@ func recoveryNotes(r *result.Run, verbose bool) (notes []doc.Block) {
 	if r.Lag != nil {
 		all = r.Lag.Recoveries
 	}
-	qualifier := ", but that was " + withoutState
 	if f, known := values.Of(r, "restart.catch_up"); known && (verbose || all == nil) {
-		text := "the longest catch-up of a restarted replica took " + wording.Time(f)
-		if restoredWithoutState(r, all) {
-			text, qualifier = text+qualifier, ""
-		}
-		notes = append(notes, doc.Note(text))
-	}
-	if !verbose {
-		all = lists.Filter(all, func(recovery result.LagRecovery) bool { return !repeatsOperation(r, recovery) })
+		notes = append(notes, doc.Note("the longest catch-up of a restarted replica took "+wording.Time(f)))
 	}
 	shown, among := all, ""
 	if len(all) > few {
@@ -141,11 +101,7 @@ func recoveryNotes(r *result.Run, verbose bool) (notes []doc.Block) {
 		among = fmt.Sprintf(" (the longest of %d recoveries)", len(all))
 	}
 	for _, recovery := range shown {
-		text := describeRecovery(r, recovery) + among
-		if recovery.Stateless && !recovery.AtLeast && recovery.Cause != result.AfterJoining { // The opening has that case.
-			text, qualifier = text+qualifier, ""
-		}
-		notes = append(notes, doc.Note(text))
+		notes = append(notes, doc.Note(describeRecovery(r, recovery)+among))
 	}
 	return notes
 }
@@ -177,46 +133,12 @@ func describeRecovery(r *result.Run, recovery result.LagRecovery) string {
 	return fmt.Sprintf("%v caught up %s %s, but %s", node, took, event, mayNotVote)
 }
 
-// repeatsOperation reports whether an operation already shows the length of a recovery as its catch-up. The two are
-// measured in different ways, so they count as equal if they are within the resolution of the lag.
-func repeatsOperation(r *result.Run, recovery result.LagRecovery) bool {
-	if recovery.AtLeast || recovery.Stateless {
-		return false
-	}
-	return slices.ContainsFunc(r.Operations, func(o result.Operation) bool {
-		if o.Status != result.OperationDone || o.CatchUp == nil || cmp.Or(o.With, o.Node) != recovery.Node {
-			return false
-		}
-		during := *o.At <= recovery.At && recovery.At <= *o.Until
-		return during && max(recovery.Took-o.CatchUp.Time, o.CatchUp.Time-recovery.Took) <= r.Lag.Resolution
-	})
-}
-
-// joinedWithoutState returns a sentence if a new member's catch-up was a snapshot without state, and otherwise "".
-func joinedWithoutState(r *result.Run) string {
-	applies := func(recovery result.LagRecovery) bool {
-		return recovery.Cause == result.AfterJoining && recovery.Stateless
-	}
-	if r.Lag == nil || !slices.ContainsFunc(r.Lag.Recoveries, applies) {
-		return ""
-	}
-	return "The new replica only had to receive " + withoutState + "."
-}
-
 // timeToRecover formats the length of a recovery, which is known only to within one sample.
 func timeToRecover(r *result.Run, recovery result.LagRecovery) string {
 	if !recovery.AtLeast && recovery.Took <= r.Lag.Resolution {
 		return "at most " + doc.Short(round2(r.Lag.Resolution))
 	}
 	return doc.Duration(float64(recovery.Took))
-}
-
-// restoredWithoutState reports whether the longest catch-up after a restart installed a snapshot without state.
-func restoredWithoutState(r *result.Run, recoveries []result.LagRecovery) bool {
-	longest := slices.MaxFunc(r.Totals.Recoveries, func(a, b result.Recovery) int { return cmp.Compare(a.CatchUp, b.CatchUp) })
-	return slices.ContainsFunc(recoveries, func(recovery result.LagRecovery) bool {
-		return recovery.Stateless && recovery.Node == longest.Node && recovery.At == longest.At
-	})
 }
 
 // lagTables returns a table with a row for each replica, and one of the recoveries if the notes do not list them all.

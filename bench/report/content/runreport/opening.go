@@ -16,17 +16,15 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// opening returns the start of every report of runs. The alarms and the serious findings come before any figure, and
-// the other findings follow the figures. ending is a last sentence about the figures, or "".
+// opening returns the start of every report of runs. The alarms, the answer of a drill and the serious findings come
+// before any figure, and the other findings follow the figures. ending is a last sentence about the figures, or "".
 func opening(runs []namedRun, alarms []string, ending string) doc.Section {
-	// A failover is judged by its outage and its lost writes, so the two stand together.
-	statesLoss := len(runs) == 1 && (runs[0].has(result.FindingLostWrites) || runs[0].has(result.FindingUntestedLoss))
-	comesFirst := func(f finding.Finding) bool { return isProblem(f) || statesLoss && f.Code == result.FindingOutage }
-	problems := wording.Sentences(append(alarms, sentences(runs, comesFirst)...)...)
+	otherProblems := sentences(runs, func(f finding.Finding) bool { return isProblem(f) && !f.AnswersDrill })
+	problems := wording.Sentences(slices.Concat(alarms, drillAnswer(runs), otherProblems)...)
 	// The figures of several runs, and those of reads and writes, include their outages.
-	outagesStated := statesLoss || len(runs) > 1 || allHaveReads(runs) && !hadRegionalOutage(runs[0])
+	outagesStated := len(runs) != 1 || runs[0].isDrill() || allHaveReads(runs) && !hadRegionalOutage(runs[0])
 	remarks := sentences(runs, func(f finding.Finding) bool {
-		return !f.Stored && !f.Serious() && !(outagesStated && f.Code == result.FindingOutage)
+		return !f.Stored && !f.Serious() && !f.AnswersDrill && !(outagesStated && f.Code == result.FindingOutage)
 	})
 	var figures string
 	switch {
@@ -48,9 +46,6 @@ func opening(runs []namedRun, alarms []string, ending string) doc.Section {
 		}
 		remarks = slices.Insert(remarks, afterOutage, electionSentence(runs), changeByHand(r.Run))
 		remarks = append(remarks, downtimeSentence(r), understatedDowntime(runs))
-		if wait := longestWait(r.Run); wait != "" {
-			remarks = append(remarks, "The longest response time was "+wait+".")
-		}
 		remarks = append(remarks, findingOfPreference(r.Run))
 		figures = wording.Sentences(figuresOfRun(r), wording.Sentences(remarks...), findingOfOperations(r.Run), ending)
 	}
@@ -115,7 +110,7 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	}
 	s := opening(runs, alarms, seeWarnings(runs))
 	s.Add(interruption(files, runs), notRun(files), followed(files))
-	s.Add(wording.LinkModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...))
+	s.Add(wording.LinkModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...), emptySnapshots(runs))
 	searched := peaks(runs)
 	s.Add(searched.Caveats(), searched.Table(), searched.Figure())
 	s.Add(diagnoses(runs)...)

@@ -220,7 +220,10 @@ func findingOfOperations(r *result.Run) string {
 			text += finding.CauseOfOutage(r, 0, r.Measured)
 		}
 	}
-	return wording.Sentences(text+".", meaningOfPause(r), joinedWithoutState(r))
+	if finding.OperationsMetNoCommand(r) {
+		text += ". No command was waiting at that time, so the effect on clients was not tested"
+	}
+	return text + "."
 }
 
 // riskOfRestarts returns a sentence about the time at risk of a run with restarts and without faults, and otherwise "".

@@ -7,7 +7,6 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // addOutages adds the outages of a run to its timeline. They are drawn from their own intervals, because the mean
@@ -38,39 +37,12 @@ func addOutages(f *doc.Figure, r namedRun) {
 			throughput.Zero = append(throughput.Zero, span)
 		}
 	}
-	lane.Spans = append(lane.Spans, longWaits(r)...)
 	if len(lane.Spans) > 0 {
 		f.Lanes = append(f.Lanes, lane)
 	}
 }
 
 func hadRegionalOutage(r namedRun) bool { return len(outage.Regional(r.Run)) > 0 }
-
-// longWaits returns the times after a fault in which the clients of one replica waited while others were served, if
-// the run has no outage of such clients, as in an older file. The time series gives their lengths exactly, and their positions to within one interval.
-func longWaits(r namedRun) (spans []doc.Span) {
-	first := lists.Find(r.Faults, wasApplied)
-	if !partialOutages(r.Run) || hadRegionalOutage(r) {
-		return nil
-	}
-	for _, s := range r.Series {
-		if s.T < first.At || s.Longest == nil || !outage.Outlasts(*s.Longest, r.Unavailable, r.OrdinaryGap) {
-			continue
-		}
-		from := max(s.T-*s.Longest, first.At)
-		span := doc.Span{
-			From: float64(from), To: float64(from + *s.Longest), Text: "from about " + doc.Seconds(from),
-			Name: "some clients waited " + doc.Bound(doc.Duration(float64(*s.Longest)), s.Unanswered > 0),
-		}
-		switch last := len(spans) - 1; {
-		case last < 0 || span.From >= spans[last].To:
-			spans = append(spans, span)
-		case span.To-span.From > spans[last].To-spans[last].From:
-			spans[last] = span
-		}
-	}
-	return spans
-}
 
 // faultLabel names a fault in a chart, and says whether it hit the leader.
 func faultLabel(r *result.Run, f *result.Fault) string {

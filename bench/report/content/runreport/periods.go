@@ -53,26 +53,10 @@ func periodBlocks(named namedRun, limit int) []doc.Block {
 	if lacksSomeP99(shown, latencies) {
 		out = append(out, doc.Note("a p99 is blank if its period has fewer than 1,000 commands"))
 	}
-	if outageRowDiffers(r) {
-		out = append(out, doc.Note("the outage counts from the fault, and UNAVAILABLE from the start of the wait"))
-	}
 	if sampled {
 		out = append(out, doc.Note("the run had too many commands to keep them all, so the periods rest on a random sample"))
 	}
 	return slices.Concat(out, operationBlocks(r, shown), versionBlocks(r, latencies))
-}
-
-// outageRowDiffers reports whether the only outage of a run has a period that begins with its fault, and that
-// shows another length than the longest gap.
-func outageRowDiffers(r *result.Run) bool {
-	rows := lists.Filter(r.Periods, func(p result.Period) bool { return p.InOutage() })
-	if len(rows) != 1 || r.Downtime == nil || r.Downtime.Outages != 1 || r.UnavailableAtLeast {
-		return false
-	}
-	p := &rows[0]
-	beginsWithFault := slices.ContainsFunc(r.Faults, func(f result.Fault) bool { return f.At == p.From })
-	endsWithGap := slices.ContainsFunc(r.Gaps, func(g result.Gap) bool { return g.Until == p.Until && g.Length() == r.Unavailable })
-	return beginsWithFault && endsWithGap && doc.Duration(float64(p.Length)) != doc.Duration(float64(r.Unavailable))
 }
 
 // lacksSomeP99 reports whether a column of p99s that narrow terminals show has both figures and blank cells.

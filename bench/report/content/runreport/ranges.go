@@ -2,7 +2,6 @@ package runreport
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
@@ -33,63 +32,27 @@ func rangesOfRuns(runs []namedRun) string {
 		text += ", and the median response time was " + median
 	}
 	text = wording.Sentences(text+".", mostlyLate(runs), limitedByLoad(runs))
-	allHadFaults := !slices.ContainsFunc(runs, func(r namedRun) bool { return applied(r.Run) == 0 })
-	someHadOutage := slices.ContainsFunc(runs, namedRun.hadOutage)
-	if !allHadFaults || !someHadOutage {
-		return wording.Sentences(text, downtimeWithOperations(runs))
+	if areDrills(runs) { // Their outages open the report.
+		return text
 	}
-	reads, writes := rangeOf(runs, "read.unavailable", wording.Time), rangeOf(runs, "write.unavailable", wording.Time)
-	gap := rangeByProtocol(runs, "unavailable")
-	if reads != "" && writes != "" { // Either kind can stop while the other is served.
-		gap = reads + " for reads and " + writes + " for writes"
-	}
-	exceedsLongestGap := func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 1 || hadRegionalOutage(r) }
-	if slices.ContainsFunc(runs, exceedsLongestGap) {
-		return text + " With injected faults, the downtime of the worst-served clients was " + rangeByProtocol(runs, "downtime") + "."
-	}
-	if gap != "" {
-		text += " With injected faults, the longest time without an acknowledgement was " + gap + inOneGroup(runs[0].Run) + "."
-	}
-	return text
+	return wording.Sentences(text, outagesOfRuns(runs))
 }
 
-// downtimeWithOperations gives the downtime of runs that all had operations. It returns "" if none had an outage.
-func downtimeWithOperations(runs []namedRun) string {
-	allHadOperations := !slices.ContainsFunc(runs, func(r namedRun) bool { return len(r.Operations) == 0 })
-	someHadDowntime := slices.ContainsFunc(runs, func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 0 })
-	downtime := rangeByProtocol(runs, "downtime")
-	if !allHadOperations || !someHadDowntime || downtime == "" {
+// outagesOfRuns gives the range of the downtimes of several runs. It returns "" if none had an outage.
+func outagesOfRuns(runs []namedRun) string {
+	switch {
+	case slices.ContainsFunc(runs, func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 0 }):
+		if downtime := rangeByProtocol(runs, "downtime"); downtime != "" {
+			return "The downtime of the worst-served clients was " + downtime + " per run."
+		}
+	case !slices.ContainsFunc(runs, namedRun.hadOutage):
 		return ""
 	}
-	return "With the scheduled operations, the downtime of the worst-served clients was " + downtime + "."
+	return "The longest wait for any acknowledgement was " + cmp.Or(rangeByProtocol(runs, "unavailable"), "unknown") + "."
 }
 
-// limitedByLoad keeps a reader from taking a throughput for capacity. It returns "" if the load limited no run.
 func limitedByLoad(runs []namedRun) string {
-	limited := lists.Count(runs, func(r namedRun) bool {
-		limit := r.KnownLimit()
-		if limit.Is(result.ResourceOutage) && 10*outageLength(r.Run) < r.Measured { // It hardly changed the throughput.
-			limit = limit.WhileServing()
-		}
-		return limit != nil && limit.Resource.IsLoad() && !limit.NearlyFull()
-	})
-	switch limited {
-	case 0:
-		return ""
-	case len(runs):
-		return "The load set this throughput, so it is not the cluster's capacity."
-	}
-	return fmt.Sprintf("In %d of them, the load set the throughput, so it is not the cluster's capacity.", limited)
-}
-
-// outageLength returns the nanoseconds for which outages limited the periods of r.
-func outageLength(r *result.Run) (sum int64) {
-	for _, p := range r.Periods {
-		if p.Limit.Is(result.ResourceOutage) {
-			sum += p.Limit.Length
-		}
-	}
-	return sum
+	return wording.NotCapacity(lists.Map(runs, func(r namedRun) *result.Bottleneck { return r.KnownLimit() }))
 }
 
 // rangeByProtocol is like [rangeOf] for a time. If a few protocols ran repeatedly, it gives one range for each, because a

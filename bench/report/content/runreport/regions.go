@@ -1,8 +1,7 @@
 package runreport
 
 import (
-	"slices"
-	"strconv"
+	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -11,33 +10,16 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// winnersOfRuns warns that the valid runs had their leaders in different regions. It returns "" if the
-// winners are the same, or if there are too many runs to name.
+// winnersOfRuns warns if different regions won the elections of the valid runs. Otherwise it returns "".
 func winnersOfRuns(runs []namedRun) string {
-	valid := lists.Filter(runs, namedRun.valid)
-	if len(valid) == 0 || len(valid) > wording.MaxNamed {
+	won := lists.Map(lists.Filter(runs, namedRun.valid), func(r namedRun) string {
+		return strings.Join(finding.RegionsOfNodes(&r.file.config, r.Winners()), " ")
+	})
+	if isRepeated(runs) || len(lists.Unique(lists.Filter(won, func(regions string) bool { return regions != "" }))) < 2 {
 		return ""
 	}
-	won := lists.Map(valid, func(r namedRun) []string { return finding.RegionsOfNodes(&r.file.config, r.Winners()) })
-	most := slices.Max(lists.Map(won, func(regions []string) int { return len(regions) }))
-	for k := range most {
-		var regions, parts []string
-		for i := range won {
-			if k < len(won[i]) {
-				regions, parts = append(regions, won[i][k]), append(parts, won[i][k]+" for "+valid[i].name)
-			}
-		}
-		if len(lists.Unique(regions)) < 2 {
-			continue
-		}
-		which := "the election"
-		if most > 1 {
-			which = "election " + strconv.Itoa(k+1)
-		}
-		return "Different regions won " + which + ": " + doc.And(parts) +
-			". The winner depends on the seed, and the leader's region affects latency and throughput. These runs can therefore differ by chance."
-	}
-	return ""
+	return "Different regions won the elections. The winner depends on the seed, and the leader's region affects latency " +
+		"and throughput. These runs can therefore differ by chance."
 }
 
 // roundTripsOfRuns is wording.RoundTrips for a report that compares several runs.

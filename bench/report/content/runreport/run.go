@@ -19,7 +19,7 @@ import (
 // Run returns the terminal report of "consbench run --verbose". Several runs are first shown side by
 // side, and then each has a section. rerun is the command that repeats the runs.
 func Run(f *result.File, rerun []string) (*doc.Document, error) {
-	d, runs, err := beginReport(f)
+	d, runs, err := beginReport(f, true)
 	if err != nil {
 		return nil, err
 	}
@@ -28,6 +28,7 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 		s := overview(runs)
 		if repeated {
 			s.Add(histograms(runs...)...)
+			s.Add(endStatesOfRuns(slices.DeleteFunc(slices.Clone(runs), namedRun.needsSection))...)
 		}
 		s.Add(responseBySize(runs...)...)
 		s.Add(partsOfRuns(runs)...)
@@ -53,12 +54,12 @@ func Run(f *result.File, rerun []string) (*doc.Document, error) {
 }
 
 // beginReport returns a terminal report that has only its opening, and the runs of f.
-func beginReport(f *result.File) (*doc.Document, []namedRun, error) {
+func beginReport(f *result.File, verbose bool) (*doc.Document, []namedRun, error) {
 	c, err := config.Read(f.Config)
 	if err != nil {
 		return nil, nil, fmt.Errorf("cannot read the configuration in the result: %w", err)
 	}
-	files := []RunFile{{File: f, config: c}}
+	files := []RunFile{{File: f, config: c, verbose: verbose}}
 	runs := nameRuns(files)
 	return &doc.Document{Title: protocolsOf(runs), Sections: []doc.Section{runsOpening(files, runs)}}, runs, nil
 }
@@ -67,7 +68,7 @@ func beginReport(f *result.File) (*doc.Document, []namedRun, error) {
 func overview(runs []namedRun) doc.Section {
 	s := doc.Section{Title: protocolsOf(runs) + ", " + conditions(runs[0].file, false)}
 	schedule := wording.LabeledLines("Schedule", doc.Plain, wording.Schedule(&runs[0].file.config))
-	s.Add(sideBySide(runs), executionNote(runs), schedule, bottlenecks(runs))
+	s.Add(drillTable(runs), sideBySide(runs), executionNote(runs), schedule, bottlenecks(runs))
 	if isRepeated(runs) {
 		s.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
 	}
@@ -163,7 +164,7 @@ func load(c *config.Config, r *result.Run) doc.Facts {
 	return slices.Concat(throughput(c, r), out, routing(r), serverRouting(c, r), fastPath(c, r), syncModel(c, r))
 }
 
-// syncModel states what --like has set, and the limits of the model of the disks.
+// syncModel states what --like has set, and the limits of the models of the disks and the clients.
 func syncModel(c *config.Config, r *result.Run) doc.Facts {
 	var limits []string
 	if finding.HidLeadersDisk(c, r) {
@@ -175,6 +176,9 @@ func syncModel(c *config.Config, r *result.Run) doc.Facts {
 		limits = append(limits, wording.QueuedEntries)
 	} else if finding.SharedSyncs(c, r) {
 		limits = append(limits, wording.SimultaneousClients)
+	}
+	if finding.HasInstantReads(r) {
+		limits = append(limits, wording.LocalClients)
 	}
 	if c.SyncDistribution != nil && r.Covers(result.AspectStorage) {
 		limits = append(limits, wording.DrawnSyncs)
@@ -263,9 +267,6 @@ func latency(c *config.Config, r *result.Run) (out []doc.Block) {
 	}
 	if showsService {
 		out = append(out, serviceNote)
-	}
-	if l := r.Latency.Read; l != nil && l.Min != nil && *l.Min == 0 && r.Network == config.NetworkSim && c.Cost == "" && l.Unanswered == 0 {
-		out = append(out, doc.Note("a latency of 0 means that the clients are next to the replica; work takes no time in a simulation without --cost"))
 	}
 	if l := &r.Latency.Response; l.Incomplete() {
 		out = append(out, doc.Note("> marks a lower bound, because "+unknownTimes(l)))

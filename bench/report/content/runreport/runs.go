@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
@@ -27,7 +25,8 @@ type RunFile struct {
 	// period, such as 2.1s. If Play is nil, the report has no links.
 	Play func(*result.Run) string
 
-	config config.Config // decoded from File.Config
+	config  config.Config // decoded from File.Config
+	verbose bool          // the report has the redundant warnings too
 }
 
 // Runs returns a report that shows all runs of files in shared figures and tables. [Run] instead
@@ -56,7 +55,7 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	top.Add(slices.Concat(invalid, unmet), safetyFacts(runs))
 	top.Add(opening(runs, nil, "").Blocks...)
 	top.Add(interruption(files, runs), notRun(files), followed(files))
-	top.Add(wording.LinkModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...))
+	top.Add(wording.LinkModel(lists.Map(files, func(f RunFile) config.Config { return f.config })...), emptySnapshots(runs))
 	top.Add(diagnoses(runs)...)
 	d.Problems = sentences(runs, func(f finding.Finding) bool { return isProblem(f) && f.Code.IsFinding() })
 	top.Add(caveatsOfRuns(runs)...)
@@ -68,7 +67,12 @@ func Runs(files []RunFile) (*doc.Document, error) {
 		d.Conditions = append(d.Conditions, text)
 		d.Conditions = append(d.Conditions, wording.Schedule(&files[i].config)...)
 	}
-	top.Add(slices.Concat(differences(files), machineDifferences(files), definitionDifferences(files), warningsOfRuns(runs, affectsFigures)))
+	doubts := slices.Concat(differences(files), machineDifferences(files), definitionDifferences(files))
+	isDrill := slices.ContainsFunc(runs, namedRun.isDrill) // Its timeline comes before its warnings.
+	if !isDrill {
+		doubts = append(doubts, warningsOfRuns(runs, affectsFigures)...)
+	}
+	top.Add(doubts)
 	d.Sections = []doc.Section{top}
 	add := func(name string, blocks ...doc.Block) {
 		s := doc.Section{Name: name}
@@ -86,12 +90,16 @@ func Runs(files []RunFile) (*doc.Document, error) {
 	add("Capacity", searched.Figure(), searched.Table())
 	addEvents := func() {
 		add("Over time", timeFigures(runs)...)
+		if isDrill {
+			add("Outages", outagesOfDrills(runs)...)
+			add("Warnings", warningsOfRuns(runs, affectsFigures))
+		}
 		add("Lag", lagOfRuns(runs)...)
 		add("Periods", periodsOfRuns(runs)...)
 		add("Failures", failures(runs)...)
 		add("End state", endStatesOfRuns(runs)...)
 	}
-	eventful := slices.ContainsFunc(runs, func(r namedRun) bool {
+	eventful := isDrill || slices.ContainsFunc(runs, func(r namedRun) bool {
 		return applied(r.Run)+len(r.Operations) > 0 || r.file.config.RateTrace != nil || lagIsNotable(r.Run)
 	})
 	if eventful {
@@ -157,7 +165,7 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 	}
 	classic := wording.ClassicPaxos(lists.Map(runs, namedRun.protocol))
 	var s doc.Section
-	s.Add(doc.Text(wording.Sentences(excluded, skippedFaults(runs), winnersOfRuns(runs), thriftyNote(valid), classic)))
+	s.Add(doc.Text(wording.Sentences(excluded, winnersOfRuns(runs), thriftyNote(valid), classic)))
 	var model doc.Facts
 	for _, r := range valid {
 		if own := syncModel(&r.file.config, r.Run); len(own) > len(model) {
@@ -173,28 +181,6 @@ func caveatsOfRuns(runs []namedRun) []doc.Block {
 		s.Add(doc.Text(useCompare))
 	}
 	return s.Blocks
-}
-
-// skippedFaults warns if a fault was injected in some complete runs but skipped in others. Otherwise it
-// returns "".
-func skippedFaults(runs []namedRun) string {
-	var parts []string
-	var counts []int
-	skipped := false
-	for _, r := range runs {
-		if r.Error == "" && !r.Interrupted {
-			n := applied(r.Run)
-			skipped = skipped || n < len(r.Faults)
-			counts, parts = append(counts, n), append(parts, r.name+" "+strconv.Itoa(n))
-		}
-	}
-	if !skipped || slices.Min(counts) == slices.Max(counts) { // if none was skipped, the runs had different schedules
-		return ""
-	}
-	if len(counts) > wording.MaxNamed {
-		return fmt.Sprintf("Some faults were skipped, so the number of injected faults varies from %d to %d per run.", slices.Min(counts), slices.Max(counts))
-	}
-	return "Some faults were skipped, so the number of injected faults differs: " + strings.Join(parts, ", ") + "."
 }
 
 // failures returns the fault table of each run.

@@ -47,8 +47,8 @@ func TestFinding(t *testing.T) {
 		change func(*result.Run)
 		want   string
 	}{
-		{func(*result.Run) {}, answered + " Response time was 2.00ms at the median and 3.00ms at p99. After the worst of 2 faults (crash n3 at 1.00s), no command was acknowledged for 171ms."},
-		{func(r *result.Run) { r.Faults = r.Faults[:1] }, answered + " Response time was 2.00ms at the median and 3.00ms at p99. After the fault (crash n3 at 1.00s), no command was acknowledged for 171ms."},
+		{func(*result.Run) {}, answered + " Response time was 2.00ms at the median and 3.00ms at p99. After the worst of 2 faults (crash n3 at 1.00s), clients waited for 171ms."},
+		{func(r *result.Run) { r.Faults = r.Faults[:1] }, answered + " Response time was 2.00ms at the median and 3.00ms at p99. After the fault (crash n3 at 1.00s), clients waited for 171ms."},
 		{func(r *result.Run) { r.Faults, r.Latency.Response.P99 = nil, nil }, answered + " Response time was 2.00ms at the median. A p99 needs 1,000 commands."},
 		{func(r *result.Run) { r.Commands.Acknowledged = 0 }, "No command was acknowledged."},
 		{func(r *result.Run) { r.Error = "disk full" }, "FAILED: raft: disk full: the results are not valid"},
@@ -218,7 +218,8 @@ func TestFewSamplesWarning(t *testing.T) {
 	a.Warn(result.WarnFewSamples, "too few responses (12)")
 	b.Warn(result.WarnUnsent, "13 commands were never sent")
 	b.Warn(result.WarnFewSamples, "too few responses (13)")
-	const want = "Warning: all runs: there were too few responses for some quantiles, which are left blank\nWarning: paxos: 13 commands were never sent"
+	const want = "Warning: in 2 of 2 runs, for example: too few responses (12) [few_samples]\n" +
+		"Warning: paxos: 13 commands were never sent [unsent]"
 	files := fileOf(a, b)
 	for _, r := range []*result.Run{a, b} {
 		files[0].Expectations = append(files[0].Expectations, result.Expectation{Protocol: r.Protocol, Seed: r.Seed, Metric: "response.p99"})

@@ -21,6 +21,9 @@ func Summary(file RunFile) (*doc.Document, error) {
 	top := d.Sections[0]
 	top.Blocks = slices.DeleteFunc(top.Blocks, func(b doc.Block) bool { return b == doc.Note(setup) })
 	top.Add(sideBySide(runs)) // Too many runs have no key figures.
+	if slices.ContainsFunc(runs, namedRun.isDrill) {
+		top.Add(drillTable(runs), warningsOfRuns(runs, affectsFigures))
+	}
 	top.Add(omissions(runs))
 	top.Add(briefExpectations(f.File)...)
 	if f.config.Network != config.NetworkSim { // The machine does not affect a simulation.

@@ -116,7 +116,7 @@ func timeline(r *result.Run) *doc.Figure {
 		if x.Until != nil {
 			until = *x.Until
 		}
-		happened(x.Action, x.At, until, faultLabel(r, &x), when+"; no acknowledgement for "+wording.Time(values.Outage(&x))+inOneGroup(r))
+		happened(x.Action, x.At, until, faultLabel(r, &x), when+"; clients waited for "+wording.Time(values.Outage(&x))+inOneGroup(r))
 	}
 	for i := range r.Operations {
 		if o := &r.Operations[i]; o.At != nil {

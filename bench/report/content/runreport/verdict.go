@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -19,6 +20,9 @@ func verdict(c *config.Config, r *result.Run) doc.Facts {
 	switch {
 	case v.Correct:
 		f.Tone = doc.Good
+		if lost := finding.LostWrites(r); lost > 0 {
+			f.Tone, f.Items = doc.Doubt, []string{butLost(lost)}
+		}
 		for _, k := range v.Checks {
 			item := k.Title()
 			if k.Detail != "" {
@@ -81,16 +85,22 @@ func briefVerdict(r namedRun) doc.Facts {
 		return verdict(&r.file.config, r.Run)
 	}
 	names := lists.Map(r.Verdict.Checks, result.Check.Title)
-	return append(correct(r, doc.List(names...)), omissions([]namedRun{r})...)
+	return append(correct([]namedRun{r}, doc.List(names...)), omissions([]namedRun{r})...)
 }
 
-// correct returns the verdict of a valid run, with a text about its checks.
-func correct(r namedRun, text string) doc.Facts {
-	if !r.file.config.Durable() {
+// correct returns the verdict of a family of valid runs, with a text about their checks.
+func correct(runs []namedRun, text string) doc.Facts {
+	if !runs[0].file.config.Durable() {
 		text += ", " + doc.Keep("but NOT DURABLE")
 	}
-	return doc.Good.Labeled(r.Verdict.Word(), text)
+	if lost := lists.SumOf(runs, func(r namedRun) uint64 { return finding.LostWrites(r.Run) }); lost > 0 {
+		return doc.Doubt.Labeled(runs[0].Verdict.Word(), butLost(lost), text)
+	}
+	return doc.Good.Labeled(runs[0].Verdict.Word(), text)
 }
+
+// butLost qualifies the verdict CORRECT of runs with --allow-lost-writes.
+func butLost(writes uint64) string { return "apart from " + doc.Plural(int(writes), "LOST write") }
 
 // omissions names the checks that were skipped or sampled.
 func omissions(runs []namedRun) (out doc.Facts) {
@@ -111,10 +121,12 @@ var omissionsInWords = map[string]string{
 	result.OmissionSkipped: "not checked: ", result.OmissionSampled: "checked only in part: ",
 }
 
-// verdictWord returns the verdict of a run as one word.
+// verdictWord returns the verdict of a run as one word, which only lost writes qualify.
 func verdictWord(r *result.Run) doc.Cell {
 	c := doc.Cell{Text: r.OutcomeWord(), Tone: doc.Bad}
 	switch {
+	case r.Outcome() == result.OutcomeCorrect && finding.LostWrites(r) > 0:
+		c.Text, c.Tone = c.Text+" apart from LOST writes", doc.Doubt
 	case r.Outcome() == result.OutcomeCorrect:
 		c.Tone = doc.Good
 	case r.Outcome() == result.OutcomeInterrupted && r.Verdict.Correct:

@@ -18,23 +18,29 @@ import (
 
 func warnings(r namedRun) (out doc.Facts) {
 	for i, w := range listedWarnings(r) {
-		out = append(out, doc.Fact{Label: "Warning " + strconv.Itoa(i+1), Tone: doc.Doubt, Items: []string{w.Text}})
+		out = append(out, doc.Fact{Label: "Warning " + strconv.Itoa(i+1), Tone: doc.Doubt, Items: []string{w.WithCode()}})
 	}
 	return out
 }
 
-// listedWarnings returns the warnings of a run, except the one that [interruption] states. The tables show which
-// percentiles lack samples, so that is a warning only if the user has asked for one of them.
-func listedWarnings(r namedRun) []result.Warning {
+// listedWarnings returns the warnings of a run, except the one that [interruption] states. Only a verbose report has the
+// redundant ones. The tables show which percentiles lack samples, so that is a warning only if the user has asked for one
+// of them.
+func listedWarnings(r namedRun) (listed []result.Warning) {
 	isMissing := func(x result.Expectation) bool {
 		ofThisRun := x.Protocol == r.Protocol && x.Seed == r.Seed
 		m := measure.Lookup(x.Metric)
 		return ofThisRun && x.Value == nil && m.IsLatency() && m.Statistic == measure.Percentile
 	}
 	asked := slices.ContainsFunc(r.file.Expectations, isMissing)
-	return slices.DeleteFunc(r.CodedWarnings(), func(w result.Warning) bool {
-		return w.Code == result.WarnPartial && wasSignalled(r.Run) || lacksSamples(w) && !asked
-	})
+	for _, f := range r.findings {
+		w := result.Warning{Code: f.Code, Text: f.Detail}
+		isShownElsewhere := w.Code == result.WarnPartial && wasSignalled(r.Run) || lacksSamples(w) && !asked
+		if f.Stored && !isShownElsewhere && (r.file.verbose || !f.Redundant) {
+			listed = append(listed, w)
+		}
+	}
+	return listed
 }
 
 // Filters for [warningsOfRuns]. Too few samples only leave a quantile blank, and do not affect the
@@ -45,19 +51,16 @@ func affectsFigures(w result.Warning) bool { return !lacksSamples(w) }
 
 // warningsOfRuns returns the selected warnings of all runs. A warning that several runs share appears once.
 func warningsOfRuns(runs []namedRun, selected func(result.Warning) bool) doc.Facts {
-	texts := mergeTexts(runs, func(r namedRun) []string {
-		return lists.Map(lists.Filter(listedWarnings(r), selected), func(w result.Warning) string {
-			if len(runs) > 1 && lacksSamples(w) { // the counts differ
-				return "there were too few responses for some quantiles, which are left blank"
-			}
-			return w.Text
-		})
+	var counter result.WarningCounter
+	for _, r := range runs {
+		counter.Add(cmp.Or(r.family, r.name), lists.Filter(listedWarnings(r), selected))
+	}
+	return lists.Map(counter.Counts(), func(w result.CountedWarning) doc.Fact {
+		return wording.Warning("Warning", wording.CountedText(w))
 	})
-	return lists.Map(texts, func(text string) doc.Fact { return wording.Warning("Warning", text) })
 }
 
-// mergeTexts returns each distinct text of the runs once. If there are several runs, a text starts with
-// the names of those that it applies to.
+// mergeTexts returns each distinct text of the runs once. A text that applies only to some runs starts with their names.
 func mergeTexts(runs []namedRun, textsOf func(namedRun) []string) (out []string) {
 	var byText lists.Groups[string, namedRun]
 	for _, r := range runs {
@@ -67,11 +70,7 @@ func mergeTexts(runs []namedRun, textsOf func(namedRun) []string) (out []string)
 	}
 	for _, g := range byText {
 		text := g.Key
-		switch {
-		case len(runs) == 1:
-		case len(g.Values) == len(runs):
-			text = "all runs: " + text
-		default:
+		if len(g.Values) < len(runs) {
 			text = someOf(g.Values, runs) + ": " + text
 		}
 		out = append(out, text)

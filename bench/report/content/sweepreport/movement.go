@@ -43,7 +43,7 @@ func movements(s *result.Sweep) (text string) {
 		text = wording.Sentences(text, opening+", "+doc.And(clauses)+".")
 		described = append(described, first, last)
 	}
-	return wording.Sentences(text, limitedByLoad(described))
+	return wording.Sentences(text, wording.NotCapacity(lists.Map(described, (*result.SweepPoint).Limit)))
 }
 
 // movement returns a clause such as "throughput went from 525/s to 8,400/s", or "" if an end has no figure. The clause
@@ -87,19 +87,4 @@ func movement(m measure.Metric, points []*result.SweepPoint, live bool) string {
 		text += " (with " + doc.And(extremes) + ")"
 	}
 	return text
-}
-
-// limitedByLoad keeps a reader from taking the throughput of points for capacity. It returns "" if the load limited none.
-func limitedByLoad(points []*result.SweepPoint) string {
-	limited := lists.Count(points, func(p *result.SweepPoint) bool {
-		limit := p.Limit().WhileServing()
-		return limit != nil && limit.Resource.IsLoad() && !limit.NearlyFull()
-	})
-	switch limited {
-	case 0:
-		return ""
-	case len(points):
-		return "The load set this throughput, so it is not the cluster's capacity."
-	}
-	return "The load set some of these throughputs, so they are not the cluster's capacity."
 }

@@ -36,6 +36,7 @@ type Answer struct {
 	CodeText []byte // as a program has printed it, which need not be a number
 	Text     []byte // for people
 	Rule     string // see [described.Answer.Rule]
+	IsUnsent bool   // consbench had no free connection, so the node never saw the request
 }
 
 // isDefinite reports whether the answer is an error that promises that its request had no effect.

@@ -18,6 +18,7 @@ import (
 type errorAnswers struct {
 	codes      []errorCount // in the order of their first occurrence
 	others     uint64       // the errors whose codes did not fit into codes
+	unsent     uint64       // the requests that never reached a node
 	unusual    bool         // some code was not codeUnavailable, which every follower may use
 	ofClients  bool         // some error answered the command of a client
 	persisting bool         // a command or a probe has failed since the last one succeeded
@@ -72,6 +73,8 @@ func (e *errorAnswers) add(r *Request, a *Answer) {
 	e.ofClients = e.ofClients || r.IsFromClient()
 	i := slices.IndexFunc(e.codes, func(c errorCount) bool { return c.code == a.Code && c.codeText == string(a.CodeText) })
 	switch {
+	case a.IsUnsent:
+		e.unsent++
 	case i >= 0:
 		e.codes[i].count++
 	case len(e.codes) == maxCodes:
@@ -83,11 +86,11 @@ func (e *errorAnswers) add(r *Request, a *Answer) {
 	}
 }
 
-// ErrorAnswers describes the errors with which the nodes have answered requests. It returns "" if there were
-// none, apart from the passing ones of nodes that are not the leader.
+// ErrorAnswers describes the errors with which requests have failed, with or without a reply. It returns "" if
+// there were none, apart from the passing ones of nodes that are not the leader.
 func (c *Gateway) ErrorAnswers() string {
 	e := &c.failed
-	if len(e.codes) == 0 || !e.unusual && !e.persisting && !c.NoWriteSucceeded() {
+	if len(e.codes) == 0 && e.unsent == 0 || !e.unusual && !e.persisting && !c.NoWriteSucceeded() {
 		return ""
 	}
 	// Every follower may answer with codeUnavailable, so the other errors are more likely to explain a problem.
@@ -106,7 +109,10 @@ func (c *Gateway) ErrorAnswers() string {
 	if e.others > 0 {
 		parts = append(parts, workload.Count(e.others)+" with other codes")
 	}
-	return "the nodes answered with errors: " + strings.Join(parts, ", ")
+	if e.unsent > 0 {
+		parts = append(parts, workload.Count(e.unsent)+" that consbench did not send, because all its connections were busy")
+	}
+	return "requests failed: " + strings.Join(parts, ", ")
 }
 
 // ClientsGotErrors reports whether any request of a client has failed or was refused.

@@ -18,6 +18,17 @@ func TestUnusualErrorsComeFirst(t *testing.T) {
 	}
 }
 
+func TestUnsentRequestIsNoErrorOfANode(t *testing.T) {
+	c, r := &Gateway{}, &Request{to: &Node{ID: 1}}
+	c.failed.add(r, &Answer{Code: CodeUnavailable, IsUnsent: true})
+	if len(c.failed.codes) != 0 || c.failed.unsent != 1 {
+		t.Errorf("the errors of the nodes are %v, with %d unsent requests", c.failed.codes, c.failed.unsent)
+	}
+	if got := c.ErrorAnswers(); !strings.Contains(got, "1 that consbench did not send") {
+		t.Errorf("the description is %q", got)
+	}
+}
+
 // A command that is due in the measured period can wait at its client until the cool-down.
 func TestErrorsCountUnlessTheCommandIsFromTheWarmUp(t *testing.T) {
 	const from, to = 10, 20

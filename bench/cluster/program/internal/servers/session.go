@@ -145,7 +145,9 @@ var errorCodes = [...]uint64{
 }
 
 // noConnection is the answer to a request that has waited in vain for a connection.
-var noConnection = gateway.Answer{Code: gateway.CodeUnavailable, Text: []byte("consbench had no free connection")}
+var noConnection = gateway.Answer{
+	Code: gateway.CodeUnavailable, Text: []byte("consbench had no free connection"), IsUnsent: true,
+}
 
 // answerOf converts the answer of a server.
 func answerOf(a described.Answer) gateway.Answer {

@@ -19,8 +19,7 @@ import (
 // mostInSentence is the number of sides above which the first sentence names only the extremes.
 const mostInSentence = 2
 
-// answerWithStalls is like [answer], but says so if only some sides ended in an outage. The size of a difference from such
-// a side depends on the length of the runs, so it is left out if that outage is the whole result.
+// answerWithStalls is like [answer], but says so if only some sides ended in an outage.
 func answerWithStalls(f *finding.Comparison) string {
 	stalled := lists.Filter(f.Sides, func(s finding.Side) bool { return s.StalledRuns > 0 })
 	serving := lists.Filter(f.Sides, func(s finding.Side) bool { return s.StalledRuns == 0 && s.Runs > 0 })
@@ -34,15 +33,6 @@ func answerWithStalls(f *finding.Comparison) string {
 	}
 	names := doc.And(FewOrCount(sideNames(stalled), MaxNamed, "side"))
 	stopped := fmt.Sprintf("%s stopped answering and did not recover in %d of %s", names, stalls, doc.Plural(runs, "run"))
-	if other := f.Sides[1]; len(f.Sides) == 2 && 2*stalls > runs {
-		otherStalled := other.StalledRuns > 0
-		switch {
-		case otherStalled && other.Loss != nil && other.Gain == nil:
-			return comparedWith(f) + other.Name + " did worse in availability, because " + stopped + "."
-		case !otherStalled && other.Gain != nil && other.Loss == nil:
-			return comparedWith(f) + other.Name + " did better in availability, because " + stopped + "."
-		}
-	}
 	return answer(f) + " Differences can depend on the length of the runs, because " + stopped + "."
 }
 
@@ -81,26 +71,15 @@ func answer(f *finding.Comparison) string {
 // differs reports whether clients would notice a significant difference between s and the base.
 func differs(s finding.Side) bool { return s.Gain != nil || s.Loss != nil }
 
-// standing returns the predicate of a sentence about one side, such as "did worse in throughput (-20%)". A minor change
-// comes last.
+// standing returns the predicate of a sentence about one side, such as "did worse in throughput (-20%)".
 func standing(s finding.Side, scope string) string {
-	var major, minor []string
-	add := func(direction string, c *finding.Change) {
-		switch {
-		case c == nil:
-		case c.IsMinor():
-			minor = append(minor, direction+" in "+changeInWords(c))
-		default:
-			major = append(major, direction+" in "+changeInWords(c))
-		}
-	}
-	add("better", s.Gain)
-	add("worse", s.Loss)
-	if major == nil && minor == nil {
+	changes := s.Changes()
+	if len(changes) == 0 {
 		return withoutDifference([]finding.Side{s}, scope)
 	}
-	text := "did " + strings.Join(slices.Concat(major, minor), " but ")
-	if major == nil && s.Doubt != nil && !s.Doubt.IsMinor() {
+	clauses := lists.Map(changes, func(c *finding.Change) string { return c.Line.Verdict + " in " + changeInWords(c) })
+	text := "did " + strings.Join(clauses, " but ")
+	if changes[0].IsMinor() && s.Doubt != nil && !s.Doubt.IsMinor() {
 		return "may differ in " + changeInWords(s.Doubt) + ", which these runs cannot confirm, and " + text
 	}
 	return text
@@ -113,10 +92,7 @@ func withoutDifference(sides []finding.Side, scope string) string {
 	case !slices.ContainsFunc(sides, isRanked):
 		return "could not be ranked"
 	case slices.ContainsFunc(sides, isUndecided):
-		if change := cmp.Or(largeDoubt(sides), unanimousChange(sides)); change != "" {
-			return "may differ: " + change
-		}
-		return "may differ, but " + cmp.Or(leastCertain(sides), "these runs cannot tell")
+		return "may differ" + cmp.Or(largestDoubt(sides), ", but these runs cannot tell")
 	}
 	if only := lists.FlatMap(sides, func(s finding.Side) []string { return s.OnlyRanked }); len(only) > 0 {
 		scope = "in " + doc.And(lists.Distinct(only, MetricInWords)) + ", but response times were not ranked"
@@ -128,49 +104,27 @@ func withoutDifference(sides []finding.Side, scope string) string {
 	return text
 }
 
-// largeFactor is the size from which the first sentence states a change without a verdict. A bound on such a change
-// would make it sound small.
-const largeFactor = 2
-
-// largeDoubt returns a clause with the largest change without a verdict, and with what a verdict needs. It returns ""
-// unless that change reaches largeFactor.
-func largeDoubt(sides []finding.Side) string {
-	large := lists.Filter(sides, func(s finding.Side) bool { return s.Doubt != nil && s.Doubt.Factor() >= largeFactor })
-	if len(large) == 0 {
+// largestDoubt returns the words after "may differ" that give the largest change without a verdict, and what a verdict
+// needs. It returns "" if there is no such change.
+func largestDoubt(sides []finding.Side) string {
+	doubted := lists.Filter(sides, func(s finding.Side) bool { return s.Doubt != nil })
+	if len(doubted) == 0 {
 		return ""
 	}
-	side := slices.MaxFunc(large, func(a, b finding.Side) int { return cmp.Compare(a.Doubt.Factor(), b.Doubt.Factor()) })
-	text := "these runs show a large change in " + changeInWords(side.Doubt)
+	side := slices.MinFunc(doubted, func(a, b finding.Side) int { return finding.ByImportance(a.Doubt, b.Doubt) })
+	text := " in " + changeInWords(side.Doubt)
 	if len(sides) > 1 {
 		text += " for " + side.Name
 	}
 	needed := side.Doubt.Line.Needed
 	if needed == 0 {
-		return text + ", but cannot confirm it"
+		return text + ", but these runs cannot confirm that"
 	}
 	unit := "pairs"
 	if side.Doubt.Metric.Kind == measure.PerFailover {
 		unit = "failovers"
 	}
 	return fmt.Sprintf("%s, but a verdict needs about %d %s", text, stat.TwoDigits(needed), unit)
-}
-
-// unanimousChange returns a clause with the largest [finding.Side.Unanimous], and with the pairs that a verdict needs.
-// It returns "" if there is no such change, or only a minor one.
-func unanimousChange(sides []finding.Side) string {
-	changed := lists.Filter(sides, func(s finding.Side) bool { return s.Unanimous != nil && !s.Unanimous.IsMinor() })
-	if len(changed) == 0 {
-		return ""
-	}
-	side := slices.MaxFunc(changed, func(a, b finding.Side) int {
-		return cmp.Compare(a.Unanimous.Factor(), b.Unanimous.Factor())
-	})
-	line := side.Unanimous.Line
-	text := fmt.Sprintf("all %d pairs agree on a change in %s", line.A.Count, changeInWords(side.Unanimous))
-	if len(sides) > 1 {
-		text += " for " + side.Name
-	}
-	return fmt.Sprintf("%s, but a verdict needs about %d pairs", text, stat.TwoDigits(line.Needed))
 }
 
 // leastCertain returns a clause with the widest bound among the figures without a verdict. It returns "" if there is no
@@ -201,22 +155,19 @@ func Within(difference float64) string {
 	return "within a factor of " + strconv.FormatFloat(math.Ceil(10*(1+difference))/10, 'f', -1, 64)
 }
 
-// extremes names the largest gain and the largest loss among sides.
+// extremes names the largest gain and the largest loss among sides, the more important first.
 func extremes(sides []finding.Side) string {
+	changes := lists.FlatMap(lists.Pointers(sides), (*finding.Side).Changes)
+	slices.SortStableFunc(changes, finding.ByImportance)
 	var clauses []string
-	add := func(verb string, change func(finding.Side) *finding.Change) {
-		changed := lists.Filter(sides, func(s finding.Side) bool { return change(s) != nil })
-		if len(changed) == 0 {
-			return
+	for _, sameVerdict := range lists.GroupBy(changes, func(c *finding.Change) string { return c.Line.Verdict }) {
+		most, verb := sameVerdict.Values[0], " lost"
+		side := lists.Find(sides, func(s finding.Side) bool { return s.Gain == most || s.Loss == most })
+		if side.Gain == most {
+			verb = " gained"
 		}
-		if major := lists.Filter(changed, func(s finding.Side) bool { return !change(s).IsMinor() }); len(major) > 0 {
-			changed = major
-		}
-		most := slices.MaxFunc(changed, func(a, b finding.Side) int { return cmp.Compare(change(a).Factor(), change(b).Factor()) })
-		clauses = append(clauses, most.Name+" "+verb+" most, in "+changeInWords(change(most)))
+		clauses = append(clauses, side.Name+verb+" most, in "+changeInWords(most))
 	}
-	add("gained", func(s finding.Side) *finding.Change { return s.Gain })
-	add("lost", func(s finding.Side) *finding.Change { return s.Loss })
 	return strings.Join(clauses, "; ")
 }
 

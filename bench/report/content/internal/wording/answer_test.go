@@ -29,37 +29,18 @@ func TestFirstSentence(t *testing.T) {
 	unsampled := result.Line{Metric: "response.p99", Verdict: "cannot tell", Lacks: result.LacksSamples}
 	tenfold := line("response.p50", 2, 20, "cannot tell")
 	tenfold.Within, tenfold.Needed = new(9.7), 8
-	sixPairs := func(metric string, side, p float64) result.Line {
-		l := line(metric, 2, side, "cannot tell")
-		l.Method, l.P, l.Needed, l.Within = "signed-rank", &p, 9, new(0.9)
-		return l
-	}
 	for want, sides := range map[string][][]result.Line{
-		"b may differ: all 6 pairs agree on a change in median response time (+50%), but a verdict needs about 9 pairs.": {
-			{sixPairs("response.p50", 3, 1.0/32), sixPairs("response.p99", 3.5, 0.2)},
-		},
-		"b may differ, but even the least certain figure (median response time) is within 90%.": {
-			{sixPairs("response.p50", 3, 1.0/16)},
-		},
-		"b may differ: these runs show a large change in median response time (10× higher), but a verdict needs about 8 pairs.": {
+		"b may differ in median response time (10× higher), but a verdict needs about 8 pairs.": {
 			{tenfold},
 		},
-		"b and c may differ: these runs show a large change in median response time (4.0× lower) for c, but cannot confirm it.": {
+		"b and c may differ in median response time (4.0× lower) for c, but these runs cannot confirm that.": {
 			{open("response.p50", 0.3)}, {line("response.p50", 8, 2, "cannot tell")},
 		},
 		"b showed no significant difference for clients, and even the least certain figure (median response time) is within 16%.": {
 			{slight},
 		},
-		"b may differ, but even the least certain figure with enough samples (median response time) is within 30%.": {
-			{open("response.p50", 0.3), unsampled},
-		},
-		"b may differ, but even the least certain figure (p99 response time) is within 42%.": {
-			{open("response.p50", 0.3), open("response.p99", 0.411)},
-		},
-		"b and c may differ, but even the least certain figure (median response time) is within a factor of 2.6.": {
-			{open("response.p50", 0.3)}, {open("response.p50", 1.52)},
-		},
-		"b and c may differ, but these runs cannot tell.": {{open("response.p50", 0.3)}, {line("response.p50", 2, 3, "cannot tell")}},
+		"b showed no significant difference for clients, and even the least certain figure with enough samples " +
+			"(median response time) is within 16%.": {{slight, unsampled}},
 		"b did worse in median response time (+25%) but better in time to resume after a lost quorum (4.00ms to 2.00ms).": {
 			{slower, line("quorum.recovery", 4, 2, "better")},
 		},
@@ -67,12 +48,15 @@ func TestFirstSentence(t *testing.T) {
 		"b did worse in longest outage (+7%).":                             {{line("response.p50@after", 2, 6, "worse"), line("unavailable", 300, 321, "worse")}},
 		"b may differ in p99 response time (+20%), which these runs cannot confirm, and did worse in median response time " +
 			"after the faults (2.00ms to 6.00ms).": {{line("response.p50@after", 2, 6, "worse"), open("response.p99", 0.5)}},
+		"b did worse in median response time (75× higher) but better in p99 response time (-8%).": {
+			{line("response.p50", 2, 150, "worse"), line("response.p99", 200, 184, "better")},
+		},
 		"b did worse in median response time (+25%).": {{slower}},
 		"b did better in longest outage (-33%) but worse in median response time (+25%).": {
 			{slower, line("unavailable", 300, 200, "better")},
 		},
 		"b showed no significant difference for clients.":                                             {{same, line("unavailable", 2.33, 1.47, "better")}},
-		"b may differ, but these runs cannot tell.":                                                   {{line("response.p50", 2, 3, "cannot tell")}},
+		"b may differ in median response time (+50%), but these runs cannot confirm that.":            {{line("response.p50", 2, 3, "cannot tell")}},
 		"b showed no significant difference for clients; c did worse in median response time (+25%).": {{same}, {slower}},
 		"d gained most, in p99 response time (4.0× lower); c lost most, in median response time (+50%).": {
 			{slower}, {line("response.p50", 2, 3, "worse")}, {line("response.p99", 8, 2, "better")},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -414,4 +415,15 @@ func PeriodLimit(p *result.Period) string {
 		return "partly " + name
 	}
 	return name
+}
+
+// NotCapacity keeps a reader from taking throughputs with the given limits for capacity. It returns "" if they may be.
+func NotCapacity(limits []*result.Bottleneck) string {
+	switch lists.Count(limits, finding.HasRoom) {
+	case 0:
+		return ""
+	case len(limits):
+		return "The load limited this throughput, so it is not the cluster's capacity."
+	}
+	return "The load limited some of these throughputs, so they are not the cluster's capacity."
 }

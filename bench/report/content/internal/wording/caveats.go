@@ -20,6 +20,14 @@ const NotThrifty = "With 3 replicas, a conflict can cost our EPaxos a second rou
 const SeparateLinks = "--bandwidth gives each pair of nodes its own link, so sending to more peers costs nothing. " +
 	"A server has one network interface for all of them, which can change the result; use --interface."
 
+// EmptySnapshot is the note of every report for which [finding.HadEmptySnapshot] holds.
+const EmptySnapshot = "A replica caught up by a snapshot without values, which shortens its catch-up and the time at risk. " +
+	"To store values, add --read-ratio or --mix."
+
+// LocalClients is the note of every report for which [finding.HasInstantReads] holds.
+const LocalClients = "The clients are on the replicas' machines, so a local read takes no time. " +
+	"Remote clients gain much less from such reads; add --client-delay 1ms."
+
 // addCPUTime is the advice for a simulation that lacks CPU time.
 var (
 	waysToSpendCPUTime = doc.Keep("--network tcp") + " or " + doc.Keep("--cost epyc") + " (a simulated AMD EPYC CPU)"
@@ -61,15 +69,15 @@ var caveats = map[finding.CaveatKind]string{
 	finding.NotInterleaved:       "The runs of {sides} were not interleaved with the others, so changes in the machine's speed may look like differences.",
 	finding.StaleReads:           "The reads of {sides} are not linearizable.",
 	finding.NoConflicts:          "No commands conflict (share a key), which is the best case for {sides}; try --conflicts 2%.",
-	finding.EmptySnapshots:       "With {sides}, a replica caught up by a snapshot without state, which shortens the time at risk; --keys, --size and --read-ratio 0% give it a size.",
+	finding.EmptySnapshots:       EmptySnapshot,
+	finding.LocalClients:         LocalClients,
 	finding.NotThrifty:           NotThrifty,
 	finding.Pipes:                "Only the messages of {sides} pass through pipes as JSON, so throughput, CPU time and bytes are not ranked. Neither are differences in response time that this could explain. Live runs show round trips only with --topology, or --delay 5ms or more.",
 	finding.OwnTimers:            "The nodes of {sides} use their own timeouts, which affect failover times and message counts.",
 	finding.UnlabelledHeartbeats: "No message of {sides} was labelled as a heartbeat, so messages/commit includes any heartbeats.",
 	finding.ClosedLoop:           "In a closed loop, faster regions send more of the commands, and clients send in step. Use --rate to compare at equal load.",
 	finding.UnfinishedFailovers:  "In {n} of {all} failovers of {sides}, no new leader acknowledged a command.",
-	finding.LowerBounds:          "A command, outage or failover of {sides} did not finish. A lower bound (>) can be worse, but never better or the same.",
-	finding.LagBounds:            "A replica of {sides} was not always observed, or was already behind at the start, so its lag is a lower bound (>).",
+	finding.LowerBounds:          "Some figures of {sides} were not observed to their end. A lower bound (>) can be worse, but never better or the same.",
 	finding.FewSeeds:             fmt.Sprintf("A verdict needs %d seeds: see --pairs, or --repeat of run.", stat.MinPairs),
 	finding.FewPairs:             "A verdict needs about {rounded} pairs or more; raise --pairs of compare, or --repeat of run.",
 	finding.FewSamples:           "Percentiles with few samples need a longer --duration.",
@@ -78,15 +86,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.SpreadClients:        "The sides do not route alike. Only the clients of {sides} also use followers, which forward their writes to the leader.",
 	finding.LeaderClients:        "The sides do not route alike. The clients of {sides} use the leader instead of the nearest replica.",
 	finding.ElectedLeader:        "The leader of {sides} cannot be placed, so its region varies between runs and sides. Latencies can therefore differ by chance.",
-	finding.OfferedRate:          "\"offered rate\" means that both sides kept up with the load, so throughput does not show their capacity.",
-	finding.Unsaturated:          "Throughput is not ranked, because the load and not the cluster limits that of {sides}.",
 	finding.OwnLoads:             "The numbers of clients differ, so response times, costs and small differences in throughput are not ranked. Use --rate to compare at equal load.",
-	finding.ZeroLatency:          "A latency of 0 means that the clients are next to the replica. Work takes no time in a simulation without --cost.",
-	finding.Redefined:            "\"redefined\" means that a side was recorded with an older definition of the metric.",
-	finding.Nearest:              "The clients of {sides} use the nearest replica and fail over to the next one. Their commit latency is not comparable with a leader's, which leaves out the clients' trip to the leader.",
-	finding.PartialOutages:       "An outage counts only the time in which no client was served. See response.max for how long the clients of a failed replica waited.",
-	finding.Executes:             "In {sides}, a committed command may wait for others before it is executed. The commit latency of the other sides includes execution, and is also shown as their execution latency.",
-	finding.UnlikeElections:      "\"consbench elections\" can give another ranking, because it measures an idle cluster, without pre-vote, whose client has no delay to the new leader.",
 }
 
 // LinkModel says what the links of the configurations leave out. It is empty if they need no caveat.

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -51,7 +50,7 @@ func Conclusion(f *finding.Comparison, ownLimits ...doc.Fact) []doc.Block {
 		scope = OnlyOtherRuns
 	}
 	changes := append(largestChanges(f), notTried(f)...)
-	return headline(Sentences(scope, workloads, answerWithStalls(f), guarantees, capacity), changes)
+	return headline(Sentences(scope, workloads, answerWithStalls(f), whoseDowntime(f), guarantees, capacity), changes)
 }
 
 func sideNames(sides []finding.Side) []string {
@@ -71,20 +70,15 @@ func largestChanges(f *finding.Comparison) doc.Facts {
 	if len(f.FailedRuns) > 0 {
 		change = "change in the valid runs"
 	}
-	withWait := func(direction string, c *finding.Change) string {
+	describe := func(direction string, c *finding.Change) string {
 		if c == nil {
 			return ""
 		}
-		text := "the " + direction + " " + change + " is " + ChangeText(c)
-		if c.Wait != nil {
-			text += ", with " + ChangeText(c.Wait)
-		}
-		return text
+		return "the " + direction + " " + change + " is " + ChangeText(c)
 	}
 	return slices.Concat(
-		perSide("Gain", sides, func(s finding.Side) string { return withWait("best", s.Gain) }),
-		perSide("Loss", sides, func(s finding.Side) string { return withWait("worst", s.Loss) }),
-		perSide("Cause", sides, decisiveWinners),
+		perSide("Gain", sides, func(s finding.Side) string { return describe("best", s.Gain) }),
+		perSide("Loss", sides, func(s finding.Side) string { return describe("worst", s.Loss) }),
 		perSide("Added cost", sides, func(s finding.Side) string { return ChangeText(s.Cost) }),
 		perSide("Saved cost", sides, func(s finding.Side) string { return ChangeText(s.Saving) }),
 		perSide("No verdict", sides, undecided),
@@ -100,17 +94,6 @@ func undecided(s finding.Side) string {
 		return ChangeText(s.Doubt) + ", because a figure with > is only a lower bound"
 	}
 	return ChangeText(s.Doubt) + ", which may be chance"
-}
-
-// decisiveWinners says so if the latency of a side differs only where it elected a leader in another region.
-func decisiveWinners(s finding.Side) string {
-	isLatency := func(c *finding.Change) bool {
-		return c != nil && (c.Metric.Kind == measure.ClientLatency || c.Metric.Kind == measure.ReplicaLatency)
-	}
-	if !s.Winners.Decisive || !isLatency(s.Gain) && !isLatency(s.Loss) {
-		return ""
-	}
-	return fmt.Sprintf("Another region won the election in %d of %d pairs. In the other pairs, response.p50 is the same.", s.Winners.Different, s.Winners.Pairs)
 }
 
 // perSide returns one line for each distinct text of the sides, under one label. Empty texts are left out.

@@ -38,3 +38,16 @@ func understatedDowntimes(f *finding.Comparison) doc.Facts {
 	}
 	return doc.Facts{Warning("Downtime", text)}
 }
+
+// whoseDowntime keeps a reader from taking the outage of some clients for one of all. It returns "" if they all had the same.
+func whoseDowntime(f *finding.Comparison) string {
+	sides := lists.Filter(f.Sides, func(s finding.Side) bool { return s.Unavailable.Known })
+	if !f.RegionalOutage || len(sides) == 0 {
+		return ""
+	}
+	times := lists.Map(sides, func(s finding.Side) string {
+		return doc.Bound(doc.Duration(s.Unavailable.Value), s.Unavailable.AtLeast) + " with " + s.Name
+	})
+	return "The downtime is that of the worst-served clients, and others may have had none. On average, the whole cluster " +
+		"was unavailable for " + doc.And(times) + "."
+}

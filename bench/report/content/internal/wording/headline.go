@@ -32,12 +32,6 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if c.Groups > 1 {
 		add(aboutOther, groupsOf(c, r))
 	}
-	if q1, q2 := c.Quorums(); c.Q1 != 0 || c.Q2 != 0 {
-		add(aboutOther, fmt.Sprintf("q1 %d q2 %d", q1, q2))
-	}
-	if c.OutOfOrder {
-		add(aboutOther, "out-of-order commit")
-	}
 	network := networkName(r.Network)
 	isDescribed := c.IsDescribed() && r.Protocol == smr.ExecName
 	if c.IsRunning() {
@@ -60,6 +54,9 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	}
 	add(AboutNetwork, network)
 	if r.Network == config.NetworkSim {
+		if c.Topology == "" && c.Delay > 0 && c.ClientDelay == nil { // Readers expect a delay to include the clients.
+			add(aboutOther, "no client delay")
+		}
 		add(aboutOther, costOf(c))
 	}
 	lost := "message"
@@ -72,9 +69,6 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	}
 	if c.Bandwidth > 0 {
 		add(aboutOther, workload.Bandwidth(c.Bandwidth).String()+" links")
-	}
-	if c.Interface != nil {
-		add(aboutOther, interfacesOf(c))
 	}
 	if c.Storage != "" && r.Covers(result.AspectStorage) && !isDescribed {
 		storage := c.Storage + " storage"
@@ -121,9 +115,6 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if n := len(c.Propose); n > 0 {
 		add(aboutOther, doc.Plural(n, "manual proposal"))
 	}
-	if c.Cold {
-		add(aboutOther, "cold start")
-	}
 	add(aboutOther, c.SizeText()+" payload")
 	if c.Conflicts != nil {
 		add(aboutOther, doc.Plural(c.Keys, "key"))
@@ -138,9 +129,6 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	}
 	if reads := r.Latency.Read; reads != nil && !c.KeyValue() && r.Latency.Response.Count > 0 { // the default load of programs
 		add(aboutOther, fmt.Sprintf("%.0f%% reads", 100*float64(reads.Count)/float64(r.Latency.Response.Count)))
-	}
-	if c.ApplyLatency > 0 {
-		add(aboutOther, "apply latency "+doc.Short(int64(c.ApplyLatency)))
 	}
 	if c.Read != "" {
 		add(aboutOther, c.Read+" reads")
@@ -212,14 +200,6 @@ func Texts(conditions []Condition, omit ...Topic) (out []string) {
 		}
 	}
 	return out
-}
-
-// interfacesOf describes the network interfaces of a simulated run.
-func interfacesOf(c *config.Config) string {
-	if c.InterfaceRate() == 0 {
-		return "unlimited interfaces"
-	}
-	return workload.Bandwidth(c.InterfaceRate()).String() + " interfaces"
 }
 
 // costOf names the cost model of a simulated run.

@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -30,24 +30,16 @@ func LostCount(mean float64, atLeast bool) string {
 // LostWrites returns a sentence with the lost writes of each side or, if there are many, with the fewest and the most.
 // It needs no verdict, because a loss is a fact. It returns "" if no valid run has counted them.
 func LostWrites(sides []result.Side, nameOf func(side int) string) string {
-	const metric, subject = "lost.writes", "The lost writes per run were "
+	const subject = "The lost writes per run were "
 	type loss struct {
 		mean float64
 		text string
 	}
 	var losses []loss
 	for i := range sides {
-		var counts []values.Figure
-		for _, s := range lists.Pointers(sides[i].Samples) {
-			if count, known := s.Values[metric]; known && s.Status == result.Good {
-				counts = append(counts, values.Figure{Value: count, AtLeast: slices.Contains(s.AtLeast, metric)})
-			}
+		if mean := finding.MeanOf(sides[i].Samples, "lost.writes"); mean.Known {
+			losses = append(losses, loss{mean.Value, LostCount(mean.Value, mean.AtLeast) + " with " + nameOf(i)})
 		}
-		if counts == nil {
-			continue
-		}
-		mean := values.Mean(counts)
-		losses = append(losses, loss{mean.Value, LostCount(mean.Value, mean.AtLeast) + " with " + nameOf(i)})
 	}
 	if losses == nil {
 		return ""

@@ -12,23 +12,22 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// CountedText returns a warning with the number of runs that had it.
+// CountedText returns a warning with its code, and with the number of runs that had it.
 func CountedText(w result.CountedWarning) string {
-	if w.Of == 1 && len(w.Sources) == 0 { // there was no other run
-		return w.Text
-	}
-	text := fmt.Sprintf("in %d of %s", w.Runs, doc.Plural(w.Of, "run"))
-	sources := w.Sources
-	if len(sources) > MaxNamed {
-		sources = []string{sources[0], doc.Plural(len(sources)-1, "other")}
-	}
-	if len(sources) > 0 {
-		text += " of " + doc.And(sources)
+	text := result.Warning{Code: w.Code, Text: w.Text}.WithCode()
+	where := fmt.Sprintf("in %d of %s", w.Runs, doc.Plural(w.Of, "run"))
+	switch {
+	case len(w.Sources) == w.Of: // Each source had one run.
+		where = FirstFew(w.Sources)
+	case len(w.Sources) > 0:
+		where += " of " + FirstFew(w.Sources)
+	case w.Of == 1:
+		return text
 	}
 	if w.Varies {
-		text += ", for example"
+		where += ", for example"
 	}
-	return text + ": " + w.Text
+	return where + ": " + text
 }
 
 // SeriousWarnings returns the warnings that invalidate a conclusion, and then those that qualify it.

@@ -13,10 +13,10 @@ import (
 
 // wordedSettings are the settings that [Headline] puts in words, or that a report states beside its figures.
 var wordedSettings = []string{
-	"protocol", "nodes", "groups", "active-groups", "sleep", "loops", "group-log", "q1", "q2", "out-of-order",
+	"protocol", "nodes", "groups", "active-groups", "sleep", "loops", "group-log",
 	"network", "processes", "topology", "delay", "jitter", "loss", "bandwidth", "packets", "cost", "cores",
-	"interface", "storage", "fsync", "sync-latency", "phase", "rate", "rate-file", "arrival", "propose", "cold-start", "size",
-	"keys", "conflicts", "key-distribution", "mix", "read-ratio", "read-mode", "max-clock-drift", "apply-latency", "read",
+	"storage", "fsync", "sync-latency", "phase", "rate", "rate-file", "arrival", "propose", "size",
+	"keys", "conflicts", "key-distribution", "mix", "read-ratio", "read-mode", "max-clock-drift", "read",
 	"seed", "repeat", "duration", "fault",
 }
 
@@ -73,8 +73,6 @@ func otherSettings(c *config.Config) (flags []string) {
 		name := "--" + f.Setting.Name
 		isWordedSelector := f.Setting.Selects != nil && f.Setting.Selects.Worded // by [traceSource]
 		switch {
-		case name == "--delay" && c.Delay > 0 && c.Network == config.NetworkSim && c.ClientDelay == nil:
-			flags = append(flags, "no client delay") // Users who describe their network expect it to include the clients.
 		case slices.Contains(omitted, f.Setting.Name), isWordedSelector, f.Value == "":
 		case f.Value == "true":
 			flags = append(flags, name)

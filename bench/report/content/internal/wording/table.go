@@ -127,7 +127,7 @@ func sampleInWords(rows []finding.Row, runs Runs) string {
 	case hasLine(func(l *result.Line) bool { return l.Arithmetic }):
 		statistic = "means"
 	case runs.Live && hasLine(func(*result.Line) bool { return true }):
-		noun, suffix = "pair", " of runs, adjusted for drift"
+		noun, suffix = "pair", " of runs; changes are estimated within the pairs"
 	case hasLine(func(l *result.Line) bool { return l.MeanA != nil }): // an older file
 		statistic = "geometric means"
 	case runs.Means:

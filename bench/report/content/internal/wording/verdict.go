@@ -98,18 +98,9 @@ func SizeOfChange(ratio float64) (size, direction string) {
 
 // AlsoWorse names the significant losses that the table does not show.
 func AlsoWorse(f *finding.Comparison) doc.Facts {
-	return nameLosses(f, func(s finding.Side) []*result.Line { return s.Hidden })
-}
-
-// AllLosses is like [AlsoWorse], but includes the losses that the table shows.
-func AllLosses(f *finding.Comparison) doc.Facts {
-	return nameLosses(f, func(s finding.Side) []*result.Line { return s.Losses })
-}
-
-func nameLosses(f *finding.Comparison, of func(finding.Side) []*result.Line) doc.Facts {
 	var items []string
 	for _, s := range f.Sides {
-		switch losses := Losses(of(s)); {
+		switch losses := Losses(s.Hidden); {
 		case losses == "":
 		case len(f.Sides) > 2:
 			items = append(items, s.Name+": "+losses)
