@@ -19,7 +19,7 @@ import (
 
 // hiddenSetting returns the setting whose effect the load of an experiment has hidden, or "" if there is none.
 func hiddenSetting(caveats []finding.Caveat) string {
-	hidden := lists.Find(caveats, func(c finding.Caveat) bool { return c.Kind == finding.HiddenByClosedLoop })
+	hidden := lists.Find(caveats, func(c finding.Caveat) bool { return c.Kind == finding.HiddenByLightLoad })
 	if hidden == nil {
 		return ""
 	}

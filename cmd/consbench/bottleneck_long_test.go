@@ -15,7 +15,7 @@ func TestLongReportsNameTheLimit(t *testing.T) {
 	const (
 		freeCPU       = "CPU time is not simulated here"
 		freeBandwidth = "Bandwidth is unlimited here"
-		hidden        = "The closed loop hides the effect of --fsync"
+		hidden        = "too light to show the effect of --fsync"
 		fullWindow    = "run --topology wan5 --size 16KiB --rate 10k/s -d 3s"
 		syncs         = "compare raft:fsync=batch raft:fsync=always --storage disk --sync-latency 2ms -d 1s --pairs 6"
 	)
@@ -33,7 +33,7 @@ func TestLongReportsNameTheLimit(t *testing.T) {
 		},
 		{"sweep --over nodes=3,5,7 -d 1s", []string{"MODEL " + freeCPU, "BOTTLENECK the 64 clients"}, []string{freeBandwidth}},
 		{"sweep --over size=1KiB,64KiB,256KiB --rate 100/s --topology wan5 -d 3s --repeat 1", []string{"MODEL " + freeBandwidth}, []string{freeCPU}},
-		{syncs + " --think-time 0s", []string{hidden, "Use --rate, or --clients max."}, []string{freeCPU}},
+		{syncs + " --think-time 0s", []string{hidden, "or --clients max."}, []string{freeCPU}},
 		{syncs + " --rate 2k/s", []string{"raft:fsync=batch: the run kept up with the offered rate", "raft:fsync=always: the disks (100% busy); use --fsync batch"}, []string{hidden}},
 		{"sweep --over rate=100,200,500,1k", []string{"BOTTLENECK the run kept up with the offered rate", "offered up to 5% fewer commands than the rate"}, nil},
 

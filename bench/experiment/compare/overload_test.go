@@ -115,10 +115,10 @@ func TestLimitsOfTheModel(t *testing.T) {
 		both, second change
 		want         kinds
 	}{
-		"separate logs":               {disk, func(c *config.Config) { c.GroupLog = config.GroupLogSeparate }, kinds{finding.IndependentSyncs, finding.HiddenByClosedLoop}},
+		"separate logs":               {disk, func(c *config.Config) { c.GroupLog = config.GroupLogSeparate }, kinds{finding.IndependentSyncs, finding.HiddenByLightLoad}},
 		"timed syncs":                 {disk, func(c *config.Config) { c.Fsync = "off" }, nil},
 		"batches":                     {nothing, noBatches, kinds{finding.FreeWork}},
-		"batches with a cost":         {cost, noBatches, kinds{finding.HiddenByClosedLoop}},
+		"batches with a cost":         {cost, noBatches, kinds{finding.HiddenByLightLoad}},
 		"groups":                      {nothing, func(c *config.Config) { c.Groups = 2 }, kinds{finding.FreeGroupWork}},
 		"more replicas":               {nothing, func(c *config.Config) { c.Nodes = 5 }, kinds{finding.FreeWork}},
 		"larger commands":             {nothing, func(c *config.Config) { c.Size *= 2 }, kinds{finding.FreeBandwidth}},

@@ -15,7 +15,7 @@ type Caveat struct {
 	Sides []int // the sides that it applies to, if not to the whole comparison
 	N, Of int   // the counts that some kinds have
 
-	Setting string // the setting that HiddenByClosedLoop is about
+	Setting string // the setting that HiddenByLightLoad is about
 }
 
 // CaveatKind identifies a caveat.
@@ -41,7 +41,7 @@ const (
 	ConnectedClients                       // a fault on the links between regions spares those of the clients
 	LocalClients                           // most reads of a side take no time, because the clients are next to the replicas
 	InstantRestarts                        // a simulated restart has no duration
-	HiddenByClosedLoop                     // the clients limit all sides, which differ in a setting for capacity
+	HiddenByLightLoad                      // the load limits all sides, which differ in a setting for capacity
 	LiveOnlySetting                        // the sides differ in a setting that affects only live runs
 	NoPauses                               // the sides differ in their election timeouts, which simulated replicas never miss by accident
 	NoFailover                             // the sides differ in their timers, but no fault caused a failover
@@ -113,7 +113,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	})
 	isFree := func(c Caveat) bool { return c.Kind == FreeWork || c.Kind == FreeGroupWork }
 	if !slices.ContainsFunc(out, isFree) { // Otherwise an open loop would not show the effect either.
-		out = append(out, hiddenByClosedLoop(configs, c.Sides)...)
+		out = append(out, hiddenByLightLoad(configs, c.Sides)...)
 	}
 	add(NoFailover, timersUntested(configs, c.Sides))
 	counted := slices.ContainsFunc(f.Warnings, func(w result.CountedWarning) bool { return w.Code == result.WarnDisturbed })

@@ -98,9 +98,9 @@ var capacitySettings = []string{
 	"fsync", "group-log", "window", "batch", "bandwidth", "interface", "disk-bandwidth", "cores", "loops",
 }
 
-// hiddenByClosedLoop returns a caveat if the sides differ in a setting for capacity, but all have about the same
+// hiddenByLightLoad returns a caveat if the sides differ in a setting for capacity, but all have about the same
 // figures, because a closed loop or the default rate across regions is too light a load.
-func hiddenByClosedLoop(configs []config.Config, sides []result.Side) []Caveat {
+func hiddenByLightLoad(configs []config.Config, sides []result.Side) []Caveat {
 	const alike = 1.05
 	setting := lists.Find(capacitySettings, func(name string) bool { return differIn(configs, name) })
 	if setting == nil {
@@ -115,5 +115,5 @@ func hiddenByClosedLoop(configs []config.Config, sides []result.Side) []Caveat {
 	if lists.Count(sides, limitedByLoad) < len(sides) || spread(sides, figure) > alike {
 		return nil
 	}
-	return []Caveat{{Kind: HiddenByClosedLoop, Setting: *setting}}
+	return []Caveat{{Kind: HiddenByLightLoad, Setting: *setting}}
 }

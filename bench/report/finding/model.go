@@ -14,7 +14,7 @@ import (
 // workload that leaves out what the sides differ in.
 func (k CaveatKind) LimitsModel() bool {
 	return slices.Contains([]CaveatKind{
-		IndependentSyncs, DrawnSyncs, SpreadSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByClosedLoop,
+		IndependentSyncs, DrawnSyncs, SpreadSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByLightLoad,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
 		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause, SeparateLinks, QueuedEntries,
 		LocalClients,

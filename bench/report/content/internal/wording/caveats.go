@@ -61,7 +61,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.OnlyCubic:            "This models Linux's default TCP, CUBIC. BBR suffers much less from random loss; measure it with run --network tcp --packets bbr.",
 	finding.ConnectedClients:     "Faults affect only the links between replicas. The clients of an affected region still reach all other regions, so a real network failure can be much worse for them.",
 	finding.InstantRestarts:      "A simulated shutdown and start take no time here. To keep a node down, add a duration, as in --fault 'restart all in turn at 2s for 3s'.",
-	finding.HiddenByClosedLoop:   "The closed loop hides the effect of --{setting}: its clients wait for responses and send together, so they never reach the capacity of a side. Use --rate, or --clients max.",
+	finding.HiddenByLightLoad:    "This load is too light to show the effect of --{setting}, because it stays below the capacity of every side. Use a higher --rate, or --clients max.",
 	finding.LiveOnlySetting:      "--gogc and --verify-all do not affect simulated time. Use --network tcp to see what they cost.",
 	finding.NoPauses:             "Real machines pause, so a short election timeout causes needless elections that are missing here. See consbench advise.",
 	finding.NoFailover:           "The timers differ, but no failover ran, so their effect on outages is missing. Add --fault 'crash leader at 1s'.",
