@@ -47,7 +47,7 @@ var details = regexp.MustCompile(`\d([.,]?[\dA-Za-zµ])*| \(.*\)`)
 func (c *WarningCounter) Add(source string, warnings []Warning, expected ...WarningCode) {
 	for _, w := range warnings {
 		kind := warningKind{code: w.Code, severity: w.Code.Severity(), words: details.ReplaceAllString(w.Text, "")}
-		if w.Code.IsFinding() { // Its words also vary with its evidence.
+		if w.Code.IsFinding() || w.Code == WarnNodeErrors { // Its words also vary with its evidence.
 			kind.words = ""
 		}
 		if slices.Contains(expected, w.Code) {

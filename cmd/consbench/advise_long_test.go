@@ -186,7 +186,7 @@ func TestLongAdviceSharesRegions(t *testing.T) {
 		t.Run(seed, func(t *testing.T) {
 			checkOutput(t, words(command+seed),
 				`^Run raft on 5 replicas in 3 regions \(2\+2\+1\) with the leader in eu-west-1\. GUARANTEES survives the loss of 2 nodes or 1 region`,
-				`raft .3 \(survives the loss of 1 node or 1 region\) (is tied, but )?has fewer replicas: p50 `,
+				`raft .3 \(survives the loss of 1 node or 1 region\) has fewer replicas: p50 `,
 				`raft .5 \(survives the loss of 2 nodes or 2 regions\) is slower`,
 				`--start etcd:5 .* --replica-regions eu-west-1,eu-central-1,us-east-1 `)
 		})

@@ -110,7 +110,7 @@ func TestUnfinishedOutageRanksLast(t *testing.T) {
 	for _, missed := range []string{"max<=4s", "mean<=4s", "p90<=4s", "service.max<=4s", "max@after<=4s"} {
 		runLine(t, 99, run+missed, "found >")
 	}
-	runLine(t, 0, run+"p50<=3ms", "of the commands were still unanswered when the run ended in an outage", "use availability")
+	runLine(t, 0, run+"p50<=3ms", "of the commands were unanswered when the run ended", "use availability")
 	runLine(t, 0, "run --clients 4 -d 1s --fault 'crash majority at 900ms' --threshold p50<=3ms", "to limit that too, use downtime")
 
 	const stale = "--read-mode stale --read-ratio 50% --leader 1 --fault 'crash node 3 at 3s' --fault 'isolate node 1 at 4s'"

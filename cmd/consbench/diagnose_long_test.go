@@ -14,7 +14,7 @@ func TestLongCausesAreTested(t *testing.T) {
 	checkOutput(t, words("run --topology wan5 --bandwidth 1Gbit/s --size 16KiB --clients 1280 -d 3s"),
 		`BOTTLENECK the leader's link [^;]* and the window[^;]*; use run --diagnose`, "!raise --bandwidth")
 	checkOutput(t, words("run --diagnose --bandwidth 1050KB/s --apply-latency 1ms --size 1KB --clients max"),
-		`No single change helps. The best pair is (--(bandwidth|apply-latency) \S+ ){2}which raises the throughput`)
+		`No single change is enough. The best pair is (--(bandwidth|apply-latency) \S+ ){2}which raises the throughput`)
 
 	checkOutput(t, words("run --disk-bandwidth 20MB/s --mix ycsb-a --keys 50000 --size 1KB --rate 8k/s -d 20s --sync-latency 1ms"),
 		`kept up with the offered rate`, `SLOWEST responses took up to \d+ms while replicas wrote snapshots`, "!not the cluster")

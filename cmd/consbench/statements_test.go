@@ -51,7 +51,7 @@ func hasFinding(r *result.Run, code result.WarningCode) bool {
 }
 
 func TestReplicaWithoutItsLogIsNotBehind(t *testing.T) {
-	report := runLine(t, 0, "run --rate 100/s -d 1s --fault 'disk lose follower at 200ms for 200ms'", "caught up", "may not vote")
+	report := runLine(t, 0, "run --rate 100/s -d 1s --fault 'disk lose follower at 200ms for 200ms'", "may not vote")
 	lacks(t, report, "still behind")
 }
 

@@ -50,7 +50,7 @@ func TestLongChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		},
 		"a collapse beside an outage": {
 			fakeBuild{outage: 2, alter: func(_ *bench.Config, r *result.Run) { *r.Latency.Response.P50 *= 50 }},
-			result.GateFail, "50 times as much time to respond (median)",
+			result.GateFail, "% more time to respond (median)",
 		},
 		"never recovers": {
 			fakeBuild{alter: func(_ *bench.Config, r *result.Run) { r.UnavailableAtLeast = true }},

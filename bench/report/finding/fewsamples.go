@@ -3,32 +3,23 @@ package finding
 import (
 	"fmt"
 	"math"
-	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 )
 
 // WhyNoValue is like [WhyMissing] for an expectation of a run of c, as a clause that can follow "because". If a
-// percentile has too few samples, it also says what they show, and how to get enough.
+// percentile has too few samples, it also says how to get enough.
 func WhyNoValue(c *config.Config, r *result.Run, x *result.Expectation) string {
 	missing := WhyMissing(r, x.Metric)
 	if missing.Cause != TooFewSamples {
 		return missing.Text()
 	}
 	text := fmt.Sprintf("there were too few samples (%s of %s); ", doc.Count(missing.Count), doc.Count(missing.Needed))
-	if AllSamplesMeet(r, x) {
-		subject := "sample"
-		if measure.Lookup(x.Metric).Kind == measure.ClientLatency {
-			subject = "command"
-		}
-		text += "no " + subject + " exceeded the limit, but so few can miss rare stalls; "
-	}
 	_, scope := measure.SplitRegion(x.Metric)
 	switch {
 	case measure.IsPeriod(scope):
@@ -37,15 +28,6 @@ func WhyNoValue(c *config.Config, r *result.Run, x *result.Expectation) string {
 		return text + "use a longer or higher load"
 	}
 	return text + fmt.Sprintf("use -d %.0fs", DurationForSamples(r, x.Metric).Seconds())
-}
-
-// AllSamplesMeet reports whether even the longest sample of r is within the upper limit that x sets for a percentile.
-func AllSamplesMeet(r *result.Run, x *result.Expectation) bool {
-	name, scope := measure.SplitRegion(x.Metric)
-	family, _, _ := strings.Cut(name, ".")
-	longest, known := values.Of(r, measure.InRegion(family+".max", scope))
-	limit, err := stat.ParseLimit(x.Threshold)
-	return err == nil && known && !limit.AtLeast && !longest.AtLeast && longest.Meets(limit)
 }
 
 // DurationForSamples returns the whole seconds in which a run like r gets the samples that a percentile needs. It allows

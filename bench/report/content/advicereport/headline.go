@@ -92,13 +92,6 @@ var objections = map[finding.Objection]string{
 	finding.OnlyCompared:     "is never recommended, because another protocol is listed first",
 }
 
-// objectionsInATie replace the objections that would suggest a difference if the seeds cannot tell the figures apart.
-var objectionsInATie = map[finding.Objection]string{
-	finding.FewerReplicas: "is tied, but has fewer replicas",
-	finding.NoFaster:      "is tied",
-	finding.RanksLower:    "is tied, and is no better by its round-trip times",
-}
-
 // reasons returns the reason against each other option. If a protocol without a leader looks faster, the rule that
 // excludes it comes first.
 func (t *report) reasons() []string {
@@ -128,11 +121,7 @@ func (t *report) reason(r finding.Reason) string {
 	if o.Usual.Stalled {
 		return text + " stopped responding"
 	}
-	objection := objections[r.Objection]
-	if inATie := objectionsInATie[r.Objection]; inATie != "" && r.IsUndecided() {
-		objection = inATie
-	}
-	text += " " + objection
+	text += " " + objections[r.Objection]
 	against := &t.f.Options[r.Against]
 	bothInstant := r.Own.Value == 0 && r.Other.Value == 0 // The topology has no delay within a site.
 	if !r.Own.Known || !r.Other.Known || bothInstant || against.Usual.Overloaded {

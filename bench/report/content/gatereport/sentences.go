@@ -2,7 +2,6 @@ package gatereport
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"path"
 	"strings"
@@ -51,12 +50,6 @@ var phrases = map[string]struct{ words, less string }{
 	"groups.frames":       {"send{s} % frames per second", "fewer"},
 	"heartbeats/commit":   {"send{s} % heartbeats per commit", "fewer"},
 }
-
-// manyfold is the factor from which a sentence gives an increase as a multiple instead of a percentage.
-const manyfold = 10
-
-// asMuch completes a multiple, given the word of a phrase for a decrease.
-var asMuch = map[string]string{"fewer": "as many", "less": "as much"}
 
 // waits names the times for which no user is served. A sentence about one gives its values, because a
 // percentage does not say how long users wait.
@@ -144,15 +137,8 @@ func (g *report) stuck(first *result.GateRow) string {
 		return r.Metric == result.Progress && r.Protocol == first.Protocol
 	})
 	runs := lists.Map(alike, func(r *result.GateRow) run { return run{r} })
-	return first.Protocol + " no longer settles or makes progress" + g.workloadsOf(runs) + ". " + stuckExample(first, len(runs))
-}
-
-// stuckExample returns the sentence with the reason of one of several stuck runs.
-func stuckExample(r *result.GateRow, runs int) string {
-	if runs > 1 && workloadOf(r) != "" {
-		return "In " + workloadOf(r) + ", the run reports: " + r.Note + "."
-	}
-	return "The run reports: " + r.Note + "."
+	return first.Protocol + " no longer settles or makes progress" + g.workloadsOf(runs) +
+		". The run" + g.place(first) + " reports: " + first.Note + "."
 }
 
 // qualification returns a further sentence about a change that is not a confirmed regression, or "".
@@ -271,11 +257,8 @@ func describeRatio(c *finding.GateChange) string {
 		return who + ": " + metric + verb + by
 	}
 	size := by + " more"
-	switch factor := 1 + *c.Row.Change; {
-	case fell:
+	if fell {
 		size = by + " " + phrase.less
-	case factor >= manyfold && !varies && measure.Lookup(metric).Kind != measure.Allocations:
-		size = fmt.Sprintf("%.0f times %s", factor, asMuch[phrase.less])
 	}
 	ending := ""
 	if len(c.Protocols) == 1 {

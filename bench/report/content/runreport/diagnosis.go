@@ -89,13 +89,8 @@ func diagnosisAnswer(d *result.Diagnosis, metrics []string) string {
 		return fmt.Sprintf("No change was shown to improve %s by %.0f%% or more.", goal, 100*d.LeastGain)
 	}
 	start := "The best change is "
-	helpsAlone := func(c result.Intervention) bool { return c.Confirmed && len(c.Limits) == 1 }
-	switch {
-	case len(best.Limits) == 1:
-	case slices.ContainsFunc(d.Changes, helpsAlone):
+	if len(best.Limits) > 1 {
 		start = "No single change is enough. The best pair is "
-	default:
-		start = "No single change helps. The best pair is "
 	}
 	a, b := finding.Values(best.Fresh)
 	before, after := values.Figure{Value: a.Value, AtLeast: a.AtLeast}, values.Figure{Value: b.Value}

@@ -102,9 +102,7 @@ func missingValues(file *result.File) []string {
 		return reason{x.Metric, finding.WhyMissing(file.RunOf(x), x.Metric).Cause}
 	}
 	return lists.Map(lists.GroupBy(missing, reasonOf), func(g lists.Group[reason, *result.Expectation]) string {
-		// One run must not suggest that the samples of all were within their limits.
-		exceeding := lists.Filter(g.Values, func(x *result.Expectation) bool { return !finding.AllSamplesMeet(file.RunOf(x), x) })
-		return g.Key.metric + " has " + Found(file, append(exceeding, g.Values...)[0])
+		return g.Key.metric + " has " + Found(file, g.Values[0])
 	})
 }
 

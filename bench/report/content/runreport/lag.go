@@ -111,26 +111,16 @@ func recoveryNotes(r *result.Run, verbose bool) (notes []doc.Block) {
 func describeRecovery(r *result.Run, recovery result.LagRecovery) string {
 	node := smr.NodeID(recovery.Node)
 	event := "after " + recoveryEvents[recovery.Cause] + " at " + doc.Seconds(recovery.At)
-	restarts := lists.Filter(r.Totals.Recoveries, func(restart result.Recovery) bool {
-		return restart.Node == recovery.Node && restart.At <= recovery.At
+	lostLog := slices.ContainsFunc(r.Totals.Recoveries, func(restart result.Recovery) bool {
+		return restart.Node == recovery.Node && restart.At <= recovery.At && restart.Lost
 	})
-	lostLog := slices.ContainsFunc(restarts, func(restart result.Recovery) bool { return restart.Lost })
 	switch {
 	case !recovery.AtLeast:
 		return fmt.Sprintf("%v was up to date %s %s", node, timeToRecover(r, recovery), event)
 	case !lostLog:
 		return fmt.Sprintf("%v was still behind %s %s", node, timeToRecover(r, recovery), event)
 	}
-	const mayNotVote = "may not vote, because it lost its log"
-	restart := restarts[len(restarts)-1]
-	if recovery.Cause != result.AfterRestart || restart.CatchUp == 0 {
-		return fmt.Sprintf("%v ran %s, but %s", node, event, mayNotVote)
-	}
-	took := doc.Duration(float64(restart.CatchUp))
-	if restart.CatchUpAtLeast {
-		return fmt.Sprintf("%v was still behind %s %s, and %s", node, took, event, mayNotVote)
-	}
-	return fmt.Sprintf("%v caught up %s %s, but %s", node, took, event, mayNotVote)
+	return fmt.Sprintf("%v ran %s, but may not vote, because it lost its log", node, event)
 }
 
 // timeToRecover formats the length of a recovery, which is known only to within one sample.

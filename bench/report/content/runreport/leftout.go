@@ -65,16 +65,10 @@ func unansweredCommands(c *config.Config, list []result.Expectation, runs []name
 		} else if len(runs) > 1 {
 			ofRuns = " of " + g.Values[0].name
 		}
-		commands := share + " of the commands" + ofRuns
-		switch {
-		case g.Key.endsInOutage && g.Key.closedLoop:
+		if g.Key.closedLoop && g.Key.endsInOutage {
 			return "the clients" + ofRuns + " ended in an outage, during which they sent nothing; to limit that too, use downtime"
-		case g.Key.endsInOutage:
-			return commands + " were still unanswered when the run ended in an outage; to limit those too, use availability or downtime"
-		case g.Key.closedLoop:
-			return commands + " were never answered; to limit those too, use availability with --rate"
 		}
-		return commands + " were never answered; to limit those too, use availability"
+		return share + " of the commands" + ofRuns + " were unanswered when the run ended; to limit those too, use availability with --rate"
 	})
 }
 

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
@@ -202,11 +201,7 @@ func findingOfOperations(r *result.Run) string {
 	if !known || r.OperationsNotDone() > 0 {
 		return ""
 	}
-	kind := "operations"
-	if !slices.ContainsFunc(r.Operations, func(o result.Operation) bool { return o.Action != fault.Restart.String() }) {
-		kind = "restarts"
-	}
-	text := fmt.Sprintf("The longest of %d %s took %s", n, kind, wording.Time(duration))
+	text := fmt.Sprintf("The longest of %d operations took %s", n, wording.Time(duration))
 	if n == 1 {
 		text = "The operation (" + finding.OperationAt(&r.Operations[0]) + ") took " + wording.Time(duration)
 	}

@@ -42,33 +42,17 @@ func rangesOfRuns(runs []namedRun) string {
 func outagesOfRuns(runs []namedRun) string {
 	switch {
 	case slices.ContainsFunc(runs, func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 0 }):
-		if downtime := rangeByProtocol(runs, "downtime"); downtime != "" {
+		if downtime := rangeOf(runs, "downtime", wording.Time); downtime != "" {
 			return "The downtime of the worst-served clients was " + downtime + " per run."
 		}
 	case !slices.ContainsFunc(runs, namedRun.hadOutage):
 		return ""
 	}
-	return "The longest wait for any acknowledgement was " + cmp.Or(rangeByProtocol(runs, "unavailable"), "unknown") + "."
+	return "The longest wait for any acknowledgement was " + cmp.Or(rangeOf(runs, "unavailable", wording.Time), "unknown") + "."
 }
 
 func limitedByLoad(runs []namedRun) string {
 	return wording.NotCapacity(lists.Map(runs, func(r namedRun) *result.Bottleneck { return r.KnownLimit() }))
-}
-
-// rangeByProtocol is like [rangeOf] for a time. If a few protocols ran repeatedly, it gives one range for each, because a
-// common range would not show whether the protocol or the seed made the difference.
-func rangeByProtocol(runs []namedRun, metric string) string {
-	common := rangeOf(runs, metric, wording.Time)
-	protocols := lists.GroupBy(runs, func(r namedRun) string { return r.Protocol })
-	isRepeated := len(runs) > len(protocols)
-	if common == "" || !isRepeated || len(protocols) == 1 || len(protocols) > wording.MaxNamed {
-		return common
-	}
-	var ranges []string
-	for _, p := range protocols {
-		ranges = append(ranges, rangeOf(p.Values, metric, wording.Time)+" with "+p.Key)
-	}
-	return doc.And(ranges)
 }
 
 // rangeOf returns the lowest and the highest figure for a metric, or "" if a run has none.

@@ -112,31 +112,11 @@ func kneeText(s *result.Sweep, c *result.SweepCurve) string {
 	text := fmt.Sprintf("%s%s (between %s and %s): %s/s with a mean response time of %s; power (throughput / mean response time) peaks here",
 		axis, pt.Value, c.Points[k.Point-1].Value, c.Points[k.Point+1].Value,
 		doc.Number(doc.FourDigits(average(pt, "throughput"))), doc.Duration(average(pt, "response.mean")))
-	if most := beyondKnee(c); most != nil {
-		text += fmt.Sprintf("; throughput rises further, to %s/s at %s%s, but with a mean response time of %s",
-			doc.Number(doc.FourDigits(average(most, "throughput"))), axis, most.Value, doc.Duration(average(most, "response.mean")))
-	}
 	if k.Again > 0 {
 		other := &c.Points[k.Again]
 		text += fmt.Sprintf("; the knee is uncertain, because power at %s is back at %s of the peak; increase --repeat or --duration, or add more values", other.Value, wording.Share(*other.Power / *pt.Power))
 	}
 	return text
-}
-
-// beyondKnee returns the point above the knee with the highest throughput, if both its throughput and
-// its response time are much higher than at the knee. Otherwise it returns nil.
-func beyondKnee(c *result.SweepCurve) *result.SweepPoint {
-	const more, longer = 1.25, 2
-	knee := &c.Points[c.Knee.Point]
-	var best *result.SweepPoint
-	for i := c.Knee.Point + 1; i < len(c.Points); i++ {
-		pt := &c.Points[i]
-		x, response := average(pt, "throughput"), average(pt, "response.mean")
-		if x > more*average(knee, "throughput") && response > longer*average(knee, "response.mean") && (best == nil || x > average(best, "throughput")) {
-			best = pt
-		}
-	}
-	return best
 }
 
 // foundText returns the tone, label and text that report the result of a search.
@@ -183,7 +163,7 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 	case missed == "":
 		parts = append(parts, fmt.Sprintf("%s %s met the objective and is the end of the search range", axis, f.Value))
 		if start := missedStart(s, c); start != nil {
-			parts = append(parts, fmt.Sprintf("%s missed it: %s", start.Value, start.Why), d.opposite+" finds the "+d.start+" value that meets it")
+			parts = append(parts, fmt.Sprintf("%s missed it: %s", start.Value, start.Why))
 		}
 	default:
 		parts = append(parts, fmt.Sprintf("%s %s met the objective; %s missed it: %s", axis, f.Value, missed, point(missed).Why))

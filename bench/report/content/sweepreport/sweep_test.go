@@ -106,14 +106,8 @@ func TestKneeText(t *testing.T) {
 		return c
 	}
 	const knee = "rate b (between a and c): 70,000/s with a mean response time of 2.00ms; power (throughput / mean response time) peaks here"
-	for want, c := range map[string]*result.SweepCurve{
-		knee: curve([2]float64{40e3, 2e6}, [2]float64{70e3, 2e6}, [2]float64{80e3, 2e8}),
-		knee + "; throughput rises further, to 400,000/s at rate d, but with a mean response time of 150ms": curve(
-			[2]float64{40e3, 2e6}, [2]float64{70e3, 2e6}, [2]float64{90e3, 1e8}, [2]float64{400e3, 1.5e8}, [2]float64{300e3, 2e8}),
-	} {
-		if got := kneeText(s, c); got != want {
-			t.Errorf("%s\nwant %s", got, want)
-		}
+	if got := kneeText(s, curve([2]float64{40e3, 2e6}, [2]float64{70e3, 2e6}, [2]float64{80e3, 2e8})); got != knee {
+		t.Errorf("%s\nwant %s", got, knee)
 	}
 }
 

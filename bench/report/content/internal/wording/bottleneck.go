@@ -119,16 +119,9 @@ func withEvidence(b *result.Bottleneck) string {
 	if b.Is(result.ResourceGenerator) {
 		name = "consbench itself"
 	}
-	shares := fmt.Sprintf("consbench used %.0f%% of the CPUs, and the servers %.0f%%", 100*u.Own, 100*u.Servers)
-	if u.Others >= notableShare {
-		shares = fmt.Sprintf("consbench used %.0f%% of the CPUs, the servers %.0f%%, and other programs %.0f%%",
-			100*u.Own, 100*u.Servers, 100*u.Others)
-	}
-	return name + " (" + shares + ")"
+	return fmt.Sprintf("%s (consbench used %.0f%% of the CPUs, the servers %.0f%%, and other programs %.0f%%)",
+		name, 100*u.Own, 100*u.Servers, 100*u.Others)
 }
-
-// notableShare is the share of the CPUs from which other programs are named beside consbench and the servers.
-const notableShare = 0.05
 
 // outages names the outages that limited a run. Other lines give their times.
 func outages(b *result.Bottleneck) string {
