@@ -41,8 +41,8 @@ var narrowImports = map[string][]string{
 	"paxos":  {"smr"},
 	"netsim": {"smr", "support"},
 	"report": {
-		"config", "cost", "fault", "internal/harm", "loadtrace", "measure", "result", "smr", "support", "synctime",
-		"topology", "workload",
+		"capability", "config", "cost", "fault", "internal/harm", "loadtrace", "measure", "result", "smr", "support",
+		"synctime", "topology", "workload",
 	},
 }
 

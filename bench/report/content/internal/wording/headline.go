@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -24,7 +25,7 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 		add(aboutOther, doc.Plural(r.Nodes, "node")+" at first")
 	} else if n := len(r.NonVoters); n > 0 {
 		add(aboutOther, doc.Plural(r.Nodes, "voter")+" and "+doc.Plural(n, "non-voter"))
-	} else if c.IsRunning() && r.Nodes == 1 {
+	} else if c.ProgramHas(capability.Drills) && r.Nodes == 1 {
 		add(aboutOther, "one address")
 	} else {
 		add(aboutOther, doc.Plural(r.Nodes, "node")+AndWitnesses(r))
@@ -34,7 +35,7 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	}
 	network := networkName(r.Network)
 	isDescribed := c.IsDescribed() && r.Protocol == smr.ExecName
-	if c.IsRunning() {
+	if c.ProgramHas(capability.Drills) {
 		network = "running cluster"
 	} else if isDescribed { // They connect over TCP in any case.
 		network = "real servers"
