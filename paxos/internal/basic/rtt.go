@@ -1,6 +1,10 @@
 package basic
 
-import "github.com/consbench/consbench/bench/smr"
+import (
+	"time"
+
+	"github.com/consbench/consbench/bench/smr"
+)
 
 // roundTrip is the moving average of the time from making a request to receiving its reply,
 // including the acceptor's disk write. The pause between two ballots is derived from it.
@@ -26,8 +30,17 @@ func (r *roundTrip) backoff(cfg *smr.Config, failures int) smr.Time {
 	if mean == 0 {
 		mean = cfg.Heartbeat
 	}
-	return mean << min(failures, 7)
+	if mean < instantTrip && failures > maxDoublings {
+		return cfg.Heartbeat
+	}
+	return mean << min(failures, maxDoublings)
 }
+
+const maxDoublings = 7
+
+// instantTrip is shorter than any real round trip. The mean falls below it if only a simulated replica of the same region
+// replies. Two such proposers without a quorum would preempt each other every few nanoseconds, and the run would not end.
+const instantTrip = smr.Time(time.Microsecond)
 
 // syncTimer measures how long records wait for the local disk, one Ready at a time.
 type syncTimer struct {
