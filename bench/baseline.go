@@ -49,8 +49,8 @@ func Stored(file *result.File, known []smr.Protocol) (Config, error) {
 		}
 		own := c
 		own.Seed = r.Seed
-		if r.Fingerprint != own.Fingerprint(r.Protocol) {
-			return c, fmt.Errorf("runs[%d].fingerprint: %s does not match the fingerprint of the file's configuration, %s: the run or the configuration was modified", i, r.Fingerprint, own.Fingerprint(r.Protocol))
+		if stored := own.StoredFingerprint(r.Protocol); r.Fingerprint != stored {
+			return c, fmt.Errorf("runs[%d].fingerprint: %s does not match the fingerprint of the file's configuration, %s: the run or the configuration was modified", i, r.Fingerprint, stored)
 		}
 	}
 	return c, nil

@@ -108,7 +108,7 @@ func (r *runner) judge(p period, end ending) (result.Verdict, stopped) {
 		if r.cfg.ReadMode == smr.ReadLease {
 			judged.Lease.Add(f.Action.Fault, f.Record)
 		}
-		hadNoTarget := len(f.Effect.Nodes) == 0
+		hadNoTarget := len(f.Effect.Nodes)+len(f.Effect.ClientLinks) == 0
 		if r.faults.Excused(f) || hadNoTarget && r.options.Explore != nil {
 			judged.Excused++
 		} else {

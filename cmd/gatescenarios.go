@@ -79,7 +79,7 @@ func (in *invocation) workloadOf(s *scenario.Scenario, saved *bench.Config) (gat
 	}
 	var pins []config.Flag
 	if saved != nil {
-		pins = in.Pin(saved)
+		pins = append(in.Pin(saved), in.PinFaults(saved)...)
 	}
 	in.expandAll(new(command))
 	var errs flagErrors

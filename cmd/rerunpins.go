@@ -50,6 +50,10 @@ func withPins(f *export.Document, rerun []string) []string {
 			add(raw)
 		}
 	}
+	rerun = config.WithStoredFaults(rerun, stored...)
+	if rerun == nil {
+		return nil
+	}
 	return slices.Concat(rerun, lists.Map(config.Pins(use, stored...), config.Flag.String))
 }
 

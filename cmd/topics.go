@@ -108,9 +108,7 @@ Actions:
                                --server and --start lose unsynced writes
   pause TARGET                 suspend the replica; inbound messages queue up,
                                and are dropped when the queue is full
-  isolate TARGET               cut the links between the replica and all others;
-                               like every fault on links, it leaves all clients
-                               connected, even those of an isolated region
+  isolate TARGET               cut the links between the replica and all others
   partition TARGET | TARGET    cut the links between the groups; a single group
                                is separated from all other replicas
   cut LINK                     cut one direction (->) or both (<->)
@@ -132,6 +130,10 @@ Targets (selected when the fault is injected):
   "without leader". A LINK is written TARGET -> TARGET. follower, any, minority
   and majority choose among the voters that are running. witness is a node
   without data, if the description of --server has one.
+  A target may list regions, as in region {us-west-1,us-west-2}. isolate,
+  partition and cut take the clients of a region along, and keep the links
+  within that target. No other fault or target affects the links of clients.
+
   mencius and epaxos have no leader. For them, leader is the node that --leader
   names, or node 1. If that node is down, paused or has lost its log, it is the
   next one by number. follower is any other. For paxos, leader is the replica
@@ -153,6 +155,7 @@ Examples:
   partition minority with leader at 1s for 2s
   partition {1,2} | {3,4,5} at 1s for 2s; pause follower at 4s for 200ms
   cut leader -> follower at 1s for 1s
+  isolate region ap-northeast-1 at 5s for 10s
   loss 20% all every 2s for 300ms
 
 Disk faults (corrupt needs --storage disk; the others work with any storage):

@@ -271,6 +271,10 @@ var (
 		refused(Library, ownNetwork),
 	).unlessStarted(bypassesProxy)
 
+	// RegionCuts are the faults that cut off a region together with its clients.
+	RegionCuts = define(oneProcess,
+		refused(separate|Library|Programs|External, "cannot cut off the clients of a region"))
+
 	// PowerLosses are crashes that discard unsynced writes.
 	PowerLosses = define(oneProcess|livePrograms|StartedServers,
 		refused(separate, "cannot discard the unsynced writes of a killed process").instead("use a crash, or "+useOneProcess),

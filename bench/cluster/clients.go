@@ -26,6 +26,10 @@ type Clients struct {
 	workers []*client.Worker
 	records []*client.Record // cached by Records or Gather
 
+	// Cuttable must be set before [Clients.Connect] if the run calls [Clients.Disconnect].
+	Cuttable bool
+	links    *clientLinks // nil if all clients are next to the replicas
+
 	measured *measure.Period
 	stream   *consistency.Stream // see [Clients.Stream]
 	stale    *StaleReads         // cached by StaleReads

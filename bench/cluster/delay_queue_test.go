@@ -63,8 +63,8 @@ func (noWaker) Wake() {}
 func TestFullMailboxHoldsTheLink(t *testing.T) {
 	const payload, bound = 512 << 10, 4 << 20
 	box := mailbox.New(0, bound)
-	links := &clientLinks{distance: func(int, smr.NodeID) netsim.Dist { return netsim.Dist{Base: 3 * FullRetry} }}
-	from := links.add(0, 1, 0, bound, BoxSender{Box: box, Wake: noWaker{}})
+	links := &clientLinks{nodes: 1, distance: func(int, smr.NodeID) netsim.Dist { return netsim.Dist{Base: 3 * FullRetry} }}
+	from := links.add(ClientLink{Node: 1}, 0, bound, BoxSender{Box: box, Wake: noWaker{}})
 	var sent, received []byte
 	now := smr.Time(0)
 	for ; now < 100*FullRetry; now += FullRetry {

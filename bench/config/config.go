@@ -12,6 +12,7 @@
 //	groups.go         holds the limits of runs with several consensus groups
 //	workload.go       gives the variants of an experiment the same workload
 //	migrations.go     lists the defaults that have changed, so that stored results keep their meaning
+//	region_cuts.go    checks the faults that cut off regions, and keeps the meaning that they have in older files
 //	server.go         holds the settings that model a real server, and the defaults of --like
 //	exec.go           holds the settings of runs whose nodes are other programs
 //	json.go           encodes the configuration for result files
@@ -185,6 +186,11 @@ type Config struct {
 	Interface *int64 `json:"interface_bytes_per_s,omitempty"`
 
 	Faults []string `json:"faults"` // canonical form
+
+	// CutsClients is set only in the JSON form, and only if [Config.CutsRegions]. Files without it were written when such
+	// a fault left the clients connected. They are read with node numbers in Faults, and their own text in FormerFaults.
+	CutsClients  bool     `json:"cuts_clients,omitempty"`
+	FormerFaults []string `json:"-"`
 
 	// NoFailover is set by --fault none for a running cluster, whose user would otherwise be expected to cause one.
 	NoFailover bool `json:"no_failover,omitempty"`

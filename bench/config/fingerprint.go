@@ -5,7 +5,6 @@ package config
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -13,6 +12,19 @@ import (
 // Fingerprint returns a hash that is equal for comparable runs. It covers the protocol and the
 // whole configuration, except for the fields that only say where and how the run executes.
 func (c *Config) Fingerprint(protocol string) string {
+	return c.fingerprint(protocol, Config.MarshalJSON)
+}
+
+// StoredFingerprint returns the fingerprint that a run has in the file from which c was read.
+func (c Config) StoredFingerprint(protocol string) string {
+	if c.FormerFaults == nil {
+		return c.Fingerprint(protocol)
+	}
+	c.Faults = c.FormerFaults
+	return c.fingerprint(protocol, Config.encode)
+}
+
+func (c *Config) fingerprint(protocol string, encode func(Config) ([]byte, error)) string {
 	comparable := c.WithClientsOf(protocol)
 	comparable.Protocols = []string{protocol}
 	comparable.Repeat = 0                                                   // each run has its own seed
@@ -36,7 +48,7 @@ func (c *Config) Fingerprint(protocol string) string {
 	if n := len(c.Generators); n > 0 {
 		comparable.Generators = make([]string, n) // only the number matters
 	}
-	raw, err := json.Marshal(comparable)
+	raw, err := encode(comparable)
 	if err != nil {
 		panic(err) // every field of a Config can be encoded
 	}

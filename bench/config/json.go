@@ -52,6 +52,11 @@ func UnusableKeys(raw json.RawMessage) []string {
 //
 // The endpoints are encoded without their user information.
 func (c Config) MarshalJSON() ([]byte, error) {
+	c.CutsClients = c.CutsRegions()
+	return c.encode()
+}
+
+func (c Config) encode() ([]byte, error) {
 	c.Endpoints = slices.Clone(c.Endpoints)
 	for i, e := range c.Endpoints {
 		c.Endpoints[i] = secret.Endpoint(e)
@@ -59,11 +64,16 @@ func (c Config) MarshalJSON() ([]byte, error) {
 	return marshal(reflect.ValueOf(c), reflect.ValueOf(cachedDefaults()))
 }
 
-// UnmarshalJSON sets absent optional fields to their defaults.
+// UnmarshalJSON sets absent optional fields to their defaults, and migrates the faults of an older file.
 func (c *Config) UnmarshalJSON(data []byte) error {
 	type plain Config // has no UnmarshalJSON
 	fillOptional(reflect.ValueOf(c).Elem(), reflect.ValueOf(cachedDefaults()))
-	return json.Unmarshal(data, (*plain)(c))
+	err := json.Unmarshal(data, (*plain)(c))
+	if err == nil && !c.CutsClients {
+		c.keepClientsConnected()
+	}
+	c.CutsClients = false
+	return err
 }
 
 var cachedDefaults = sync.OnceValue(Defaults)

@@ -154,6 +154,9 @@ func (c *Config) validateNeeds(v *validation, known []smr.Protocol) {
 		faults, _ := fault.Parse(text) // Schedule reports syntax errors.
 		for _, f := range faults {
 			require(f.Verb.Needs(), "fault", f.String()+": ")
+			if err := c.checkRegionCut(known, f); err != nil {
+				*v = append(*v, err)
+			}
 		}
 	}
 }

@@ -108,6 +108,17 @@ func (c *Config) ClientPlaces() (out []int) {
 	return out
 }
 
+// RegionsOfClients returns the names of the regions in [Config.ClientPlaces]. It leaves out unknown ones.
+func (c *Config) RegionsOfClients() (names []string) {
+	m := c.homes()
+	for _, place := range c.ClientPlaces() {
+		if place >= 0 { // ValidateRegions reports the others.
+			names = append(names, m.Regions[place])
+		}
+	}
+	return names
+}
+
 const noRegions = "regions need a topology; add --topology, such as --topology wan5"
 
 // everywhere reports whether names is the keyword "all" and no region has that name.

@@ -53,7 +53,7 @@ func (c *Config) parsedFaults() []fault.Fault {
 func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
 	limits := fault.Limits{
 		Nodes: nodes, Witnesses: c.Witnesses, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
-		Verbs: fault.Verbs(), Refused: c.missingForFaults(),
+		Verbs: fault.Verbs(), Refused: c.missingForFaults(), ClientRegions: c.RegionsOfClients(),
 	}
 	if m := c.homes(); m != nil {
 		limits.Topology = m.Regions
@@ -111,8 +111,8 @@ func (c *Config) missingFor(verb fault.Verb) string {
 // nameRegions replaces alternative spellings of regions in faults with the topology's names.
 func nameRegions(all []fault.Fault, m *topology.Matrix) {
 	rename := func(t *fault.Target) {
-		if t.Role == fault.Region {
-			t.Name = m.Name(t.Name)
+		for i, name := range t.Regions {
+			t.Regions[i] = m.Name(name)
 		}
 	}
 	for i := range all {

@@ -44,7 +44,8 @@
 //	Link      = Target ( "->" | "<->" ) Target .
 //	Target    = "leader" | "follower" | "any" | "all" | "witness"
 //	          | ( "minority" | "majority" ) [ ( "with" | "without" ) "leader" ]
-//	          | "node" Number | "{" Number { "," Number } "}" | "region" Name .
+//	          | "node" Number | "{" Number { "," Number } "}" | Regions .
+//	Regions   = "region" ( Name | "{" Name { "," Name } "}" ) .
 //	Clause    = "at" Time | "every" Time | "for" Time | "until" "healed" | "jitter" Time | "force" .
 //	Time      = a Go duration with a unit, such as 2s, 150ms or 1m30s .
 //	Percent   = a number and "%", such as 0.5% .
@@ -57,8 +58,7 @@
 //     fault ends, it restarts from its log.
 //   - pause: The replica stops processing events, but its clock keeps running. Inbound messages
 //     are queued, and dropped once the queue is full.
-//   - isolate: The links between the replica and all others are cut, including those to other targets. Like
-//     every fault on links, it does not affect the links of clients.
+//   - isolate: The links between the replica and all others are cut, including those to other targets.
 //   - partition: The links between different groups are cut. A single group is separated from
 //     all other replicas. With several groups, a replica that is in none of them keeps its links.
 //   - cut: The link is cut in one direction (->) or in both (<->).
@@ -111,6 +111,10 @@
 // random among the live voters. A minority is the largest set of voters that leaves a majority
 // outside it. all, node numbers and regions select replicas whether or not they are live or members.
 // witness is a random live node without data, which follower never chooses.
+//
+// A region in an isolate, a partition or a cut includes its clients, and needs no replica. It is separated as a whole,
+// together with the other regions of the same target. Opposite a region, all means the replicas and the clients outside
+// it. No other fault affects the links of clients.
 //
 // A link connects every replica at one end with every other replica at the other end. An end
 // that is chosen at random avoids the replicas at the other end if it can.

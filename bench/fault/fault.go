@@ -40,7 +40,7 @@ const (
 	Majority
 	Node    // one replica, by number
 	Nodes   // several replicas, by number
-	Region  // all replicas of a region
+	Region  // all replicas of one or more regions; see also [Fault.CutsRegions]
 	Witness // a node without data
 )
 
@@ -67,10 +67,10 @@ const (
 
 // Target describes the replicas that a fault affects. [Action.Resolve] chooses the actual replicas.
 type Target struct {
-	Role  Role
-	Nodes []smr.NodeID // Node: one; Nodes: ascending, at least one
-	Name  string       // Region
-	Side  Side         // Minority, Majority
+	Role    Role
+	Nodes   []smr.NodeID // Node: one; Nodes: ascending, at least one
+	Regions []string     // Region: at least one
+	Side    Side         // Minority, Majority
 }
 
 // drawn reports whether the target is chosen at random.
@@ -86,9 +86,17 @@ func (t Target) String() string {
 		numbers := lists.Map(t.Nodes, func(id smr.NodeID) string { return strconv.Itoa(int(id)) })
 		return "{" + strings.Join(numbers, ",") + "}"
 	case Region:
-		return "region " + t.Name
+		return "region " + t.regionList()
 	}
 	return t.Role.String() + [...]string{"", " with leader", " without leader"}[t.Side]
+}
+
+// regionList returns the name of the region of t, or the set of its regions.
+func (t Target) regionList() string {
+	if len(t.Regions) == 1 {
+		return t.Regions[0]
+	}
+	return "{" + strings.Join(t.Regions, ",") + "}"
 }
 
 // Arrow is the direction of a link.

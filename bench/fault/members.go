@@ -167,11 +167,11 @@ func (m *members) refusesTransfer(f *Fault, regions []string) string {
 		return m.refuses(f)
 	}
 	for i, name := range regions {
-		if name == f.Target.Name && i < smr.MaxNodes && m.nodes[i+1]&voter != 0 {
+		if slices.Contains(f.Target.Regions, name) && i < smr.MaxNodes && m.nodes[i+1]&voter != 0 {
 			return ""
 		}
 	}
-	return fmt.Sprintf("no voter is in region %s at that time", f.Target.Name)
+	return fmt.Sprintf("no voter is in %s at that time", f.Target)
 }
 
 // validateOperations follows the membership through a planned schedule. It stops at the first

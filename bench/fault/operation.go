@@ -103,7 +103,7 @@ func (t Target) node() smr.NodeID {
 
 // Names reports whether t names a replica by its number or by its region, which is "" if it has none.
 func (t Target) Names(id smr.NodeID, region string) bool {
-	return slices.Contains(t.Nodes, id) || t.Role == Region && t.Name == region
+	return slices.Contains(t.Nodes, id) || slices.Contains(t.Regions, region)
 }
 
 // lead returns the words of an operation before its target.

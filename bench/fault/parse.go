@@ -320,9 +320,8 @@ func (p *parser) target(what string) (g Target, err error) {
 		return p.node("node 3")
 	case "{":
 		return p.set()
-	case "region":
-		name, err := p.regionName("region eu-west-1", clauseWords)
-		return Target{Role: Region, Name: name}, err
+	case "region", "regions":
+		return p.regions()
 	case "arbiter", "monitor":
 		return g, p.errorAt(t, `a node without data is called a witness: write "witness", or its number, as in node 3`)
 	case "zone", "az", "dc", "datacenter", "site", "rack":
@@ -343,6 +342,27 @@ func roleNamed(name string) Role { return Role(slices.Index(roleNames[:], name))
 func (p *parser) node(example string) (Target, error) {
 	id, err := p.number("a node number, as in " + example)
 	return Target{Role: Node, Nodes: []smr.NodeID{id}}, err
+}
+
+// regions parses the name of a region, or a list of names with or without braces.
+func (p *parser) regions() (Target, error) {
+	g := Target{Role: Region}
+	hasBraces := p.accept("{")
+	for {
+		name, err := p.regionName("region eu-west-1", clauseWords)
+		if err != nil {
+			return g, err
+		}
+		g.Regions = append(g.Regions, name)
+		startsNextFault := !hasBraces && p.between() > 0
+		if startsNextFault || !p.accept(",") {
+			break
+		}
+	}
+	if t := p.peek(); hasBraces && !p.accept("}") {
+		return g, p.errorAt(t, `expected "," or "}", as in region {us-east-1,eu-west-1}`)
+	}
+	return g, nil
 }
 
 // regionName reads the name of a region, which ends before any of the given words.

@@ -27,7 +27,7 @@ func TestParse(t *testing.T) {
 		"pause follower at 1s for 200ms jitter 100ms": {Verb: Pause, Target: Target{Role: Follower}, At: s, For: 200 * ms, Jitter: 100 * ms},
 		"isolate node 3 at 1s":                        {Verb: Isolate, Target: Target{Role: Node, Nodes: []smr.NodeID{3}}, At: s},
 		"isolate {3,1} at 1s":                         {Verb: Isolate, Target: Target{Role: Nodes, Nodes: []smr.NodeID{1, 3}}, At: s},
-		"crash region eu-west-1 at 1s":                {Verb: Crash, Target: Target{Role: Region, Name: "eu-west-1"}, At: s},
+		"crash region eu-west-1 at 1s":                {Verb: Crash, Target: Target{Role: Region, Regions: []string{"eu-west-1"}}, At: s},
 		"partition minority at 2s for 1s":             {Verb: Partition, Groups: []Target{{Role: Minority}}, At: 2 * s, For: s},
 		"partition minority with leader at 2s":        {Verb: Partition, Groups: []Target{{Role: Minority, Side: WithLeader}}, At: 2 * s},
 		"partition {1,2} | {3,4,5} at 1s":             {Verb: Partition, Groups: []Target{{Role: Nodes, Nodes: []smr.NodeID{1, 2}}, {Role: Nodes, Nodes: []smr.NodeID{3, 4, 5}}}, At: s},
@@ -298,7 +298,7 @@ func random(r *rand.Rand) Fault {
 				}
 			}
 		case Region:
-			g.Name = []string{"eu-west-1", "at", "x", "leader"}[r.IntN(4)]
+			g.Regions = [][]string{{"eu-west-1"}, {"at"}, {"x"}, {"leader"}, {"x", "crash", "at"}}[r.IntN(5)]
 		case Minority, Majority:
 			g.Side = Side(r.IntN(3))
 		}

@@ -49,9 +49,11 @@ type Link struct{ From, To smr.NodeID }
 // Effect lists the replicas and links that an action affects.
 type Effect struct {
 	Nodes  []smr.NodeID   // affected replicas, ascending; for a link, its source; for a partition, the first group
-	Groups [][]smr.NodeID // partition: at least two, each ascending
+	Groups [][]smr.NodeID // partition, or isolate with a region: at least two, each ascending
 	Links  []Link         // directed links that are cut or changed; empty if the fault affects only replicas
 	Text   string         // n2, {n1 n3}, n1 -> n3, {n1 n2} | {n3 n4 n5}
+
+	ClientLinks []ClientLink // those that are cut; see [Fault.CutsRegions]
 
 	voters []smr.NodeID // the voters at the time; nil if all replicas are voters
 }
@@ -72,9 +74,14 @@ func (a *Action) Resolve(v View) (Effect, error) {
 	if witnessed, ok := v.(WitnessView); ok {
 		c.witnesses = witnessed.Witnesses()
 	}
+	if placed, ok := v.(ClientView); ok {
+		c.clients = placed.ClientRegions()
+	}
 	e := Effect{voters: c.voters}
 	var err error
 	switch {
+	case f.CutsRegions():
+		err = c.cutRegions(f, &e)
 	case f.Verb.Operation() && f.Verb != Drain && !f.InTurn() && !f.Verb.RunsCommand():
 		e.Nodes, err = c.operand(f.Target)
 		if err == nil {
@@ -101,7 +108,7 @@ func (a *Action) Resolve(v View) (Effect, error) {
 // ends, and a partition targets the replicas that it leaves without a majority.
 func (e *Effect) Hits(f *Fault, id smr.NodeID, members []smr.NodeID) bool {
 	switch {
-	case f.Verb.takesGroups():
+	case len(e.Groups) > 0:
 		return slices.Contains(e.Out(f.Verb, members), id)
 	case f.Arrow != NoLink:
 		return slices.ContainsFunc(e.Links, func(l Link) bool { return l.From == id || l.To == id })
@@ -138,6 +145,7 @@ type chooser struct {
 	view      View
 	voters    []smr.NodeID // nil if all replicas are voters
 	witnesses []smr.NodeID
+	clients   []string // the regions that have clients
 	seed      uint64
 	stream    uint64
 }
@@ -151,12 +159,12 @@ func (c *chooser) operand(t Target) ([]smr.NodeID, error) {
 	if leader == smr.None { // any choice could be the next leader
 		return nil, ErrNoLeader
 	}
-	elsewhere := lists.Filter(c.view.Members(), func(id smr.NodeID) bool { return t.Role == Region && c.view.Region(id) != t.Name })
+	elsewhere := lists.Filter(c.view.Members(), func(id smr.NodeID) bool { return t.Role == Region && !t.Names(id, c.view.Region(id)) })
 	chosen, err := c.choose(Target{Role: Follower}, elsewhere)
 	switch {
 	case t.Role != Region || !errors.Is(err, ErrNobody):
 		return chosen, err
-	case c.view.Region(leader) == t.Name:
+	case t.Names(leader, c.view.Region(leader)):
 		return nil, noTarget(fmt.Sprintf("%v already leads, and no other voter is running in %s; "+
 			"to keep the leader there, use prefer %[2]s", leader, t))
 	}
@@ -209,7 +217,7 @@ func (c *chooser) choose(t Target, taken []smr.NodeID) ([]smr.NodeID, error) {
 		}
 		qualifies = func(id smr.NodeID) bool { return slices.Contains(t.Nodes, id) }
 	case Region:
-		qualifies = func(id smr.NodeID) bool { return c.view.Region(id) == t.Name }
+		qualifies = func(id smr.NodeID) bool { return t.Names(id, c.view.Region(id)) }
 	}
 	rng := rand.New(rand.NewPCG(c.seed, c.stream))
 	for _, i := range rng.Perm(len(members)) {

@@ -49,7 +49,7 @@ func TestResolveByName(t *testing.T) {
 		"cut leader -> all":            "n2 -> {n1 n3 n4 n5} [{n2 n1} {n2 n3} {n2 n4} {n2 n5}]",
 		"cut all -> leader":            "{n1 n3 n4 n5} -> n2 [{n1 n2} {n3 n2} {n4 n2} {n5 n2}]",
 		"partition {1,2} | {3,5}":      "{n1 n2} | {n3 n5} [{n1 n3} {n1 n5} {n2 n3} {n2 n5} {n3 n1} {n3 n2} {n5 n1} {n5 n2}]",
-		"partition region eu | node 1": "{n2 n4} | n1 [{n2 n1} {n4 n1} {n1 n2} {n1 n4}]",
+		"partition region eu | node 1": "eu | n1 [{n2 n1} {n4 n1} {n1 n2} {n1 n4}]",
 		"isolate leader":               "n2 [{n1 n2} {n2 n1} {n2 n3} {n2 n4} {n2 n5} {n3 n2} {n4 n2} {n5 n2}]",
 		"delay 1ms leader":             "n2 [{n1 n2} {n2 n1} {n2 n3} {n2 n4} {n2 n5} {n3 n2} {n4 n2} {n5 n2}]",
 	} {

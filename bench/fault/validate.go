@@ -23,6 +23,8 @@ type Limits struct {
 	UntilHealed bool            // whether "until healed" is supported
 	Regions     []string        // region of each replica; nil or empty names mean that there are no regions
 	Topology    []string        // all regions, including those without a replica
+
+	ClientRegions []string // the regions that have clients
 }
 
 // Basic lists the verbs that need only the cluster and its links.
@@ -86,6 +88,9 @@ func (f Fault) wrong(l Limits, layout Layout) string {
 	case f.In != "" && !slices.Contains(l.Topology, f.In):
 		return fmt.Sprintf("the topology has no region %s, only %s%s", f.In, strings.Join(l.Topology, ", "), didYouMean(f.In, l.Topology))
 	}
+	if why := f.wrongRegions(l); why != "" {
+		return why
+	}
 	for _, t := range f.targets() {
 		if why := t.wrong(l, layout); why != "" {
 			return why
@@ -117,7 +122,7 @@ func (f Fault) outlasts(period smr.Time, layout Layout) string {
 // coversAll reports whether t is a set or a region that contains every replica.
 func (t Target) coversAll(l Limits, layout Layout) bool {
 	if t.Role == Region {
-		return !slices.ContainsFunc(l.Regions, func(name string) bool { return name != t.Name })
+		return len(without(l.Regions, t.Regions)) == 0
 	}
 	return t.Role == Nodes && len(t.Nodes) == layout.Replicas
 }
@@ -131,10 +136,6 @@ func (t Target) wrong(l Limits, layout Layout) string {
 		}
 	}
 	switch {
-	case t.Role == Region && strings.Join(l.Regions, "") == "":
-		return noRegions
-	case t.Role == Region && !slices.Contains(l.Regions, t.Name):
-		return fmt.Sprintf("no replica is in region %s%s", t.Name, didYouMean(t.Name, l.Regions))
 	case t.Role == Witness && l.Witnesses == 0:
 		return "the cluster has no witness; only the description of --server can declare one"
 	case t.Role == Minority && layout.MostVoters+l.Witnesses < 3:

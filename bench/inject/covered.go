@@ -27,7 +27,8 @@ func (j *Injector) whyCovered(f *Applied) string {
 	hasEndDown := func(l fault.Link) bool { return staysDown(l.From) || staysDown(l.To) }
 	switch {
 	case verb.Subject() == fault.OnLinks:
-		if allOf(f.Effect.Links, hasEndDown) {
+		cutsClients := slices.ContainsFunc(f.Effect.ClientLinks, func(l fault.ClientLink) bool { return !staysDown(l.Node) })
+		if allOf(f.Effect.Links, hasEndDown) && !cutsClients {
 			return "another fault kept one end of each link down for the whole time"
 		}
 	case allOf(f.Effect.Nodes, staysDown):

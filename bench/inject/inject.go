@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Injector executes a fault schedule. Its methods must be called from one goroutine.
@@ -20,6 +21,7 @@ type Injector struct {
 
 	system  cluster.System
 	clients *cluster.Clients
+	regions []string // of the clients, by worker
 	nodes   int
 	standIn smr.NodeID // the first choice of [Injector.Leader] with Options.Nearest, and otherwise None
 	note    func(at smr.Time, format string, args ...any)
@@ -89,7 +91,7 @@ func New(s cluster.System, o Options) (*Injector, error) {
 	}
 	actions := slices.DeleteFunc(fault.Expand(o.Schedule, smr.Time(cfg.Duration), cfg.Seed), isOperation)
 	return &Injector{
-		ahead: ahead, standIn: standIn,
+		ahead: ahead, standIn: standIn, regions: cfg.RegionsOfClients(),
 		system: s, clients: s.Workload(), nodes: len(s.Replicas()), note: o.Note,
 		Targets: cluster.Targets{System: s, Leaderless: o.Leaderless, Regions: cfg.NodeRegions()},
 		actions: actions, holds: newHolds(s, actions),
@@ -114,6 +116,16 @@ func (j *Injector) Leader() smr.NodeID {
 		}
 	}
 	return smr.None
+}
+
+// ClientRegions implements [fault.ClientView].
+func (j *Injector) ClientRegions() []string { return j.regions }
+
+// clientLinks returns the links of clients that a fault cuts.
+func (j *Injector) clientLinks(a *Applied) []cluster.ClientLink {
+	return lists.Map(a.Effect.ClientLinks, func(l fault.ClientLink) cluster.ClientLink {
+		return cluster.ClientLink{Worker: slices.Index(j.regions, l.Region), Node: l.Node, Responses: l.Responses}
+	})
 }
 
 func isOperation(a fault.Action) bool { return a.Fault.Verb.Operation() }
@@ -305,6 +317,7 @@ func (j *Injector) inject(a *Applied) {
 	if a.Action.Fault.Verb == fault.DiskStall {
 		j.holds.holdTogether(a.Effect.Nodes)
 	}
+	j.clients.Disconnect(j.clientLinks(a))
 	for _, f := range j.parts(a) {
 		switch f.Kind {
 		case cluster.ReplicaCrash, cluster.ReplicaPause:
@@ -341,6 +354,7 @@ func (j *Injector) undo(f cluster.Fault) error {
 // heal ends a fault on its links and replicas.
 func (j *Injector) heal(a *Applied) {
 	j.active = slices.DeleteFunc(j.active, func(other *Applied) bool { return other == a })
+	j.clients.Reconnect(j.clientLinks(a))
 	for _, f := range j.parts(a) {
 		switch f.Kind {
 		case cluster.ReplicaCrash:

@@ -170,8 +170,7 @@ func (o *Operator) planGroupTransfer(a *fault.Action, s *state) ([]step, error) 
 	var allowed smr.Set
 	for i := range s.replicas {
 		id := s.replicas[i].ID
-		inRegion := target.Role == fault.Region && o.targets.Region(id) == target.Name
-		if inRegion || uint32(id) == o.current.Node {
+		if target.Names(id, o.targets.Region(id)) || uint32(id) == o.current.Node {
 			allowed.Add(i)
 			delete(o.drainedAt, id)
 		}

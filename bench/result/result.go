@@ -399,6 +399,10 @@ type Fault struct {
 	Skipped     string   `json:"skipped,omitempty"` // why it could not be injected
 	Stopped     []Stop   `json:"stopped,omitempty"` // replicas that stopped because the fault made their logs fail
 
+	// CutOff lists the regions whose clients could reach no replica with a quorum because of this fault, although
+	// there was one.
+	CutOff []string `json:"cut_off_regions,omitempty"`
+
 	// Resumed is the end of the longest outage under a fault that removed the leader. Only live runs whose elections
 	// are hidden have it, and only if the outage ended.
 	Resumed *int64 `json:"resumed_ns,omitempty"`

@@ -64,6 +64,7 @@ func manualTable() string {
 		}
 		add("`"+name+"`", verb.Needs())
 	}
+	add("`isolate`, `partition` or `cut` of a region", capability.RegionCuts)
 	for _, m := range measure.Metrics() {
 		name := m.Name
 		if family, _, _ := strings.Cut(name, "."); measure.Needs(family+".*") != nil {

@@ -162,6 +162,8 @@ func rows() (all []row) {
 		text := cmp.Or(faultUses[verb], verb.String()+" follower at 50ms for 50ms")
 		all = append(all, row{"fault " + verb.String(), "fault", "--fault " + text, verb.Needs()})
 	}
+	const regionCut = "--fault isolate region b at 50ms for 50ms --topology a b 2ms; a c 2ms; b c 2ms"
+	all = append(all, row{"fault on a region", "fault", regionCut, capability.RegionCuts})
 	return append(all, row{"transcript", "transcript", "--transcript {dir}/transcript", capability.Transcripts})
 }
 

@@ -1,29 +1,102 @@
 package main
 
 import (
+	"bytes"
+	"os"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 )
 
-// The clients of a region that is cut off are still served, and every report of such a run says so.
-func TestClientsOfIsolatedRegionStayConnected(t *testing.T) {
+const (
+	cutCluster       = " --topology 'a b 10ms; a c 10ms; b c 10ms' --leader a --rate 90/s -d 3s --quiet"
+	connectedClients = "still reach all"
+)
+
+// A partition of nodes leaves the clients connected, and every report of such a run says so.
+func TestClientsOfPartitionedNodesStayConnected(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const cluster = " --topology 'a b 10ms; a c 10ms; b c 10ms' --client-regions a --leader a --rate 50/s -d 2s --quiet"
-	const caveat = "Faults affect only the links between replicas."
-	for _, verb := range []string{"partition", "isolate"} {
-		runLine(t, 0, "run -o r.json --fault '"+verb+" region a at 200ms'"+cluster, caveat)
-		file, err := result.Load("r.json")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if f, known := values.Of(&file.Runs[0], "unavailable"); !known || f.AtLeast || f.Value > 1e9 {
-			t.Errorf("%s: the outage is %+v, although the clients can reach the other regions", verb, f)
+	const partitioned = " --fault 'partition {1} at 200ms'" + cutCluster
+	runLine(t, 0, "run -o r.json"+partitioned, connectedClients)
+	if f, known := values.Of(loadFirstRun(t, "r.json"), "downtime"); !known || f.AtLeast || f.Value > 1e9 {
+		t.Errorf("the downtime is %+v, although the clients can reach the other regions", f)
+	}
+	runLine(t, 0, "export --to markdown r.json", connectedClients)
+	runLine(t, 0, "compare raft multipaxos --pairs 1"+partitioned, connectedClients)
+	runLine(t, 0, "sweep --over batch=1,8 --repeat 1"+partitioned, connectedClients)
+}
+
+func loadFirstRun(t *testing.T, path string) *result.Run {
+	t.Helper()
+	file, err := result.Load(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &file.Runs[0]
+}
+
+// Clients that stay cut off lower the throughput, but the majority is not overloaded.
+func TestLastingCutOfRegion(t *testing.T) {
+	t.Chdir(t.TempDir())
+	runLine(t, 0, "run -o r.json --fault 'isolate region b at 200ms'"+cutCluster, "were cut off")
+	r := loadFirstRun(t, "r.json")
+	if r.State != result.StateSteady || !r.Downtime.AtLeast || r.Downtime.Clients.Region != "b" {
+		t.Errorf("the state is %s, and the downtime %+v", r.State, r.Downtime)
+	}
+	runLine(t, 0, "run r.json -o again.json --quiet")
+	if again := loadFirstRun(t, "again.json"); again.Fingerprint != r.Fingerprint || !slices.Equal(again.Faults[0].CutOff, []string{"b"}) {
+		t.Errorf("the saved result was repeated with %+v", again.Faults)
+	}
+}
+
+// The opening of a report answers for both sides of a cut.
+func TestReportOfCutNamesBothSides(t *testing.T) {
+	const cut = "run --read-ratio 50% --fault 'isolate region b at 200ms for 2s'" + cutCluster
+	for mode, want := range map[string]string{"stale": "but could still read.", "index": "and could not read for 1."} {
+		report := strings.Join(strings.Fields(runLine(t, 0, cut+" --read-mode "+mode)), " ")
+		for _, text := range []string{"the clients in b could not write for 1.", want, "The other clients had no outage."} {
+			if !strings.Contains(report, text) {
+				t.Errorf("%s reads: %q is not in\n%s", mode, text, report)
+			}
 		}
 	}
-	const isolated = " --fault 'isolate region a at 200ms'" + cluster
-	runLine(t, 0, "export --to markdown r.json", caveat)
-	runLine(t, 0, "compare raft multipaxos --pairs 1"+isolated, caveat)
-	runLine(t, 0, "sweep --over batch=1,8 --repeat 1"+isolated, caveat)
+}
+
+func TestProgramsRefuseCutsOfRegions(t *testing.T) {
+	runLine(t, 2, "run --exec ./node --nodes 5 --fault 'isolate region a at 1s'"+cutCluster, "isolate {1,4} at 1s")
+}
+
+// The files in testdata/connected were saved when a cut of a region left its clients connected.
+func TestOlderCutOfRegionKeepsItsMeaning(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/connected")); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	const onNodes, baseline = "--fault 'isolate {1} at 200ms for 1s'", "baseline/cut.json"
+	runLine(t, 0, "report "+baseline, onNodes, connectedClients)
+	runLine(t, 0, "run -o again.json --quiet "+baseline)
+	if again := loadFirstRun(t, "again.json"); again.Faults[0].CutOff != nil {
+		t.Errorf("the saved result was repeated with %+v", again.Faults)
+	}
+	// An edit of the scenario renews the baseline, which must keep the fault from then on.
+	scenario, err := os.ReadFile("cut.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile("cut.yaml", bytes.Replace(scenario, []byte("90/s"), []byte("30/s"), 1), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	runLine(t, 0, "gate --baseline baseline --update --quiet")
+	if f := loadFirstRun(t, baseline).Faults[0]; f.Role != "{1}" {
+		t.Errorf("the renewed baseline has %+v", f)
+	}
+	runLine(t, 0, "gate --baseline baseline --quiet", "keeps the --fault")
+	runLine(t, 0, "gate --save baseline cut.yaml --update --quiet")
+	if f := loadFirstRun(t, baseline).Faults[0]; f.CutOff == nil {
+		t.Errorf("the baseline was saved again, but still has %+v", f)
+	}
 }

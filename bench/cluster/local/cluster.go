@@ -165,6 +165,7 @@ func start(o Options, d driver.Driver, sim *netsim.Sim, network networks) (*Clus
 		}
 		targets[i] = n.target(d.Waker(i))
 	}
+	c.Cuttable = o.ClientCuts
 	workers, answers := c.Connect(&o.Options, targets, o.Distance)
 	for i, n := range c.nodes {
 		for _, to := range answers[i] {

@@ -57,6 +57,7 @@ var definitions = map[string]definition{
 	"partition-minority": anyCluster,
 	"quorum-loss":        fixedNodes,
 	"read-mostly":        {wins: []string{"mix", "read-ratio", "read-mode", "max-clock-drift"}},
+	"region-cut-off":     {wins: []string{"leader"}, needs: []string{"topology"}},
 	"replace-dead-node":  knownLeader,
 	"ring":               fixedNodes,
 	"rolling-restarts":   {rolling: &rolling{}},

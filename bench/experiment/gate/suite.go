@@ -78,6 +78,10 @@ var featureWorkloads = []Workload{
 	{Name: "values", flags: "--mix ycsb-a --duration 2s"},
 	{Name: "slow-apply", flags: "--mix ycsb-f --conflicts 10% --apply-latency 100us --duration 1s"},
 	{Name: "regions", flags: "--topology wan5 --mix ycsb-d --rate 1k/s --duration 3s"},
+	{
+		Name: "region-cut-off", faults: smr.Cuts,
+		flags: "--topology wan5 --mix ycsb-a --size 100B --rate 200/s --duration 10s --fault isolate region us-east-1 at 1s for 6s",
+	},
 	{Name: "out-of-order", flags: "--out-of-order true --topology wan5 --mix ycsb-a --size 100B --rate 1k/s --duration 2s"},
 	{Name: "proposers", flags: "--proposers all --clients 16 --loss 2% --duration 3s", faults: smr.Losses},
 	{

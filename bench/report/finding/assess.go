@@ -37,6 +37,7 @@ type Evidence struct {
 	Count  int           // of the events concerned, such as elections
 
 	Clients result.Clients // those that had an outage, if the others were served
+	Sides   string         // if they were cut off, a text about both sides that replaces Clients and Value
 
 	Subject string // names the fault, the replica or the period
 	Event   string // a clause that can replace Subject, such as "the leader (n1) crashed at 1.00s"; may be empty

@@ -38,7 +38,7 @@ const (
 	SeparateLinks                          // the sides differ in how many links a node fills, and each has its own bandwidth
 	MessageLoss                            // the links of --network inproc lose whole messages instead of packets
 	OnlyCubic                              // the links lose packets, and the simulation has no other congestion control
-	ConnectedClients                       // a fault on the links between regions spares those of the clients
+	ConnectedClients                       // a partition of nodes in regions spares the links of the clients
 	LocalClients                           // most reads of a side take no time, because the clients are next to the replicas
 	InstantRestarts                        // a simulated restart has no duration
 	HiddenByLightLoad                      // the load limits all sides, which differ in a setting for capacity

@@ -95,7 +95,8 @@ func changesInPeriod(c *config.Config, r *result.Run, before *result.Period, i i
 	median, _ := values.OfLatency(new(p.Latencies().Response), "p50")
 	ofWrites, _ := values.Of(r, "write.unavailable")
 	onlyOutage := p.Outage && median.Value <= degradedFactor*max(float64(r.Unavailable), ofWrites.Value)
-	if p.From < before.Until || onlyOutage || !longEnough || !sameLoad(c, before, p) {
+	mixesSides := len(cutOffDuring(r, p.From, p.Until)) > 0 // Its figures describe neither side of the cut.
+	if p.From < before.Until || onlyOutage || mixesSides || !longEnough || !sameLoad(c, before, p) {
 		return nil
 	}
 	add := func(metric string, was, is values.Figure) {

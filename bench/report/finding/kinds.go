@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -41,7 +42,7 @@ var kinds = []kind{
 	{result.WarnHiddenBursts, promoted(result.WarnHiddenBursts), detail},
 	{result.FindingSmallPart, smallPart, detail},
 	{result.FindingErrors, errorAnswers, detail},
-	{result.FindingUnrecovered, unrecovered, func(f Finding) string { return notRecovered + f.Detail }},
+	{result.FindingUnrecovered, unrecovered, func(f Finding) string { return cmp.Or(f.Event, notRecovered+f.Detail) }},
 	{result.WarnNoLeader, promoted(result.WarnNoLeader), detail},
 	{result.WarnNotRejoined, promoted(result.WarnNotRejoined), detail},
 	{result.WarnCommandOutput, promoted(result.WarnCommandOutput), detail},

@@ -40,7 +40,7 @@ func lastingChanges(c *config.Config, r *result.Run) []Finding {
 // operation. Both periods must be steady and have the same load, and their medians must be clearly apart.
 func finalMedians(c *config.Config, r *result.Run) (changes []Finding) {
 	before, after := lastBefore(r), r.NamedPeriod(measure.After)
-	if before == nil || after == nil || !before.Steady || !after.Steady || after.Outage {
+	if before == nil || after == nil || !before.Steady || !after.Steady || after.Outage || len(cutOffDuring(r, after.From, after.Until)) > 0 {
 		return nil
 	}
 	if !sameLoad(c, before, after) || len(after.InForce) > 0 && hasRepeatingFault(c) {

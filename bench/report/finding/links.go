@@ -13,7 +13,7 @@ import (
 // and to live runs.
 func LinkCaveats(configs ...config.Config) []Caveat {
 	caveats := lossCaveats(configs)
-	if slices.ContainsFunc(configs, impairsRegions) {
+	if slices.ContainsFunc(configs, sparesClients) {
 		caveats = append(caveats, Caveat{Kind: ConnectedClients})
 	}
 	return caveats
@@ -34,15 +34,13 @@ func lossCaveats(configs []config.Config) []Caveat {
 	return nil
 }
 
-// impairsRegions reports whether a reader may take a fault of c for a failure of the network between regions. That is
-// so for a partition of a cluster that has regions, and for any fault on links that names a region.
-func impairsRegions(c config.Config) bool {
+// sparesClients reports whether a reader may take a fault of c for a cut between regions, although it leaves the clients
+// connected. That is so for a partition of nodes in a cluster that has regions, and for the cuts of regions in older files.
+func sparesClients(c config.Config) bool {
 	if c.Topology == "" {
 		return false
 	}
 	faults, _ := fault.Parse(strings.Join(c.Faults, "; ")) // The run has validated them.
-	return slices.ContainsFunc(faults, func(f fault.Fault) bool {
-		namesRegion := f.Target.Role == fault.Region || f.To.Role == fault.Region
-		return f.Verb == fault.Partition || f.Verb.Subject() == fault.OnLinks && namesRegion
-	})
+	separatesNodes := func(f fault.Fault) bool { return f.Verb == fault.Partition && !f.CutsRegions() }
+	return c.FormerFaults != nil || slices.ContainsFunc(faults, separatesNodes)
 }

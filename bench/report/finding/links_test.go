@@ -12,11 +12,11 @@ func TestConnectedClients(t *testing.T) {
 		topology, fault string
 		want            bool
 	}{
-		{"wan5", "isolate region us-east-1 at 1s", true},
-		{"wan5", "partition region us-east-1 at 1s", true},
+		{"wan5", "isolate region us-east-1 at 1s", false},
+		{"wan5", "partition region us-east-1 at 1s", false},
 		{"wan5", "partition {1,2} | {3,4,5} at 1s", true},
-		{"wan5", "cut node 1 -> region eu-west-1 at 1s", true},
-		{"wan5", "delay 1s region us-east-1 at 1s", true},
+		{"wan5", "cut node 1 -> region eu-west-1 at 1s", false},
+		{"wan5", "delay 1s region us-east-1 at 1s", false},
 		{"wan5", "isolate leader at 1s", false},
 		{"wan5", "crash region us-east-1 at 1s", false},
 		{"", "partition {1} | {2,3} at 1s", false},

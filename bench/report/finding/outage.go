@@ -69,7 +69,7 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 	together := beganWith(&worst, faults)
 	f.Evidence = Evidence{Value: values.Outage(&worst), Count: len(faults), Subject: faultsAt(together)}
 	hasLeader := r.Routing().HasLeader() && !r.PresumedLeader
-	hitOnlyLeader := worst.HitLeader != nil && *worst.HitLeader && len(worst.Nodes) == 1 && hasLeader
+	hitOnlyLeader := worst.HitLeader != nil && *worst.HitLeader && len(worst.Nodes) == 1 && hasLeader && worst.CutOff == nil
 	if r.Groups != nil {
 		f.Detail = " in the worst group"
 	} else if len(faults) == 1 && hitOnlyLeader && worst.Action == fault.Crash.String() {
@@ -88,7 +88,7 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 		searchUntil = f.Until
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
 		f.Metrics, f.Event, f.Clients = []string{"downtime"}, "", gap.Clients()
-		f.Subject = faultsAt(beganWith(cause, faults))
+		f.Subject, f.Sides = faultsAt(beganWith(cause, faults)), sidesOfCut(r, gap)
 	}
 	if f.Value.Value == 0 {
 		return nil
@@ -104,6 +104,9 @@ func outageText(f Finding) string {
 		when = "when " + f.Event
 	} else if f.Count > 1 {
 		when = fmt.Sprintf("after the worst of %d faults (%s)", f.Count, f.Subject)
+	}
+	if f.Sides != "" {
+		return when + ", " + f.Sides
 	}
 	if f.Clients != (result.Clients{}) {
 		who = f.Clients.String()
@@ -129,6 +132,9 @@ func CauseOfOutage(r *result.Run, from, until int64) string {
 		return circumstancesOf(r, longest)
 	}
 	var causes []string
+	if middle := longest.From + longest.Length()/2; areAllCutOff(r, middle) {
+		causes = append(causes, "all clients were cut off from the quorum")
+	}
 	if q := longest.LostQuorum; q.Voters > 0 && r.QuorumRule == result.QuorumWitnesses {
 		causes = append(causes, fmt.Sprintf("the quorum of the witnesses (%d of %d) was lost", q.Size, q.Voters))
 	} else if q.Voters > 0 {

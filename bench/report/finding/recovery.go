@@ -27,6 +27,8 @@ func unrecovered(_ *config.Config, r *result.Run) []Finding {
 	switch {
 	case r.Interrupted:
 		return nil
+	case len(stillCutOff(r)) > 0 && (endsInOutage(r) || endsInPartialOutage(r)):
+		f.Event = "the run ended while the clients in " + doc.And(stillCutOff(r)) + " were cut off, so their outage had not ended"
 	case endsInOutage(r):
 		f.Detail = "an outage had not ended" + CauseOfOutage(r, r.Measured-1, r.Measured)
 	case endsInPartialOutage(r):

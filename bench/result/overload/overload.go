@@ -277,6 +277,9 @@ func fallsBehind(run *result.Run, cfg *config.Config, from int64) string {
 
 // acknowledgesTooFew tests the rate in the second half of a part of a run.
 func acknowledgesTooFew(run *result.Run, cfg *config.Config, from, to int64) string {
+	if meetsCutOffClients(run, cfg, from, to) { // They lower the rate at any load, so only the growth can show an overload.
+		return ""
+	}
 	offered, trip := OfferedRate(run), roundTrip(run, cfg)
 	// Until the first commands of the farthest clients are answered, even a healthy run seems to fall behind.
 	start := from + max((to-from)/2, responseTrips*trip)
@@ -292,6 +295,13 @@ func acknowledgesTooFew(run *result.Run, cfg *config.Config, from, to int64) str
 		return shortfall(rate, offered)
 	}
 	return ""
+}
+
+// meetsCutOffClients reports whether a run cuts off regions, and the clients of one had an outage in the second half of a
+// part of that run.
+func meetsCutOffClients(run *result.Run, cfg *config.Config, from, to int64) bool {
+	isThen := func(g result.Gap) bool { return g.From < to && g.Until > from+(to-from)/2 }
+	return cfg.CutsRegions() && slices.ContainsFunc(outage.Regional(run), isThen)
 }
 
 // hadBacklog reports whether commands waited or were lost between two times, as they must if the cluster fell lag

@@ -8,7 +8,7 @@ import (
 
 // Status is the type of a response. Done, Unknown, Value, Refused and Deferred refer to one command. The
 // others are notices about a replica. They apply to everything that the client has sent to it,
-// except for Gets that bypass the log. Only GetsLost applies to those.
+// except for Gets that bypass the log. Only GetsLost and Reconnected apply to those.
 type Status uint8
 
 const (
@@ -23,6 +23,10 @@ const (
 	Deferred                // From has rejected only this command, which is a Get if Result is 1. Resend it later.
 	GetsLost                // From has restarted, and has lost the Gets that bypass the log. Resend them.
 	Elected                 // From has won Term. It accepts the commands that pass through the log; Serving follows.
+
+	// Reconnected says that the connection to From works again after a cut, which may have lost any request, response
+	// or notice. It applies to all groups of the worker loop whose first group it names.
+	Reconnected
 )
 
 // Answer is a replica's response to a client.

@@ -64,6 +64,8 @@
 //   - The wait for the next probe grows in proportion to the silence, without limit, because a slow replica may still
 //     hold the previous one. If a probe is refused, the next one follows at once.
 //   - A replica that reports a loss, as it does after a restart, no longer holds its probe. It gets another at once.
+//   - A cut between clients and a replica is silent too. When it ends, the connection reports a loss of everything,
+//     and that replica gets a probe at once.
 //   - Without a leader, no announcement ends the wait. One of the replicas that have refused is therefore probed again
 //     at least every T/4.
 //   - If another replica answers, and their own stays silent for a further R (from T/8 to 8T), the clients move.

@@ -311,3 +311,27 @@ func (w *Worker) reportedLoss(g *group, now smr.Time, replica uint16, gets bool)
 		}
 	}
 }
+
+// reconnected handles the end of a cut between the worker and one worker loop of a replica. The cut may have lost any
+// attempt, probe or announcement, so the silent routes probe that replica at once, however long they have backed off.
+func (w *Worker) reconnected(loop int, now smr.Time, replica uint16) {
+	w.release(w.groups[loop])
+	for number := loop; number < len(w.groups); number += w.Groups.Hosts() {
+		g := w.groups[number]
+		if w.Trace != nil {
+			w.trace(g, Lost, now, 0, 0, replica)
+		}
+		w.applyNotice(g, replica, unknown)
+		for i := range g.routes {
+			rt := &g.routes[i]
+			g.suspectLoss(now, rt.retries, replica, now)
+			if rt.silent && rt.open > 0 && replica != rt.to && w.members.has(replica) {
+				w.probe(g, now, rt, replica)
+			}
+		}
+		w.release(g)
+		if w.agenda != nil {
+			w.agenda.Wake(number)
+		}
+	}
+}

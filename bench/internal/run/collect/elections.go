@@ -104,7 +104,8 @@ func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 
 // electionFault returns the effect of a fault on elections. matters is false if it has none.
 func (r *Run) electionFault(a *inject.Applied) (f measure.Fault, matters bool) {
-	if a.Record.Skipped != "" {
+	cutsOnlyClients := len(a.Effect.ClientLinks) > 0 && len(a.Effect.Links) == 0
+	if a.Record.Skipped != "" || cutsOnlyClients {
 		return f, false
 	}
 	f = measure.Fault{Kind: measure.Impairs, At: r.From + smr.Time(a.Record.At), Until: r.To}

@@ -15,14 +15,16 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// interruptions knows when faults had stopped or deposed a leader, or removed the quorum. Clients then wait for the cluster
-// and not for a slow response, so the longest gap of such a time is an outage whatever its length.
+// interruptions knows when faults had stopped or deposed a leader, removed the quorum or cut clients off from it.
+// Clients then wait for the cluster and not for a slow response, so the longest gap of such a time is an outage
+// whatever its length.
 type interruptions struct {
 	*Run
 	noQuorum  []measure.Gap
 	failovers []measure.Gap // each lasts until the next leader is elected
 	stops     []stop
-	terms     [][]leadership // by group, in order of time
+	cutOff    map[string][]measure.Gap // by the region of the clients
+	terms     [][]leadership           // by group, in order of time
 }
 
 // stop is a fault or a restart that took replicas out of service.
@@ -39,7 +41,7 @@ type leadership struct {
 }
 
 func (r *Run) findInterruptions() *interruptions {
-	in := &interruptions{Run: r, terms: lists.Map(r.Outcome.AllGroups(), r.leaderships)}
+	in := &interruptions{Run: r, terms: lists.Map(r.Outcome.AllGroups(), r.leaderships), cutOff: map[string][]measure.Gap{}}
 	for _, e := range r.elections {
 		if e.Crash != nil {
 			elected := cmp.Or(e.Elected, new(int64(smr.Never)))
@@ -53,6 +55,9 @@ func (r *Run) findInterruptions() *interruptions {
 		at := smr.Time(f.Record.At)
 		if nodes := r.takenOutBy(f); len(nodes) > 0 {
 			in.stops = append(in.stops, stop{measure.Gap{From: at, To: f.Until}, nodes, f.Leader != smr.None})
+		}
+		for _, region := range r.cutOffBy(f) {
+			in.cutOff[region] = append(in.cutOff[region], measure.Gap{From: at, To: f.Until})
 		}
 		mayServeWithoutWitnesses := r.Outcome.QuorumRule == result.QuorumWitnesses
 		if r.hasQuorum(at) || r.lacksOnlyElectionQuorum(at) || mayServeWithoutWitnesses {
@@ -129,6 +134,9 @@ func (in *interruptions) of(clients clientSet, group int) []measure.Gap {
 		terms = in.terms[group]
 	}
 	times := slices.Concat(in.noQuorum, in.failovers)
+	if len(in.cutOff) > 0 {
+		times = append(times, in.cutOff[in.regionOf(clients)]...)
+	}
 	for _, s := range in.stops {
 		next, _ := slices.BinarySearchFunc(terms, s.From+1, func(l leadership, t smr.Time) int { return cmp.Compare(l.from, t) })
 		if !in.stoppedServerOf(clients, s, terms[:next]) {
@@ -140,6 +148,17 @@ func (in *interruptions) of(clients clientSet, group int) []measure.Gap {
 		times = append(times, s.Gap)
 	}
 	return times
+}
+
+// regionOf returns the region that has all of the clients, or "".
+func (r *Run) regionOf(clients clientSet) string {
+	switch names := r.Config.RegionsOfClients(); {
+	case clients.region != anyRegion:
+		return names[clients.region-1]
+	case len(names) == 1:
+		return names[0]
+	}
+	return ""
 }
 
 // stoppedServerOf reports whether s stopped the replica that all of the clients used. earlier has the elections of their

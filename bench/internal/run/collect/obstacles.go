@@ -24,7 +24,15 @@ type obstacles struct {
 	stalled map[smr.NodeID]bool // its disk completes no write
 	cut     map[fault.Link]bool
 
+	disconnected map[connection]bool // in one direction or in both
+
 	slowed map[smr.NodeID]smr.Time // the longest time that a fault adds to its syncs
+}
+
+// connection joins the clients of a region and a replica.
+type connection struct {
+	region string
+	node   smr.NodeID
 }
 
 // obstaclesAt returns the obstacles at a time since the start of the measured period.
@@ -34,6 +42,7 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 		voters: lists.Filter(cluster.Members(len(r.Replicas)), voters.Has), quorum: max(voters.Q1, voters.Q2),
 		down: map[smr.NodeID]bool{}, stalled: map[smr.NodeID]bool{}, cut: map[fault.Link]bool{},
 		slowed: map[smr.NodeID]smr.Time{}, rule: r.Outcome.QuorumRule, witnesses: r.votingWitnesses(),
+		disconnected: map[connection]bool{},
 	}
 	for _, s := range r.Faults {
 		if s.Record.Skipped != "" || smr.Time(s.Record.At) > at || s.Until <= at {
@@ -55,6 +64,9 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 			for _, l := range s.Effect.Links {
 				o.cut[l] = true
 			}
+		}
+		for _, l := range s.Effect.ClientLinks {
+			o.disconnected[connection{l.Region, l.Node}] = true
 		}
 	}
 	for _, op := range r.Operations {
@@ -111,6 +123,26 @@ func (o *obstacles) hub() smr.NodeID {
 		return o.voters[i]
 	}
 	return smr.None
+}
+
+// cutsOff reports whether some voters could exchange messages with a quorum, but the clients of a region with none of them.
+func (o *obstacles) cutsOff(region string) bool {
+	serving := lists.Filter(o.voters, o.reachesQuorum)
+	isConnected := func(id smr.NodeID) bool { return !o.disconnected[connection{region, id}] }
+	return len(serving) > 0 && !slices.ContainsFunc(serving, isConnected)
+}
+
+// cutOffBy returns [result.Fault.CutOff].
+func (r *Run) cutOffBy(f *inject.Applied) []string {
+	if len(f.Effect.ClientLinks) == 0 {
+		return nil
+	}
+	at := smr.Time(f.Record.At)
+	before, after := r.commitObstaclesAt(at-1), r.commitObstaclesAt(at)
+	return lists.Filter(r.Config.RegionsOfClients(), func(region string) bool {
+		isAffected := slices.ContainsFunc(f.Effect.ClientLinks, func(l fault.ClientLink) bool { return l.Region == region })
+		return isAffected && after.cutsOff(region) && !before.cutsOff(region)
+	})
 }
 
 func slowsDisks(f *inject.Applied) bool {

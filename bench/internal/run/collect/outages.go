@@ -156,7 +156,7 @@ func (r *Run) faultRecords(o *measure.Outages) []result.Fault {
 		at := smr.Time(f.At)
 		until := max(next, at+1)
 		f.Unavailable, f.UnavailableAtLeast = int64(o.During(at, until)), o.Unfinished(at, until)
-		f.Resumed = r.resumed(s, o, until)
+		f.Resumed, f.CutOff = r.resumed(s, o, until), r.cutOffBy(s)
 		following = f
 	}
 	return out

@@ -129,7 +129,7 @@ func (run *Setup) localOptions() local.Options {
 	cfg := run.Plan
 	o := local.Options{
 		Options: run.clusterOptions(), Hardware: run.hardware(), Links: cfg.Links(), Distance: cfg.Distances(),
-		Clocks: disturbsClocks(run.Schedule), First: cfg.FirstCandidate(&run.Protocol),
+		ClientCuts: cfg.CutsRegions(), Clocks: disturbsClocks(run.Schedule), First: cfg.FirstCandidate(&run.Protocol),
 		Cost: cfg.Work(), Cores: cfg.Cores, Meter: cfg.Meter,
 		Together: cfg.Together(), Pollers: cfg.Pollers(), HoldDuringCuts: cfg.HoldDuringCuts,
 		// A new segment takes two syncs, so smaller segments than those of live runs would limit the throughput.

@@ -52,7 +52,8 @@ func TestPinnedMeasurements(t *testing.T) {
 	}
 	const lostInCoolDown = 97251600302   // The leader was paused long before the healing makes it lose its office.
 	const lateAnnouncement = 97251600388 // An interface delivers an announcement just after a response.
-	for _, seed := range []uint64{lostInCoolDown, lateAnnouncement} {
+	const missedAnnouncement = 93        // The first commit of a term is for clients that were cut off during its election.
+	for _, seed := range []uint64{lostInCoolDown, lateAnnouncement, missedAnnouncement} {
 		flags := draw(seed)
 		if c := check(t, flags, false); len(c.problems) > 0 {
 			t.Errorf("%s\nThe run:\n  consbench run %s", strings.Join(c.problems, "\n"), commandLine(flags))
@@ -130,6 +131,7 @@ const (
 	neverExecuted           = "a decided command that its replica did not execute"
 	bothPaths               = "commits on both the fast and the slow path"
 	regionalOutage          = "a region with a longer outage than the cluster"
+	cutOffClients           = "clients that were cut off with their region"
 	exactDowntime           = "a downtime that the reference knows exactly"
 	shortInterruption       = "an outage below its limit"
 	partialDowntime         = "a downtime of only some clients"
@@ -143,7 +145,7 @@ const (
 var situations = []string{
 	noResult, noResponse, unansweredCommands, unsentCommands, finishedFailover, unfinishedFailover, harmlessFault, needlessElection, undecided,
 	unansweredReads, readOnlyFailover, weightedRegions, weightedSizes,
-	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage,
+	exactCommits, lateExecution, neverExecuted, bothPaths, regionalOutage, cutOffClients,
 	exactDowntime, shortInterruption, partialDowntime, downtimeOfReplica, overloadWithoutDowntime,
 	outagePeriod, pooledPeriod, combinedPeriod,
 	string(newEntry), string(repeatedEntry), string(missedEntry),
@@ -278,6 +280,12 @@ func (c *checker) checkFaults() {
 		if got, want := c.run.Faults[f.index].Unavailable, c.unavailableAfter(i, gaps).value; got != want {
 			c.errorf("the %s at %s is charged an unavailability of %s, but the reference has %s", f.action, ns(f.from), ns(got), ns(want))
 		}
+		// The reference knows neither the quorum of a commit nor when a failed disk stops its replica.
+		isKnown := c.cfg.Q1 == 0 && !slices.ContainsFunc(c.faults, func(f fault) bool { return strings.HasPrefix(f.action, "disk f") })
+		if got, want := c.run.Faults[f.index].CutOff, c.cutOffBy(f); isKnown && !slices.Equal(got, want) {
+			c.errorf("the %s at %s has cut off %v, but the reference has %v", f.action, ns(f.from), got, want)
+		}
+		c.saw(cutOffClients, isKnown && c.cutOffBy(f) != nil)
 	}
 }
 

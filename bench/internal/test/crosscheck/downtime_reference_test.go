@@ -243,6 +243,10 @@ func (j *judge) interruptions(a audience) (certain, possible []span) {
 		}
 	}
 	for _, f := range j.faults {
+		hasOneRegion := a.worker != everyWorker || len(j.run.Regions) == 1
+		if isSimple && hasOneRegion && slices.Contains(j.cutOffBy(f), j.run.Regions[max(a.worker, 0)].Name) {
+			certain = append(certain, untilEnd(f.span))
+		}
 		switch {
 		case !isSimple:
 			possible = append(possible, span{f.from, never})
@@ -280,6 +284,24 @@ func (j *judge) interruptions(a audience) (certain, possible []span) {
 		}
 	}
 	return certain, possible
+}
+
+// cutOffBy returns the regions whose clients f has separated from all replicas that were in service.
+func (r *recording) cutOffBy(f fault) (regions []string) {
+	isCutOff := func(region string, t int64) bool {
+		reachable := r.allInService(t)
+		hadQuorum := len(reachable) > 0
+		for _, active := range r.inForce(t, fault.removes) {
+			reachable = slices.DeleteFunc(reachable, func(n smr.NodeID) bool { return slices.Contains(active.unreachable[region], n) })
+		}
+		return hadQuorum && len(reachable) == 0
+	}
+	for _, g := range r.run.Regions {
+		if f.unreachable[g.Name] != nil && isCutOff(g.Name, f.from) && !isCutOff(g.Name, f.from-1) {
+			regions = append(regions, g.Name)
+		}
+	}
+	return regions
 }
 
 // lastToAnswer returns the replica that sent the last response to an audience before time t, or None.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/topology"
 )
 
 // drawer draws the flags of one run. To keep runs cheap, it first draws the capacity of the cluster
@@ -56,6 +57,9 @@ func draw(seed uint64) []string {
 	}
 	if d.chance(.1) {
 		d.set("outage-limit", d.time(d.trip/2, 4*d.scale))
+	}
+	if d.has("topology") && d.chance(.5) {
+		d.set("fault", d.regionCut())
 	}
 	return d.flags
 }
@@ -307,7 +311,25 @@ func (d *drawer) fault() string {
 	if d.chance(.03) {
 		return fmt.Sprintf("clock jump %v %s at %v", d.time(d.scale/10, 4*d.scale), target, at)
 	}
-	action, length := pick(d, actions...), d.time(d.scale/15, 15*d.scale)
+	return d.timed(pick(d, actions...), at)
+}
+
+// regionCut draws a fault that cuts off one or two regions together with their clients.
+func (d *drawer) regionCut() string {
+	names := []string{"east", "west", "north"}
+	if d.value("topology") == topology.WAN5 {
+		names = slices.Clone(topology.Builtin(topology.WAN5).Regions)
+	}
+	d.Shuffle(len(names), func(i, k int) { names[i], names[k] = names[k], names[i] })
+	near := "region " + pick(d, names[0], names[0], "{"+names[0]+","+names[1]+"}")
+	far := pick(d, "all", "region "+names[2])
+	action := pick(d, "isolate "+near, "partition "+near+" | "+far, "cut "+near+" -> "+far, "cut "+far+" -> "+near)
+	return d.timed(action, time.Duration(d.Int64N(int64(d.duration))).Truncate(time.Millisecond))
+}
+
+// timed adds a start and a drawn end to an action.
+func (d *drawer) timed(action string, at time.Duration) string {
+	length := d.time(d.scale/15, 15*d.scale)
 	switch {
 	case d.chance(.2):
 		return fmt.Sprintf("%s at %v", action, at)

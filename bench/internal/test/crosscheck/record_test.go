@@ -91,6 +91,8 @@ type fault struct {
 	targets []smr.NodeID           // the replicas that it names, except the majority of a partition
 	nodes   []smr.NodeID           // the replicas that it affects, unless it affects links
 	links   map[[2]smr.NodeID]bool // the links that it affects in either direction
+
+	unreachable map[string][]smr.NodeID // by the region of clients: the replicas that it cuts them off from
 }
 
 // recording holds the raw events of a run and the result that consbench computed from them.
@@ -287,6 +289,10 @@ func (r *recording) readFault(index int) fault {
 	if record.Action == "loss" && record.Amount == "100%" {
 		f.action = "cut"
 	}
+	if strings.Contains(record.Role, "region ") {
+		r.readRegionCut(&f, record.Role)
+		return f
+	}
 	var groups [][]smr.NodeID
 	for _, text := range strings.FieldsFunc(record.Target, func(c rune) bool { return c == '|' || c == '>' }) {
 		var group []smr.NodeID
@@ -314,6 +320,32 @@ func (r *recording) readFault(index int) fault {
 		}
 	}
 	return f
+}
+
+// readRegionCut finds the links of a fault between two sets of regions from its targets, such as "region {a,b} -> all".
+// The drawn topologies have one replica in each region.
+func (r *recording) readRegionCut(f *fault, targets string) {
+	homes := r.cfg.NodeRegions()
+	near, far, _ := strings.Cut(strings.Replace(targets, " -> ", " | ", 1), " | ")
+	regions := func(target, other string) []string {
+		isRest := !strings.HasPrefix(target, "region ")
+		return slices.DeleteFunc(slices.Clone(homes), func(name string) bool {
+			return isRest && strings.Contains(other, name) || !isRest && !strings.Contains(target, name)
+		})
+	}
+	node := func(region string) smr.NodeID { return smr.NodeID(slices.Index(homes, region) + 1) }
+	f.unreachable = map[string][]smr.NodeID{}
+	for _, a := range regions(near, far) {
+		for _, b := range regions(far, near) {
+			f.links[[2]smr.NodeID{node(a), node(b)}], f.links[[2]smr.NodeID{node(b), node(a)}] = true, true
+			f.unreachable[a], f.unreachable[b] = append(f.unreachable[a], node(b)), append(f.unreachable[b], node(a))
+		}
+	}
+	for _, region := range slices.Concat(regions(near, far), regions(far, near)) {
+		if f.action == "cut" || !r.serves(node(region), []fault{*f}) {
+			f.targets = append(f.targets, node(region))
+		}
+	}
 }
 
 func (r *recording) members() (all []smr.NodeID) {

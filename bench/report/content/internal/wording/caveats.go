@@ -59,7 +59,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.SeparateLinks:        SeparateLinks,
 	finding.MessageLoss:          "Whole messages are lost here. Packet loss can cost TCP far more; use --network sim, or --packets cubic with real TCP.",
 	finding.OnlyCubic:            "This models Linux's default TCP, CUBIC. BBR suffers much less from random loss; measure it with run --network tcp --packets bbr.",
-	finding.ConnectedClients:     "Faults affect only the links between replicas. The clients of an affected region still reach all other regions, so a real network failure can be much worse for them.",
+	finding.ConnectedClients:     "Only nodes are cut off here, and their clients still reach all regions. To cut off the clients too, name a region, as in --fault 'isolate region NAME at 5s'.",
 	finding.InstantRestarts:      "A simulated shutdown and start take no time here. To keep a node down, add a duration, as in --fault 'restart all in turn at 2s for 3s'.",
 	finding.HiddenByLightLoad:    "This load is too light to show the effect of --{setting}, because it stays below the capacity of every side. Use a higher --rate, or --clients max.",
 	finding.LiveOnlySetting:      "--gogc and --verify-all do not affect simulated time. Use --network tcp to see what they cost.",
