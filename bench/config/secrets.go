@@ -85,7 +85,7 @@ func AddSecrets(set *secret.Set, name, value string) {
 		for e := range strings.SplitSeq(value, ",") {
 			set.AddEndpoint(strings.TrimSpace(e))
 		}
-		if hasSplitLogin(strings.Split(value, ",")) {
+		if isOneURL := strings.Count(value, "://") == 1; isOneURL || hasSplitLogin(strings.Split(value, ",")) {
 			set.AddEndpoint(value)
 		}
 	case slices.Contains(commandSettings, name):

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/consbench/consbench/bench/support/secret"
 	"go.yaml.in/yaml/v4"
 
 	"github.com/consbench/consbench/bench/internal/described/protocol"
@@ -14,17 +15,43 @@ import (
 
 // Access holds the flags with which a user reaches a running cluster. Each field that is set overrides the description.
 type Access struct {
-	// CA, Cert and Key are the paths of PEM files. Each of them turns on TLS, and so do SkipVerify and TLS.
-	CA, Cert, Key   string
-	SkipVerify, TLS bool
+	// CA, Cert and Key are the paths of PEM files. Each of them turns on TLS, and so does SkipVerify.
+	CA, Cert, Key string
+	SkipVerify    bool
 
 	// User and Password apply to the protocol of the request write, except in requests with a login of their own.
 	User, Password string
+
+	// AllowsPlainLogin reports whether a password may go to an address without TLS. If it is nil, none may.
+	AllowsPlainLogin func(address string) bool
+
+	connection connectionString // of the endpoints
+}
+
+// adopt adds what the endpoints say. A left-over variable must not replace the login of a connection string, and a flag
+// must not be ignored, so the two have to agree.
+func (a *Access) adopt(c *connectionString) error {
+	a.connection = *c
+	if c.isMasked && a.User+a.Password == "" {
+		return fmt.Errorf("--endpoints: %s stands for a login that was not saved; replace it, or give the login with --user", secret.Mask)
+	}
+	if !agree(&a.User, c.User) || !agree(&a.Password, c.Password) {
+		return errors.New("--user: it or CONSBENCH_USER differs from the login in --endpoints; remove one of the two")
+	}
+	return nil
+}
+
+// loginFlag returns what a message calls the source of the login.
+func (a Access) loginFlag() string {
+	if a.connection.Password != "" {
+		return "the login in --endpoints"
+	}
+	return "--user"
 }
 
 // wantsTLS reports whether a flag turns on TLS.
 func (a Access) wantsTLS() bool {
-	return a.TLS || a.SkipVerify || a.CA != "" || a.Cert != "" || a.Key != ""
+	return a.SkipVerify || a.CA != "" || a.Cert != "" || a.Key != ""
 }
 
 // UnencryptedSecrets returns the addresses of running servers to which requests would send a password, an Authorization
@@ -68,6 +95,7 @@ func (d *Description) flags() Access {
 func (d *decoder) decodeAccess(top map[string]*yaml.Node) {
 	d.decodeTLS(top["tls"])
 	clients := protocolOf(top["write"])
+	d.clients = clients
 	d.decodeSQL(top["sql"], clients != nil && clients.IsSQL)
 	if flags := d.flags(); clients != nil && !clients.HasLogin && flags.User+flags.Password != "" {
 		d.flagErr = errors.Join(d.flagErr, fmt.Errorf("--user: %s has no login; remove the flag", clients.Title))
@@ -107,9 +135,9 @@ func (d *decoder) sectionLogin(keys map[string]*yaml.Node, path string, isOfClie
 		}
 		return d.fixed(keys[key], path+"."+key, protocol.Verbatim)
 	}
-	login := protocol.Login{
-		User: value("user", flags.User), Password: value("password", flags.Password), Database: value("database", ""),
-	}
+	login := flags.connection.Login
+	login.User, login.Password = value("user", flags.User), value("password", flags.Password)
+	login.Database, login.Settings = value("database", ""), slices.Clone(login.Settings)
 	d.addSecret(login.Password)
 	return login
 }
@@ -141,7 +169,11 @@ func (d *decoder) loginOf(r *request, keys map[string]*yaml.Node, path string) (
 	}
 	login.Password = cmp.Or(value("password"), login.Password)
 	login.Database = cmp.Or(value("database"), login.Database)
-	login.TLS = d.tlsFor(r.port)
+	if r.protocol == d.clients && (r.isSQL() || r.port == clientPort) {
+		login.Database = cmp.Or(d.flags().connection.Database, login.Database)
+	}
+	login.TLS = d.tlsFor(r)
+	login.TLSIsOptional = login.TLS != nil && d.tlsMode == protocol.TLSPreferred
 	d.addSecret(login.Password)
 	d.LacksSQLUser = d.LacksSQLUser || r.isSQL() && login.User == ""
 	return login
@@ -160,10 +192,13 @@ func (d *decoder) authorize(r *request, source *protocol.Source) {
 	}
 }
 
-// noteUnencrypted records the address of a request that would send a secret without TLS. usesVariable is set if the
-// request contains {env.NAME}.
+// noteUnencrypted records the address of a request that would send a secret without TLS. If TLS is optional, it
+// requires TLS instead, unless plain text is allowed. usesVariable is set if the request contains {env.NAME}.
 func (d *decoder) noteUnencrypted(r *request, usesVariable bool) {
 	hasSecret := usesVariable || r.hasCredentials || r.pool.login.Password != "" || r.section == loginSection
+	if allows := d.flags().AllowsPlainLogin; hasSecret && (allows == nil || !allows(r.pool.address)) {
+		r.pool.login.TLSIsOptional = false
+	}
 	if hasSecret && r.pool.login.TLS == nil && !slices.Contains(d.server.unencrypted, r.pool.address) {
 		d.server.unencrypted = append(d.server.unencrypted, r.pool.address)
 	}

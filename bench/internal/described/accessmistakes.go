@@ -32,6 +32,8 @@ func (f *Failure) explainTLS(ctx context.Context) string {
 	}
 	fix := "add the key tls with the authority of its certificate, as in tls: {ca: ca.crt}"
 	switch {
+	case d.flags().connection.TLSMode == protocol.TLSDisabled:
+		fix = "remove the option in --endpoints that turns it off"
 	case d.certificates != nil:
 		fix = "add " + r.port + " to tls.ports"
 	case d.access != nil:
@@ -73,8 +75,10 @@ func (f *Failure) explainHandshake(ctx context.Context) string {
 	case errors.Is(err, protocol.ErrNoTLS), isOtherProtocol && errors.Is(err, protocol.ErrNotSent),
 		errors.Is(err, protocol.ErrHandshake) && p.speaksPlainText(ctx):
 		fix := "remove the key tls, or list only the other ports under tls.ports"
-		if d.flags().wantsTLS() {
-			fix = "to connect without encryption, remove the flags for TLS and a scheme such as tls://"
+		if d.tlsMode == protocol.TLSPreferred {
+			fix = "on a trusted private network, add --insecure to send the login without it"
+		} else if d.flags().wantsTLS() || d.flags().connection.TLSMode > protocol.TLSPreferred {
+			fix = "to connect without encryption, remove the flags and the options for TLS, and a scheme such as tls://"
 		}
 		return fmt.Sprintf("has no TLS on %s; turn it on at the server, or %s", f.port(), fix)
 	}
@@ -89,6 +93,10 @@ func (f *Failure) explainCertificate(e *tls.CertificateVerificationError) string
 		names := slices.Clone(leaf.DNSNames)
 		for _, ip := range leaf.IPAddresses {
 			names = append(names, ip.String())
+		}
+		if len(names) == 0 && r.isSQL() && d.access != nil {
+			return "has a certificate without a subject alternative name, so its name cannot be verified; verify only its " +
+				"authority, with a URL that has sslmode=verify-ca for PostgreSQL, or ssl-mode=VERIFY_CA for MySQL"
 		}
 		if len(names) == 0 {
 			return "has a certificate without a subject alternative name, so its name cannot be verified; " +
@@ -121,7 +129,7 @@ func (f *Failure) explainLogin() string {
 	a, d := f.answer, f.server.Description
 	r, cause := a.request, a.cause()
 	hasLogin := r.pool.login.HasCredentials() || r.hasCredentials
-	keys := d.fix("user and password under "+r.protocol.Key, "--user")
+	keys := d.fix("user and password under "+r.protocol.Key, d.flags().loginFlag())
 	switch {
 	case strings.Contains(a.rawText(), etcdRejectsCommonName):
 		return "rejects a client certificate with a common name, as the HTTP gateway of etcd does if it requires a login; " +
@@ -130,6 +138,8 @@ func (f *Failure) explainLogin() string {
 		return "answers the login without a token; correct http.login.token"
 	case cause.WrongLogin && r.isSQL():
 		return "rejects the login; " + d.sqlLoginAdvice(cause)
+	case cause.WrongLogin && r.pool.login.Database != "" && r.pool.login.Database != "0":
+		return "rejects the login or the database; correct " + keys + ", or the database in the address"
 	case cause.WrongLogin || cause.NeedsLogin && hasLogin:
 		return "rejects the login; correct " + keys + ", or leave that out if this port needs no login"
 	case cause.NeedsLogin:
@@ -146,7 +156,7 @@ func (f *Failure) explainLogin() string {
 func (d *Description) sqlLoginAdvice(cause protocol.Cause) string {
 	advice := "correct user, password, database or settings under sql, or let the server allow them"
 	if d.access != nil {
-		advice = "correct " + d.fix("the keys under sql", "--user or the database in the address")
+		advice = "correct " + d.fix("the keys under sql", d.flags().loginFlag()+" or the database in the address")
 	}
 	if cause.MayNeedCertificate {
 		advice += "; if the account requires a client certificate, check " + d.fix("tls.cert", "--cert")

@@ -30,6 +30,7 @@
 //	trial.go        waiting for the cluster, and trying each request before the load
 //	survival.go     asking a server that should be down
 //	endpoints.go    the addresses of a cluster that is already running
+//	connectionstring.go their logins and options
 //	running.go      the descriptions of such clusters
 //	builtin.go      those that are part of the program
 //	preflight.go    the requests that show whether a run would harm such a cluster
@@ -49,6 +50,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/child"
@@ -96,8 +98,10 @@ type Description struct {
 	text       []byte
 	hidden     *secret.Set // see [Description.Redact]
 
-	access       *Access     // nil for servers that consbench starts
-	certificates *tls.Config // nil without TLS
+	access       *Access            // nil for servers that consbench starts
+	certificates *tls.Config        // nil without TLS
+	tlsMode      protocol.TLSMode   // of the certificates
+	clients      *protocol.Protocol // of the request write
 }
 
 // Load reads a description. Its error joins one [strictyaml.Error] per mistake.
@@ -218,7 +222,7 @@ func (d *Description) Server(l *Layout, id smr.NodeID) (*Server, error) {
 // decoderFor returns a decoder that reads the file again, for one node.
 func (d *Description) decoderFor(l *Layout, id smr.NodeID) *decoder {
 	decoder := newDecoder(d.Path, d.text, l, id)
-	decoder.access, decoder.certificates = d.access, d.certificates
+	decoder.access, decoder.certificates, decoder.tlsMode = d.access, d.certificates, d.tlsMode
 	decoder.server.Description = d
 	return decoder
 }

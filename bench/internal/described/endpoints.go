@@ -1,53 +1,52 @@
 package described
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
+	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 // Endpoint is a node of a running cluster, or an address that stands for the whole cluster. It is written as
-// [NAME=][SCHEME://]HOST:PORT[/DATABASE][/PORTNAME=PORT...].
+// [NAME=][SCHEME://[LOGIN@]]HOST:PORT[/DATABASE][/PORTNAME=PORT...][?OPTIONS]. A connection string with several hosts
+// is a list of these.
 type Endpoint struct {
-	Name     string            // by default its address
-	Host     string            // a name or an IP address
-	Ports    map[string]string // the addresses of its ports, by their names in the description
-	Database string            // empty if the description decides
-	TLS      bool              // its scheme asks for TLS
+	Name  string            // by default its address
+	Host  string            // a name or an IP address
+	Ports map[string]string // the addresses of its ports, by their names in the description
+
+	connection *connectionString // all endpoints of a list share it
 }
 
 // Address returns the address of the port for clients.
 func (e Endpoint) Address() string { return e.Ports[clientPort] }
 
-// schemes says for each scheme of an endpoint whether it asks for TLS.
-var schemes = func() map[string]bool {
-	all := map[string]bool{"tls": true, "tcp": false}
-	for _, p := range protocols {
-		maps.Copy(all, p.Schemes)
-	}
-	return all
-}()
-
 var (
 	namedEndpoint = regexp.MustCompile(`^(\w[\w.-]*)=(.*)$`)
 	validHost     = regexp.MustCompile(`^[\w:][\w.:-]*$`) // A command must not take it for an option.
+
+	// optionInLogin matches the text before an @ that may belong to the value of an option.
+	optionInLogin = regexp.MustCompile(`\?[\w-]+=`)
 )
 
 // ParseEndpoints reads the value of --endpoints. Its errors quote no entry, because an invalid one may contain a password.
+//
+// The parsers of the drivers are not used. That of pgx also reads variables, password files and certificates, and that of
+// MySQL knows no URL.
 func ParseEndpoints(texts []string) (all []Endpoint, _ error) {
-	if slices.ContainsFunc(texts, func(text string) bool { return strings.ContainsAny(text, "@?") }) {
-		return nil, errors.New("an address cannot have a login or options; give only HOST:PORT[/DATABASE], " +
-			"the login with --user NAME:PASSWORD, and the authority for TLS with --cacert")
-	}
+	shared := &connectionString{query: map[string]option{}}
 	for i, text := range texts {
-		e, err := parseEndpoint(strings.TrimSpace(text))
+		if i+1 < len(texts) && continues(text, texts[i+1:]) {
+			return nil, errors.New("a password or an option seems to contain a comma; write that as %2C")
+		}
+		e, err := parseEndpoint(strings.TrimSpace(text), shared)
 		if err != nil {
 			return nil, fmt.Errorf("entry %d %w", i+1, err)
 		}
@@ -56,58 +55,66 @@ func ParseEndpoints(texts []string) (all []Endpoint, _ error) {
 		}
 		all = append(all, e)
 	}
-	return all, shareOptions(all)
+	return all, shared.applyOptions()
 }
 
-func parseEndpoint(text string) (e Endpoint, err error) {
+// continues reports whether the following entries seem to be the rest of an entry's login or of its last option.
+func continues(entry string, following []string) bool {
+	_, _, address := secret.Split(entry)
+	isBare := func(text string) bool { return !strings.Contains(text, "://") }
+	endsLogin := func(text string) bool {
+		_, login, _ := secret.Split(text)
+		return isBare(text) && login != "" && !optionInLogin.MatchString(login)
+	}
+	return strings.Contains(address, "?") && isBare(following[0]) || slices.ContainsFunc(following, endsLogin)
+}
+
+// parseEndpoint reads one entry, and adds what it says about the whole cluster to shared.
+func parseEndpoint(text string, shared *connectionString) (e Endpoint, _ error) {
+	e.connection = shared
 	if named := namedEndpoint.FindStringSubmatch(text); named != nil {
 		e.Name, text = named[1], named[2]
 	}
-	if scheme, rest, hasScheme := strings.Cut(text, "://"); hasScheme {
-		usesTLS, isKnown := schemes[scheme]
-		if !isKnown {
-			return e, errors.New("has an unknown scheme; use HOST:PORT, or tls://HOST:PORT for TLS")
-		}
-		e.TLS, text = usesTLS, rest
+	scheme, login, rest := secret.Split(strings.TrimPrefix(text, "jdbc:"))
+	if optionInLogin.MatchString(login) {
+		return e, errors.New("has an @ in an option, or a ? in its password; write those as %40 and %3F")
 	}
-	parts := strings.Split(strings.TrimSuffix(text, "/"), "/")
-	host, port, err := net.SplitHostPort(parts[0])
-	if err != nil || !validHost.MatchString(host) || !isPort(port) {
-		return e, errors.New("is not HOST:PORT; give both, as in db.example:5432, and a login with --user")
+	if login != "" && scheme == "" {
+		return e, errNoAddress
 	}
-	e.Host, e.Ports = host, map[string]string{clientPort: net.JoinHostPort(host, port)}
-	if e.Name == "" {
-		e.Name = e.Address()
+	if err := cmp.Or(shared.addScheme(scheme), shared.addLogin(login)); err != nil {
+		return e, err
 	}
-	for _, part := range parts[1:] {
+	u, err := url.Parse("//" + rest)
+	if err != nil || strings.Contains(rest, "#") {
+		return e, errNoAddress
+	}
+	port := u.Port()
+	if port == "" && shared.protocol != nil {
+		port = shared.protocol.DefaultPort
+	}
+	if e.Host = u.Hostname(); !validHost.MatchString(e.Host) || !isPort(port) {
+		return e, errNoAddress
+	}
+	e.Ports = map[string]string{clientPort: net.JoinHostPort(e.Host, port)}
+	e.Name = cmp.Or(e.Name, e.Address())
+	for part := range strings.FieldsFuncSeq(u.Path, func(r rune) bool { return r == '/' }) {
 		name, number, isNamedPort := strings.Cut(part, "=")
 		switch {
 		case isNamedPort && validName.MatchString(name) && isPort(number) && e.Ports[name] == "":
-			e.Ports[name] = net.JoinHostPort(host, number)
-		case !isNamedPort && part != "" && e.Database == "":
-			e.Database = part
-		default:
+			e.Ports[name] = net.JoinHostPort(e.Host, number)
+		case isNamedPort:
 			return e, errors.New("has an invalid part after its port; add one database, as in /app, or a further port, as in /api=8008")
+		case !agree(&shared.Database, part):
+			return e, errors.New("names a second database; give only one")
 		}
 	}
-	return e, nil
+	return e, shared.addQuery(u.RawQuery)
 }
+
+var errNoAddress = errors.New("is neither HOST:PORT nor a URL such as postgresql://NAME:PASSWORD@db.example:5432/app")
 
 func isPort(text string) bool {
 	number, err := strconv.ParseUint(text, 10, 16)
 	return err == nil && number > 0
-}
-
-// shareOptions gives all endpoints the database and the use of TLS that one of them has.
-func shareOptions(all []Endpoint) error {
-	databases := lists.Distinct(all, func(e Endpoint) string { return e.Database })
-	databases = slices.DeleteFunc(databases, func(name string) bool { return name == "" })
-	if len(databases) > 1 {
-		return errors.New("the addresses name different databases; give only one")
-	}
-	usesTLS := slices.ContainsFunc(all, func(e Endpoint) bool { return e.TLS })
-	for i := range all {
-		all[i].Database, all[i].TLS = strings.Join(databases, ""), usesTLS
-	}
-	return nil
 }

@@ -110,7 +110,9 @@ func (l *Layout) adaptToRunning(values map[string]string, id smr.NodeID) {
 // LoadRunning reads the description of the running servers at some endpoints. name is that of a built-in description, or
 // a path. One address may lead to another node at any time, so its status and its membership are not used.
 func LoadRunning(name string, endpoints []Endpoint, access Access) (d *Description, err error) {
-	access.TLS = access.TLS || endpoints[0].TLS
+	if err := access.adopt(endpoints[0].connection); err != nil {
+		return nil, err
+	}
 	if text := Builtin(name); text != nil {
 		d, err = parseWith(name, text, &access)
 	} else {
@@ -148,10 +150,14 @@ func (d *Description) CheckEndpoints(endpoints []Endpoint) error {
 		}
 	}
 	first := endpoints[0]
-	if first.Database != "" && !d.UsesSQL {
-		return fmt.Errorf("%s has no SQL database; remove /%s from the address", d.Path, first.Database)
+	scheme, database := first.connection.protocol, first.connection.Database
+	if scheme != nil && scheme != d.clients && (scheme.HasDatabases || d.isBuiltin()) {
+		return fmt.Errorf("the scheme is that of %s, but %s uses %s; correct it or --server", scheme.Title, d.Path, d.clients.Title)
 	}
-	if d.isBuiltin() && d.Path == "mysql" && first.Database == "" {
+	if database != "" && !d.clients.HasDatabases {
+		return fmt.Errorf("%s has no databases; remove the path from the address", d.Path)
+	}
+	if d.isBuiltin() && d.Path == "mysql" && database == "" {
 		return fmt.Errorf("MySQL needs a database for the table of the run; add yours to the address, as in %s/app", first.Address())
 	}
 	return nil

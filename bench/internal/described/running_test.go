@@ -19,13 +19,19 @@ func TestParseEndpoints(t *testing.T) {
 	if first.Name != "pg-0" || first.Host != "a.test" || !maps.Equal(first.Ports, map[string]string{"client": "a.test:5432", "api": "a.test:8008"}) {
 		t.Errorf("the first endpoint is %+v", first)
 	}
-	if second.Name != "[::1]:5433" || second.Host != "::1" || second.Database != "app" || !second.TLS {
+	if second.Name != "[::1]:5433" || second.Host != "::1" || second.connection.Database != "app" ||
+		second.connection.TLSMode != protocol.TLSVerifyFull {
 		t.Errorf("the second endpoint is %+v", second)
 	}
 	for _, text := range []string{
 		"a.test", ":1", "a.test:0", "-oOption:1", "a b:1", "ftp://a.test:1", "a.test:1/x/y", "a.test:1/client=2", "a.test:1,a.test:1",
-		"x=a.test:1,x=b.test:1", "a.test:1/x,b.test:1/y", "postgres://me:hunter2@a.test:1", "a.test:1/x?password=hunter2",
+		"x=a.test:1,x=b.test:1", "a.test:1/x,b.test:1/y", "me:hunter2@a.test:1", "a.test:1/x?password=hunter2",
 		"a.test:1,password=hunter2", "Host=a.test;Password=hunter2", "a.test:1/x;password=hunter2", "me:hunter2",
+		"postgres://me:1,hunter2@a.test", "postgres://me:a@b,hunter2@a.test", "postgres://a.test?password=x,hunter2",
+		"postgres://a.test?password=x&hunter2", "postgres://a.test?password=hunter2@x", "postgres://me:hunter2%@a.test",
+		"postgres://a.test?sslmode=hunter2", "postgres://a.test?host=b.test", "postgres://a.test?target_session_attrs=standby",
+		"postgres://a.test,mysql://b.test", "redis://:hunter2@a.test,redis://:other@b.test", "redis+sentinel://a.test",
+		"postgres://a.test?sslmode=require,postgres://b.test?sslmode=disable", "https://a.test", "mysql://a.test/x#hunter2",
 	} {
 		if _, err := ParseEndpoints(strings.Split(text, ",")); err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: the error is %v", text, err)

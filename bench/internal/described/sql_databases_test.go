@@ -85,7 +85,7 @@ func testCommonOutcomes(t *testing.T, db *database, requests string) {
 	if f, ok := err.(*Failure); !ok || f.Passing || !strings.Contains(f.What, "rejects the login") {
 		t.Errorf("a wrong password gives the error %v", err)
 	}
-	encrypted := certificates("").server(t, s.Description.Text(), &Access{TLS: true}, at(db.address))
+	encrypted := certificates("").server(t, s.Description.Text(), &Access{SkipVerify: true}, at(db.address))
 	expectMistake(t, encrypted, "has no TLS on {client}")
 }
 

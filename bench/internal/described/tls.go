@@ -24,8 +24,9 @@ const maxPEMFile = 4 << 20
 
 // tlsSection is what the section tls says about one node.
 type tlsSection struct {
-	serverName string   // by default the host of the address
-	ports      []string // nil stands for all
+	serverName  string   // by default the host of the address
+	ports       []string // nil stands for all
+	isOnlyOfSQL bool     // only the connection string of a database has asked for TLS
 }
 
 // decodeTLS reads the section tls, and applies the flags to it. n is nil if it is missing.
@@ -39,9 +40,69 @@ func (d *decoder) decodeTLS(n *yaml.Node) {
 	}
 	d.tls.serverName = d.fixed(keys["server-name"], "tls.server-name", protocol.Verbatim)
 	d.tls.ports = d.portNames(keys["ports"], "tls.ports")
-	if isOn && d.certificates == nil { // The files are read once for all nodes.
-		d.certificates = d.loadCertificates(keys)
+	given := d.flags().connection
+	if isOn && given.TLSMode == protocol.TLSDisabled {
+		d.flagErr = errors.New("--endpoints: an option turns off TLS, but a flag or the description turns it on; remove one of the two")
 	}
+	d.tls.isOnlyOfSQL = !isOn && given.protocol != nil && given.protocol.IsSQL
+	wantsTLS := isOn || given.TLSMode >= protocol.TLSPreferred || given.TLSMode == protocol.TLSUnstated && given.CA+given.Cert != ""
+	if wantsTLS && d.certificates == nil { // The files are read once for all nodes.
+		d.certificates = d.loadCertificates(keys)
+		d.tlsMode = d.chooseTLSMode(keys, isOn)
+		applyTLSMode(d.certificates, d.tlsMode)
+	}
+}
+
+// chooseTLSMode is called when the certificates have been read. isOn is set if a flag or the file asks for TLS.
+// The result is [protocol.TLSRequired] only if the server is not verified.
+func (d *decoder) chooseTLSMode(keys map[string]*yaml.Node, isOn bool) protocol.TLSMode {
+	flags := d.flags()
+	mode, hasAuthority := flags.connection.TLSMode, d.certificates.RootCAs != nil
+	fileSkips := d.choice(keys["verify"], "tls.verify", "true", "false") == "false" && flags.CA+flags.connection.CA == ""
+	switch {
+	case flags.SkipVerify, fileSkips:
+		return protocol.TLSRequired
+	case mode == protocol.TLSUnstated, mode == protocol.TLSPreferred && isOn:
+		return protocol.TLSVerifyFull
+	case mode == protocol.TLSVerifyCA && !hasAuthority: // Anybody can get a certificate from a public authority.
+		d.flagErr = errors.Join(d.flagErr, errors.New("--cacert: is required, because --endpoints asks to verify only the "+
+			"authority of the server's certificate; give the file of that authority"))
+	case hasAuthority:
+		return max(mode, protocol.TLSVerifyCA)
+	}
+	return mode
+}
+
+// applyTLSMode makes a configuration verify as much as the mode says.
+func applyTLSMode(config *tls.Config, mode protocol.TLSMode) {
+	config.InsecureSkipVerify = mode != protocol.TLSVerifyFull
+	if mode != protocol.TLSVerifyCA {
+		return
+	}
+	config.VerifyConnection = func(state tls.ConnectionState) error {
+		chain := state.PeerCertificates
+		options := x509.VerifyOptions{Roots: config.RootCAs, Intermediates: x509.NewCertPool()}
+		for _, intermediate := range chain[1:] {
+			options.Intermediates.AddCert(intermediate)
+		}
+		if _, err := chain[0].Verify(options); err != nil {
+			return &tls.CertificateVerificationError{UnverifiedCertificates: chain, Err: err}
+		}
+		return nil
+	}
+}
+
+// Unverified says in which way TLS did not verify the servers. It returns "" without TLS, or if it did verify them.
+func (d *Description) Unverified() string {
+	switch d.tlsMode {
+	case protocol.TLSPreferred:
+		return "the servers were not verified, and TLS was used only if they offered it"
+	case protocol.TLSRequired:
+		return "the connections had TLS, but the servers were not verified"
+	case protocol.TLSVerifyCA:
+		return "the authority of the servers' certificates was verified, but not their names"
+	}
+	return ""
 }
 
 // pemFile is a file that a flag or a key of the section tls names. Its path is empty if neither does.
@@ -51,10 +112,13 @@ type pemFile struct {
 	node      *yaml.Node // nil unless the key has named it
 }
 
-// choosePEM returns the file of a flag if that is set, and otherwise the file of a key.
-func (d *decoder) choosePEM(keys map[string]*yaml.Node, key, flag, flagValue string) pemFile {
+// choosePEM returns the file of a flag if that is set, or else that of the connection string, or else that of a key.
+func (d *decoder) choosePEM(keys map[string]*yaml.Node, key, flag, flagValue, optionValue string) pemFile {
 	if flagValue != "" {
 		return pemFile{path: flagValue, flag: flag}
+	}
+	if optionValue != "" {
+		return pemFile{path: optionValue, flag: "--endpoints"}
 	}
 	f := pemFile{key: "tls." + key, node: keys[key]}
 	if f.path = d.fixed(f.node, f.key, protocol.Verbatim); f.path != "" && !filepath.IsAbs(f.path) {
@@ -92,16 +156,15 @@ func (d *decoder) readPEM(f pemFile) []byte {
 
 // loadCertificates returns the part of the configuration that all nodes share.
 func (d *decoder) loadCertificates(keys map[string]*yaml.Node) *tls.Config {
-	flags := d.flags()
-	skipsVerification := d.choice(keys["verify"], "tls.verify", "true", "false") == "false" && flags.CA == ""
-	config := &tls.Config{InsecureSkipVerify: skipsVerification || flags.SkipVerify}
-	if ca := d.choosePEM(keys, "ca", "--cacert", flags.CA); ca.path != "" {
+	flags, config := d.flags(), new(tls.Config)
+	if ca := d.choosePEM(keys, "ca", "--cacert", flags.CA, flags.connection.CA); ca.path != "" {
 		config.RootCAs = x509.NewCertPool()
 		if text := d.readPEM(ca); text != nil && !config.RootCAs.AppendCertsFromPEM(text) {
 			d.reject(ca, "contains no certificate")
 		}
 	}
-	cert, key := d.choosePEM(keys, "cert", "--cert", flags.Cert), d.choosePEM(keys, "key", "--key", flags.Key)
+	cert := d.choosePEM(keys, "cert", "--cert", flags.Cert, flags.connection.Cert)
+	key := d.choosePEM(keys, "key", "--key", flags.Key, flags.connection.Key)
 	if cert.path == "" && key.path != "" {
 		d.reject(key, "needs its certificate; add "+d.fix("tls.cert", "--cert"))
 	} else if cert.path != "" {
@@ -145,12 +208,12 @@ func (d *Description) fix(key, flag string) string {
 	return flag + " (or " + key + " in the description)"
 }
 
-// tlsFor returns the configuration for a port of the node, or nil if that port has no TLS.
-func (d *decoder) tlsFor(port string) *tls.Config {
-	if d.certificates == nil || !covers(d.tls.ports, port) {
+// tlsFor returns the configuration for a request whose port is known, or nil if it has no TLS.
+func (d *decoder) tlsFor(r *request) *tls.Config {
+	if d.certificates == nil || !covers(d.tls.ports, r.port) || d.tls.isOnlyOfSQL && !r.isSQL() {
 		return nil
 	}
-	host, _, _ := net.SplitHostPort(d.layout.Listen(d.server.ID, port)) // Dialing reports an invalid address.
+	host, _, _ := net.SplitHostPort(d.layout.Listen(d.server.ID, r.port)) // Dialing reports an invalid address.
 	config := d.certificates.Clone()
 	config.ServerName = cmp.Or(d.tls.serverName, host)
 	return config

@@ -70,8 +70,8 @@ func (v *Visit) admit(s *Server) {
 		s.status, s.joined = nil, nil
 	}
 	for _, p := range s.pools {
-		p.connectLimit, p.login.MayBePooled = connectLimit, true
-		p.login.Database = cmp.Or(v.Endpoints[0].Database, p.login.Database)
+		p.connectLimit = cmp.Or(v.Endpoints[0].connection.ConnectTimeout, connectLimit)
+		p.login.MayBePooled = true
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()

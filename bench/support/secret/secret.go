@@ -83,8 +83,14 @@ func (s *Set) AddLogin(login string) {
 	}
 }
 
-// AddEndpoint adds the user information of a server address.
+// secretOption matches an option of an address that holds a secret. Unlike in a text, only the next option ends it.
+var secretOption = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`([?&][\w-]*` + names + `=)([^&]+)`) })
+
+// AddEndpoint adds the user information of a server address, and the secrets in its options.
 func (s *Set) AddEndpoint(endpoint string) {
+	for _, match := range secretOption().FindAllStringSubmatch(endpoint, -1) {
+		s.Add(match[2])
+	}
 	_, login, _ := Split(endpoint)
 	if login == "" {
 		return
@@ -208,7 +214,7 @@ func Endpoint(endpoint string) string {
 	if scheme, login, address := Split(endpoint); login != "" {
 		endpoint = scheme + Mask + "@" + address
 	}
-	return new(Set).Redact(endpoint)
+	return new(Set).Redact(secretOption().ReplaceAllString(endpoint, "${1}"+Mask))
 }
 
 // WithoutLogin returns a server address without its user information and query.

@@ -28,8 +28,13 @@ type Protocol struct {
 	// The caller closes the socket after an error.
 	Connect func(context.Context, *Socket, *Login) (Session, error)
 
-	// Schemes has the schemes that an address of --endpoints may begin with, and says whether each asks for TLS.
-	Schemes map[string]bool
+	// Schemes has the schemes that an address of --endpoints may begin with, and the use of TLS that each implies.
+	// DefaultPort is the port of such an address if it has none.
+	Schemes     map[string]TLSMode
+	DefaultPort string
+
+	// Options has the options that such an address may have, by their names in lower case and without - and _.
+	Options map[string]Option
 
 	// Greeting is a harmless request that needs no login, and a reply to it begins with one of the bytes in FirstBytes.
 	// They show that a port has no TLS if its server does not react to a handshake.
@@ -38,6 +43,9 @@ type Protocol struct {
 	// HasLogin is set if Connect or Compile uses the user and the password. Unless the protocol is SQL, a description
 	// gives them in a section that is named after Key.
 	HasLogin bool
+
+	// HasDatabases is set if Connect uses [Login.Database].
+	HasDatabases bool
 
 	// HasTokens is set if the session sends [Call.Token]. The section of its login then has the key login.
 	HasTokens bool
@@ -79,7 +87,10 @@ type Login struct {
 	User, Password string
 	Database       string // by default the server's choice
 	Settings       []Setting
-	TLS            *tls.Config // nil for plain text; otherwise the server must accept TLS
+	TLS            *tls.Config // nil for plain text
+
+	TLSIsOptional       bool // the session may use plain text if the server has no TLS; only for SQL
+	NeedsChannelBinding bool // the login must be tied to the TLS connection; only for PostgreSQL
 
 	// MayBePooled says that a pooler may give each request another session of the server, and share those sessions
 	// with other clients.
@@ -88,6 +99,11 @@ type Login struct {
 
 // HasCredentials reports whether the login has a user or a password.
 func (l *Login) HasCredentials() bool { return l.User != "" || l.Password != "" }
+
+// VerifiesServer reports whether the session has TLS, and checks the server's certificate.
+func (l *Login) VerifiesServer() bool {
+	return l.TLS != nil && (!l.TLS.InsecureSkipVerify || l.TLS.VerifyConnection != nil)
+}
 
 // Setting is the value of a session variable.
 type Setting struct{ Name, Value string }

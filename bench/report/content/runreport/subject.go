@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -35,7 +36,7 @@ func measuredCluster(c *config.Config, r *result.Run) string {
 	simulated := r.Network == config.NetworkSim
 	switch isProgram := r.Protocol == smr.ExecName; {
 	case c.ProgramHas(capability.Drills) && r.Nodes == 1:
-		return "The cluster at " + c.Endpoints[0]
+		return "The cluster at " + secret.WithoutLogin(c.Endpoints[0])
 	case c.ProgramHas(capability.Drills):
 		return count + " running servers, described in " + name + ","
 	case isProgram && c.IsDescribed():

@@ -40,6 +40,7 @@ func RunningOf(c *config.Config) *Running {
 	s, plan := &c.Service, c.PlannedWrites()
 	r := &Running{Pace: c.Pace(), NoFailover: c.NoFailover, addresses: c.Endpoints, config: c}
 	r.access = described.Access{CA: s.CACert, Cert: s.Cert, Key: s.Key, SkipVerify: s.SkipVerify}
+	r.access.AllowsPlainLogin = func(address string) bool { return config.IsLocalHost(address) || c.AllowsPlainLogin() }
 	r.access.User, r.access.Password, _ = strings.Cut(s.User, ":")
 	r.Plan = fmt.Sprintf("it writes up to about %s to %s keys", plan.Size(), workload.Count(plan.Keys))
 	if c.AllowLostWrites {

@@ -58,7 +58,7 @@ func loginError(err error, login *protocol.Login) error {
 	converted := serverError(e)
 	cause := &converted.Cause
 	cause.WrongLogin = sqlclient.IsWrongLogin(string(e.SQLState[:]))
-	cause.MayNeedCertificate = cause.WrongLogin && login.TLS != nil
+	cause.MayNeedCertificate = cause.WrongLogin && login.TLS != nil && !login.TLSIsOptional
 	switch e.Number {
 	case accessDenied:
 		cause.MayNeedTLS = true

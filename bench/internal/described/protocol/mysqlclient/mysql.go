@@ -25,8 +25,27 @@ var Protocol = &protocol.Protocol{
 	Key: "mysql", Title: "MySQL's protocol",
 	Schema:  map[string]string{"mysql": sqlclient.Schema},
 	Compile: compile, Connect: connect,
-	Schemes:  map[string]bool{"mysql": false},
-	HasLogin: true, IsSQL: true,
+	Schemes:     map[string]protocol.TLSMode{"mysql": protocol.TLSPreferred, "mariadb": protocol.TLSPreferred},
+	DefaultPort: "3306", Options: options,
+	HasLogin: true, HasDatabases: true, IsSQL: true,
+}
+
+// options are those of MySQL's own clients, and the most common ones of JDBC and of the driver for Go.
+var options = map[string]protocol.Option{
+	"user": protocol.UserOption, "password": protocol.PasswordOption,
+	"sslca": protocol.CAOption, "sslcert": protocol.CertOption, "sslkey": protocol.KeyOption,
+	"sslmode": protocol.ModeOption(map[string]protocol.TLSMode{
+		"disabled": protocol.TLSDisabled, "preferred": protocol.TLSPreferred, "required": protocol.TLSRequired,
+		"verify_ca": protocol.TLSVerifyCA, "verify_identity": protocol.TLSVerifyFull,
+	}),
+	"tls": protocol.ModeOption(map[string]protocol.TLSMode{
+		"false": protocol.TLSDisabled, "preferred": protocol.TLSPreferred, "skip-verify": protocol.TLSRequired,
+		"true": protocol.TLSVerifyFull,
+	}),
+
+	"charset": protocol.Harmless, "collation": protocol.Harmless, "characterencoding": protocol.Harmless,
+	"useunicode": protocol.Harmless, "parsetime": protocol.Harmless, "loc": protocol.Harmless,
+	"servertimezone": protocol.Harmless,
 }
 
 func compile(s protocol.Source) protocol.Message {
@@ -136,7 +155,7 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 	config.User, config.Passwd, config.DBName = cmp.Or(login.User, "root"), login.Password, login.Database
 	config.Net, config.Addr, config.DialFunc = "tcp", socket.RemoteAddr().String(), sqlclient.DialOnce(socket)
 	logged := new(firstError)
-	config.Logger, config.TLS = logged, login.TLS
+	config.Logger, config.TLS, config.AllowFallbackToPlaintext = logged, login.TLS, login.TLSIsOptional
 	config.ClientFoundRows = true // Otherwise an update to the same value would seem to have matched no row.
 	config.Params = map[string]string{}
 	for _, s := range login.Settings {

@@ -57,6 +57,9 @@ var poolerRejection = regexp.MustCompile(
 func loginError(err error, login *protocol.Login) error {
 	const invalidAuthorization, tooManyConnections, undefinedObject, cannotChange = "28000", "53300", "42704", "55P02"
 	e, ok := errors.AsType[*pgconn.PgError](err)
+	if !ok && login.NeedsChannelBinding && strings.Contains(err.Error(), "channel") { // pgx does not export these errors.
+		return &protocol.ServerError{Text: err.Error(), Cause: protocol.Cause{WrongLogin: true}}
+	}
 	if !ok {
 		return statementError(err)
 	}

@@ -5,12 +5,16 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/tls"
+	"errors"
+	"io"
 	"net"
 	"os"
 	"strconv"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/described/protocol/sqlclient"
@@ -22,8 +26,9 @@ var Protocol = &protocol.Protocol{
 	Key: "postgres", Title: "PostgreSQL's protocol",
 	Schema:  map[string]string{"postgres": sqlclient.Schema},
 	Compile: compile, Connect: connect,
-	Schemes:  map[string]bool{"postgres": false, "postgresql": false},
-	HasLogin: true, IsSQL: true,
+	Schemes:     map[string]protocol.TLSMode{"postgres": protocol.TLSPreferred, "postgresql": protocol.TLSPreferred},
+	DefaultPort: "5432", Options: options,
+	HasLogin: true, HasDatabases: true, IsSQL: true,
 }
 
 func compile(s protocol.Source) protocol.Message {
@@ -68,20 +73,48 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 	config.User, config.Password, config.Database = cmp.Or(login.User, "postgres"), login.Password, login.Database
 	config.Port = uint16(socket.RemoteAddr().(*net.TCPAddr).Port) // Only the text of an error uses it.
 	config.DialFunc, config.OnNotice = sqlclient.DialOnce(socket), c.noticed
-	config.TLSConfig, config.Fallbacks = login.TLS, nil
+	config.Fallbacks = nil
+	if login.NeedsChannelBinding {
+		config.ChannelBinding = "require"
+	}
 	config.MaxProtocolMessageBodyLen = protocol.MaxReply
 	for _, s := range login.Settings {
 		config.RuntimeParams[s.Name] = s.Value
 	}
 	var err error
-	c.conn, err = pgconn.ConnectConfig(ctx, config)
-	if err != nil && strings.HasSuffix(err.Error(), "server refused TLS connection") { // pgx does not export this error.
-		return nil, protocol.ErrNoTLS
+	if config.TLSConfig, err = negotiateTLS(socket, login); err != nil {
+		return nil, err
 	}
-	if err != nil {
+	config.SSLNegotiation = "direct" // pgx then begins with the handshake.
+	if c.conn, err = pgconn.ConnectConfig(ctx, config); err != nil {
 		return nil, loginError(err, login)
 	}
 	return &sqlclient.Session{Conn: c, Socket: s}, nil
+}
+
+// negotiateTLS asks the server for TLS if the login has it, and returns the configuration to use, or nil. pgx would need
+// a second connection to go on without TLS.
+func negotiateTLS(socket net.Conn, login *protocol.Login) (*tls.Config, error) {
+	if login.TLS == nil {
+		return nil, nil
+	}
+	request, _ := new(pgproto3.SSLRequest).Encode(nil) // It cannot fail.
+	if _, err := socket.Write(request); err != nil {
+		return nil, err
+	}
+	answer := make([]byte, 1)
+	_, err := io.ReadFull(socket, answer)
+	switch {
+	case err != nil:
+		return nil, err
+	case answer[0] == 'S':
+		return login.TLS, nil
+	case answer[0] != 'N':
+		return nil, errors.New("the server neither accepted nor declined TLS")
+	case !login.TLSIsOptional:
+		return nil, protocol.ErrNoTLS
+	}
+	return nil, nil
 }
 
 // noticed recognizes the warning by its source, because its text may be translated.

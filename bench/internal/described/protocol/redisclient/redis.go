@@ -19,9 +19,21 @@ var Protocol = &protocol.Protocol{
 		"redis": `{"description": "A Redis command, as words or as a list of arguments.", ` + protocol.WordsSchema + `}`,
 	},
 	Compile: compile, Connect: connect,
-	Schemes:  map[string]bool{"redis": false, "rediss": true},
+	Schemes:     map[string]protocol.TLSMode{"redis": protocol.TLSUnstated, "rediss": protocol.TLSVerifyFull},
+	DefaultPort: "6379", Options: options,
 	Greeting: "PING\r\n", FirstBytes: "+-",
-	HasLogin: true, NamesShards: true,
+	HasLogin: true, HasDatabases: true, NamesShards: true,
+}
+
+// options are those of redis-py, whose URLs other drivers follow.
+var options = map[string]protocol.Option{
+	"username": protocol.UserOption, "password": protocol.PasswordOption,
+	"sslcacerts": protocol.CAOption, "sslcertfile": protocol.CertOption, "sslkeyfile": protocol.KeyOption,
+	"sslcertreqs": protocol.ModeOption(map[string]protocol.TLSMode{
+		"none": protocol.TLSRequired, "cert_none": protocol.TLSRequired,
+		"required": protocol.TLSVerifyFull, "cert_required": protocol.TLSVerifyFull,
+	}),
+	"clientname": protocol.Harmless, "decoderesponses": protocol.Harmless, "protocol": protocol.Harmless,
 }
 
 const endOfLine = "\r\n"
@@ -40,26 +52,32 @@ type session struct {
 	command, argument []byte // buffers
 }
 
-// wrongLogin matches the replies to AUTH that point to a wrong login, also in the words of Redis 5.
-var wrongLogin = regexp.MustCompile(`^(?:WRONGPASS|ERR AUTH |ERR Client sent AUTH|ERR invalid password|ERR wrong number)`)
+// wrongLogin matches the replies to AUTH and SELECT that point to a wrong login, also in the words of Redis 5.
+var wrongLogin = regexp.MustCompile(`^(?:WRONGPASS|NOPERM|ERR (?:AUTH |Client sent AUTH|invalid password|wrong number|` +
+	`DB index|invalid DB index|value is not an integer|SELECT is not allowed))`)
 
-// connect sends AUTH if there is a login. Without a user, the password is that of the default user.
+// connect sends AUTH if there is a login, and SELECT unless the database is the default one.
 func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (protocol.Session, error) {
 	conn := &session{Socket: s, replies: reader{in: bufio.NewReader(s)}}
-	if !login.HasCredentials() {
-		return conn, nil
+	var commands []protocol.Words
+	if login.User != "" {
+		commands = append(commands, Command("AUTH", login.User, login.Password))
+	} else if login.Password != "" { // It is that of the default user.
+		commands = append(commands, Command("AUTH", login.Password))
 	}
-	auth := Command("AUTH", login.User, login.Password)
-	if login.User == "" {
-		auth = Command("AUTH", login.Password)
+	if login.Database != "" && login.Database != "0" {
+		commands = append(commands, Command("SELECT", login.Database))
 	}
-	c := &protocol.Call{Context: ctx}
-	if _, err := conn.Exchange(c, auth); err != nil {
-		return nil, err
-	}
-	if c.Reply.Failed {
-		cause := protocol.Cause{WrongLogin: wrongLogin.Match(c.Reply.Body)}
-		return nil, &protocol.ServerError{Text: "the login failed with " + string(c.Reply.Body), Cause: cause}
+	for _, words := range commands {
+		c := &protocol.Call{Context: ctx}
+		if _, err := conn.Exchange(c, words); err != nil {
+			return nil, err
+		}
+		if c.Reply.Failed {
+			cause := c.Reply.Cause
+			cause.WrongLogin = wrongLogin.Match(c.Reply.Body)
+			return nil, &protocol.ServerError{Text: "the login failed with " + string(c.Reply.Body), Cause: cause}
+		}
 	}
 	return conn, nil
 }

@@ -1,0 +1,116 @@
+package described
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
+	"github.com/consbench/consbench/bench/support/secret"
+)
+
+// connectionString is what the entries of --endpoints say about the whole cluster.
+type connectionString struct {
+	protocol.Options
+	protocol *protocol.Protocol // of the scheme; nil if there is none, or if it is tcp or tls
+	isMasked bool               // it is from a saved result, which lacks the login
+	query    map[string]option  // by the keys of [protocol.Protocol.Options]
+}
+
+// option is an option as it was written.
+type option struct{ name, value string }
+
+// agree sets *shared to a value that is not empty, and reports whether it had no other one.
+func agree(shared *string, value string) bool {
+	*shared = cmp.Or(*shared, value)
+	return value == "" || *shared == value
+}
+
+// addScheme takes a text such as postgresql://, or "". The name of a driver may follow a plus sign, as in SQLAlchemy.
+func (c *connectionString) addScheme(prefix string) error {
+	scheme, _, _ := strings.Cut(strings.TrimSuffix(prefix, "://"), "+")
+	if scheme == "tls" {
+		c.TLSMode = protocol.TLSVerifyFull
+	}
+	if prefix == "" || prefix == "tcp://" || prefix == "tls://" {
+		return nil
+	}
+	for _, p := range protocols {
+		mode, isKnown := p.Schemes[scheme]
+		if !isKnown || prefix != scheme+"://" && !p.IsSQL {
+			continue
+		}
+		if c.protocol != nil && c.protocol != p {
+			return errors.New("has the scheme of another protocol than an earlier entry; use the same one")
+		}
+		c.protocol, c.TLSMode = p, max(c.TLSMode, mode)
+		return nil
+	}
+	return errors.New("has an unknown scheme; use HOST:PORT, tls://HOST:PORT for TLS, or a URL such as postgresql://HOST/DATABASE")
+}
+
+// addLogin takes the text before the @, or "".
+func (c *connectionString) addLogin(login string) error {
+	if login == secret.Mask {
+		c.isMasked = true
+		return nil
+	}
+	encodedUser, encodedPassword, _ := strings.Cut(login, ":")
+	user, userErr := url.PathUnescape(encodedUser)
+	password, passwordErr := url.PathUnescape(encodedPassword)
+	if userErr != nil || passwordErr != nil {
+		return errors.New("has a % in its login that encodes no character; write it as %25")
+	}
+	if !agree(&c.User, user) || !agree(&c.Password, password) {
+		return errors.New("has another login than an earlier entry; give only one")
+	}
+	return nil
+}
+
+var optionName = regexp.MustCompile(`^[A-Za-z][\w.-]*$`)
+
+// addQuery takes the text after the question mark.
+func (c *connectionString) addQuery(query string) error {
+	values, err := url.ParseQuery(query)
+	if err != nil {
+		return errors.New("has invalid options; separate them with &, and write % as %25 and ; as %3B")
+	}
+	for name, all := range values {
+		value, key := all[len(all)-1], strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(name))
+		if !optionName.MatchString(name) || value == "" { // It may be the rest of a password.
+			return errors.New("has an option that is not NAME=VALUE; write an & in a value as %26")
+		}
+		if earlier, isRepeated := c.query[key]; isRepeated && earlier.value != value {
+			return fmt.Errorf("gives the option %s a second value; give only one", name)
+		}
+		c.query[key] = option{name, value}
+	}
+	return nil
+}
+
+// applyOptions is called after the last entry. It refuses an unknown option, which might change the result or the
+// security of the application's connections.
+func (c *connectionString) applyOptions() error {
+	for _, key := range slices.Sorted(maps.Keys(c.query)) {
+		o := c.query[key]
+		switch {
+		case c.protocol == nil:
+			return fmt.Errorf("the option %s needs the scheme of its driver; begin the address with one, such as postgresql://", o.name)
+		case c.protocol.Options[key] == nil:
+			return fmt.Errorf("consbench cannot apply the option %s; remove it if the run may differ from your application in that "+
+				"(see %s)", o.name, runningGuide)
+		case o.value == secret.Mask:
+			c.isMasked = true
+		default:
+			if err := c.protocol.Options[key](&c.Options, o.value); err != nil {
+				return fmt.Errorf("the option %s %w", o.name, err)
+			}
+		}
+	}
+	return nil
+}

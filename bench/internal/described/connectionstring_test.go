@@ -1,0 +1,126 @@
+package described
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"io"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
+)
+
+// connect returns the first server of a built-in description at the given value of --endpoints.
+func connect(name, text string, access Access) (*Server, error) {
+	endpoints, err := ParseEndpoints(strings.Split(text, ","))
+	if err != nil {
+		return nil, err
+	}
+	d, err := LoadRunning(name, endpoints, access)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.CheckEndpoints(endpoints); err != nil {
+		return nil, err
+	}
+	return d.Server(new(NewVisit(endpoints, 100).Layout()), 1)
+}
+
+func TestConnectionStrings(t *testing.T) {
+	const plain, preferred, required = protocol.TLSUnstated, protocol.TLSPreferred, protocol.TLSRequired
+	const verifyCA, verifyFull = protocol.TLSVerifyCA, protocol.TLSVerifyFull
+	ca := issueCertificates(t).path("ca.crt")
+	for _, c := range []struct {
+		server, text string
+		flags        Access
+		login        string // USER PASSWORD ADDRESS DATABASE
+		mode         protocol.TLSMode
+	}{
+		{"postgres", "postgresql://me:a%2Cb@a:1,b/app?sslmode=verify-full", Access{}, "me a,b a:1 app", verifyFull},
+		{"postgres", "postgres://me:a/b?@#^@[::1]/my%20app", Access{}, "me a/b?@#^ [::1]:5432 my app", preferred},
+		{"postgres", "postgresql+psycopg2://me@a?sslmode=require", Access{User: "me", Password: "x"}, "me x a:5432 ", required},
+		{"postgres", "jdbc:postgresql://a/app?user=me&password=x&ssl=true", Access{}, "me x a:5432 app", verifyFull},
+		{"postgres", "postgres://me@a?sslmode=require&sslrootcert=" + url.QueryEscape(ca), Access{}, "me  a:5432 ", verifyCA},
+		{"postgres", "postgres://me@a?sslrootcert=system", Access{}, "me  a:5432 ", verifyFull},
+		{"postgres", "postgres://me@a", Access{CA: ca}, "me  a:5432 ", verifyFull},
+		{"postgres", "postgres://***@a?sslmode=disable", Access{User: "me", Password: "x"}, "me x a:5432 ", plain},
+		{"mysql", "mysql://me:x@a/app?ssl-mode=VERIFY_CA&charset=utf8", Access{CA: ca}, "me x a:3306 app", verifyCA},
+		{"mysql", "mysql://me:x@a/app?tls=skip-verify", Access{}, "me x a:3306 app", required},
+		{"redis", "rediss://:x@a/0", Access{}, " x a:6379 0", verifyFull},
+		{"redis", "redis://a:1/2", Access{}, "  a:1 2", plain},
+		{"etcd", "https://me:x@a:2379", Access{SkipVerify: true}, "me x a:2379 ", required},
+	} {
+		s, err := connect(c.server, c.text, c.flags)
+		if err != nil {
+			t.Fatalf("%s: %v", c.text, err)
+		}
+		p, d := s.write.pool, s.Description
+		login := strings.Join([]string{p.login.User, p.login.Password, p.address, p.login.Database}, " ")
+		if login != c.login || d.tlsMode != c.mode {
+			t.Errorf("%s: got %q in mode %d, want %q in mode %d", c.text, login, d.tlsMode, c.login, c.mode)
+		}
+		isSilent := c.mode == plain || c.mode == verifyFull
+		if p.login.VerifiesServer() != (c.mode >= verifyCA) || (d.Unverified() == "") != isSilent {
+			t.Errorf("%s: the report says %q, and verification is %t", c.text, d.Unverified(), p.login.VerifiesServer())
+		}
+	}
+}
+
+func TestConnectionStringsThatContradict(t *testing.T) {
+	for _, c := range []struct {
+		text  string
+		flags Access
+		want  string
+	}{
+		{"postgres://me:x@a", Access{User: "me", Password: "y"}, "differs from the login"},
+		{"postgres://***@a", Access{}, "was not saved"},
+		{"postgres://me@a?sslmode=disable", Access{SkipVerify: true}, "turns off TLS"},
+		{"postgres://me@a?sslmode=verify-ca", Access{}, "--cacert: is required"},
+		{"mysql://me@a/app", Access{}, "correct it or --server"},
+	} {
+		if _, err := connect("postgres", c.text, c.flags); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got the error %v, want %q", c.text, err, c.want)
+		}
+	}
+}
+
+func TestPasswordFallsBackToPlainTextOnlyIfAllowed(t *testing.T) {
+	for _, isAllowed := range []bool{false, true} {
+		listener, sentLogin := listen(t), make(chan bool)
+		go func() {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			io.ReadFull(conn, make([]byte, 8))
+			io.WriteString(conn, "N") // PostgreSQL declines TLS like this.
+			n, _ := conn.Read(make([]byte, 1000))
+			conn.Close()
+			sentLogin <- n > 0
+		}()
+		access := Access{AllowsPlainLogin: func(string) bool { return isAllowed }}
+		s, err := connect("postgres", "postgres://me:hunter2@"+listener.Addr().String(), access)
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := s.Do(t.Context(), command.Read, Operands{Key: "1"})
+		if sent := <-sentLogin; sent != isAllowed || errors.Is(a.err, protocol.ErrNoTLS) == isAllowed {
+			t.Errorf("plain text is allowed: %t, the login was sent: %t, and the error is %v", isAllowed, sent, a.err)
+		}
+	}
+}
+
+func TestVerifyCAChecksOnlyTheAuthority(t *testing.T) {
+	certs := issueCertificates(t)
+	for name, isValid := range map[string]bool{"client": true, "stranger": false, "expired": false} { // client has no host name.
+		config := &tls.Config{RootCAs: certs.serverConfig(t, "server", tls.NoClientCert).ClientCAs}
+		applyTLSMode(config, protocol.TLSVerifyCA)
+		leaf := certs.serverConfig(t, name, tls.NoClientCert).Certificates[0].Leaf
+		if err := config.VerifyConnection(tls.ConnectionState{PeerCertificates: []*x509.Certificate{leaf}}); (err == nil) != isValid {
+			t.Errorf("the certificate %s gives the error %v", name, err)
+		}
+	}
+}
