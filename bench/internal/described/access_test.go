@@ -48,6 +48,8 @@ func TestHTTPLogins(t *testing.T) {
 			fmt.Fprintf(w, `{"token": "t%d"}`, valid.Load())
 		case user == "bench" && password == `a"b`, r.Header.Get("X-Token") == fmt.Sprint("Bearer t", valid.Load()) && user == "":
 			writes.Add(1)
+		case valid.Load() < 0:
+			http.Error(w, "old revision", http.StatusBadRequest)
 		default:
 			w.WriteHeader(http.StatusUnauthorized)
 		}
@@ -63,13 +65,17 @@ func TestHTTPLogins(t *testing.T) {
 	_, basic := mustServer(t, minimal+login+"}", at(address), 1)
 	expect(basic, Done, 0, 1)
 	_, s := mustServer(t, minimal+login+`,
-  login: {http: POST /login, body: "{user} {password:json}", token: $.token, header: "X-Token: Bearer {token}"}}`, at(address), 1)
+  login: {http: POST /login, body: "{user} {password:json}", token: $.token, expired: old revision,
+    header: "X-Token: Bearer {token}"}}`, at(address), 1)
 	expect(s, Done, 1, 2)
 	s.Disconnect()
 	expect(s, Done, 1, 3)
 	valid.Store(0) // The token expires.
 	expect(s, Refused, 1, 3)
 	expect(s, Done, 2, 4)
+	valid.Store(-1) // The server rejects it with another status.
+	expect(s, Refused, 2, 4)
+	expect(s, Done, 3, 5)
 }
 
 func TestVariablesStaySecret(t *testing.T) {

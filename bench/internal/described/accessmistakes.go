@@ -136,6 +136,11 @@ func (f *Failure) explainLogin() string {
 			"give one without a common name with " + d.fix("tls.cert and tls.key", "--cert and --key")
 	case errors.Is(a.err, errNoToken):
 		return "answers the login without a token; correct http.login.token"
+	case cause.NeedsVerifiedTLS:
+		return "asks for the password in clear text, which consbench sends only over TLS to a verified server; give the " +
+			"authority of its certificate with " + d.fix("tls.ca", "--cacert")
+	case cause.UnknownLoginMethod:
+		return "asks for a method of authentication that consbench lacks; use an account with another one"
 	case cause.WrongLogin && r.isSQL():
 		return "rejects the login; " + d.sqlLoginAdvice(cause)
 	case cause.WrongLogin && r.pool.login.Database != "" && r.pool.login.Database != "0":
@@ -146,6 +151,8 @@ func (f *Failure) explainLogin() string {
 		return "requires a login; add " + keys
 	case !hasLogin && f.server.offersLogin && cause.MayNeedLogin:
 		return "rejects a request without a login; if it requires one, add " + keys
+	case cause.Forbidden && d.isBuiltin():
+		return "does not allow this request for the user; check that the user may " + builtinPrivileges[d.Path]
 	case cause.Forbidden:
 		return "does not allow this request for the user; grant the permission, or use another login"
 	}

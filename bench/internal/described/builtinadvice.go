@@ -15,7 +15,14 @@ var builtinPrivileges = map[string]string{
 	"postgres": "create a table in the database of the address, and call pg_logical_emit_message",
 	"mysql":    "create, use and drop a table in the database of the address",
 	"redis":    "run HSET, HGET, HDEL, EVAL and UNLINK on consbench:*, and with several addresses ROLE",
-	"etcd":     "read and write the prefix consbench/",
+	"etcd":     "read and write the prefix consbench/; with several addresses, versions 3.6.0 to 3.6.11 also need the role root",
+}
+
+// builtinObstacles has the advice for a reply which shows that a server lacks what its built-in description needs.
+var builtinObstacles = map[string]struct{ reply, advice string }{
+	"redis": {"ERR unknown command", "give the address of a node with data, on which that command is neither renamed nor disabled"},
+	"etcd": {"HTTP 404", "give the port for clients, and turn on its HTTP gateway; " +
+		"with --config-file, etcd 3.4 needs the line enable-grpc-gateway: true"},
 }
 
 // adviseForBuiltin replaces the advice in f.What, which is about correcting a description, with advice about the login and
@@ -28,13 +35,16 @@ func (f *Failure) adviseForBuiltin() {
 	}
 	f.Rejected = a.err == nil && a.reply.Failed
 	advice := "check that each address leads to a healthy node of one cluster, and that one of them leads"
+	obstacle, hasObstacle := builtinObstacles[f.server.Description.Path]
 	switch {
 	case a.isMoved():
 		advice = "use a cluster with a single shard, because consbench measures one replicated group"
 	case a.isRefusal():
 		advice = primaryAdvice
+	case hasObstacle && strings.HasPrefix(a.rawText(), obstacle.reply):
+		advice = obstacle.advice
 	case f.Rejected:
-		advice = "check that the user may " + builtinPrivileges[f.server.Description.Path]
+		advice = "the reply says why"
 	}
 	f.What = observed + "; " + advice
 }

@@ -12,6 +12,7 @@
 //	selector.go     finding something in a reply
 //	request.go      sending a request once, or running it as a command
 //	pool.go         the idle connections to a port
+//	dial.go         connecting to a name with several IP addresses
 //	protocols.go    the table of client protocols; package protocol has their contract
 //	sql.go          the section sql, and the sessions that it configures
 //	sqlabandoned.go sessions that stay at a database after their clients have given up

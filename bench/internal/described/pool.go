@@ -2,7 +2,6 @@ package described
 
 import (
 	"context"
-	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -124,7 +123,7 @@ func (p *pool) wake() {
 }
 
 // dial opens a TCP connection. Tests replace it in order to simulate time.
-var dial = new(net.Dialer).DialContext
+var dial = dialName
 
 // open returns a new connection, which must be passed to put or discard.
 func (p *pool) open(ctx context.Context) (*protocol.Conn, error) {

@@ -99,6 +99,9 @@ func TestBuiltinDescriptionsGiveNoAdviceAboutKeys(t *testing.T) {
 		{"postgres", "ERROR 42501: permission denied for schema public", Unknown, "may create a table"},
 		{"postgres", "ERROR 25006: cannot execute CREATE TABLE in a read-only transaction", Refused, primaryAdvice},
 		{"redis", "ERR The user executing the script can't run this command", Unknown, "HDEL"},
+		{"postgres", "ERROR 53100: could not extend file", Unknown, "the reply says why"},
+		{"redis", "ERR unknown command 'EVAL'", Unknown, "a node with data"},
+		{"etcd", "HTTP 404 404 page not found", Unknown, "enable-grpc-gateway"},
 		{"etcd", etcdRejectsCommonName + " will be ignored", Unknown, "give one without a common name"},
 	} {
 		d, err := LoadRunning(c.name, endpoints, Access{})
@@ -110,6 +113,7 @@ func TestBuiltinDescriptionsGiveNoAdviceAboutKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		a := Answer{Outcome: c.outcome, request: s.read, reply: &protocol.Reply{Failed: true, Body: []byte(c.reply)}}
+		a.reply.Cause.Forbidden = strings.Contains(c.reply, "denied") || strings.Contains(c.reply, "can't run")
 		f := s.failure(&a, "did not accept the request; correct its key ok")
 		f.endsAtOnce(t.Context())
 		text := f.Error()

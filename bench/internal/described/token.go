@@ -21,13 +21,16 @@ const loginSection = "login"
 var tokenHeader = regexp.MustCompile(`^([\w-]+): *([ -~]*)\{token\}([ -~]*)$`)
 
 // tokenKeys returns the keys of the request for a token.
-func tokenKeys(p *protocol.Protocol) []string { return append(keysOf(p), "port", "token", "header") }
+func tokenKeys(p *protocol.Protocol) []string {
+	return append(keysOf(p), "port", "token", "header", "expired")
+}
 
 // token is the login of the HTTP requests to one node, if the server wants a token instead of the password. All
 // connections share it, because checking a password is slow by design. It is safe for concurrent use.
 type token struct {
 	request               *request
-	header, before, after string // the name of the header, and the texts around the token in its value
+	expired               selectors // the errors, apart from the status 401, with which the server rejects a token
+	header, before, after string    // the name of the header, and the texts around the token in its value
 
 	line     atomic.Pointer[string] // the whole header; nil until the first login, and after the token has expired
 	fetching chan struct{}          // has an item during a login
@@ -52,6 +55,7 @@ func (d *decoder) decodeTokenLogin(p *protocol.Protocol, n *yaml.Node) {
 	d.decodeMessage(r, keys, path, nil)
 	d.loginValues = nil
 
+	expired := d.selectors(keys["expired"], path+".expired")
 	header := "Authorization: {token}"
 	if keys["header"] != nil {
 		header = d.scalar(keys["header"], path+".header")
@@ -60,7 +64,9 @@ func (d *decoder) decodeTokenLogin(p *protocol.Protocol, n *yaml.Node) {
 	case parts == nil:
 		d.At(keys["header"], path+".header", `expected a header with {token}, such as "Authorization: Bearer {token}"`)
 	case login.HasCredentials():
-		d.token = &token{request: r, header: parts[1], before: parts[2], after: parts[3], fetching: make(chan struct{}, 1)}
+		d.token = &token{
+			request: r, expired: expired, header: parts[1], before: parts[2], after: parts[3], fetching: make(chan struct{}, 1),
+		}
 	default:
 		d.server.unencrypted = unencrypted // The request is never sent.
 	}
@@ -119,7 +125,7 @@ var errNoToken = errors.New("http.login.token finds no token in the reply to the
 // check is called with the reply to a request that had the given header. The status 401 says that the token has
 // expired, and that the request has not been applied. The next request then logs in again.
 func (t *token) check(line *string, r *protocol.Reply) {
-	if r.Cause.NeedsLogin {
+	if r.Cause.NeedsLogin || r.Failed && t.expired.match(r) {
 		t.line.CompareAndSwap(line, nil)
 		r.NoEffect = true
 	}

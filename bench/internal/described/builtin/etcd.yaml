@@ -8,6 +8,7 @@ http:
     http: POST /v3/auth/authenticate
     body: '{"name": {user:json}, "password": {password:json}}'
     token: $.token
+    expired: revision of auth store is old # Any change of a user or a role invalidates a JSON Web Token.
 write:
   http: POST /v3/kv/put
   body: '{"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv{key:base64}", "value": "{value:base64}"}'

@@ -6,7 +6,10 @@
 connections: 10
 sql:
   # FOR UPDATE makes a proxy send the query to the server that gets the writes.
-  writable: SELECT 1 FROM DUAL WHERE CONCAT(@@global.read_only) IN ('0', 'OFF') FOR UPDATE
+  # A reader of Aurora has only innodb_read_only, with which it refuses all writes by itself.
+  writable: >
+    SELECT 1 FROM DUAL
+    WHERE REPLACE(CONCAT(@@global.read_only, @@global.innodb_read_only), 'OFF', '0') = '00' FOR UPDATE
 preflight:
   mysql: SELECT @@session.binlog_format FROM DUAL WHERE @@global.log_bin
   forbidden: ^STATEMENT
@@ -34,5 +37,5 @@ cleanup:
 
 # The rest is used only with several addresses. It has no key joined, because the state of a replica needs a privilege.
 status:
-  mysql: SELECT @@global.read_only
-  leads: ^(0|OFF)$
+  mysql: SELECT @@global.read_only, @@global.innodb_read_only
+  leads: ^(0|OFF)\|(0|OFF)$

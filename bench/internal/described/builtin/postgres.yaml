@@ -43,13 +43,14 @@ cleanup:
 
 # The rest is used only with several addresses.
 status:
-  # The timeline of a primary, which rises with each promotion, or 0 at a standby.
+  # The timeline of a primary, which rises with each promotion, or 0 at a standby. Aurora's nodes share their storage,
+  # and it rejects functions about the log, so its primary reports 1.
   postgres: >
-    SELECT CASE WHEN pg_is_in_recovery() THEN 0
+    SELECT CASE WHEN pg_is_in_recovery() THEN 0 WHEN to_regproc('aurora_version') IS NOT NULL THEN 1
     ELSE ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END
   leads: ^[1-9]
   term: \d+
 joined:
   postgres: > # An ordinary user sees the row of a connected standby, but its status is NULL.
-    SELECT 1 WHERE NOT pg_is_in_recovery()
-    OR EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming' OR status IS NULL)
+    SELECT 1 WHERE CASE WHEN NOT pg_is_in_recovery() OR to_regproc('aurora_version') IS NOT NULL THEN true
+    ELSE EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming' OR status IS NULL) END

@@ -43,11 +43,13 @@ type Reply struct {
 
 // Cause says what an error of a server points to. It selects the advice for the user. Several fields may be set, or none.
 type Cause struct {
-	WrongLogin       bool // the user, the password, the database or a setting is wrong
-	NeedsLogin       bool // the request had no valid login
-	NeedsTLS         bool
-	WrongCertificate bool // the client's certificate is missing, or is that of another user
-	Forbidden        bool // the user lacks a permission
+	WrongLogin         bool // the user, the password, the database or a setting is wrong
+	NeedsLogin         bool // the request had no valid login
+	NeedsTLS           bool
+	NeedsVerifiedTLS   bool // the server wants the password itself, which only a verified server gets
+	UnknownLoginMethod bool // the client lacks the method of authentication that the account has
+	WrongCertificate   bool // the client's certificate is missing, or is that of another user
+	Forbidden          bool // the user lacks a permission
 
 	// These are set if the server has the same error for other causes too.
 	MayNeedLogin, MayNeedTLS, MayNeedCertificate bool

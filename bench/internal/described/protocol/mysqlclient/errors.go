@@ -29,12 +29,13 @@ var numbersWithoutEffect = []uint16{
 }
 
 func serverError(e *mysql.MySQLError) *protocol.ServerError {
-	const noSuchTable = 1146
+	const noSuchTable, databaseDenied, tableDenied, columnDenied, privilegeMissing = 1146, 1044, 1142, 1143, 1227
+	isForbidden := slices.Contains([]uint16{databaseDenied, tableDenied, columnDenied, privilegeMissing}, e.Number)
 	state := strings.TrimRight(string(e.SQLState[:]), "\x00") // An error before the handshake has none.
 	return &protocol.ServerError{
 		Text:     fmt.Sprintf("ERROR %d (%s): %s", e.Number, cmp.Or(state, "HY000"), e.Message),
 		NoEffect: slices.Contains(numbersWithoutEffect, e.Number),
-		Cause:    protocol.Cause{MissingTable: e.Number == noSuchTable},
+		Cause:    protocol.Cause{MissingTable: e.Number == noSuchTable, Forbidden: isForbidden},
 	}
 }
 
@@ -52,7 +53,13 @@ func loginError(err error, login *protocol.Login) error {
 	const tooManyConnections, tooManyOfUser, userLimitReached = 1040, 1203, 1226
 	const unknownVariable, onlyGlobal, readOnly, readOnlyInSession = 1193, 1229, 1238, 1621
 	e, ok := errors.AsType[*mysql.MySQLError](err)
-	if !ok {
+	switch {
+	case errors.Is(err, mysql.ErrCleartextPassword):
+		const text = "the account uses the plugin mysql_clear_password"
+		return &protocol.ServerError{Text: text, Cause: protocol.Cause{WrongLogin: true, NeedsVerifiedTLS: true}}
+	case errors.Is(err, mysql.ErrUnknownPlugin), errors.Is(err, mysql.ErrOldPassword):
+		return &protocol.ServerError{Text: err.Error(), Cause: protocol.Cause{WrongLogin: true, UnknownLoginMethod: true}}
+	case !ok:
 		return err
 	}
 	converted := serverError(e)

@@ -156,7 +156,8 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 	config.Net, config.Addr, config.DialFunc = "tcp", socket.RemoteAddr().String(), sqlclient.DialOnce(socket)
 	logged := new(firstError)
 	config.Logger, config.TLS, config.AllowFallbackToPlaintext = logged, login.TLS, login.TLSIsOptional
-	config.ClientFoundRows = true // Otherwise an update to the same value would seem to have matched no row.
+	config.AllowCleartextPasswords = login.VerifiesServer() // PAM, LDAP and the IAM of clouds need that.
+	config.ClientFoundRows = true                           // Otherwise an update to the same value would seem to have matched no row.
 	config.Params = map[string]string{}
 	for _, s := range login.Settings {
 		config.Params[s.Name] = mysqlLiteral(s.Value)

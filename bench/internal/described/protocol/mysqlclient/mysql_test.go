@@ -3,6 +3,7 @@ package mysqlclient
 import (
 	"io"
 	"net"
+	"strings"
 	"testing"
 
 	"github.com/go-sql-driver/mysql"
@@ -19,11 +20,12 @@ func packet(sequence byte, payload string) string {
 // okPacket returns the payload of an OK packet with an encoded number of rows.
 func okPacket(rows string) string { return "\x00" + rows + "\x00\x02\x00\x00\x00" }
 
+const greeting = "\x0a8.0\x00" + "\x01\x00\x00\x00" + "12345678\x00" + "\x00\x82" + "\x21\x02\x00\x08\x00\x15" +
+	"\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00" + "123456789012\x00" + "mysql_native_password\x00"
+
 // playMySQL greets a client, and answers each of its packets with the next reply. It sends one byte at a time.
 func playMySQL(conn net.Conn, replies ...string) {
 	defer conn.Close()
-	const greeting = "\x0a8.0\x00" + "\x01\x00\x00\x00" + "12345678\x00" + "\x00\x82" + "\x21\x02\x00\x08\x00\x15" +
-		"\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00" + "123456789012\x00" + "mysql_native_password\x00"
 	login := []string{packet(0, greeting), packet(2, okPacket("\x00")), packet(1, okPacket("\x00"))}
 	for _, reply := range append(login, replies...) {
 		for i := range len(reply) {
@@ -86,5 +88,21 @@ func TestImpossibleSettings(t *testing.T) {
 		if got := err.(*protocol.ServerError).ImpossibleSetting; got != want {
 			t.Errorf("%d blames the setting %q, want %q", number, got, want)
 		}
+	}
+}
+
+func TestPasswordInClearTextNeedsAVerifiedServer(t *testing.T) {
+	client, server := net.Pipe()
+	received := make(chan string)
+	go func() {
+		io.WriteString(server, packet(0, greeting))
+		server.Read(make([]byte, 1<<12))
+		io.WriteString(server, packet(2, "\xfemysql_clear_password\x00"))
+		rest, _ := io.ReadAll(server)
+		received <- string(rest)
+	}()
+	_, err := Protocol.Open(t.Context(), protocol.NewSocket(client), &protocol.Login{Password: "hunter2"})
+	if rest := <-received; !protocol.CauseOf(err).NeedsVerifiedTLS || strings.Contains(rest, "hunter2") {
+		t.Errorf("got the error %v, and the server got %q", err, rest)
 	}
 }

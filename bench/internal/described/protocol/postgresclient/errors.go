@@ -26,11 +26,11 @@ var statesWithoutEffect = []string{
 }
 
 func serverError(state, message string) *protocol.ServerError {
-	const undefinedTable = "42P01"
+	const undefinedTable, insufficientPrivilege = "42P01", "42501"
 	return &protocol.ServerError{
 		Text:     fmt.Sprintf("ERROR %s: %s", state, message),
 		NoEffect: slices.Contains(statesWithoutEffect, state),
-		Cause:    protocol.Cause{MissingTable: state == undefinedTable},
+		Cause:    protocol.Cause{MissingTable: state == undefinedTable, Forbidden: state == insufficientPrivilege},
 	}
 }
 

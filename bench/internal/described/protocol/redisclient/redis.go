@@ -82,6 +82,9 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 	return conn, nil
 }
 
+// forbidden matches the errors of a command that the user may not run, also within a script.
+var forbidden = regexp.MustCompile(`^NOPERM|The user executing the script can|ACL failure in script`)
+
 func (conn *session) Exchange(c *protocol.Call, m protocol.Message) (reusable bool, err error) {
 	if err := conn.Send(conn.encode(m.(protocol.Words), c.Operands)); err != nil {
 		return false, err
@@ -95,7 +98,9 @@ func (conn *session) Exchange(c *protocol.Call, m protocol.Message) (reusable bo
 	}
 	if c.Reply.Failed {
 		hasCode := func(code string) bool { return bytes.HasPrefix(c.Reply.Body, []byte(code)) }
-		c.Reply.Cause = protocol.Cause{NeedsLogin: hasCode("NOAUTH"), Forbidden: hasCode("NOPERM"), OtherShard: hasCode("MOVED ")}
+		c.Reply.Cause = protocol.Cause{
+			NeedsLogin: hasCode("NOAUTH"), Forbidden: forbidden.Match(c.Reply.Body), OtherShard: hasCode("MOVED "),
+		}
 	}
 	return true, nil
 }
