@@ -25,6 +25,8 @@ type drill struct {
 	monitors  []*ownServer // the application uses these instead of the endpoints
 	flags     []string
 
+	hasReaders bool // the load has stale reads, and so has a second application
+
 	fault func() // returns when the cluster has recovered
 
 	// waitsForSentinel says that the application's outage includes Sentinel's delay in naming the new primary.
@@ -115,10 +117,27 @@ PATH=$PATH:/usr/sbin exec pgbouncer $DIR/pgbouncer.ini`
 	}
 }
 
-func promotedStandby(t *testing.T, u *ordinaryUser) drill {
-	primary := u.newServer(t).start(newPostgres+runPostgres, postgresIsUp)
+func startPostgresPair(t *testing.T, u *ordinaryUser) (primary, standby *ownServer) {
+	primary = u.newServer(t).start(newPostgres+runPostgres, postgresIsUp)
 	backup := "pg_basebackup -D $DIR/pg -R -c fast -h 127.0.0.1 -U postgres -p " + portOf(primary.address) + "\n"
-	standby := u.newServer(t).start(backup+runPostgres, postgresIsUp)
+	return primary, u.newServer(t).start(backup+runPostgres, postgresIsUp)
+}
+
+// postgresWithReaders has no primary for some seconds, in which the standby serves the reads.
+func postgresWithReaders(t *testing.T, u *ordinaryUser) drill {
+	primary, standby := startPostgresPair(t, u)
+	return drill{
+		server: "postgres", endpoints: []*ownServer{primary, standby}, hasReaders: true,
+		flags: []string{"--user=postgres", "--mix=ycsb-a", "--read-mode=stale"},
+		fault: func() {
+			primary.mustRun(crashPrimary + "; sleep 3")
+			standby.mustRun(psql + " -c 'SELECT pg_promote()'")
+		},
+	}
+}
+
+func promotedStandby(t *testing.T, u *ordinaryUser) drill {
+	primary, standby := startPostgresPair(t, u)
 	return drill{server: "postgres", endpoints: []*ownServer{primary, standby}, flags: []string{"--user=postgres"}, fault: func() {
 		standby.mustRun(psql + " -c 'SELECT pg_promote()'; sleep 6")
 		primary.mustRun(crashPrimary)
@@ -169,6 +188,7 @@ func TestDrillsAgreeWithRealDrivers(t *testing.T) {
 		"Redis behind HAProxy":        redisBehindHAProxy,
 		"etcd behind HAProxy":         etcdBehindHAProxy,
 		"PostgreSQL behind PgBouncer": postgresBehindPgBouncer,
+		"PostgreSQL with readers":     postgresWithReaders,
 		"a promoted standby":          promotedStandby,
 		"a planned failover":          withSentinels(false, func(_, s *ownServer) { s.mustRun(redisCLI + " SENTINEL FAILOVER main") }),
 		"a killed primary returns":    withSentinels(true, func(p, _ *ownServer) { p.mustRun(killByPID) }),
@@ -186,15 +206,22 @@ func TestDrillsAgreeWithRealDrivers(t *testing.T) {
 
 // compare causes the fault, and checks that consbench and the application agree within 10% or 0.3 s.
 func (d *drill) compare(t *testing.T, u *ordinaryUser) {
-	finish := d.startApplication(t)
+	finish, finishReader := d.startApplication(t), func() applicationFigures { return applicationFigures{} }
+	if d.hasReaders {
+		finishReader = (&drill{server: "reader", endpoints: d.endpoints}).startApplication(t)
+	}
 	addresses := lists.Map(d.endpoints, func(s *ownServer) string { return s.address })
 	flags := []string{"--server=" + d.server, "--endpoints=" + strings.Join(addresses, ","), "--allow-lost-writes", "-d=10m"}
 	run := u.launch(t, append(flags, d.flags...)...)
 	d.fault()
 	time.Sleep(3 * time.Second) // Both clients get this long to notice the recovery.
-	theirs := finish()
+	theirs, readers := finish(), finishReader()
 	r := run.interrupt()
-	for metric, want := range map[string]float64{"unavailable": theirs.Outage, "lost.window": theirs.Window} {
+	wanted := map[string]float64{"unavailable": theirs.Outage, "lost.window": theirs.Window}
+	if d.hasReaders {
+		wanted = map[string]float64{"write.unavailable": theirs.Outage, "read.unavailable": readers.Outage, "lost.window": theirs.Window}
+	}
+	for metric, want := range wanted {
 		figure, known := values.Of(r, metric)
 		got := time.Duration(figure.Value).Seconds()
 		t.Logf("%s is %.2f s, and the application saw %.2f s", metric, got, want)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -119,6 +120,11 @@ func testOtherData(t *testing.T, s *ownServer, dump string, flags ...string) {
 		}
 	}
 	wantUnchanged("normal", s.user.begin(t, append(flags, "-d=500ms")...).result(0))
+	counted := s.user.begin(t, append(flags, "-d=1s", "--allow-lost-writes", "--mix=ycsb-a", "--read-mode=stale")...).result(0)
+	wantUnchanged("counting", counted)
+	if lost, isKnown := values.Of(counted, "lost.writes"); !isKnown || lost.Value != 0 {
+		t.Errorf("the lost writes are %+v", lost)
+	}
 	wantUnchanged("interrupted", s.user.launch(t, append(flags, "-d=10m")...).interrupt())
 
 	killed := s.user.launch(t, append(flags, "-d=10m")...)

@@ -1,9 +1,10 @@
 """An application that writes through a real driver, as a reference for the figures of a failover drill.
 
-Usage: application.py redis|etcd PORT, application.py sentinel PORT..., or application.py postgres PORT...
+Usage: application.py redis|etcd PORT, application.py sentinel PORT..., or application.py postgres|reader PORT...
 
 It writes 50 times a second, and prints "ready" after its first success. When its standard input ends, it lists the
-writes that remain over a new connection, and prints its longest outage and its loss window as JSON.
+writes that remain over a new connection, and prints its longest outage and its loss window as JSON. The reader
+only reads from any PostgreSQL that answers, and prints its longest outage.
 """
 
 import base64
@@ -51,6 +52,8 @@ class Sentinel(Redis):
 
 
 class Postgres:
+    target = "read-write"
+
     def __init__(self, ports: list[int]) -> None:
         self.ports = ports
         self.connection: Any = None
@@ -60,7 +63,7 @@ class Postgres:
         if self.connection is None or self.connection.closed:
             self.connection = psycopg2.connect(
                 host=",".join(HOST for _ in self.ports), port=",".join(map(str, self.ports)),
-                user="postgres", dbname="postgres", target_session_attrs="read-write", connect_timeout=2)
+                user="postgres", dbname="postgres", target_session_attrs=self.target, connect_timeout=2)
             self.connection.autocommit = True
         cursor = self.connection.cursor()
         try:
@@ -75,6 +78,13 @@ class Postgres:
 
     def remaining(self) -> set[int]:
         return {row[0] for row in self.execute("SELECT number FROM application")}
+
+
+class Reader(Postgres):
+    target = "any"
+
+    def write(self, number: int) -> None:
+        self.execute("SELECT max(number) FROM application")
 
 
 class Etcd:
@@ -119,7 +129,7 @@ def write_until_input_ends(store: Store) -> dict[int, float]:
 
 def connect() -> Store:
     ports = [int(port) for port in sys.argv[2:]]
-    stores: dict[str, Any] = {"redis": Redis, "sentinel": Sentinel, "postgres": Postgres, "etcd": Etcd}
+    stores: dict[str, Any] = {"redis": Redis, "sentinel": Sentinel, "postgres": Postgres, "reader": Reader, "etcd": Etcd}
     store: Store = stores[sys.argv[1]](ports)
     return store
 
@@ -127,7 +137,7 @@ def connect() -> Store:
 def main() -> None:
     acknowledged = write_until_input_ends(connect())
     times = list(acknowledged.values())
-    remaining = connect().remaining()
+    remaining = set(acknowledged) if sys.argv[1] == "reader" else connect().remaining()
     lost = [at for number, at in acknowledged.items() if number not in remaining]
     outage = max(later - earlier for earlier, later in zip(times, times[1:]))
     print(json.dumps({"outage": outage, "window": max(lost) - min(lost) if lost else 0}))

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -129,7 +128,7 @@ func (s *Server) clean(ctx context.Context, steps []cleanupStep, next int) (done
 		}
 	}
 	if key := s.visit.lastKey; key != "" {
-		if a := send(s.requestFor(command.Read), key); a.Outcome == Done {
+		if a := send(s.read, key); a.Outcome == Done {
 			f := s.failure(&a, fmt.Sprintf("still has the key %s after the cleanup", key))
 			f.Final = true
 			return next, f

@@ -30,7 +30,7 @@ var (
 	topKeys = append([]string{
 		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql", "witnesses", "commands",
-		"quorum",
+		"quorum", staleRead, readMany,
 		"preflight", "cleanup", "connections", "tls",
 	}, lists.Map(withLoginSection(), keyOf)...)
 	listKeys    = []string{"each", "of", "separator"}
@@ -48,9 +48,16 @@ var (
 		"members": {"command", "user", "password", "database", "each", "is", "id", "learner"},
 		"step":    {"command", "user", "password", "database"},
 
+		readMany:         {"item", "each", "entry-key", "entry-value", "decode"},
 		preflightSection: {"command", "user", "password", "database", "forbidden", "message"},
 	}
 )
+
+// textKeys are the further keys of a request that are not selectors.
+var textKeys = append([]string{shell.Key, "decode", "message", "item"}, loginKeys...)
+
+// staleRead is the key of the request that replaces read for the clients with --read-mode stale.
+const staleRead = "stale-read"
 
 // requestKeysOf returns all keys that a request of a section may have.
 func requestKeysOf(section string) []string { return slices.Concat(requestKeys, furtherKeys[section]) }
@@ -319,6 +326,9 @@ func (d *decoder) decodeRequests(top map[string]*yaml.Node) {
 	s := &d.server
 	s.setup, s.joined, s.status = several("setup"), several("joined"), several("status")
 	s.read, s.write, s.cas = one("read", 1), one("write", 2), one("cas", 3)
+	if n := top[staleRead]; n != nil {
+		s.staleRead = d.request(n, "read", staleRead, operandNames[:1])
+	}
 	s.refused = d.selectors(top["refused"], "refused")
 	d.HasCAS, d.ChecksMembers = s.cas != nil, s.joined != nil
 	d.HasStatus = s.status != nil
@@ -358,7 +368,7 @@ func (d *decoder) request(n *yaml.Node, section, path string, operands []string)
 		}
 	}
 	for _, key := range append([]string{"ok"}, furtherKeys[section]...) {
-		if key != shell.Key && key != "decode" && key != "message" && !slices.Contains(loginKeys, key) {
+		if !slices.Contains(textKeys, key) {
 			r.finds[key] = d.selectors(keys[key], path+"."+key)
 		}
 	}

@@ -36,6 +36,7 @@
 //	builtin.go      those that are part of the program
 //	preflight.go    the requests that show whether a run would harm such a cluster
 //	visit.go        what one run has written to such a cluster
+//	batch.go        reading many of its keys back with one request
 //	cleanup.go      removing that
 package described
 
@@ -76,6 +77,7 @@ type Description struct {
 	ChecksMembers bool // it has requests that show whether a node has joined
 	PollsCommand  bool // the status needs a command, which costs far more than a request
 	HasCAS        bool
+	ReadsMany     bool // it has the request read-many
 	UsesSQL       bool // the clients send SQL statements
 	LacksSQLUser  bool // some SQL statement has no user, so it would log in as postgres or root
 	JoinsInTurn   bool // a node may start only when the previous one listens

@@ -45,7 +45,7 @@ func (d *decoder) declareRunning(top map[string]*yaml.Node) {
 			d.At(top[key], key, "applies only to servers that consbench starts; remove it, or replace cleanup with start")
 		}
 	}
-	for _, key := range []string{preflightSection, "cleanup", "connections"} {
+	for _, key := range []string{preflightSection, "cleanup", "connections", readMany} {
 		if top["start"] != nil && top[key] != nil {
 			d.At(top[key], key, "applies only to running servers, whose description has no key start (see %s)", runningGuide)
 		}
@@ -60,6 +60,7 @@ func (d *decoder) decodeRunning(top map[string]*yaml.Node, sqlConnections int) {
 	}
 	s := &d.server
 	d.decodePreflight(top[preflightSection])
+	d.decodeBatchRead(top[readMany])
 	d.items(top["cleanup"], "cleanup", func(n *yaml.Node, path string) {
 		s.cleanup = append(s.cleanup, d.request(n, "cleanup", path, operandNames[:1]))
 	})
@@ -75,9 +76,14 @@ func (d *decoder) decodeRunning(top map[string]*yaml.Node, sqlConnections int) {
 	}
 	id := d.layout.runID()
 	for _, r := range s.dataRequests() {
-		text := r.describe(Operands{})
+		text, key := r.describe(Operands{}), r.section
+		if r == s.staleRead {
+			key = staleRead
+		} else if key == readMany {
+			text = r.describe(s.Batch([]uint32{0}))
+		}
 		if !strings.Contains(text, id) && !strings.Contains(text, encodings["base64"](id)) {
-			d.At(top[r.section], r.section, "a request does not contain {run_id}; put that into its key or the name of its table, "+
+			d.At(top[key], key, "a request does not contain {run_id}; put that into its key or the name of its table, "+
 				"so that it cannot touch other data")
 		}
 	}
@@ -85,7 +91,10 @@ func (d *decoder) decodeRunning(top map[string]*yaml.Node, sqlConnections int) {
 
 // dataRequests returns the requests that read or change data.
 func (s *Server) dataRequests() []*request {
-	all := slices.Concat(s.setup, []*request{s.write, s.read, s.cas}, s.cleanup)
+	all := slices.Concat(s.setup, []*request{s.write, s.read, s.cas, s.staleRead}, s.cleanup)
+	if s.batch != nil {
+		all = append(all, s.batch.request)
+	}
 	return lists.Filter(all, func(r *request) bool { return r != nil })
 }
 

@@ -54,7 +54,9 @@ func TestBuiltinDescriptionsKeepToTheirRun(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, r := range s.dataRequests() {
-				text := r.describe(trialOperands(0))
+				o := trialOperands(0)
+				o.KeyList = s.Batch([]uint32{0}).KeyList
+				text := r.describe(o)
 				if requests[text] {
 					t.Errorf("two runs send %s", text)
 				}
@@ -75,6 +77,9 @@ func TestRulesOfRunningDescriptions(t *testing.T) {
 		{strings.Replace(valid, "GET {run_id}", "GET ", 1), "read: a request does not contain {run_id}"},
 		{valid + "setup: [{redis: 'DEL {run_id}'}, {redis: FLUSHALL}]", "setup: a request does not contain {run_id}"},
 		{valid + "cas: {http: 'PUT /{key}/{value}/{expected}', headers: {Run: '{run_id}'}, mismatch: 409}", "cas: a request does not"},
+		{valid + "stale-read: {redis: 'GET {key}'}", "stale-read: a request does not contain {run_id}"},
+		{valid + "read-many: {redis: 'X {key.list}', each: a, entry-key: b, entry-value: c}", "read-many: a request does not contain"},
+		{valid + "read-many: {redis: 'X {run_id} {key.list}'}", "needs the keys each, entry-key and entry-value"},
 		{valid + "files: {a: b}", "files: applies only to servers that consbench starts"},
 		{valid + "preflight: {redis: INFO, forbidden: x}", "preflight: needs the keys forbidden and message"},
 		{valid + "connections: 0", "connections: "},

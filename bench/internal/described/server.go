@@ -2,6 +2,7 @@ package described
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -24,7 +25,9 @@ type Server struct {
 	Witness        *Witness          // nil if it has data
 
 	setup, joined, status []*request
-	write, read, cas      *request // cas may be nil
+	write, read, cas      *request   // cas may be nil
+	staleRead             *request   // nil if read takes its place
+	batch                 *batchRead // nil if keys are read one at a time
 	preflight             []precondition
 	cleanup               []*request
 	visit                 *Visit // nil unless it was already running
@@ -60,7 +63,7 @@ func (s *Server) poolFor(r *request, address string, login protocol.Login) *pool
 	key := poolKey{protocol: r.protocol, address: address, ofStatus: r.section == "status"}
 	key.user, key.password, key.database, key.isEncrypted = login.User, login.Password, login.Database, login.TLS != nil
 	if r.isSQL() {
-		key.ofClients = r.section == "write" || r.section == "read" || r.section == "cas"
+		key.ofClients = r.section == "write" || r.section == "read" || r.section == "cas" || r.section == readMany
 	}
 	if s.pools[key] == nil {
 		s.pools[key] = newPool(r.protocol, address, login)
@@ -120,17 +123,22 @@ func (a *Answer) rawText() string {
 	}
 }
 
-// Do sends a write, a read or a compare-and-set once.
+// Do sends a write, a read or a compare-and-set once. [command.Get] stands for a read that may be stale, and a read with
+// the operands of [Server.Batch] returns several keys.
 func (s *Server) Do(ctx context.Context, op command.Op, o Operands) Answer {
-	return s.ask(ctx, s.requestFor(op), o)
+	return s.ask(ctx, s.requestFor(op, o), o)
 }
 
-func (s *Server) requestFor(op command.Op) *request {
-	switch op {
-	case command.Write:
+func (s *Server) requestFor(op command.Op, o Operands) *request {
+	switch {
+	case op == command.Write:
 		return s.write
-	case command.Read:
+	case op == command.Read && o.KeyList != "":
+		return s.batch.request
+	case op == command.Read:
 		return s.read
+	case op == command.Get:
+		return cmp.Or(s.staleRead, s.read)
 	default:
 		return s.cas
 	}
@@ -143,7 +151,7 @@ type Caller struct{ call protocol.Call }
 // valid until the next call.
 func (c *Caller) Do(ctx context.Context, deadline time.Time, s *Server, op command.Op, o Operands) Answer {
 	c.call = protocol.Call{Context: ctx, Deadline: deadline, Operands: o, Buffer: protocol.Recycle(c.call.Buffer)}
-	return s.answer(s.requestFor(op), &c.call)
+	return s.answer(s.requestFor(op, o), &c.call)
 }
 
 // ask sends a request and classifies its reply.
@@ -207,12 +215,20 @@ func (r *request) success(answer *protocol.Reply) (value []byte, ok bool) {
 	if find := r.finds["value"]; find != nil {
 		value, ok = find.find(answer)
 	}
-	if r.base64 { // A value that cannot be decoded stays as it is, and then counts as damaged.
+	if r.section == readMany { // Only its entries are encoded.
+		return value, ok
+	}
+	return r.decoded(value), ok
+}
+
+// decoded applies the key decode. A value that cannot be decoded stays as it is, and then counts as damaged.
+func (r *request) decoded(value []byte) []byte {
+	if r.base64 {
 		if decoded, err := base64.StdEncoding.AppendDecode(nil, value); err == nil {
-			value = decoded
+			return decoded
 		}
 	}
-	return value, ok
+	return value
 }
 
 // Status is what a server says about itself. A field is zero if the description does not find it.

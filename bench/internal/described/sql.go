@@ -89,9 +89,9 @@ func (d *decoder) applySQLSection(r *request, source *protocol.Source) {
 	}
 }
 
-// clientStatements returns those of write, read and cas that are SQL statements.
+// clientStatements returns those requests of the clients that are SQL statements.
 func (s *Server) clientStatements() []*request {
-	return lists.Filter([]*request{s.write, s.read, s.cas}, func(r *request) bool { return r != nil && r.isSQL() })
+	return lists.Filter([]*request{s.write, s.read, s.cas, s.staleRead}, func(r *request) bool { return r != nil && r.isSQL() })
 }
 
 // openConnections opens all the connections that the clients may use, and prepares their statements, so that neither

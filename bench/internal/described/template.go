@@ -21,7 +21,7 @@ import (
 type Operands = protocol.Operands
 
 // The names of the operands, in the order of their fields. A read has the first of them, a write two, and a compare-and-set three.
-var operandNames = []string{"key", "value", "expected", memberID}
+var operandNames = []string{"key", "value", "expected", memberID, keyList}
 
 // memberID is the operand of an operation: the ID under which the servers list its target.
 const memberID = "target.member_id"
@@ -134,6 +134,8 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 			d.misplaced(n, path, whole, "the leader changes during a run, so it has a value only under the key commands")
 		case name == memberID:
 			d.misplaced(n, path, whole, "it has a value only in the requests promote, remove and transfer")
+		case name == keyList:
+			d.misplaced(n, path, whole, "it has a value only in the request "+readMany)
 		case operand >= 0:
 			d.misplaced(n, path, whole, "it has no value here; the message that read sends has {key}, that of write also {value}, "+
 				"and that of cas also {expected}")

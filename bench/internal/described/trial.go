@@ -70,10 +70,11 @@ func (s *Server) checkJoined(ctx context.Context, nodes int) error {
 // The values that the trial writes, and one that it never writes.
 const firstValue, secondValue, unusedValue = "1trialAA", "2trialBB", "3trialCC"
 
+const firstTrialKey = 2_000_000_000 // It fits into 32 bits with a sign.
+
 // trialOperands returns a key that no client uses, and a value for it. The key number 0 is never written.
 func trialOperands(number int) Operands {
-	const firstKey = 2_000_000_000 // It fits into 32 bits with a sign.
-	return Operands{Key: strconv.Itoa(firstKey + number), Value: firstValue}
+	return Operands{Key: strconv.Itoa(firstTrialKey + number), Value: firstValue}
 }
 
 // trial is the state of [Description.Try].
@@ -109,6 +110,12 @@ func (d *Description) Try(ctx context.Context, servers []*Server, p Patience) (F
 		return Findings{}, err
 	}
 	steps := []step{t.read, t.readAbsent}
+	if servers[0].staleRead != nil {
+		steps = append(steps, t.readStale)
+	}
+	if d.ReadsMany {
+		steps = append(steps, t.readBatch)
+	}
 	if !d.Running { // Those have had their reads before the first write.
 		steps = append(steps, t.readClientKeys)
 	}
@@ -294,8 +301,18 @@ func (t *trial) askLeader(ctx context.Context, op command.Op, o Operands) (*Serv
 	return s, a, nil
 }
 
-func (t *trial) read(ctx context.Context) error {
-	s, a, err := t.askLeader(ctx, command.Read, t.written)
+func (t *trial) read(ctx context.Context) error { return t.readWritten(ctx, command.Read) }
+
+func (t *trial) readStale(ctx context.Context) error {
+	if err := t.readWritten(ctx, command.Get); err != nil {
+		return err
+	}
+	return t.leader.expectAbsent(t.leader.Do(ctx, command.Get, trialOperands(0)))
+}
+
+// readWritten shows that a kind of read returns the value of the last write.
+func (t *trial) readWritten(ctx context.Context, op command.Op) error {
+	s, a, err := t.askLeader(ctx, op, t.written)
 	if err == nil && a.isRefusal() {
 		return s.refusal(&a, "reads")
 	}

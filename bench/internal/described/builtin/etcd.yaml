@@ -19,6 +19,21 @@ read:
   value: $.kvs[0].value
   decode: base64
   absent: $.header # It counts only if value finds nothing.
+stale-read:
+  http: POST /v3/kv/range
+  body: '{"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv{key:base64}", "serializable": true}'
+  value: $.kvs[0].value
+  decode: base64
+  absent: $.header
+read-many:
+  http: POST /v3/kv/txn
+  body: '{"success": [{key.list}]}'
+  item: '{"request_range": {"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv{key:base64}"}}'
+  ok: $.responses
+  each: $.responses
+  entry-key: $.response_range.kvs[0].key
+  entry-value: $.response_range.kvs[0].value
+  decode: base64
 cas:
   http: POST /v3/kv/txn
   body: >

@@ -27,6 +27,17 @@ read:
   mysql: >
     SELECT v FROM consbench_{run_id}
     WHERE k = IF(~0 + (CONCAT(@@global.read_only) NOT IN ('0', 'OFF')), {key}, NULL) FOR UPDATE
+stale-read:
+  mysql: SELECT v FROM consbench_{run_id} WHERE k = {key}
+read-many:
+  # A list cannot be a parameter, so this reads the range from its first to its last key.
+  mysql: >
+    SELECT k, v FROM consbench_{run_id} WHERE k BETWEEN
+    IF(~0 + (CONCAT(@@global.read_only) NOT IN ('0', 'OFF')), CAST(SUBSTRING_INDEX({key.list}, ',', 1) AS SIGNED), NULL)
+    AND CAST(SUBSTRING_INDEX({key.list}, ',', -1) AS SIGNED) FOR UPDATE
+  each: .+
+  entry-key: ^\d+
+  entry-value: \|(.*)
 cas:
   mysql: >
     UPDATE consbench_{run_id} SET v = {value}

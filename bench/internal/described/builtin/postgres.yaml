@@ -32,6 +32,14 @@ read:
   postgres: >
     SELECT (SELECT v FROM consbench_{run_id} WHERE k = {key} FOR SHARE)
     FROM pg_logical_emit_message(true, 'consbench', '')
+stale-read:
+  postgres: SELECT v FROM consbench_{run_id} WHERE k = {key}
+read-many:
+  postgres: >
+    SELECT k, v FROM consbench_{run_id} WHERE k = ANY (string_to_array({key.list}, ',')::bigint[]) FOR SHARE
+  each: .+
+  entry-key: ^\d+
+  entry-value: \|(.*)
 cas:
   # An UPDATE that matches no row writes nothing, so it needs the log message too. A mismatch returns NULL.
   postgres: >

@@ -30,6 +30,24 @@ read:
     - 1
     - consbench:{run_id}
     - "{key}"
+stale-read:
+  redis: HGET consbench:{run_id} {key}
+read-many:
+  redis:
+    - EVAL
+    - >
+      redis.call('HDEL', KEYS[1], 'none'); local found = {};
+      for key in ARGV[1]:gmatch('%d+') do
+      local value = redis.call('HGET', KEYS[1], key);
+      if value then table.insert(found, key .. '|' .. value) end
+      end;
+      return found
+    - 1
+    - consbench:{run_id}
+    - "{key.list}"
+  each: .+
+  entry-key: ^\d+
+  entry-value: \|(.*)
 cleanup:
   redis: UNLINK consbench:{run_id}
 refused: [READONLY You, ^LOADING, ^MASTERDOWN, ^NOREPLICAS, ^CLUSTERDOWN, ^MOVED]

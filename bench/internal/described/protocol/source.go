@@ -51,12 +51,14 @@ type Escape func(before, value string) string
 // Verbatim is the [Escape] of a text in which no character is special.
 func Verbatim(_, value string) string { return value }
 
-// Operands are the values of the placeholders that change with each request. None of them needs quotes, and
-// none contains white space.
-type Operands struct{ Key, Value, Expected, MemberID string }
+// Operands are the values of the placeholders that change with each request. Key, Value and Expected need no
+// quotes, and contain no white space.
+type Operands struct{ Key, Value, Expected, MemberID, KeyList string }
 
 // All returns the operands in the order of their fields.
-func (o Operands) All() [4]string { return [...]string{o.Key, o.Value, o.Expected, o.MemberID} }
+func (o Operands) All() [5]string {
+	return [...]string{o.Key, o.Value, o.Expected, o.MemberID, o.KeyList}
+}
 
 // A Template is a text in which only the operands are still open.
 type Template struct {

@@ -27,6 +27,14 @@ type Adapter interface {
 	Explain(err error) error
 }
 
+// A BatchReader is an [Adapter] that can read several keys with one request.
+type BatchReader interface {
+	// BatchSize returns the most keys in one request. If it is 1, SendBatch is not called.
+	BatchSize() int
+	// SendBatch is like Send for several reads. Each gets an answer of its own.
+	SendBatch(reads []Request)
+}
+
 // Traits are the ways in which the gateway must treat the nodes of a cluster differently from programs.
 type Traits struct {
 	// Polled says that the nodes are asked for their status. Their terms then prove nothing, and a leader that is

@@ -304,6 +304,48 @@ func TestReadBackKeepsItsPace(t *testing.T) {
 	}
 }
 
+// batchStore is a store that takes several reads in one request.
+type batchStore struct {
+	*store
+	batches int
+	batched map[uint64]bool // by msg_id
+}
+
+func (*batchStore) BatchSize() int { return 100 }
+
+func (s *batchStore) SendBatch(reads []Request) {
+	s.batches++
+	s.queue = append(s.queue, reads...)
+	for _, r := range reads {
+		s.batched[r.ID] = true
+	}
+}
+
+// A batch that fails or that omits keys must not change the count.
+func TestReadBackInBatches(t *testing.T) {
+	for code, limit := range map[uint64]smr.Time{0: 1500 * ms, CodeAbsent: 10 * second, CodeIndefinite: 10 * second} {
+		p := newPair(t)
+		p.Opts.ReadBackRate = 100
+		s := &batchStore{store: p.n1, batched: map[uint64]bool{}}
+		p.Nodes[0].Adapter = s
+		s.fails = func(r Request) uint64 {
+			if s.batched[r.ID] {
+				return code
+			}
+			return 0
+		}
+		for _, key := range p.write(450, true)[:7] {
+			delete(s.values, key)
+		}
+		began := p.Now()
+		p.finish()
+		l, took := p.LostWrites(), p.Now()-began
+		if !l.Complete() || l.Leaders[0].Lost != 7 || s.batches != 5 || took > limit {
+			t.Errorf("with the code %d, %d batches took %v, and gave %+v", code, s.batches, time.Duration(took), l)
+		}
+	}
+}
+
 func TestTakeoverCountsAsIsolatedOnlyBehindACut(t *testing.T) {
 	cut := cluster.Fault{Kind: cluster.LinkFailure, Node: 1, To: 2}
 	cut.Link.Cut = true

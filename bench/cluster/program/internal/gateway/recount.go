@@ -41,6 +41,7 @@ type reading struct {
 	open    int        // the number of acknowledged keys that are neither present nor lost
 	lost    int
 	next    int      // the position of the pass in [newKeys.acknowledged]
+	repeats bool     // it is not the first pass
 	waiting int      // the reads without an answer
 	heardAt smr.Time // when the last read was sent or answered
 
@@ -65,6 +66,9 @@ const (
 	errorPause = smr.Time(20 * time.Millisecond)
 	// paceSlack is how far the reads may catch up with their pace after a delay.
 	paceSlack = smr.Time(20 * time.Millisecond)
+
+	// batchesAtOnce is how many requests with several keys a node may have in progress.
+	batchesAtOnce = 4
 
 	// readingsPerNode limits the new readings in a cluster whose leader keeps changing.
 	readingsPerNode = 3
@@ -177,19 +181,34 @@ func (g *reading) send(now smr.Time) {
 		g.waiting = 0
 	}
 	if g.next == len(k.acknowledged) && g.waiting == 0 && now >= g.quietSince+quietTime {
-		g.next = 0
+		g.next, g.repeats = 0, true
 	}
-	for ; g.next < len(k.acknowledged) && g.waiting < finalBatch && now >= t.nextRead; g.next++ {
-		key := k.acknowledged[g.next]
-		if g.states[key-k.first] >= keyLost {
+	size := g.batchSize()
+	for window := max(finalBatch, batchesAtOnce*size); g.next < len(k.acknowledged) && g.waiting < window && now >= t.nextRead; {
+		keys := k.acknowledged[g.next:min(g.next+size, len(k.acknowledged))]
+		g.next += len(keys)
+		if g.repeats && g.states[keys[0]-k.first] >= keyLost {
 			continue
 		}
 		if rate := c.Opts.ReadBackRate; rate > 0 {
 			t.nextRead = max(t.nextRead, now-paceSlack) + smr.Time(float64(time.Second)/rate)
 		}
-		g.waiting, g.heardAt = g.waiting+1, now
-		n.ask(now, command.Read, key)
+		g.waiting, g.heardAt = g.waiting+len(keys), now
+		if size > 1 {
+			n.sendBatch(now, keys)
+		} else {
+			n.ask(now, command.Read, keys[0])
+		}
 	}
+}
+
+// batchSize returns how many keys the present pass reads with one request. Only the first pass reads several, so a key
+// counts as lost only after a read of its own, and a server that cannot answer a batch only takes longer.
+func (g *reading) batchSize() int {
+	if reader, readsMany := g.node.Adapter.(BatchReader); readsMany && !g.repeats {
+		return reader.BatchSize()
+	}
+	return 1
 }
 
 func (k *newKeys) takeFinal(r *Request, failure string) bool {

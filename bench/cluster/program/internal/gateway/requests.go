@@ -182,6 +182,30 @@ func (n *Node) request(now smr.Time, t ticket, op command.Op, key uint32) uint64
 
 // send sends a request to the node, and returns its msg_id.
 func (n *Node) send(now smr.Time, t ticket, op command.Op, key uint32) uint64 {
+	r, seenSize := n.newRequest(now, t, op, key)
+	n.Adapter.Send(now, r, seenSize)
+	n.cluster.await(r)
+	return r.ID
+}
+
+// sendBatch sends reads of the gateway's own to a node that is a [BatchReader].
+func (n *Node) sendBatch(now smr.Time, keys []uint32) {
+	reads := make([]Request, len(keys))
+	for i, key := range keys {
+		reads[i], _ = n.newRequest(now, ticket{}, command.Read, key)
+		n.cluster.await(reads[i])
+	}
+	n.Adapter.(BatchReader).SendBatch(reads)
+}
+
+// await records that a request waits for its answer.
+func (c *Gateway) await(r Request) {
+	c.pending[r.ID] = r
+	c.forget(len(c.sent) + maxAbandoned)
+}
+
+// newRequest returns the next request to the node, and the size of the value that it expects.
+func (n *Node) newRequest(now smr.Time, t ticket, op command.Op, key uint32) (_ Request, seenSize int) {
 	c := n.cluster
 	if op == command.CompareAndSwap && (c.swaps.unsupported || c.expected(key) == 0) { // lin-kv cannot expect an absent key.
 		op = command.Write
@@ -195,16 +219,12 @@ func (n *Node) send(now smr.Time, t ticket, op command.Op, key uint32) uint64 {
 		r.Session = command.Named(t.id).Session + 2 // c1 is the gateway itself.
 		c.clientsWrote = c.clientsWrote || op != command.Read
 	}
-	var seenSize int
 	r.Size, seenSize = c.valueSizes(&r)
 	if op == command.CompareAndSwap {
 		r.Expect = c.expected(key)
 	}
 	c.noteAsked(&r)
-	n.Adapter.Send(now, r, seenSize)
-	c.pending[r.ID] = r
-	c.forget(len(c.sent) + maxAbandoned)
-	return r.ID
+	return r, seenSize
 }
 
 // expected returns the value that a compare-and-set of key expects, or 0 if the key has none.

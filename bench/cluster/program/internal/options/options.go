@@ -49,7 +49,7 @@ type Options struct {
 	// AllowLostWrites gives each write a new key, and counts the lost ones instead of keeping a history. It needs real time.
 	AllowLostWrites bool
 	MaxNewKeys      int     // the run fails if it needs more of those keys; 0 means no limit
-	ReadBackRate    float64 // the most reads per second, at all nodes together, that read them back; 0 means no limit
+	ReadBackRate    float64 // the most requests per second, at all nodes together, that read them back; 0 means no limit
 
 	// WantsProgress offers the nodes the extension [extension.Progress]. Without it, their Applied stays 0.
 	WantsProgress bool

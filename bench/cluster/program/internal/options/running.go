@@ -17,7 +17,6 @@ import (
 // Running are the options of described servers that consbench does not start.
 type Running struct {
 	Pace float64 // see [config.Config.Pace]
-	Plan string  // says what the run will write
 
 	NoFailover bool // see [config.Config.NoFailover]
 
@@ -37,17 +36,24 @@ func RunningOf(c *config.Config) *Running {
 	if !c.IsRunning() {
 		return nil
 	}
-	s, plan := &c.Service, c.PlannedWrites()
+	s := &c.Service
 	r := &Running{Pace: c.Pace(), NoFailover: c.NoFailover, addresses: c.Endpoints, config: c}
 	r.access = described.Access{CA: s.CACert, Cert: s.Cert, Key: s.Key, SkipVerify: s.SkipVerify}
 	r.access.AllowsPlainLogin = func(address string) bool { return config.IsLocalHost(address) || c.AllowsPlainLogin() }
 	r.access.User, r.access.Password, _ = strings.Cut(s.User, ":")
-	r.Plan = fmt.Sprintf("it writes up to about %s to %s keys", plan.Size(), workload.Count(plan.Keys))
-	if c.AllowLostWrites {
-		readBack := time.Duration(float64(plan.Keys)/r.Pace+1) * time.Second
-		r.Plan += ",\nand then needs about " + workload.FormatDuration(readBack) + " to read all of them back"
-	}
 	return r
+}
+
+// Plan says what the run will write to the servers of a description.
+func (r *Running) Plan(d *described.Description) string {
+	plan := r.config.PlannedWrites()
+	text := fmt.Sprintf("it writes up to about %s to %s keys", plan.Size(), workload.Count(plan.Keys))
+	if r.config.AllowLostWrites {
+		keysPerSecond := r.Pace * float64(d.BatchSize(r.config.Size))
+		readBack := time.Duration(float64(plan.Keys)/keysPerSecond+1) * time.Second
+		text += ",\nand then needs about " + workload.FormatDuration(readBack) + " to read all of them back"
+	}
+	return text
 }
 
 // load reads the description that a value of --server names. r is nil if consbench is to start the servers.

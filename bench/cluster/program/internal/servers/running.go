@@ -97,7 +97,7 @@ func NewRunning(h *host.Host) (*Running, error) {
 	if o.Announce != nil {
 		o.Announce(fmt.Sprintf("run ID %s: %s.\nThe clients use at most %d connections to each address.\n"+
 			"consbench removes the data at the end, also after Ctrl-C. If it is killed, send:\n%s",
-			c.RunID, o.Plan, c.description.Connections, c.cleanupRequests()))
+			c.RunID, o.Plan(c.description), c.description.Connections, c.cleanupRequests()))
 	}
 	return c, nil
 }
@@ -306,6 +306,9 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 		o.Setup = append(o.Setup, "the nodes behind the address, their leader and their end state are unknown")
 	}
 	o.Setup = append(o.Setup, "the servers' CPU time, memory and syncs are unknown")
+	if text := d.Unverified(); text != "" {
+		o.Setup = append(o.Setup, text)
+	}
 	if c.leftover == "" {
 		o.Setup = append(o.Setup, "the data of run ID "+c.RunID+" was removed")
 	}

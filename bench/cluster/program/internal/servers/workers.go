@@ -60,8 +60,11 @@ func (n *node) idleWorker() *worker {
 }
 
 // release takes back a worker whose answer has been settled. An outage can need far more workers than there are
-// connections, and those end here.
+// connections, and those end here. w is nil for a read in a batch.
 func (s *session) release(w *worker) {
+	if w == nil {
+		return
+	}
 	if len(s.workers.idle) < cap(s.connections) {
 		s.workers.idle = append(s.workers.idle, w)
 		return
@@ -91,6 +94,9 @@ func (n *node) Send(_ smr.Time, r gateway.Request, expectedSize int) {
 	if r.Op == command.CompareAndSwap {
 		w.expected = values.AppendText(protocol.Recycle(w.expected), r.Expect, expectedSize)
 		j.operands.Expected = borrowed(w.expected)
+	}
+	if r.Op == command.Read && j.isClient && n.cluster.ObservedStale {
+		j.op = command.Get
 	}
 	w.jobs <- j
 }
