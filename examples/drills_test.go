@@ -128,7 +128,7 @@ func postgresWithReaders(t *testing.T, u *ordinaryUser) drill {
 	primary, standby := startPostgresPair(t, u)
 	return drill{
 		server: "postgres", endpoints: []*ownServer{primary, standby}, hasReaders: true,
-		flags: []string{"--user=postgres", "--mix=ycsb-a", "--read-mode=stale"},
+		flags: []string{"--user=postgres", "--read-ratio=50%", "--read-mode=stale"},
 		fault: func() {
 			primary.mustRun(crashPrimary + "; sleep 3")
 			standby.mustRun(psql + " -c 'SELECT pg_promote()'")

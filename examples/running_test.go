@@ -120,7 +120,7 @@ func testOtherData(t *testing.T, s *ownServer, dump string, flags ...string) {
 		}
 	}
 	wantUnchanged("normal", s.user.begin(t, append(flags, "-d=500ms")...).result(0))
-	counted := s.user.begin(t, append(flags, "-d=1s", "--allow-lost-writes", "--mix=ycsb-a", "--read-mode=stale")...).result(0)
+	counted := s.user.begin(t, append(flags, "-d=1s", "--allow-lost-writes", "--read-ratio=50%", "--read-mode=stale")...).result(0)
 	wantUnchanged("counting", counted)
 	if lost, isKnown := values.Of(counted, "lost.writes"); !isKnown || lost.Value != 0 {
 		t.Errorf("the lost writes are %+v", lost)
