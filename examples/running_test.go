@@ -320,10 +320,18 @@ func testAccessFlags(t *testing.T, u *ordinaryUser) {
 		exec redis-server --bind 127.0.0.1 --port 0 --tls-port $PORT --save '' --requirepass `+password+` \
 			--tls-cert-file tls.crt --tls-key-file tls.key --tls-ca-cert-file tls.crt`, "grep 'Ready to accept' $DIR/log")
 	cert, key := filepath.Join(s.dir, "tls.crt"), filepath.Join(s.dir, "tls.key")
-	run := u.begin(t, "--server=redis", "--endpoints="+s.address, "-d=300ms", "--cacert="+cert, "--cert="+cert, "--key="+key,
-		"--user=default:"+password)
-	if r := run.result(0); r.Commands.Acknowledged == 0 || strings.Contains(run.stdout.String()+run.stderr.String(), password) {
-		t.Errorf("the run acknowledged %d commands, and printed:\n%s", r.Commands.Acknowledged, &run.stdout)
+	for _, flags := range [][]string{
+		{"--endpoints=" + s.address, "--cacert=" + cert, "--user=default:" + password},
+		{"--endpoints=rediss://:" + password + "@" + s.address + "/2", "--cacert=" + cert},
+		{"--endpoints=rediss://" + s.address + "?password=" + password + "&ssl_cert_reqs=none"},
+	} {
+		run := u.begin(t, append(flags, "--server=redis", "-d=300ms", "--cert="+cert, "--key="+key)...)
+		r := run.result(0)
+		live, _ := os.ReadFile(run.live)
+		output, isVerified := run.stdout.String()+run.stderr.String()+string(live), len(flags) > 1
+		if r.Commands.Acknowledged == 0 || strings.Contains(output, password) || strings.Contains(output, "not verified") == isVerified {
+			t.Errorf("with %q, the run acknowledged %d commands, and printed:\n%s", flags, r.Commands.Acknowledged, output)
+		}
 	}
 }
 

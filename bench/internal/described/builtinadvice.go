@@ -44,7 +44,7 @@ func (f *Failure) adviseForBuiltin() {
 	case hasObstacle && strings.HasPrefix(a.rawText(), obstacle.reply):
 		advice = obstacle.advice
 	case f.Rejected:
-		advice = "the reply says why"
+		advice = "remove the cause that the reply names"
 	}
 	f.What = observed + "; " + advice
 }

@@ -62,7 +62,7 @@ func TestConnectionStrings(t *testing.T) {
 		if login != c.login || d.tlsMode != c.mode {
 			t.Errorf("%s: got %q in mode %d, want %q in mode %d", c.text, login, d.tlsMode, c.login, c.mode)
 		}
-		isSilent := c.mode == plain || c.mode == verifyFull
+		isSilent := c.mode == plain || c.mode >= verifyCA
 		if p.login.VerifiesServer() != (c.mode >= verifyCA) || (d.Unverified() == "") != isSilent {
 			t.Errorf("%s: the report says %q, and verification is %t", c.text, d.Unverified(), p.login.VerifiesServer())
 		}

@@ -112,7 +112,7 @@ func parseEndpoint(text string, shared *connectionString) (e Endpoint, _ error) 
 	return e, shared.addQuery(u.RawQuery)
 }
 
-var errNoAddress = errors.New("is neither HOST:PORT nor a URL such as postgresql://NAME:PASSWORD@db.example:5432/app")
+var errNoAddress = errors.New("is not HOST:PORT, or a URL such as postgresql://db.example:5432/app")
 
 func isPort(text string) bool {
 	number, err := strconv.ParseUint(text, 10, 16)

@@ -104,7 +104,7 @@ func TestBuiltinDescriptionsGiveNoAdviceAboutKeys(t *testing.T) {
 		{"postgres", "ERROR 42501: permission denied for schema public", Unknown, "may create a table"},
 		{"postgres", "ERROR 25006: cannot execute CREATE TABLE in a read-only transaction", Refused, primaryAdvice},
 		{"redis", "ERR The user executing the script can't run this command", Unknown, "HDEL"},
-		{"postgres", "ERROR 53100: could not extend file", Unknown, "the reply says why"},
+		{"postgres", "ERROR 53100: could not extend file", Unknown, "remove the cause that the reply names"},
 		{"redis", "ERR unknown command 'EVAL'", Unknown, "a node with data"},
 		{"etcd", "HTTP 404 404 page not found", Unknown, "enable-grpc-gateway"},
 		{"etcd", etcdRejectsCommonName + " will be ignored", Unknown, "give one without a common name"},

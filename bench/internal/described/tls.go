@@ -92,15 +92,16 @@ func applyTLSMode(config *tls.Config, mode protocol.TLSMode) {
 	}
 }
 
-// Unverified says in which way TLS did not verify the servers. It returns "" without TLS, or if it did verify them.
+// Unverified returns a warning if TLS did not verify the servers. It returns "" without TLS, or if it did verify them.
 func (d *Description) Unverified() string {
-	switch d.tlsMode {
-	case protocol.TLSPreferred:
-		return "the servers were not verified, and TLS was used only if they offered it"
-	case protocol.TLSRequired:
-		return "the connections had TLS, but the servers were not verified"
-	case protocol.TLSVerifyCA:
-		return "the authority of the servers' certificates was verified, but not their names"
+	const fix = "; to verify them, give their authority with --cacert"
+	switch {
+	case d.tlsMode == protocol.TLSPreferred:
+		return "the servers were not verified, and TLS was used only if they offered it" + fix
+	case d.tlsMode == protocol.TLSRequired && d.flags().SkipVerify:
+		return "the connections had TLS, but the servers were not verified, because of --insecure-skip-tls-verify"
+	case d.tlsMode == protocol.TLSRequired:
+		return "the connections had TLS, but the servers were not verified" + fix
 	}
 	return ""
 }

@@ -89,7 +89,9 @@ func (v *Visit) note(a Answer) {
 		return
 	}
 	// The address may lead to another server by now, while the open connections stay with a demoted primary.
-	if hasFailed := a.Outcome == Refused || a.Outcome == Unknown; hasFailed && r.pool != nil {
+	// With an address for each node, a refusal is normal at a follower, whose connections may serve stale reads.
+	isAtFollower := len(v.Endpoints) > 1 && a.isRefusal()
+	if hasFailed := a.Outcome == Refused || a.Outcome == Unknown; hasFailed && !isAtFollower && r.pool != nil {
 		r.pool.close()
 	}
 	isWrite := r.section == "write" || r.section == "cas"

@@ -54,6 +54,10 @@ type runningNode struct {
 // Launch implements [gateway.Adapter].
 func (n runningNode) Launch() error {
 	n.openSession()
+	if s := n.session; n.cluster.ObservedStale && cap(s.connections) > 1 { // Writes that wait must not hold up the reads.
+		all := cap(s.connections)
+		s.connections, s.staleReads = make(chan struct{}, all-all/2), make(chan struct{}, all/2)
+	}
 	return nil
 }
 
@@ -175,11 +179,11 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	a := w.caller.Do(j.ctx, began.Add(c.runningLimit()), n.server, j.op, j.operands)
 	took := time.Since(began)
 	hasFailed := a.Outcome == described.Refused || a.Outcome == described.Unknown
-	if hasFailed {
+	if connections := s.connectionsFor(j); hasFailed {
 		n.server.RestoreTable(s.ctx, &a)
-		time.AfterFunc(failurePause, func() { <-s.connections })
+		time.AfterFunc(failurePause, func() { <-connections })
 	} else {
-		<-s.connections
+		<-connections
 	}
 	if j.isClient && (hasFailed || took > slowRequest) {
 		c.hasBacklog.Store(true)
@@ -210,15 +214,16 @@ func (c *Running) acquireGently(s *session, j *job) bool {
 	if isMeasured {
 		c.Writing.Add(1, max(c.Now()-j.due, 0))
 	}
+	connections := s.connectionsFor(j)
 	select {
-	case s.connections <- struct{}{}:
-		if j.isClient && len(s.connections) == 1 {
+	case connections <- struct{}{}:
+		if j.isClient && connections == s.connections && len(connections) == 1 {
 			c.hasBacklog.Store(false)
 		}
 		return true
 	default:
 	}
-	acquired := s.awaitConnection(j.ctx, time.Now().Add(c.runningLimit()))
+	acquired := awaitConnection(j.ctx, connections, time.Now().Add(c.runningLimit()))
 	if isMeasured && acquired && !c.hasBacklog.Load() {
 		c.connections.queued.Add(1)
 	}
@@ -307,7 +312,7 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 	}
 	o.Setup = append(o.Setup, "the servers' CPU time, memory and syncs are unknown")
 	if text := d.Unverified(); text != "" {
-		o.Setup = append(o.Setup, text)
+		o.Warn(result.WarnExternalCluster, text)
 	}
 	if c.leftover == "" {
 		o.Setup = append(o.Setup, "the data of run ID "+c.RunID+" was removed")

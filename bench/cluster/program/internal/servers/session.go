@@ -19,6 +19,7 @@ type session struct {
 	ctx         context.Context // ends with the incarnation
 	cancel      context.CancelFunc
 	connections chan struct{}  // has an item for each request in progress
+	staleReads  chan struct{}  // the same for stale reads; nil unless they have connections of their own
 	running     sync.WaitGroup // for all its goroutines
 	workers     workers
 	inbox       inbox

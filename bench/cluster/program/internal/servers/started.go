@@ -206,5 +206,5 @@ func (c *Started) acquire(s *session, due smr.Time, deadline time.Time) bool {
 	} else if isMeasured {
 		c.Writing.Add(1, max(c.Now()-due, 0))
 	}
-	return s.awaitConnection(s.ctx, deadline)
+	return awaitConnection(s.ctx, s.connections, deadline)
 }

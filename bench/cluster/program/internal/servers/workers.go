@@ -117,12 +117,20 @@ func (n *node) countConnection(j *job, a *described.Answer) {
 	}
 }
 
+// connectionsFor returns the channel that has an item for each request like j that is in progress.
+func (s *session) connectionsFor(j *job) chan struct{} {
+	if j.op == command.Get && s.staleReads != nil {
+		return s.staleReads
+	}
+	return s.connections
+}
+
 // awaitConnection takes the next connection that becomes free, unless the deadline passes or ctx ends.
-func (s *session) awaitConnection(ctx context.Context, deadline time.Time) bool {
+func awaitConnection(ctx context.Context, connections chan struct{}, deadline time.Time) bool {
 	limit := time.NewTimer(time.Until(deadline))
 	defer limit.Stop()
 	select {
-	case s.connections <- struct{}{}:
+	case connections <- struct{}{}:
 		return true
 	case <-limit.C:
 		return false
