@@ -97,8 +97,8 @@ var serviceSettings = Settings{
 		Except: except(simpleTrials, onlySimulated),
 	},
 	{
-		Name: "endpoints", Help: "addresses of a cluster that is already running. With --server, give one " +
-			"HOST:PORT[/DATABASE], or one for each node (see docs/guides/running.md). With --system, give those of all servers, " +
+		Name: "endpoints", Help: "addresses of a cluster that is already running. With --server, give an application's " +
+			"connection string, one HOST:PORT[/DATABASE], or one for each node (see docs/guides/running.md). With --system, give those of all servers, " +
 			"in the format of the system's own tools",
 		Kind: "list", Example: "10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
 		Field:  func(c *Config) any { return endpointsValue{(*list)(&c.Endpoints)} },
