@@ -53,6 +53,7 @@ func addInvalidEndpoints(set *secret.Set, value string) {
 		_, _, address := secret.Split(port.ReplaceAllString(name.ReplaceAllString(entry, "$1"), ""))
 		if !driverAddress().MatchString(address) && !isUnixSocket(entry) {
 			set.Add(entry)
+			set.Add(value) // The next entry may be the rest of a password with a comma.
 		}
 	}
 }
