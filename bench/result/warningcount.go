@@ -3,6 +3,7 @@ package result
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -47,8 +48,10 @@ var details = regexp.MustCompile(`\d([.,]?[\dA-Za-zµ])*| \(.*\)`)
 func (c *WarningCounter) Add(source string, warnings []Warning, expected ...WarningCode) {
 	for _, w := range warnings {
 		kind := warningKind{code: w.Code, severity: w.Code.Severity(), words: details.ReplaceAllString(w.Text, "")}
-		if w.Code.IsFinding() || w.Code == WarnNodeErrors { // Its words also vary with its evidence.
+		if w.Code.IsFinding() { // Its words also vary with its evidence.
 			kind.words = ""
+		} else if w.Code == WarnNodeErrors { // So does the list of the errors.
+			kind.words, _, _ = strings.Cut(kind.words, ":")
 		}
 		if slices.Contains(expected, w.Code) {
 			kind.severity = SeverityMinor

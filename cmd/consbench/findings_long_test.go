@@ -81,7 +81,7 @@ func TestLongOpeningOfRuns(t *testing.T) {
 		"change in many runs": {"-p raft,paxos,mencius --rate 300/s -d 2s --fault 'delay 20ms all at 1s'",
 			`^With raft, paxos and mencius \(shown for mencius\), [^,]*, the median [^,]* In these 3 simulated runs`, []string{"CPU time is not"}},
 		"change in repeated runs": {"--repeat 3 --rate 500/s -d 2s --fault 'delay 5ms all at 1s'",
-			`^With raft[^,]*, from 1.00s on, the median response time was \S+ instead of \S+ In these 3 simulated runs`, nil},
+			`^In 3 of 3 runs, from 1.00s on, the median response time was \S+ instead of \S+ In these 3 simulated runs`, nil},
 		"ordinary gap at the end": {leases + "--fault 'disk slow 100ms all at 2s'",
 			`^From 2.00s on, the median response time of writes was 15\dms`, []string{"not recovered", "had not ended"}},
 		"outage of the writes alone": {"--rate 500/s -d 2s --read-ratio 90% --read-mode stale --sync-latency 1ms --fault 'disk stall all at 1s'",

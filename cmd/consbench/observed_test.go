@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -121,5 +122,24 @@ func TestOnlyTheAdvisedFlagsGiveASnapshotValues(t *testing.T) {
 		if r.Totals.Installs == 0 || finding.HadEmptySnapshot(r) != isEmpty || isAdvised != isEmpty {
 			t.Errorf("with %q, the recoveries are %+v, want an empty snapshot: %v\n%s", flags, r.Lag.Recoveries, isEmpty, report)
 		}
+	}
+}
+
+func TestGainInOneRegionDoesNotHideALossOverall(t *testing.T) {
+	const command = "compare raft mencius --topology wan5 --rate 100/s -d 6s --pairs 12 --fault 'crash node 3 at 2s for 2s'"
+	c := savedBy[result.Comparison](t, command)
+	if !slices.ContainsFunc(c.Against[0].Regions, func(l result.Line) bool { return l.Metric == "response.p50" && l.Is(stat.Better) }) {
+		t.Fatal("no region has a better median")
+	}
+	if gain := finding.Compare(c).Sides[1].Gain; gain != nil && gain.Line.Metric == "response.p50" {
+		t.Errorf("the gain is %+v, although the median of all clients is worse", gain.Line)
+	}
+}
+
+func TestFailoverOfAnotherFaultIsNoOutage(t *testing.T) {
+	const flags = "--phase 'steady 100/s for 1s; pause for 2s; steady 100/s for 1s' " +
+		"--fault 'delay 5ms leader at 200ms for 500ms; crash leader at 1500ms for 500ms'"
+	if r, found := assessedRun(t, flags, result.FindingOutage); found != nil || len(r.Failovers()) != 1 {
+		t.Errorf("the run has the failovers %+v and the finding %+v, want one that no command met", r.Failovers(), found)
 	}
 }

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -33,10 +34,24 @@ func circumstancesOf(r *result.Run, gap result.Gap) string {
 		verb = "was"
 	}
 	text := fmt.Sprintf(", while %d of %s %s down", count, doc.Plural(r.Nodes+len(r.Witnesses), "node"), verb)
+	from, until := gap.From, gap.Until
+	for _, f := range stops {
+		from, until = max(from, f.At), min(until, *cmp.Or(f.Until, &gap.Until))
+	}
+	text += partOf(gap, until-from)
 	if hadNoSuccessor {
 		text += " and no other node took over as the leader"
 	}
 	return text
+}
+
+// partOf returns a phrase that gives the length of a circumstance of a gap, or "" if that lasted for nearly all of it.
+func partOf(gap result.Gap, length int64) string {
+	const nearlyAll = 0.9
+	if float64(length) >= nearlyAll*float64(gap.Length()) {
+		return ""
+	}
+	return " for " + doc.Duration(float64(length)) + " of that time"
 }
 
 // stopsNodes reports whether the targets of a fault do not run while it is in force.

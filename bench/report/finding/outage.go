@@ -50,8 +50,13 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 // hadOutage reports whether clients met an outage or a failover after the start of the injected faults.
 func hadOutage(r *result.Run, faults []result.Fault) bool {
 	followsFault := func(g result.Gap) bool { return g.Until > faults[0].At && g.From < r.Measured }
-	wasMet := func(f result.Fault) bool { return f.Unavailable > 0 && !isUntested(r, &f) }
-	metFailover := len(r.Failovers()) > 0 && slices.ContainsFunc(faults, wasMet)
+	metFailover := false
+	for i, f := range lists.Pointers(r.Faults) {
+		isOfFault := func(e result.Election) bool { return e.Crash != nil && (e.Fault == nil || *e.Fault == i) }
+		hitUnseenLeader := !r.Covers(result.AspectElections) && f.HitLeader != nil && *f.HitLeader
+		wasMet := wasInjected(*f) && f.Unavailable > 0 && !isUntested(r, f)
+		metFailover = metFailover || wasMet && (hitUnseenLeader || slices.ContainsFunc(r.Elections, isOfFault))
+	}
 	return slices.ContainsFunc(outage.Of(r), followsFault) || metFailover || endsInOutage(r)
 }
 
@@ -138,7 +143,7 @@ func CauseOfOutage(r *result.Run, from, until int64) string {
 	if q := longest.LostQuorum; q.Voters > 0 && r.QuorumRule == result.QuorumWitnesses {
 		causes = append(causes, fmt.Sprintf("the quorum of the witnesses (%d of %d) was lost", q.Size, q.Voters))
 	} else if q.Voters > 0 {
-		causes = append(causes, fmt.Sprintf("the quorum (%d of %s) was lost", q.Size, doc.Plural(q.Voters, "voter")))
+		causes = append(causes, fmt.Sprintf("the quorum (%d of %s) was lost", q.Size, doc.Plural(q.Voters, "voter"))+timeWithoutQuorum(r, longest))
 	}
 	if node := r.Lag.WaitedFor(longest.From, min(longest.Until, r.Measured)); node != 0 {
 		causes = append(causes, fmt.Sprintf("commits waited for %v to catch up", smr.NodeID(node)))
@@ -147,6 +152,17 @@ func CauseOfOutage(r *result.Run, from, until int64) string {
 		return ""
 	}
 	return ", because " + doc.And(causes)
+}
+
+// timeWithoutQuorum is [partOf] for a gap that went on after the end of a fault had restored the quorum.
+func timeWithoutQuorum(r *result.Run, gap result.Gap) string {
+	var restored int64
+	for _, f := range r.Faults {
+		if f.QuorumRecovery != nil && f.Until != nil && gap.From < *f.Until && *f.Until < gap.Until {
+			restored = max(restored, *f.Until)
+		}
+	}
+	return partOf(gap, cmp.Or(restored, gap.Until)-gap.From)
 }
 
 // LoadHidOutage reports whether a fault removed the quorum well before any client was waiting, because the load was light.

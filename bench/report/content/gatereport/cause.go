@@ -46,9 +46,6 @@ func (g *report) reproduction() []doc.Section {
 
 // sharedConditions says what the failing workloads have in common, and how usual that is.
 func sharedConditions(c *result.GateConditions) string {
-	if c.Failing == c.Workloads {
-		return fmt.Sprintf("All %d workloads of %s fail.", c.Failing, c.Protocol)
-	}
 	subject := fmt.Sprintf("The %d workloads in which this kind of harm to %s was confirmed", c.Failing, c.Protocol)
 	if len(c.Shared) == 0 {
 		return subject + " share no condition that sets them apart."

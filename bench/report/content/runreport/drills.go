@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -26,11 +27,20 @@ func areDrills(runs []namedRun) bool {
 // drillAnswer returns the sentences about the outages and the lost writes of drills.
 func drillAnswer(runs []namedRun) []string {
 	outages := sentences(runs, func(f finding.Finding) bool { return f.AnswersDrill && f.Code == result.FindingOutage })
-	if areDrills(runs) {
-		outages = []string{outagesOfRuns(representative(runs))}
-	}
 	losses := sentences(runs, func(f finding.Finding) bool { return f.AnswersDrill && f.Code != result.FindingOutage })
+	if areDrills(runs) {
+		return slices.Concat([]string{outagesOfRuns(representative(runs))}, losses, []string{faultsOfDrills(runs)})
+	}
 	return append(outages, losses...)
+}
+
+// faultsOfDrills names the schedule that all drills share, or returns "" if there is none.
+func faultsOfDrills(runs []namedRun) string {
+	schedules := lists.Distinct(runs, func(r namedRun) string { return strings.Join(r.file.config.Faults, "; ") })
+	if len(schedules) > 1 || schedules[0] == "" {
+		return ""
+	}
+	return "The schedule of each drill was '" + schedules[0] + "'."
 }
 
 // drillTable returns a row for each of several drills, with its longest outage. It has no rows for other runs.

@@ -6,32 +6,31 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // electionTime is the time that one failover took to elect a leader, in nanoseconds.
 type electionTime struct {
+	fault     *result.Fault // the time counts from its start
 	took      int64
 	pollError int64 // by how much polling may have lengthened it; 0 if the election itself was observed
-	fromFault bool  // it counts from the start of a fault, and not from a later loss of the leader
 	byCommand bool  // an operator's command may have promoted the leader
 }
 
-// electionTimes returns the times of the failovers of r that are known to have elected a leader.
+// electionTimes returns the time from each fault of r to the first leader that it is known to have brought in. Nobody
+// observes when a later leader under the same fault is lost.
 func electionTimes(r *result.Run) (times []electionTime) {
-	for _, c := range values.Changes(r) {
-		f, e := c.Fault, c.Election
-		switch {
-		case e != nil && e.Crash != nil && e.Elected != nil:
-			times = append(times, electionTime{took: *e.Elected - *e.Crash, fromFault: f != nil})
-		case f != nil && f.NewLeader != nil:
-			l := f.NewLeader
-			times = append(times, electionTime{
-				took: l.Seen - f.At, pollError: l.Seen - l.Earliest, fromFault: true,
-				byCommand: followsCommand(r, f),
-			})
+	for i, f := range lists.Pointers(r.Faults) {
+		e := lists.Find(r.Elections, func(e result.Election) bool {
+			isOfOlderFile := e.Fault == nil && e.Crash != nil && *e.Crash == f.At && wasApplied(*f)
+			return e.Elected != nil && (isOfOlderFile || e.Fault != nil && *e.Fault == i)
+		})
+		if l := f.NewLeader; e != nil {
+			times = append(times, electionTime{fault: f, took: *e.Elected - f.At})
+		} else if l != nil {
+			times = append(times, electionTime{fault: f, took: l.Seen - f.At, pollError: l.Seen - l.Earliest, byCommand: followsCommand(r, f)})
 		}
 	}
 	return times
@@ -55,8 +54,11 @@ func electionSentence(runs []namedRun) string {
 	took := lists.Map(times, func(t electionTime) float64 { return float64(t.took) })
 	extremes := slices.Compact([]string{doc.Duration(slices.Min(took)), doc.Duration(slices.Max(took))})
 	start := "the fault"
-	if slices.ContainsFunc(times, func(t electionTime) bool { return !t.fromFault }) {
-		start = "the old one was lost"
+	if slices.ContainsFunc(timed, func(r namedRun) bool { return applied(r.Run) > 1 }) {
+		start = "the respective fault"
+		if len(times) == 1 {
+			start = "the fault (" + finding.FaultAt(times[0].fault) + ")"
+		}
 	}
 	when := strings.Join(extremes, " to ") + " after " + start
 	isMostlyError := func(t electionTime) bool { return 2*t.pollError > t.took }

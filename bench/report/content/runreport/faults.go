@@ -119,9 +119,6 @@ func heldSyncs(faults []result.Fault) string {
 	for _, f := range counted {
 		discarded += *f.Discarded
 	}
-	if discarded == 0 {
-		return text + ", and no data was discarded"
-	}
 	return text + ", and " + doc.Count(uint64(discarded)) + " B of unsynced data were discarded in all"
 }
 

@@ -195,7 +195,7 @@ func lagChart(runs ...namedRun) *doc.Figure {
 		f.X.To = max(f.X.To, float64(r.Measured))
 		f.Extra = f.Extra && !lagIsNotable(r.Run)
 	}
-	f.Key = lagKey(f.Panels)
+	f.Key = "A line is interrupted while its replica is not running. Shaded areas are faults or operations, and a bar is time at risk."
 	f.Caption = wording.Sentences("The highest lag of each replica in each interval.", f.Key)
 	switch len(f.Panels) {
 	case 0:
@@ -204,24 +204,6 @@ func lagChart(runs ...namedRun) *doc.Figure {
 		f.Lanes, f.Panels[0].Lanes = f.Panels[0].Lanes, nil
 	}
 	return f
-}
-
-// lagKey explains the marks that the panels of a chart of lag have.
-func lagKey(panels []doc.Panel) string {
-	var gaps, faults, risks string
-	for _, p := range panels {
-		if slices.ContainsFunc(p.Curves, func(c doc.Curve) bool { return slices.ContainsFunc(c.Y, math.IsNaN) }) {
-			gaps = "A line is interrupted while its replica is not running."
-		}
-		for _, lane := range p.Lanes {
-			if lane.Bar {
-				risks = "A bar marks the time at risk."
-			} else {
-				faults = "Shaded areas are faults or operations."
-			}
-		}
-	}
-	return wording.Sentences(gaps, faults, risks)
 }
 
 func riskSpan(s result.LagSpan) doc.Span {

@@ -168,6 +168,7 @@ func figuresOfRun(named namedRun) string {
 	}
 	var outages string
 	switch n := applied(r); {
+	case named.hadOutage() && hadRegionalOutage(named): // The gaps of all clients would understate it.
 	case named.hadOutage():
 		outages = outagesOfKinds(r)
 	case named.has(result.FindingDegraded): // The opening has already said what the faults did.

@@ -80,9 +80,6 @@ func movement(m measure.Metric, points []*result.SweepPoint, live bool) string {
 		extremes = append(extremes, "a low of "+format(lowest)+" at "+lowest.Value)
 	}
 	text := subject + " went from " + format(first) + " to " + format(last)
-	if format(first) == format(last) {
-		text = subject + " was " + format(first) + " at both ends"
-	}
 	if extremes != nil {
 		text += " (with " + doc.And(extremes) + ")"
 	}

@@ -16,7 +16,7 @@ func TestMovement(t *testing.T) {
 	}{
 		{"throughput", []float64{1000, 3000, 5000}, "throughput went from 1,000/s to 5,000/s"},
 		{"throughput", []float64{1000, 1000}, "throughput stayed at 1,000/s"},
-		{"throughput", []float64{1000, 1050, 1000}, "throughput was 1,000/s at both ends"},
+		{"throughput", []float64{1000, 1050, 1000}, "throughput went from 1,000/s to 1,000/s"},
 		{"throughput", []float64{1000, 9000, 5000}, "throughput went from 1,000/s to 5,000/s (with a high of 9,000/s at 9k/s)"},
 		{"throughput", []float64{3000, 1000, 5000}, "throughput went from 3,000/s to 5,000/s (with a low of 1,000/s at 1k/s)"},
 		{"response.p50", []float64{5000, 12_000}, "the median response time went from 140µs to 7.00ms (overload)"},

@@ -30,9 +30,7 @@ type Running struct {
 	options *options.Running
 	faults  *hooks.Ledger
 
-	// hasBacklog is set from a request that has failed or was very slow until one finds a free connection. Meanwhile, a
-	// wait for a connection is a result of an outage, and not a limit of the client.
-	hasBacklog  atomic.Bool
+	backlog     backlog
 	failedEarly atomic.Bool   // a request of the warm-up has failed
 	timeouts    atomic.Uint64 // the clients' requests that were sent and got no reply
 
@@ -179,15 +177,15 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	a := w.caller.Do(j.ctx, began.Add(c.runningLimit()), n.server, j.op, j.operands)
 	took := time.Since(began)
 	hasFailed := a.Outcome == described.Refused || a.Outcome == described.Unknown
+	if j.isClient && (hasFailed || took > slowRequest) { // The next user of the connection must know it.
+		c.backlog.begin(time.Now())
+		c.ending.Disturb()
+	}
 	if connections := s.connectionsFor(j); hasFailed {
 		n.server.RestoreTable(s.ctx, &a)
 		time.AfterFunc(failurePause, func() { <-connections })
 	} else {
 		<-connections
-	}
-	if j.isClient && (hasFailed || took > slowRequest) {
-		c.hasBacklog.Store(true)
-		c.ending.Disturb()
 	}
 	if j.isClient && a.FoundClosed {
 		c.lostConnection.Store(true)
@@ -218,13 +216,13 @@ func (c *Running) acquireGently(s *session, j *job) bool {
 	select {
 	case connections <- struct{}{}:
 		if j.isClient && connections == s.connections && len(connections) == 1 {
-			c.hasBacklog.Store(false)
+			c.backlog.noteIdleServer(time.Now())
 		}
 		return true
 	default:
 	}
 	acquired := awaitConnection(j.ctx, connections, time.Now().Add(c.runningLimit()))
-	if isMeasured && acquired && !c.hasBacklog.Load() {
+	if isMeasured && acquired && !c.backlog.exists() {
 		c.connections.queued.Add(1)
 	}
 	return acquired

@@ -51,9 +51,6 @@ func askedSentence(f *finding.Comparison, m measure.Metric, live bool) string {
 	case len(figures) > MaxNamed+1:
 		byValue := func(a, b figure) int { return cmp.Compare(a.value, b.value) }
 		lowest, highest := slices.MinFunc(figures, byValue), slices.MaxFunc(figures, byValue)
-		if lowest.value == highest.value {
-			return m.Name + " was " + lowest.text + ", and the same elsewhere."
-		}
 		return m.Name + " ranged from " + lowest.text + " to " + highest.text + "."
 	}
 	return m.Name + " was " + doc.And(lists.Map(figures, func(x figure) string {

@@ -48,6 +48,6 @@ func whoseDowntime(f *finding.Comparison) string {
 	times := lists.Map(sides, func(s finding.Side) string {
 		return doc.Bound(doc.Duration(s.Unavailable.Value), s.Unavailable.AtLeast) + " with " + s.Name
 	})
-	return "The downtime is that of the worst-served clients, and others may have had none. On average, the whole cluster " +
-		"was unavailable for " + doc.And(times) + "."
+	return "The downtime is that of the worst-served clients, and others may have had none. On average, the longest wait " +
+		"for any acknowledgement was " + doc.And(times) + "."
 }
