@@ -9,6 +9,7 @@ import (
 	"math"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,15 +23,12 @@ type drill struct {
 	server    string       // the built-in description
 	endpoints []*ownServer // of consbench
 	driver    string       // the first argument of application.py; by default it is server
-	monitors  []*ownServer // the application uses these instead of the endpoints
+	monitors  []*ownServer // consbench gets these too, and the application only these
 	flags     []string
 
 	hasReaders bool // the load has stale reads, and so has a second application
 
 	fault func() // returns when the cluster has recovered
-
-	// waitsForSentinel says that the application's outage includes Sentinel's delay in naming the new primary.
-	waitsForSentinel bool
 }
 
 const (
@@ -145,7 +143,7 @@ func promotedStandby(t *testing.T, u *ordinaryUser) drill {
 }
 
 // withSentinels returns a drill of three Redis nodes with three Sentinels. fault gets the primary and a Sentinel.
-func withSentinels(waits bool, fault func(primary, sentinel *ownServer)) func(*testing.T, *ordinaryUser) drill {
+func withSentinels(fault func(primary, sentinel *ownServer)) func(*testing.T, *ordinaryUser) drill {
 	const (
 		node     = durableRedis + " --repl-diskless-sync-delay 0"
 		sentinel = `cat >$DIR/sentinel.conf <<END
@@ -158,7 +156,7 @@ exec redis-server $DIR/sentinel.conf --sentinel --dir $DIR`
 	)
 	return func(t *testing.T, u *ordinaryUser) drill {
 		primary := u.newServer(t).start(restarting(node, 5), redisCLI+" PING")
-		d := drill{server: "redis", driver: "sentinel", endpoints: []*ownServer{primary}, waitsForSentinel: waits}
+		d := drill{server: "redis", driver: "sentinel", endpoints: []*ownServer{primary}}
 		for range 2 {
 			script := node + " --replicaof 127.0.0.1 " + portOf(primary.address)
 			d.endpoints = append(d.endpoints, u.newServer(t).start(script, redisCLI+" ROLE | grep -x connected"))
@@ -190,9 +188,9 @@ func TestDrillsAgreeWithRealDrivers(t *testing.T) {
 		"PostgreSQL behind PgBouncer": postgresBehindPgBouncer,
 		"PostgreSQL with readers":     postgresWithReaders,
 		"a promoted standby":          promotedStandby,
-		"a planned failover":          withSentinels(false, func(_, s *ownServer) { s.mustRun(redisCLI + " SENTINEL FAILOVER main") }),
-		"a killed primary returns":    withSentinels(true, func(p, _ *ownServer) { p.mustRun(killByPID) }),
-		"a stopped primary returns": withSentinels(true, func(p, _ *ownServer) {
+		"a planned failover":          withSentinels(func(_, s *ownServer) { s.mustRun(redisCLI + " SENTINEL FAILOVER main") }),
+		"a killed primary returns":    withSentinels(func(p, _ *ownServer) { p.mustRun(killByPID) }),
+		"a stopped primary returns": withSentinels(func(p, _ *ownServer) {
 			p.mustRun("kill -STOP $(cat $DIR/pid); sleep 7; kill -CONT $(cat $DIR/pid)")
 		}),
 	} {
@@ -210,7 +208,7 @@ func (d *drill) compare(t *testing.T, u *ordinaryUser) {
 	if d.hasReaders {
 		finishReader = (&drill{server: "reader", endpoints: d.endpoints}).startApplication(t)
 	}
-	addresses := lists.Map(d.endpoints, func(s *ownServer) string { return s.address })
+	addresses := lists.Map(slices.Concat(d.endpoints, d.monitors), func(s *ownServer) string { return s.address })
 	flags := []string{"--server=" + d.server, "--endpoints=" + strings.Join(addresses, ","), "--allow-lost-writes", "-d=10m"}
 	run := u.launch(t, append(flags, d.flags...)...)
 	d.fault()
@@ -226,8 +224,7 @@ func (d *drill) compare(t *testing.T, u *ordinaryUser) {
 		got := time.Duration(figure.Value).Seconds()
 		t.Logf("%s is %.2f s, and the application saw %.2f s", metric, got, want)
 		agrees := math.Abs(got-want) <= max(0.1*want, 0.3)
-		mayDiffer := metric == "unavailable" && d.waitsForSentinel
-		if !known || figure.AtLeast || !agrees && !mayDiffer {
+		if !known || figure.AtLeast || !agrees {
 			t.Errorf("%s is %+v, and the verdict is %+v", metric, figure, r.Verdict)
 		}
 	}

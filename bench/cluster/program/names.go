@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program/internal/journal"
 	"github.com/consbench/consbench/bench/cluster/program/internal/options"
 	"github.com/consbench/consbench/bench/cluster/program/internal/process"
+	"github.com/consbench/consbench/bench/cluster/program/internal/servers"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/described"
 )
@@ -54,6 +55,11 @@ func Twice(simulate func(*Journal) error) error { return journal.Twice(simulate)
 
 // RunningOf returns the options for the running cluster of a configuration, or nil if it has none.
 func RunningOf(c *config.Config) *options.Running { return options.RunningOf(c) }
+
+// FindSentinels takes the Redis Sentinels out of the addresses of a running cluster, and returns the number of nodes.
+func FindSentinels(r *options.Running, path string) (nodes int, err error) {
+	return servers.FindSentinels(r, path)
+}
 
 // BuiltinNames returns the names of the built-in descriptions of running servers.
 func BuiltinNames() []string { return described.BuiltinNames() }

@@ -3,7 +3,10 @@
 package launch
 
 import (
+	"errors"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
@@ -43,6 +46,15 @@ const auditEvery = 50
 // startNodes starts the nodes of --exec once.
 func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 	c := run.Plan
+	running := program.RunningOf(c.Config)
+	if running != nil {
+		running.Announce, running.Checks = run.Announce, run.Checks
+		nodes, err := program.FindSentinels(running, run.Protocol.Description)
+		if err != nil {
+			return nil, withCompleteCommands(c.Config, running.Endpoints, err)
+		}
+		c.Nodes = nodes // The rest of the run uses this configuration too.
+	}
 	o := program.Options{
 		Options: run.clusterOptions(), Hardware: run.hardware(), Links: c.Links(), Distance: c.Distances(),
 		Simulated: c.Network == config.NetworkSim, Dir: c.Dir, First: c.FirstLeader(), Audit: auditEvery, Journal: journal, Tell: run.Evidence.Tell,
@@ -54,8 +66,8 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 	if c.Rate == 0 { // The settings of an open loop have been checked against the limit.
 		o.MaxNewKeys = c.MaxNewKeys()
 	}
-	if o.Running = program.RunningOf(c.Config); o.Running != nil {
-		o.Running.Announce, o.Running.Checks, o.ReadBackRate = run.Announce, run.Checks, c.Pace()
+	if o.Running = running; running != nil {
+		o.ReadBackRate = c.Pace()
 	}
 	isDescribed := run.Protocol.IsDescribed()
 	if isDescribed {
@@ -92,6 +104,31 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		return program.NewServers(o)
 	}
 	return system(program.New(o))
+}
+
+// withCompleteCommands adds to a [described.MissingNodesError] the command for each of its choices. endpoints are
+// those of given, whose entries stay as they are, because they may have options.
+func withCompleteCommands(given *config.Config, endpoints []described.Endpoint, err error) error {
+	missing, ok := errors.AsType[*described.MissingNodesError](err)
+	if !ok {
+		return err
+	}
+	var commands strings.Builder
+	for _, choice := range missing.Choices {
+		c := *given
+		c.Endpoints = slices.Clone(choice.Missing)
+		for i, e := range endpoints {
+			if slices.Contains(choice.Given, e.Address()) {
+				c.Endpoints = append(c.Endpoints, given.Endpoints[i])
+			}
+		}
+		c.Nodes = len(c.Endpoints)
+		fmt.Fprintf(&commands, "\nFor the primary %q:\n%s", choice.Primary, strings.Join(config.Command("run", config.RerunFlags(c)), " "))
+	}
+	if given.Service.User != "" {
+		commands.WriteString("\nAlso give the login, in " + config.Variable("user") + " or with --user.")
+	}
+	return fmt.Errorf("%w%s", err, &commands)
 }
 
 // linkFlags names the settings of the run that act on its links.

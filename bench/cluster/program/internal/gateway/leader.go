@@ -23,6 +23,8 @@ type leadership struct {
 
 	// OnMove is called when a status without a term has moved the clients to another node. It may be nil, and so may from.
 	OnMove func(from, to *Node)
+	// MayMoveTo reports whether the clients may follow the claim of another node. If it is nil, they always may.
+	MayMoveTo func(*Node) bool
 
 	Termless bool // a status had no term, so the cluster numbers the leaders itself
 	Inferred bool // there are no status messages, but the traffic has shown a leader
@@ -60,7 +62,7 @@ func (n *Node) claims() bool { return n != nil && n.Status.Role == smr.Leader }
 func (c *Gateway) chooseLeader() {
 	var successor *Node
 	for _, n := range c.Nodes {
-		if n == c.CurrentLeader || !n.claims() {
+		if n == c.CurrentLeader || !n.claims() || c.MayMoveTo != nil && !c.MayMoveTo(n) {
 			continue
 		}
 		isWanted := !c.CurrentLeader.claims() || c.traits.ClientsStay && c.leavesFor(n)

@@ -23,7 +23,11 @@ type Running struct {
 	Checks   context.Context   // ends when the final checks must give way to the cleanup
 	Announce func(text string) // is told the ID of the run before the first request; may be nil
 
-	// Endpoints is set by [Options.LoadDescriptions].
+	// Nodes are the addresses other than those of the Sentinels. Both are nil until the addresses have been asked.
+	Nodes     []described.Endpoint
+	Sentinels *described.Sentinels
+
+	// Endpoints is set by [Options.LoadDescriptions], to Nodes if those are known.
 	Endpoints []described.Endpoint
 
 	addresses []string
@@ -64,6 +68,9 @@ func (r *Running) load(name string) (d *described.Description, err error) {
 	} else if endpoints, err = described.ParseEndpoints(r.addresses); err != nil {
 		return nil, &config.FieldError{Flag: "endpoints", Msg: err.Error()}
 	} else {
+		if r.Nodes != nil {
+			endpoints = r.Nodes
+		}
 		r.Endpoints = endpoints
 		d, err = described.LoadRunning(name, endpoints, r.access)
 	}

@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"context"
 	"sync/atomic"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -30,6 +31,8 @@ type nodeKind interface {
 	gateway.Adapter
 	// perform sends a request, and returns its answer. It runs in the worker's goroutine.
 	perform(s *session, w *worker, j *job) gateway.Answer
+	// poller returns the function that makes the next poll outside the event loop.
+	poller() func(context.Context) poll
 	// takePoll is told whether the server has responded to a poll, and reports whether that poll decides its role.
 	takePoll(responded bool) (decides bool)
 }
@@ -41,6 +44,7 @@ type incarnation struct {
 	session    *session // nil while it is down
 	followedAt smr.Time // when it was last asked for a status in which it did not lead
 	hasClaimed bool     // it led by its latest poll, with whatever term
+	isNamed    bool     // it is a running server that leads, and any Sentinels have named it since that began
 }
 
 // Greet implements [gateway.Adapter]. The server's commands and files take the place of init.

@@ -12,7 +12,8 @@ import (
 // poll is the result of asking a server for its status.
 type poll struct {
 	described.Status
-	failed bool
+	failed  bool
+	isNamed bool // see [incarnation.isNamed]
 }
 
 // pollGrace is how late the status of a busy server may be before the previous one counts as old.
@@ -49,15 +50,21 @@ func (n *node) pollStatus(now smr.Time) smr.Time {
 	}
 	if !s.polling && now/interval > s.polledAt/interval {
 		s.polling, s.polledAt = true, now
+		ask := n.kind.poller()
 		s.running.Go(func() {
-			ctx, cancel := context.WithTimeout(s.ctx, c.findings.PollLimit)
-			defer cancel()
-			status, err := n.server.Status(ctx)
-			s.polled <- poll{status, err != nil}
+			s.polled <- ask(s.ctx)
 			n.Waker.Wake()
 		})
 	}
 	return (now/urgent + 1) * urgent
+}
+
+// askStatus polls the server outside the event loop.
+func (n *node) askStatus(ctx context.Context) poll {
+	ctx, cancel := context.WithTimeout(ctx, n.cluster.findings.PollLimit)
+	defer cancel()
+	status, err := n.server.Status(ctx)
+	return poll{Status: status, failed: err != nil}
 }
 
 // awaitsLeader reports whether the leader is gone or leaving, or has served nothing for so long that it may soon be replaced.
@@ -88,7 +95,7 @@ func (n *node) polled(p poll) {
 	if claims && !n.hasClaimed && c.CurrentLeader != nil {
 		c.ending.NoteClaim()
 	}
-	n.hasClaimed = claims
+	n.hasClaimed, n.isNamed = claims, p.isNamed
 	isOutdated := c.CurrentLeader != nil && c.CurrentLeader != n.Node && c.CurrentLeader.Status.Role == smr.Leader &&
 		p.Term < c.CurrentLeader.PolledTerm
 	role := smr.Follower

@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -35,6 +36,8 @@ type Running struct {
 	timeouts    atomic.Uint64 // the clients' requests that were sent and got no reply
 
 	lostConnection atomic.Bool // a server has closed an idle connection of the clients
+
+	strayPrimary atomic.Pointer[string] // an address that the Sentinels have named, and that is no endpoint
 
 	reconnection sync.Once // before the first request after the load
 
@@ -68,6 +71,11 @@ func (n runningNode) Halt() {
 	n.incarnation = incarnation{}
 }
 
+// Send implements [gateway.Adapter].
+func (n runningNode) Send(_ smr.Time, r gateway.Request, expectedSize int) {
+	n.dispatch(&r, expectedSize, n.bars(&r))
+}
+
 // Terminating implements [gateway.Adapter].
 func (n runningNode) Terminating() bool { return false }
 
@@ -87,7 +95,7 @@ func NewRunning(h *host.Host) (*Running, error) {
 	c := &Running{Cluster: shared, Visit: described.NewVisit(o.Endpoints, o.Pace), options: o}
 	c.faults = hooks.NewLedger(o.Commands(), c)
 	c.usualPoll, c.urgentPoll = smr.Time(100*time.Millisecond), smr.Time(25*time.Millisecond) // The servers have other users.
-	c.OnMove = c.clientsMoved
+	c.OnMove, c.MayMoveTo = c.clientsMoved, c.mayUse
 	c.claims.excused = true // A fault by hand can come at any time.
 	for _, n := range c.nodes {
 		n.setKind(runningNode{n, c})
@@ -167,6 +175,10 @@ func (c *Running) runningLimit() time.Duration {
 
 func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	c := n.owner
+	if j.isBarred {
+		async.Sleep(j.ctx, failurePause)
+		return notNamed
+	}
 	if j.isFinal { // The checks must see the server that a new client gets.
 		c.reconnection.Do(c.reconnect)
 	}
@@ -242,6 +254,9 @@ func (n runningNode) takePoll(responded bool) bool {
 func (c *Running) End() {
 	c.Cluster.End()
 	c.leave.Do(func() {
+		if c.options.Sentinels != nil {
+			c.options.Sentinels.Disconnect()
+		}
 		c.faults.HealAll()
 		c.cleanUp()
 	})
@@ -304,6 +319,7 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 	d := c.description
 	o.Files = map[string]string{cluster.DescriptionFile: d.Text()}
 	c.reportFaults(o)
+	c.reportSentinels(o)
 	if len(c.nodes) == 1 {
 		o.PresumedLeader = true
 		o.Setup = append(o.Setup, "the nodes behind the address, their leader and their end state are unknown")

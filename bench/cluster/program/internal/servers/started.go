@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -174,6 +175,8 @@ func (n *startedNode) exited(why error) error {
 	}
 	return nil
 }
+
+func (n *startedNode) poller() func(context.Context) poll { return n.askStatus }
 
 // takePoll ignores a poll that has failed without a fault, because a busy leader is still the leader.
 func (n *startedNode) takePoll(responded bool) bool { return responded || n.owner.Faulty() }

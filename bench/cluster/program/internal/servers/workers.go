@@ -31,6 +31,7 @@ type job struct {
 	due      smr.Time
 	isClient bool // it carries the command of a client
 	isFinal  bool // it was sent after the load, to check the cluster
+	isBarred bool // see [runningNode.bars]
 }
 
 // workers are the workers of a session. Only the event loop uses them.
@@ -83,8 +84,14 @@ func (ws *workers) dismiss() {
 
 // Send implements [gateway.Adapter]. expectedSize is the size of the value that a compare-and-set expects.
 func (n *node) Send(_ smr.Time, r gateway.Request, expectedSize int) {
+	n.dispatch(&r, expectedSize, false)
+}
+
+// dispatch gives a request to a worker.
+func (n *node) dispatch(r *gateway.Request, expectedSize int, isBarred bool) {
 	values, w := n.cluster.Sized, n.idleWorker()
 	j := job{ctx: n.session.requests, id: r.ID, op: r.Op, due: r.Call, isClient: r.IsFromClient(), isFinal: n.cluster.Proving()}
+	j.isBarred = isBarred
 	w.key = strconv.AppendUint(w.key[:0], uint64(r.Key), 10)
 	j.operands.Key = borrowed(w.key)
 	if r.Op != command.Read {
