@@ -325,9 +325,9 @@ var (
 		refused(External|RunningServers, "has a membership that consbench never changes"),
 	).onlyIf(changesMembers, Refused, "does not support membership changes")
 
-	// Drills are runs in which the user may cause faults by hand, at any time and without a schedule.
+	// Drills are runs in which the user may cause faults by hand at any time, and whose clients act like an application.
 	Drills = define(RunningServers,
-		refused(Cores|Library|startedPrograms|External, "gets its faults only from the schedule"))
+		refused(Cores|Library|startedPrograms|External, "is not a running cluster of --server").instead("remove it, or use --server with --endpoints"))
 
 	// NamedCommands are the shell commands that a description names.
 	NamedCommands = define(described,

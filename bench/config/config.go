@@ -194,6 +194,8 @@ type Config struct {
 
 	// NoFailover is set by --fault none for a running cluster, whose user would otherwise be expected to cause one.
 	NoFailover bool `json:"no_failover,omitempty"`
+	// NoConnectProbe leaves out the new connections that measure connect.unavailable in a running cluster.
+	NoConnectProbe bool `json:"no_connect_probe,omitempty"`
 
 	// Exec is the shell command that starts one node of the protocol "exec"; see [Config.Protocol].
 	// It may also be a value of [Described]. It is not part of the fingerprint.

@@ -127,6 +127,13 @@ var serviceSettings = Settings{
 		Except: except(simpleTrials, onlySimulated),
 	},
 	{
+		Name: "no-connect-probe", Help: "with --server, do not open two new connections per second; connect.unavailable is then unknown",
+		Example: "true",
+		Field:   func(c *Config) any { return &c.NoConnectProbe },
+		Needs:   needs(capability.Drills),
+		Except:  except(simpleTrials, onlySimulated),
+	},
+	{
 		Name: "storage-limit", Help: "with --server, the most that a run may plan to write. " +
 			"With --system, how much each server can hold; the load stops at 80% of it; replaces the limit that is assumed for a cluster that reports none",
 		Example: "4GiB", DefaultHelp: workload.Size(defaultWriteLimit).String() + " with --server; with --system, the cluster's limit",

@@ -36,6 +36,7 @@ var needs = map[string]*capability.Capability{
 	"heap.*":        capability.RetainedHeap,
 	"node_cpu/op":   capability.NodeUsage,
 	"node_peak_rss": capability.NodeUsage,
+	"connect.*":     capability.Drills,
 	"lost.*":        capability.LostWrites,
 }
 

@@ -174,6 +174,13 @@ var entries = slices.Concat(
 				"settle, but had not joined the cluster or did not answer. It is a lower bound if the description has "+
 				"no `joined` for some running node."),
 	),
+	inTable("new connections",
+		define("connect.unavailable", Nanoseconds, Lower, true, Other, Detail,
+			"The longest time in which a running cluster failed [new connections](../your-system/running-clusters.md#new-connections), "+
+				"from the start of the first failed attempt to the start of the next successful one. There are two attempts per "+
+				"second. It is a [lower bound](#lower-bounds) if a failure lasted until the end of the load, or ended while "+
+				"consbench was backing off."),
+	),
 	inTable("lost writes",
 		define("lost.writes", Count, Lower, true, Other, FailedCommands,
 			"The number of acknowledged writes that the leader lacked at the end. Of several leaders, the one that "+

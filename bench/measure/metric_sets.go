@@ -11,15 +11,16 @@ import (
 // A change that adds metrics appends a row. It never extends an existing row, because stored results already
 // claim to have measured everything in that set.
 var introduced = [...][]string{
-	1: {"restart.catch_up", "write.unavailable"},
-	2: {"tcp.*"},
-	3: {"lag.*", "at_risk"},
-	4: {"downtime", "availability"},
-	5: {"quorum.recovery"},
-	6: {"leader_changes"},
-	7: {"end.*"},
-	8: {"leader.away"},
-	9: {"lost.*"},
+	1:  {"restart.catch_up", "write.unavailable"},
+	2:  {"tcp.*"},
+	3:  {"lag.*", "at_risk"},
+	4:  {"downtime", "availability"},
+	5:  {"quorum.recovery"},
+	6:  {"leader_changes"},
+	7:  {"end.*"},
+	8:  {"leader.away"},
+	9:  {"lost.*"},
+	10: {"connect.*"},
 }
 
 // MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set

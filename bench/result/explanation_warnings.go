@@ -251,6 +251,12 @@ var warningRows = []Explanation{
 			"links are overloaded.",
 	},
 	{
+		Code: WarnNewConnections, Category: CategoryOwnSystem, Severity: SeverityQualifies,
+		Meaning: "A running cluster failed [new connections](../your-system/running-clusters.md#new-connections) for " +
+			"clearly longer than it failed the open ones.",
+		Advice: "If your application opens connections while it runs, take `connect.unavailable` for its outage.",
+	},
+	{
 		Code: WarnTwoLeaders, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		Meaning: "[Several described servers still claimed to " +
 			"lead](../your-system/server-description.md#two-leaders) after the faults, when the cluster had had its " +

@@ -14,6 +14,20 @@ type Running struct {
 	Undisturbed bool `json:"undisturbed,omitempty"`
 	// NoFailoverExpected is set by --fault none.
 	NoFailoverExpected bool `json:"no_failover_expected,omitempty"`
+	// NewConnections is nil if they were not tried, or if a login or a quota ended the attempts.
+	NewConnections *NewConnections `json:"new_connections,omitempty"`
+}
+
+// NewConnections sums up the attempts to connect, log in and read in the measured period.
+type NewConnections struct {
+	Attempts uint64 `json:"attempts"`
+	Failed   uint64 `json:"failed"`
+	// Unavailable is the longest time in which they failed. It began at From, with the error Reply.
+	Unavailable int64  `json:"unavailable_ns"`
+	From        int64  `json:"from_ns,omitempty"`
+	Reply       string `json:"reply,omitempty"`
+	// AtLeast says that the end of some failure was not seen.
+	AtLeast bool `json:"at_least,omitempty"`
 }
 
 // LeaderChange is a change of leader that a poll has shown.

@@ -54,6 +54,7 @@ const (
 	WarnNodeErrors      WarningCode = "node_errors"
 	WarnUnreplicated    WarningCode = "unreplicated"
 	WarnConnections     WarningCode = "connections"
+	WarnNewConnections  WarningCode = "new_connections"
 	WarnGuessedLeader   WarningCode = "guessed_leader"
 	WarnSameVersion     WarningCode = "same_version"
 	WarnLagUnknown      WarningCode = "lag_unknown"

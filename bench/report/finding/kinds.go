@@ -43,6 +43,7 @@ var kinds = []kind{
 	{result.FindingSmallPart, smallPart, detail},
 	{result.FindingErrors, errorAnswers, detail},
 	{result.FindingUnrecovered, unrecovered, func(f Finding) string { return cmp.Or(f.Event, notRecovered+f.Detail) }},
+	{result.WarnNewConnections, promoted(result.WarnNewConnections), detail},
 	{result.WarnNoLeader, promoted(result.WarnNoLeader), detail},
 	{result.WarnNotRejoined, promoted(result.WarnNotRejoined), detail},
 	{result.WarnCommandOutput, promoted(result.WarnCommandOutput), detail},

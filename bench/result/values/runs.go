@@ -80,7 +80,7 @@ var ofRuns = func() map[string]ofRun {
 	m := map[string]ofRun{
 		"restart.catch_up": restartCatchUp, "quorum.recovery": quorumRecovery, "unavailable": unavailable, "downtime": downtime,
 		"availability": availability, "end.leaders": leadersAtEnd, "end.missing": missingAtEnd,
-		"lost.writes": lostWrites, "lost.window": lostWindow,
+		"lost.writes": lostWrites, "lost.window": lostWindow, "connect.unavailable": connectUnavailable,
 	}
 	for name, read := range exactly {
 		m[name] = func(r *result.Run) (Figure, bool) { return exact(read(r)) }

@@ -134,6 +134,8 @@ func TestRunsHaveEachMetric(t *testing.T) {
 			run.Network = config.NetworkSim
 		case capability.NodeUsage, capability.LostWrites:
 			run.Protocol = smr.ExecName
+		case capability.Drills:
+			run.Running = &result.Running{NewConnections: &result.NewConnections{Unavailable: 4019}}
 		}
 		if m.Name == "leader_changes" {
 			run.Groups = nil

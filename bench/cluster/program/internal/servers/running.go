@@ -39,6 +39,9 @@ type Running struct {
 
 	strayPrimary atomic.Pointer[string] // an address that the Sentinels have named, and that is no endpoint
 
+	connectTarget atomic.Pointer[connectTarget] // nil until the clients have a node
+	connects      connectLog
+
 	reconnection sync.Once // before the first request after the load
 
 	leave     sync.Once
@@ -116,6 +119,9 @@ func NewRunning(h *host.Host) (*Running, error) {
 // nothing only knocks.
 func (c *Running) StartNodes() {
 	allowStart(c.nodes...)
+	if c.options.ProbesConnections && c.nodes[0].server.HasConnections() {
+		c.background.Go(c.probeConnections)
+	}
 	c.beginForming(c.try, func(f *described.Failure) error { return fmt.Errorf("%w%s", f, c.exchange(f)) })
 }
 
@@ -383,4 +389,5 @@ func (c *Running) AddFacts(o *cluster.Outcome, run *result.Run) {
 		former = s.leader
 	}
 	run.Running, run.Health = facts, c.health()
+	c.connects.report(o, run, start)
 }

@@ -1,0 +1,166 @@
+package servers
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// The clients keep their connections, so they do not notice a server that only refuses new ones, as PostgreSQL does during
+// a smart shutdown. A probe therefore keeps connecting to their node.
+
+const (
+	connectInterval = smr.Time(500 * time.Millisecond)
+
+	// mostTimeouts is the number of consecutive timeouts after which the probe leaves a node alone. MySQL blocks a host
+	// for interrupted handshakes, and a database keeps the session of an abandoned statement.
+	mostTimeouts = 5
+
+	// clearExcess is the least time by which the figure must exceed the outage for a mention, in addition to a tenth.
+	clearExcess = int64(3 * connectInterval)
+)
+
+// connectTarget is the node that the clients use. Its context ends when they move.
+type connectTarget struct {
+	node   *node
+	ctx    context.Context
+	cancel context.CancelFunc
+}
+
+// connectLog sums up the attempts of the probe. It is safe for concurrent use.
+type connectLog struct {
+	mu        sync.Mutex
+	figures   result.NewConnections // without the present failure
+	rejection string                // the reply that has ended the attempts
+
+	// The present failure. from is 0 if the latest attempt has succeeded.
+	from, until smr.Time
+	reply       string
+}
+
+// add takes an attempt that lasted from began to ended.
+func (l *connectLog) add(began, ended smr.Time, admission described.Admission, reply string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.figures.Attempts++
+	switch admission {
+	case described.LoginRejected:
+		l.rejection = reply
+	case described.Admitted:
+		isExact := began-l.until <= connectInterval*3/2 // Otherwise the probe has backed off.
+		if isExact {
+			l.until = began
+		}
+		l.figures, l.from = l.withPresentFailure(!isExact), 0
+	default:
+		l.figures.Failed++
+		if l.from == 0 {
+			l.from, l.reply = began, reply
+		}
+		l.until = ended
+	}
+}
+
+// withPresentFailure returns the figures if the present failure ends now. mayBeLonger says that its real end is unknown.
+func (l *connectLog) withPresentFailure(mayBeLonger bool) result.NewConnections {
+	figures := l.figures
+	if l.from == 0 {
+		return figures
+	}
+	figures.AtLeast = figures.AtLeast || mayBeLonger
+	if length := int64(l.until - l.from); length > figures.Unavailable {
+		figures.From, figures.Unavailable, figures.Reply = int64(l.from), length, l.reply
+	}
+	return figures
+}
+
+// report adds the figures and their warnings to a result whose measured period began at start.
+func (l *connectLog) report(o *cluster.Outcome, run *result.Run, start smr.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.rejection != "" {
+		o.Warn(result.WarnOther, fmt.Sprintf("connect.unavailable is unknown, because consbench stopped opening new connections "+
+			"when one was rejected with \"%s\"", l.rejection))
+	}
+	if l.rejection != "" || l.figures.Attempts == 0 {
+		return
+	}
+	figures := l.withPresentFailure(true)
+	figures.From = max(figures.From-int64(start), 0)
+	run.Running.NewConnections = &figures
+	if figures.Unavailable < run.Unavailable+run.Unavailable/10+clearExcess {
+		return
+	}
+	length := workload.FormatDuration(time.Duration(figures.Unavailable).Round(100 * time.Millisecond))
+	if figures.AtLeast {
+		length = "at least " + length
+	}
+	o.Warn(result.WarnNewConnections, fmt.Sprintf("new connections failed for %s, which is longer than any outage of the "+
+		"clients' open connections (the first got \"%s\")", length, figures.Reply))
+}
+
+// Iterate implements [gateway.Adapter]. It also keeps the probe with the clients.
+func (n runningNode) Iterate(now smr.Time) (wake smr.Time, err error) {
+	wake, err = n.node.Iterate(now)
+	c := n.owner
+	if former := c.connectTarget.Load(); n.Node == c.CurrentLeader && (former == nil || former.node != n.node) {
+		ctx, cancel := context.WithCancel(c.lifetime)
+		c.connectTarget.Store(&connectTarget{n.node, ctx, cancel})
+		if former != nil {
+			former.cancel()
+		}
+	}
+	return wake, err
+}
+
+// probeConnections makes one attempt after the other throughout the measured period, until a login is rejected.
+func (c *Running) probeConnections() {
+	for c.lifetime.Err() == nil {
+		target := c.connectTarget.Load()
+		if target == nil {
+			async.Sleep(c.lifetime, time.Duration(connectInterval/10))
+		} else if isRejected := c.probeNode(target); isRejected {
+			return
+		}
+	}
+}
+
+// probeNode makes the attempts at one node, until the clients leave it.
+func (c *Running) probeNode(t *connectTarget) (isRejected bool) {
+	for timeouts := 0; timeouts < mostTimeouts && t.ctx.Err() == nil; {
+		began := c.Now()
+		if !c.Opts.Measured.Has(began) {
+			async.Sleep(t.ctx, time.Duration(connectInterval/10))
+			continue
+		}
+		admission, reply := t.node.server.TryNewConnection(t.ctx)
+		if c.lifetime.Err() != nil {
+			return false
+		}
+		if admission != described.Admitted {
+			reply = c.quote(reply)
+		}
+		c.connects.add(began, c.Now(), admission, reply)
+		pause := began + connectInterval - c.Now()
+		switch admission {
+		case described.LoginRejected:
+			return true
+		case described.AdmissionTimedOut:
+			timeouts++
+			pause = connectInterval << timeouts
+		default:
+			timeouts = 0
+		}
+		async.Sleep(t.ctx, time.Duration(pause))
+	}
+	<-t.ctx.Done()
+	return false
+}
