@@ -181,6 +181,8 @@ func (in *invocation) executeRun(
 ) (*outcome, error) {
 	adoptFloors(cfg.Dir)
 	cfg.Evidence = ex.evidence()
+	limitsEndState := func(e scenario.Expected) bool { return strings.HasPrefix(e.Threshold.Metric.Name, "end.") }
+	cfg.Service.AwaitsNodes = slices.ContainsFunc(expected, limitsEndState)
 	var capacities []*result.Capacity // by protocol
 	flags := in.RunFlags()
 	if cfg.Saturate {

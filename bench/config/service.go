@@ -36,6 +36,9 @@ type Service struct {
 
 	InsecureIsVariable bool // no flag has set [Config.Insecure]; see [Config.AllowsPlainLogin]
 
+	// AwaitsNodes gives a running node that refuses connections the whole time to return, because the end state will be judged.
+	AwaitsNodes bool
+
 	KeyPrefix string // the run writes below this prefix; if empty, it uses defaultKeyPrefix
 
 	StorageLimit int // how many bytes each server can hold; 0 leaves the limit to the cluster or the driver

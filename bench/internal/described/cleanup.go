@@ -60,10 +60,20 @@ func (v *Visit) CleanUp(ctx context.Context, servers []*Server) *Failure {
 		}
 		steps = append(steps, lists.Map(keys, func(key string) cleanupStep { return cleanupStep{i, key} })...)
 	}
+	servers[0].toClean.Store(uint64(len(steps)))
 	if f := v.cleanPatiently(ctx, servers, steps); f != nil || kept == nil {
 		return f
 	}
 	return v.cleanFormer(ctx, servers[0], kept, steps)
+}
+
+// CleanupProgress returns how many requests of [Visit.CleanUp] have succeeded at the server that is furthest, and how many
+// there are. It may be called meanwhile.
+func CleanupProgress(servers []*Server) (done, all uint64) {
+	for _, s := range servers {
+		done = max(done, s.cleaned.Load())
+	}
+	return done, servers[0].toClean.Load()
 }
 
 // cleanPatiently repeats [Visit.cleanLeaders] until that succeeds, or has made no progress for too long.
@@ -126,6 +136,7 @@ func (s *Server) clean(ctx context.Context, steps []cleanupStep, next int) (done
 		if a.Outcome != Done && !wasAbsent {
 			return next, s.failure(&a, "did not accept the cleanup")
 		}
+		s.cleaned.Store(uint64(next + 1))
 	}
 	if key := s.visit.lastKey; key != "" {
 		if a := send(s.read, key); a.Outcome == Done {

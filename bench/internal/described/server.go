@@ -35,8 +35,9 @@ type Server struct {
 	operations            operations
 	commands              map[string][]*request // by their names; see [decoder.forEachLeader]
 	pools                 map[poolKey]*pool
-	stage                 atomic.Int32 // see [Server.Stage]
-	addresses             []string     // of all ports of a witness
+	stage                 atomic.Int32  // see [Server.Stage]
+	cleaned, toClean      atomic.Uint64 // see [CleanupProgress]
+	addresses             []string      // of all ports of a witness
 
 	unexpanded  *Server  // nil unless the description has {env.NAME}
 	unencrypted []string // see [Description.UnencryptedSecrets]

@@ -25,13 +25,15 @@ type fakeCluster struct {
 	now         smr.Time
 	nodes       []fakeNode
 	hidesLeader bool
+	isHasty     bool          // it does not await closed nodes
 	requests    []fakeRequest // by ID, from 1
 }
 
 type fakeNode struct {
 	Node
 	outside, silence string // see [described.Sighting]
-	blocks           bool   // it answers no request of the contest
+	isClosed         bool
+	blocks           bool // it answers no request of the contest
 }
 
 type fakeRequest struct {
@@ -57,6 +59,7 @@ func (c *fakeCluster) Now() smr.Time                 { return c.now }
 func (c *fakeCluster) Node(id smr.NodeID) Node       { return c.node(id).Node }
 func (c *fakeCluster) Voters() []smr.NodeID          { return cluster.Members(len(c.nodes)) }
 func (c *fakeCluster) KnowsLeader() bool             { return !c.hidesLeader }
+func (c *fakeCluster) AwaitsClosedNodes() bool       { return !c.isHasty }
 func (c *fakeCluster) LookLimit() smr.Time           { return second }
 func (c *fakeCluster) Wake(smr.NodeID)               {} // Each step looks at all nodes.
 func (c *fakeCluster) IsPending(request uint64) bool { return !c.requests[request-1].answered }
@@ -68,7 +71,8 @@ func (c *fakeCluster) Send(to smr.NodeID, op command.Op) uint64 {
 
 func (c *fakeCluster) look(id smr.NodeID) Sighting {
 	n := c.node(id)
-	return Sighting{Sighting: described.Sighting{Leads: n.Leads, Outside: n.outside, Silence: n.silence}, AskedAt: c.now}
+	seen := described.Sighting{Leads: n.Leads, Outside: n.outside, Silence: n.silence, IsClosed: n.isClosed}
+	return Sighting{Sighting: seen, AskedAt: c.now}
 }
 
 // step lets one tick pass, in which the nodes answer the looks that are due and the requests.

@@ -196,7 +196,7 @@ func (w *Watch) keepsWaiting(now smr.Time, rivals []smr.NodeID) bool {
 	var someRuns, unseen, missing bool
 	for i, id := range w.ids() {
 		n := w.cluster.Node(id)
-		if n.Absent || n.Crashed {
+		if n.Absent || n.Crashed || w.hasGivenUpOn(id, now) {
 			continue
 		}
 		condition, _ := w.conditionOf(id, now)
@@ -214,6 +214,12 @@ func (w *Watch) keepsWaiting(now smr.Time, rivals []smr.NodeID) bool {
 		return missing || rivals != nil || someRuns && lacksLeader
 	}
 	return slices.ContainsFunc(rivals, isUnconfirmed)
+}
+
+// hasGivenUpOn reports whether a node has refused connections for so long that somebody must have ended it for good.
+func (w *Watch) hasGivenUpOn(id smr.NodeID, now smr.Time) bool {
+	hasWaited := now >= min(smr.Time(w.disturbedAt.Load()), w.beganAt)+leastSettling
+	return w.nodes[id-1].last.IsClosed && hasWaited && !w.cluster.AwaitsClosedNodes()
 }
 
 // claims reports whether a node claims to lead. Its claim outlasts a look that got no answer.

@@ -171,3 +171,24 @@ func TestTimeToSettleCountsFromTheLastNewClaim(t *testing.T) {
 	c.node(1).Leads = false
 	wantConditions(t, c.finish(t), result.NodeFollows, result.NodeLeads, result.NodeFollows)
 }
+
+func TestClosedNodeIsAwaitedOnlyBriefly(t *testing.T) {
+	for name, tc := range map[string]struct {
+		isHasty, isClosed bool
+		load, wantsSince  smr.Time
+	}{
+		"it has just been killed": {true, true, second, leastSettling},
+		"it was killed long ago":  {true, true, 10 * second, 10*second + tick},
+		"it is only silent":       {true, false, second, startLimit},
+		"its return is asked for": {false, true, second, startLimit},
+	} {
+		c := newFakeCluster()
+		c.isHasty = tc.isHasty
+		c.node(2).silence, c.node(2).isClosed = "no reply", tc.isClosed
+		c.watch.Disturb()
+		c.load(tc.load)
+		if end := c.finish(t).EndState; smr.Time(end.SinceFaults) != tc.wantsSince || len(end.Missing()) != 1 {
+			t.Errorf("%s: got %+v, want one missing node after %v", name, end, tc.wantsSince)
+		}
+	}
+}

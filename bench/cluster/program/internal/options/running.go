@@ -19,6 +19,7 @@ type Running struct {
 	Pace float64 // see [config.Config.Pace]
 
 	NoFailover        bool // see [config.Config.NoFailover]
+	AwaitsNodes       bool // see [config.Service.AwaitsNodes]
 	ProbesConnections bool // see [config.Config.NoConnectProbe]
 
 	Checks   context.Context   // ends when the final checks must give way to the cleanup
@@ -43,7 +44,7 @@ func RunningOf(c *config.Config) *Running {
 	}
 	s := &c.Service
 	r := &Running{Pace: c.Pace(), NoFailover: c.NoFailover, addresses: c.Endpoints, config: c}
-	r.ProbesConnections = !c.NoConnectProbe
+	r.ProbesConnections, r.AwaitsNodes = !c.NoConnectProbe, s.AwaitsNodes
 	r.access = described.Access{CA: s.CACert, Cert: s.Cert, Key: s.Key, SkipVerify: s.SkipVerify}
 	r.access.AllowsPlainLogin = func(address string) bool { return config.IsLocalHost(address) || c.AllowsPlainLogin() }
 	r.access.User, r.access.Password, _ = strings.Cut(s.User, ":")

@@ -28,6 +28,7 @@ type Cluster struct {
 	ending      *endstate.Watch
 
 	usualPoll, urgentPoll smr.Time // see [Cluster.pollIntervals]
+	leavesClosedNodes     bool     // the user may have ended a node for good, and does not ask whether it returns
 
 	background sync.WaitGroup  // for the start, and the checks of faults
 	lifetime   context.Context // ends with the cluster

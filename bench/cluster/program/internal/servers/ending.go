@@ -41,6 +41,11 @@ func (w watched) Voters() []smr.NodeID {
 
 func (w watched) KnowsLeader() bool { return w.cluster.KnowsLeader() }
 
+// AwaitsClosedNodes is true once the run has had a fault or a command of its own, which may be restarting a node.
+func (w watched) AwaitsClosedNodes() bool {
+	return !w.cluster.leavesClosedNodes || w.cluster.HadFault.Load()
+}
+
 func (w watched) LookLimit() smr.Time { return w.cluster.lookLimit() }
 
 func (w watched) Wake(id smr.NodeID) { w.cluster.nodes[id-1].Waker.Wake() }

@@ -99,6 +99,7 @@ func NewRunning(h *host.Host) (*Running, error) {
 	c.faults = hooks.NewLedger(o.Commands(), c)
 	c.usualPoll, c.urgentPoll = smr.Time(100*time.Millisecond), smr.Time(25*time.Millisecond) // The servers have other users.
 	c.OnMove, c.MayMoveTo = c.clientsMoved, c.mayUse
+	c.leavesClosedNodes = !o.AwaitsNodes
 	c.claims.excused = true // A fault by hand can come at any time.
 	for _, n := range c.nodes {
 		n.setKind(runningNode{n, c})
@@ -279,7 +280,9 @@ func (c *Running) health() result.Health { return slices.Concat(c.faults.Unheale
 
 func (c *Running) cleanUp() {
 	servers := lists.Map(c.nodes, func(n *node) *described.Server { return n.server })
+	endProgress := c.announceCleanup(servers)
 	f := c.Visit.CleanUp(context.Background(), servers)
+	endProgress()
 	for _, s := range servers {
 		s.Disconnect()
 	}
@@ -289,6 +292,23 @@ func (c *Running) cleanUp() {
 		repair := lists.Map(strings.Split(servers[0].CleanupRequests(), "\n"), func(text string) string { return "send " + text })
 		c.uncleaned = result.Health{result.FailedCleanup(problem, repair...)}
 		c.notify(c.leftover)
+	}
+}
+
+// announceCleanup tells the user every few seconds how far a slow cleanup has come, until end is called.
+func (c *Running) announceCleanup(servers []*described.Server) (end func()) {
+	const first, interval = 2 * time.Second, 5 * time.Second
+	ctx, cancel := context.WithCancel(context.Background())
+	var announcing sync.WaitGroup
+	announcing.Go(func() {
+		for pause := first; c.options.Announce != nil && async.Sleep(ctx, pause); pause = interval {
+			done, all := described.CleanupProgress(servers)
+			c.options.Announce(fmt.Sprintf("cleaning up: %s of %s requests have succeeded", workload.Count(done), workload.Count(all)))
+		}
+	})
+	return func() {
+		cancel()
+		announcing.Wait()
 	}
 }
 

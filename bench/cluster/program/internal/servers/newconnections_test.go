@@ -1,0 +1,50 @@
+package servers
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
+)
+
+func TestFailuresOfNewConnections(t *testing.T) {
+	const half = int64(connectInterval)
+	// Each letter is half a second: a success, a failure, a timeout, a rejected login, or a pause.
+	admissions := map[rune]described.Admission{
+		'+': described.Admitted, 'f': described.NotAdmitted, 't': described.AdmissionTimedOut, 'r': described.LoginRejected,
+	}
+	for _, tc := range []struct {
+		attempts    string
+		outage      int64
+		want        *result.NewConnections
+		isMentioned bool
+	}{
+		{"+++", 0, &result.NewConnections{Attempts: 3}, false},
+		{"+f+ffff+", half, &result.NewConnections{Attempts: 8, Failed: 5, From: 3 * half, Unavailable: 4 * half}, false},
+		{"+ffffff+", half, &result.NewConnections{Attempts: 8, Failed: 6, From: half, Unavailable: 6 * half}, true},
+		{"+ffffff+", 5 * half, &result.NewConnections{Attempts: 8, Failed: 6, From: half, Unavailable: 6 * half}, false},
+		{"+fff", 0, &result.NewConnections{Attempts: 4, Failed: 3, From: half, Unavailable: 2 * half, AtLeast: true}, false},
+		{"+t t   +", 0, &result.NewConnections{Attempts: 4, Failed: 2, From: half, Unavailable: 2 * half, AtLeast: true}, false},
+		{"+fffffr", 0, nil, false},
+		{"", 0, nil, false},
+	} {
+		const start = 10 * connectInterval
+		var log connectLog
+		for i, letter := range tc.attempts {
+			if admission, isAttempt := admissions[letter]; isAttempt {
+				at := start + smr.Time(i)*connectInterval
+				log.add(at, at, admission, map[rune]string{'r': "denied"}[letter])
+			}
+		}
+		o, run := new(cluster.Outcome), &result.Run{Running: new(result.Running), Unavailable: tc.outage}
+		log.report(o, run, start)
+		isMentioned := slices.ContainsFunc(o.Warnings, func(w result.Warning) bool { return w.Code == result.WarnNewConnections })
+		if got := run.Running.NewConnections; !reflect.DeepEqual(got, tc.want) || isMentioned != tc.isMentioned {
+			t.Errorf("%q: got %+v and the warnings %v, want %+v", tc.attempts, got, o.Warnings, tc.want)
+		}
+	}
+}
