@@ -94,6 +94,9 @@ func TestIntegrationRunningClusters(t *testing.T) {
 		"commands for faults":    testFaultCommands,
 		"TLS and a login":        testAccessFlags,
 		"descriptions of a user": testOwnDescriptions,
+		"a smart shutdown":       testSmartShutdown,
+		"a changed password":     testRejectedNewConnection,
+		"only Sentinels":         testOnlySentinels,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
