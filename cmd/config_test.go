@@ -213,6 +213,8 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 func TestOptionsCoverConfig(t *testing.T) {
 	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "SyncFile": true, "RateReading": true, "Meter": true, "Watch": true, "Witnesses": true}
 	fixed["NoFailover"] = true // It follows from --fault none together with --endpoints.
+
+	fixed["CutsClients"], fixed["FormerFaults"] = true, true // They describe a stored file.
 	changed := map[string]bool{}
 	for _, o := range config.RunSettings {
 		c := bench.Defaults()

@@ -79,7 +79,7 @@ func TestMistakesHavePlaces(t *testing.T) {
 		{"faults:\n  - |\n    crash node 1 at 1s;\n    crash node 9 at 1s\n", "", "s.yaml:4:5: faults[0]: crash node 9 at 1s: there is no node 9"},
 		{"faults:\n  - crash leader at 1s\n  - crash node 9 at 2s\n", "", "s.yaml:3:5: faults[1]: crash node 9 at 2s: there is no node 9"},
 		{"faults:\n  - crash leader at 9s\n", "", "s.yaml:2:5: faults[0]: crash leader at 9s: starts at 9s, but the measured period ends at 5s"},
-		{"faults:\n  - isolate region us-west-7 at 1s\nnetwork: {topology: wan5}", "", "s.yaml:2:5: faults[0]: isolate region us-west-7 at 1s: no replica is in region us-west-7"},
+		{"faults:\n  - isolate region us-west-7 at 1s\nnetwork: {topology: wan5}", "", "s.yaml:2:5: faults[0]: isolate region us-west-7 at 1s: no replica and no client is in region us-west-7"},
 		{"expect: [paxoss: p99<=5ms]", "", `s.yaml:1:10: expect: unknown protocol "paxoss"; did you mean "paxos"?`},
 		{"network: {topology: wan6}", "", `s.yaml:1:21: network.topology: "wan6" is not wan5, wan9 or a file; did you mean "wan5"?`},
 		{"network: {topology: wan5}\ncluster: {leader: mars}", "", `s.yaml:2:19: cluster.leader: "mars" is neither a node from 1 to 5 nor a region`},

@@ -50,8 +50,8 @@ func withPins(f *export.Document, rerun []string) []string {
 			add(raw)
 		}
 	}
-	rerun = config.WithStoredFaults(rerun, stored...)
-	if rerun == nil {
+	rerun, canRepeat := config.WithStoredFaults(rerun, stored...)
+	if !canRepeat {
 		return nil
 	}
 	return slices.Concat(rerun, lists.Map(config.Pins(use, stored...), config.Flag.String))

@@ -97,9 +97,9 @@ func (in *Input) PinFaults(stored *Config) (pins []Flag) {
 	return pins
 }
 
-// WithStoredFaults returns a stored command with the faults that repeat its configurations in this build. It returns nil
-// if those would differ between the configurations, so that no command can repeat them.
-func WithStoredFaults(command []string, all ...Stored) []string {
+// WithStoredFaults returns a stored command with the faults that repeat its configurations in this build. ok is
+// false if those would differ between the configurations, so that no command can repeat them.
+func WithStoredFaults(command []string, all ...Stored) (_ []string, ok bool) {
 	const flag = "--fault "
 	isOutdated := func(s Stored) bool {
 		return s.Config.FormerFaults != nil || slices.ContainsFunc(command, func(part string) bool {
@@ -108,14 +108,14 @@ func WithStoredFaults(command []string, all ...Stored) []string {
 		})
 	}
 	if !slices.ContainsFunc(all, isOutdated) {
-		return command
+		return command, true
 	}
 	faults := all[0].Config.Faults
 	differs := func(s Stored) bool { return !slices.Equal(s.Config.Faults, faults) }
 	variesFaults := func(part string) bool { return strings.Contains(part, "fault=") } // in a side or an axis
 	if slices.ContainsFunc(all, differs) || slices.ContainsFunc(command, variesFaults) {
-		return nil
+		return nil, false
 	}
 	others := lists.Filter(command, func(part string) bool { return !strings.HasPrefix(part, flag) })
-	return append(others, lists.Map(faults, func(text string) string { return flag + Quote(text) })...)
+	return append(others, lists.Map(faults, func(text string) string { return flag + Quote(text) })...), true
 }

@@ -66,7 +66,7 @@ func TestConfigNamesAreFixed(t *testing.T) {
 func TestEverySettingChangesTheName(t *testing.T) {
 	run := config.Defaults()
 	run.Network = config.NetworkTCP
-	ignored := "Protocols Seed Repeat Check System Exec Dir Keep Listen Certs SyncFile RateFile RateReading"
+	ignored := "CutsClients Protocols Seed Repeat Check System Exec Dir Keep Listen Certs SyncFile RateFile RateReading"
 	for _, selector := range config.TraceSelectors() {
 		ignored += " " + strings.ReplaceAll(selector, "-", "")
 	}
