@@ -59,7 +59,7 @@ func TestLongHeadlines(t *testing.T) {
 			[]string{`catch_up/commit from 0 to 0.459 \(all messages \+3%\) SAVED COST messages/commit -9% \(3.87 to 3.52\)`},
 		},
 		"simultaneous clients share their syncs": {
-			"raft:sync-latency=5ms raft:sync-latency=10ms -d 1s --pairs 6",
+			"raft:sync-latency=5ms raft:sync-latency=10ms -d 1s --pairs 6 --think-time 0s",
 			[]string{"Independent clients would wait longer"},
 		},
 	} {

@@ -73,6 +73,6 @@ func TestLongReportsStateTheServerModel(t *testing.T) {
 	lacks(t, runLine(t, 0, "run --rate 100/s -d 1s --delay 2ms --fault 'disk slow 50ms follower at 0s'", "no client delay"), hidden)
 	runLine(t, 0, "run --like etcd --mix ycsb-b --heartbeat 200ms --rate 100/s -d 1s",
 		"LIKE ETCD --blocking-sync, --db-sync-interval 100ms, --election-timeout 1s-2s, --pre-vote, --read-mode index",
-		"syncs take no time")
+		"sync 1ms")
 	runLine(t, 0, "run --disk-bandwidth 1MB/s -d 1s", "--disk-bandwidth 1MB/s", "the disks of 1MB/s")
 }
