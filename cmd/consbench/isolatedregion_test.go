@@ -65,6 +65,22 @@ func TestReportOfCutNamesBothSides(t *testing.T) {
 	}
 }
 
+func TestLimitsWithACutThatDoesNotHeal(t *testing.T) {
+	const run, cut = "run" + cutCluster, " --fault 'isolate region b at 500ms'"
+	runLine(t, 0, run+cut+" --rate 900/s --threshold 'max@c<=100ms'")
+	runLine(t, 99, run+cut+" --rate 900/s --threshold 'max@b<=100s'")
+
+	const staleReads = " --read-mode stale --read-ratio 90% --keys 10 --threshold 'staleness.max<=10s'"
+	runLine(t, 4, run+cut+staleReads)
+	runLine(t, 4, run+" --fault 'isolate node 2 at 500ms'"+staleReads)
+	runLine(t, 0, run+" --fault 'crash node 2 at 500ms'"+staleReads)
+
+	const healed = " --fault 'isolate region b at 500ms for 1s'"
+	runLine(t, 0, run+healed+staleReads)
+	closedLoop := strings.Replace(run, "--rate 90/s", "--clients 6 --client-delay 1ms", 1)
+	runLine(t, 4, closedLoop+healed+staleReads, "use --rate")
+}
+
 func TestProgramsRefuseCutsOfRegions(t *testing.T) {
 	runLine(t, 2, "run --exec ./node --nodes 5 --fault 'isolate region a at 1s'"+cutCluster, "isolate {1,4} at 1s")
 }

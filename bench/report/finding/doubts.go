@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -39,7 +40,7 @@ func (l MetLimit) Doubts() (reasons []string) {
 			reasons = append(reasons, reason)
 		}
 	}
-	if reason := l.hiddenOutage(); reason != "" {
+	if reason := cmp.Or(l.hiddenOutage(), l.hiddenStaleness()); reason != "" {
 		reasons = append(reasons, reason)
 	}
 	if reason := l.unsettledQueue(); reason != "" && len(reasons) == 0 && l.suffersFromBacklog() {

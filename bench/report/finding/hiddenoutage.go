@@ -2,6 +2,7 @@ package finding
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -21,6 +22,22 @@ func (l MetLimit) hiddenOutage() string {
 		return "only the reads were served, and write.unavailable exceeds the limit"
 	case l.Run.Commands.Errors > 0 && l.pauseEndedOutage():
 		return "commands still failed when the load paused, so the end of that outage was not observed"
+	}
+	return ""
+}
+
+// hiddenStaleness returns the reason why a limit on staleness may be met only because of the load or the duration, or "".
+func (l MetLimit) hiddenStaleness() string {
+	r := l.Run
+	oldest, _ := values.Of(r, "staleness.max")
+	lagsAtEnd := r.Lag != nil && r.Lag.End != nil && *r.Lag.End > r.Lag.Allowance
+	switch {
+	case l.AtLeast || !strings.HasPrefix(l.Metric.Name, "staleness."):
+		return ""
+	case isClosedLoop(*l.Config) && len(outage.Of(r)) > 0:
+		return "clients that wait in an outage stop reading; use --rate"
+	case lagsAtEnd && oldest.Value > float64(*r.Lag.End)/2: // The reads came from the replica that lags.
+		return "a replica that serves reads had not caught up when the run ended; end the fault earlier, or lower the load"
 	}
 	return ""
 }

@@ -86,7 +86,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	r.gapLimits = r.newOutageLimits()
 	r.elections = r.findElections()
 	r.services = r.judgeGaps()
-	r.unfinished = r.findUnfinished()
+	r.unfinished = r.findUnfinished(allClients)
 	ledger := r.ledger()
 	totals := r.After.Totals
 	totals.Sub(&r.Before.Totals)

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // observation is what a group of workers saw of the availability of the cluster.
@@ -100,9 +101,9 @@ func (r *Run) endedByHealing(o *measure.Outages, last measure.Gap, shortest smr.
 func (r *Run) isDisturbed() bool { return len(r.injected())+len(r.Operations) > 0 || r.Config.Cold }
 
 // endsWithFault reports whether a fault was in force at the end of the period.
-func (r *Run) endsWithFault() bool {
-	return slices.ContainsFunc(r.injected(), func(f *inject.Applied) bool { return f.Until >= r.To-r.From })
-}
+func (r *Run) endsWithFault() bool { return slices.ContainsFunc(r.injected(), r.lastsUntilEnd) }
+
+func (r *Run) lastsUntilEnd(f *inject.Applied) bool { return f.Until >= r.To-r.From }
 
 // unfinishedOutages says which commands were still in an outage when the faults were healed at the end of the period.
 // Their responses in the drain do not show how long the outage would have lasted.
@@ -110,11 +111,17 @@ type unfinishedOutages struct{ reads, writes bool }
 
 func (u unfinishedOutages) any() bool { return u.reads || u.writes }
 
-// findUnfinished returns the unfinished outages of any clients. A local set has few gaps, and by chance its last one may be
-// the longest, so that one counts only if it is an outage.
-func (r *Run) findUnfinished() (u unfinishedOutages) {
+// findUnfinished returns the unfinished outages that may have delayed the clients in the region of a set. That of another
+// region has not, if only that region is cut off. A local set has few gaps, and by chance its last one
+// may be the longest, so that one counts only if it is an outage.
+func (r *Run) findUnfinished(of clientSet) (u unfinishedOutages) {
 	if !r.endsWithFault() {
 		return u
+	}
+	cutOff := lists.FlatMap(lists.Filter(r.injected(), r.lastsUntilEnd), r.cutOffBy)
+	isApart := func(clients clientSet) bool {
+		inOtherRegion := of.region != anyRegion && clients.region != anyRegion && clients.region != of.region
+		return inOtherRegion && slices.Contains(cutOff, r.regionOf(clients)) && !slices.Contains(cutOff, r.regionOf(of))
 	}
 	add := func(clients clientSet, isUnfinished bool) {
 		u.reads = u.reads || isUnfinished && clients.kind != measure.OnlyWrites
@@ -124,7 +131,7 @@ func (r *Run) findUnfinished() (u unfinishedOutages) {
 		add(clients, !clients.isLocal() && o.Unfinished(0, smr.Never))
 	}
 	for _, s := range r.services {
-		add(s.clients, s.unfinished)
+		add(s.clients, s.unfinished && !isApart(s.clients))
 	}
 	return u
 }

@@ -18,7 +18,8 @@ func (r *Run) readsAndWrites(run *result.Run) {
 	}
 	run.Reads, run.Latency.Read = r.kind(allReaders, r.unfinished.reads)
 	for i := range run.Regions {
-		run.Regions[i].Reads, run.Regions[i].Read = r.kind(allReaders.inRegionOf(i), r.unfinished.reads)
+		readers := allReaders.inRegionOf(i)
+		run.Regions[i].Reads, run.Regions[i].Read = r.kind(readers, r.findUnfinished(readers).reads)
 	}
 	if s := r.Clients.StaleReads(); s != nil {
 		run.Staleness = &result.Staleness{Stale: s.Stale, Age: latency(s.Age), AtLeast: s.AtLeast, Sampled: s.Sampled}
@@ -28,7 +29,8 @@ func (r *Run) readsAndWrites(run *result.Run) {
 	}
 	run.Writes, run.Latency.Write = r.kind(allWriters, r.unfinished.writes)
 	for i := range run.Regions {
-		run.Regions[i].Writes, run.Regions[i].Write = r.kind(allWriters.inRegionOf(i), r.unfinished.writes)
+		writers := allWriters.inRegionOf(i)
+		run.Regions[i].Writes, run.Regions[i].Write = r.kind(writers, r.findUnfinished(writers).writes)
 	}
 }
 

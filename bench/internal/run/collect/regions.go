@@ -13,9 +13,10 @@ import (
 // region returns the results of one worker, whose clients are all in one region. l is its ledger.
 func (r *Run) region(worker int, l *client.Ledger) result.Region {
 	m, at, records := r.Config.World(), r.Config.ClientPlaces()[worker], r.Clients.Records()[worker:worker+1]
+	unfinished := r.findUnfinished(allClients.inRegionOf(worker)).any()
 	out := result.Region{
 		Name: m.Regions[at], Clients: records[0].Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
-		Response: ranked(l.Response, r.unfinished.any()), Service: ranked(l.Service, r.unfinished.any()),
+		Response: ranked(l.Response, unfinished), Service: ranked(l.Service, unfinished),
 	}
 	roundTrip := func(to smr.NodeID) int64 { return int64(r.Config.ClientTrip(m, at, m.Of(to))) }
 	if r.Leader != smr.None {
