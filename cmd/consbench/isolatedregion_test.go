@@ -7,8 +7,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 const (
@@ -79,6 +82,23 @@ func TestLimitsWithACutThatDoesNotHeal(t *testing.T) {
 	runLine(t, 0, run+healed+staleReads)
 	closedLoop := strings.Replace(run, "--rate 90/s", "--clients 6 --client-delay 1ms", 1)
 	runLine(t, 4, closedLoop+healed+staleReads, "use --rate")
+}
+
+func TestAQuietRegionDoesNotHideItsCut(t *testing.T) {
+	const run = "run --client-regions a=98,b=1,c=1 --fault 'isolate region c at 500ms for 2s'" + cutCluster
+	runLine(t, 4, run+" --threshold 'downtime<=1.99s'", "cut off for longer")
+	runLine(t, 0, run+" --threshold 'downtime<=2.2s'")
+}
+
+func TestTheCutExplainsTheOutageOfItsRegion(t *testing.T) {
+	for _, other := range []string{"crash node 2 at 1s for 300ms", "replace node 3 with node 4 in b at 1s"} {
+		run, _ := runWithReport(t, "--fault 'isolate region c at 500ms for 2s; "+other+"'"+cutCluster)
+		findings := finding.Assess(new(config.Defaults()), run)
+		outage := lists.Find(findings, func(f finding.Finding) bool { return f.Code == result.FindingOutage })
+		if outage == nil || outage.Subject != finding.FaultAt(&run.Faults[0]) {
+			t.Errorf("with %s, the outage is %+v", other, outage)
+		}
+	}
 }
 
 func TestProgramsRefuseCutsOfRegions(t *testing.T) {

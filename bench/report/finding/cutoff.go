@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/consbench/consbench/bench/report/doc"
@@ -20,6 +21,24 @@ func cutOffDuring(r *result.Run, from, until int64) (regions []string) {
 		}
 	}
 	return lists.Unique(regions)
+}
+
+// cutBehind returns the fault that had cut off the region of a gap in the middle of that gap, or nil.
+func cutBehind(r *result.Run, gap result.Gap) *result.Fault {
+	middle := gap.From + gap.Length()/2
+	return lists.Find(r.Faults, func(f result.Fault) bool {
+		return slices.Contains(f.CutOff, gap.Region) && f.At <= middle && (f.Until == nil || middle < *f.Until)
+	})
+}
+
+// longestCutOff returns the longest time of the measured period for which one fault cut off clients.
+func longestCutOff(r *result.Run) (longest int64) {
+	for _, f := range r.Faults {
+		if f.CutOff != nil {
+			longest = max(longest, min(*cmp.Or(f.Until, &r.Measured), r.Measured)-f.At)
+		}
+	}
+	return longest
 }
 
 // areAllCutOff reports whether the clients of all regions were cut off at a time.

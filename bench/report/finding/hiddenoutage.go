@@ -20,6 +20,8 @@ func (l MetLimit) hiddenOutage() string {
 		return ""
 	case l.Run.Running != nil && l.Metric.Name == "unavailable" && hasWrites && !ofWrites.Meets(l.Threshold):
 		return "only the reads were served, and write.unavailable exceeds the limit"
+	case l.Metric.Name == "downtime" && l.Run.Latency.Commit.Count > 0 && !l.holdsAt(float64(longestCutOff(l.Run))):
+		return "some clients were cut off for longer, and sent too few commands to show it; raise the load of their region"
 	case l.Run.Commands.Errors > 0 && l.pauseEndedOutage():
 		return "commands still failed when the load paused, so the end of that outage was not observed"
 	}

@@ -189,8 +189,8 @@ func LoadHidOutage(r *result.Run) bool {
 	})
 }
 
-// regionalOutage returns the longest outage of one region or replica alone, and the last fault that began before its middle. That
-// fault is nil if there is no such outage.
+// regionalOutage returns the longest outage of one region or replica alone, and the fault that cut it off, or else the
+// last one that began before its middle. That fault is nil if there is no such outage.
 func regionalOutage(r *result.Run, faults []result.Fault) (gap result.Gap, cause *result.Fault) {
 	gaps := outage.Regional(r)
 	if len(gaps) == 0 {
@@ -202,13 +202,13 @@ func regionalOutage(r *result.Run, faults []result.Fault) (gap result.Gap, cause
 			cause = f
 		}
 	}
-	return gap, cause
+	return gap, cmp.Or(cutBehind(r, gap), cause)
 }
 
 // outageOfOperation returns the longest outage and the operation during which it began, if the faults caused none.
 // ofFaults is the longest gap that is attributed to a fault.
 func outageOfOperation(r *result.Run, ofFaults int64) (result.Gap, *result.Operation) {
-	outages := outage.Of(r)
+	outages := lists.Filter(outage.Of(r), func(g result.Gap) bool { return cutBehind(r, g) == nil })
 	mayBeOfFault := func(g result.Gap) bool { return g.Length() <= 2*ofFaults } // It may have begun before the fault.
 	if len(outages) == 0 || slices.ContainsFunc(outages, mayBeOfFault) {
 		return result.Gap{}, nil
