@@ -9,7 +9,8 @@ import (
 
 // This file implements [Devices.Blocking]. The iteration that requests a sync still sends its messages, so a
 // leader syncs in parallel with its followers. Later iterations take no input and run no timer until the sync has
-// ended. Only the state machine continues, because it runs beside the event loop.
+// ended. The next one takes all input that has queued meanwhile. Only the state machine continues during the sync,
+// because it runs beside the event loop.
 
 // blockOn makes the host wait until a Ready of g is durable.
 func (h *Host) blockOn(g *Group, ready uint64) {

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"fmt"
+	"math"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
@@ -175,8 +176,11 @@ func (h *Host) receive() (more bool) {
 	port.PeerChanges(h.peerChanged)
 	port.Poll(h.now)
 	until := smr.Never
-	bytes := 0
-	for n := 1; bytes < first.Limits.MailPerTurn; n++ {
+	bytes, limit := 0, first.Limits.MailPerTurn
+	if h.devices.Blocking { // An iteration can take a whole sync, so the limit would cap the rate of the input.
+		limit = math.MaxInt
+	}
+	for n := 1; bytes < limit; n++ {
 		m := h.nextMail()
 		if m == nil {
 			return false
