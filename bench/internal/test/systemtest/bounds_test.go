@@ -79,6 +79,8 @@ var pinnedSeeds = map[string][]uint64{
 	// A slow link makes the leader batch, so only the faster link overloads disks that sync each record.
 	"TestRelationFasterLink/raft":       {98391000077},
 	"TestRelationFasterLink/multipaxos": {98391000077},
+	// One region waits for more than a second behind the commands of the others, and sends a probe.
+	"TestRelationBurstTakesItsBacklog/paxos": {98584400017},
 	// Logging the open slots for a new ballot looks like a hung disk, or delays the promises that q2 needs.
 	"TestOverloadedDisksDrain/multipaxos": {10079, 20098},
 	// Nothing is applied for 20 s after the last response, because the disks are still writing.

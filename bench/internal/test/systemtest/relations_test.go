@@ -258,8 +258,12 @@ func TestRelationBurstTakesItsBacklog(t *testing.T) {
 		single := time.Duration(*c.run(nil, "rate", "20/s", "duration", "2s").Latency.Response.Max)
 		r := c.run(nil, "phase", "steady 20/s for 1s", "phase", fmt.Sprintf("burst %d every 1s for 100ms", commands),
 			"phase", "steady 20/s for 1s")
-		if r.Commands.Retried > 0 || r.Totals.Overflowed > 0 {
-			c.Errorf("%d commands were retried and %d messages dropped, want none", r.Commands.Retried, r.Totals.Overflowed)
+		// A region that waits behind the commands of the others hears nothing, and sends a probe after each silence.
+		silences := time.Duration(*r.Latency.Response.Max) / (c.ElectionMax / 2)
+		probes := uint64(len(r.Regions)) * uint64(silences)
+		if r.Commands.Retried > probes || r.Totals.Overflowed > 0 {
+			c.Errorf("%d commands were retried and %d messages dropped, want at most %d probes",
+				r.Commands.Retried, r.Totals.Overflowed, probes)
 		}
 		rounds := time.Duration(1 + commands*size/window)
 		c.judgeSimilar("the longest response time", time.Duration(*r.Latency.Response.Max), rounds*single)
