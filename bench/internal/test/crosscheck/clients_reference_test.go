@@ -101,7 +101,15 @@ func (r *recording) endsInOutage(kinds ...bool) bool {
 	ofRegion := func(v verdict) bool {
 		concernsKinds := v.reads && slices.Contains(kinds, true) || v.writes && slices.Contains(kinds, false)
 		// Only the result can tell whether a possible interruption was one.
-		return concernsKinds && (v.unfinished || v.mayBeUnfinished && r.run.Downtime.AtLeast)
+		wasInterruption := r.run.Downtime.AtLeast
+		if v.reads && v.writes && r.hasReads && len(kinds) == 1 { // The other kind alone can make the downtime a bound.
+			own := r.run.Latency.Write
+			if kinds[0] {
+				own = r.run.Latency.Read
+			}
+			wasInterruption = own != nil && own.RankedLast > own.Unanswered
+		}
+		return concernsKinds && (v.unfinished || v.mayBeUnfinished && wasInterruption)
 	}
 	isUnfinished := r.unavailable().mustBeBound || slices.ContainsFunc(kinds, ofKind) || slices.ContainsFunc(r.verdicts(), ofRegion)
 	return slices.ContainsFunc(r.faults, inForce) && isUnfinished

@@ -60,7 +60,8 @@ func TestGroupMeasurements(t *testing.T) {
 	const nestedGaps = 44519700035  // Gaps that lie within others decided where an outage ended.
 	const closeEnds = 35123400295   // The outages of two groups end within a millisecond, and the shorter one ends last.
 	const neverServed = 97251600212 // Some clients of a group that lost its leader get no response in the period.
-	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage, nestedGaps, closeEnds, neverServed) {
+	const onlyReads = 98584400442   // The run ends while the reads of one region wait, and its writes do not.
+	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage, nestedGaps, closeEnds, neverServed, onlyReads) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			flags := drawGroups(seed)
 			cfg, err := configure(flags)
