@@ -60,7 +60,7 @@ func TestLongReportsOfLag(t *testing.T) {
 		"reads at the slow follower": {"--topology 'a b 10ms; a c 40ms; b c 40ms' --rate 2k/s --read-ratio 50% --read-mode follower " +
 			"-d 8s --fault 'slow 150kB/s node 1 -> node 3 at 1s'", []string{`BOTTLENECK n3's link`}, []string{"unknown"}},
 		"slow disk": {"--leader 1 --rate 500/s -d 2s --fault 'disk slow 100ms node 3 at 1s'",
-			[]string{`kept responding after the fault \(.*\), but could not have tolerated another failure for 1\.00s`}, nil},
+			[]string{`kept responding after the fault \(.*\), but had no up-to-date replica to spare for 1\.00s`}, nil},
 		"table": {"--rate 500/s -d 1s --verbose", []string{`LAG max end not current n1 \S+ \S+ 0 n2 \S+ \S+ 0 n3`}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {

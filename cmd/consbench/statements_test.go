@@ -27,6 +27,16 @@ func TestFaultWithoutCommandsWasNotTested(t *testing.T) {
 	}
 }
 
+func TestAnOpenGapLeavesTheOutageUnknown(t *testing.T) {
+	// The run ends before the readers in the region of the crashed replica have moved, and below the limit of an outage.
+	r, report := runWithReport(t, "--seed 98584400442 --groups 2 --sleep --topology wan5 -d 2.338s --rate 40/s "+
+		"--mix ycsb-a --keys 200 --read-mode follower --fault 'crash any at 1.185s'")
+	if r.Downtime.Outages > 0 || !r.Downtime.AtLeast {
+		t.Fatalf("the downtime is %+v, want a lower bound without an outage", r.Downtime)
+	}
+	lacks(t, report, "kept responding", "no outage")
+}
+
 func TestUntestedFaultsThatBeganTogetherAreAllNamed(t *testing.T) {
 	const load = "run --phase 'steady 500/s for 200ms; pause for 1s; steady 500/s for 200ms' --leader 1"
 	const pause, crash = " --fault 'pause node 2 at 300ms for 50ms'", " --fault 'crash node 3 at 300ms for 20ms'"

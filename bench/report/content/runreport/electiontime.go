@@ -73,7 +73,7 @@ func electionSentence(runs []namedRun) string {
 	}
 	failovers := lists.SumOf(timed, func(r namedRun) int { return len(r.Failovers()) })
 	if len(times) < failovers {
-		text = fmt.Sprintf("in %d of %d failovers, %s", len(times), failovers, text)
+		text = fmt.Sprintf("in the %d of %d failovers that could be timed, %s", len(times), failovers, text)
 	} else if len(times) > len(timed) {
 		text = "in " + doc.Plural(len(times), "failover") + ", " + text
 	}

@@ -150,7 +150,12 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 
 // hadNoOutage reports whether all gaps of a run were ordinary waits. A failover is none, even if it is shorter than the limit.
 func hadNoOutage(r *result.Run) bool {
-	return r.Downtime != nil && r.Downtime.Outages == 0 && !r.UnavailableAtLeast && len(r.Failovers()) == 0
+	return r.Downtime != nil && r.Downtime.Outages == 0 && !endsInOpenGap(r) && len(r.Failovers()) == 0
+}
+
+// endsInOpenGap reports whether some clients were still waiting for the end of a fault when the run ended.
+func endsInOpenGap(r *result.Run) bool {
+	return r.UnavailableAtLeast || r.Downtime != nil && r.Downtime.AtLeast
 }
 
 // outageLimit returns a further clause with the length above which a gap is an outage, or "" if that is not known.

@@ -68,7 +68,7 @@ func butAtRisk(r *result.Run) string {
 
 // hadNoneToSpare is the predicate of a sentence about the time at risk.
 func hadNoneToSpare(r *result.Run) string {
-	return "could not have tolerated another failure for " + timeAtRisk(r.Lag)
+	return "had no up-to-date replica to spare for " + timeAtRisk(r.Lag)
 }
 
 // emptySnapshots says so if a replica of some run caught up by a snapshot without values.

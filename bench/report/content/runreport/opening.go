@@ -173,6 +173,8 @@ func figuresOfRun(named namedRun) string {
 		outages = outagesOfKinds(r)
 	case named.has(result.FindingDegraded): // The opening has already said what the faults did.
 	case named.has(result.FindingUntestedFault): // Nobody observed whether the cluster responded.
+	case n > 0 && endsInOpenGap(r):
+		outages = "Some clients were still waiting when the run ended, so an outage cannot be ruled out."
 	case n == 1:
 		outages = "The cluster kept responding after the fault (" + finding.FaultAt(lists.Find(r.Faults, wasApplied)) + ")" + butAtRisk(r) + "."
 	case n > 1:
