@@ -129,7 +129,9 @@ def write_until_input_ends(store: Store) -> dict[int, float]:
 
 def connect() -> Store:
     ports = [int(port) for port in sys.argv[2:]]
-    stores: dict[str, Any] = {"redis": Redis, "sentinel": Sentinel, "postgres": Postgres, "reader": Reader, "etcd": Etcd}
+    stores: dict[str, Any] = {
+        "redis": Redis, "sentinel": Sentinel, "postgres": Postgres, "reader": Reader, "etcd": Etcd,
+    }
     store: Store = stores[sys.argv[1]](ports)
     return store
 
