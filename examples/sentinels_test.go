@@ -28,7 +28,9 @@ exec redis-server $DIR/sentinel.conf --sentinel --dir $DIR`
 		return u.begin(t, "--server=redis", "--user=default:password1", "-d=500ms", "--endpoints="+endpoints)
 	}
 	complete := strings.Join([]string{primary.address, replica.address, sentinel.address}, ",")
+	named := "redis+sentinel://" + sentinel.address + "/main"
 	for given, want := range map[string]string{
+		named:                                    strings.Join([]string{primary.address, replica.address, named}, ","),
 		sentinel.address:                         complete,
 		primary.address + "," + sentinel.address: strings.Join([]string{replica.address, primary.address, sentinel.address}, ","),
 	} {

@@ -20,7 +20,18 @@ type connectionString struct {
 	protocol *protocol.Protocol // of the scheme; nil if there is none, or if it is tcp or tls
 	isMasked bool               // it is from a saved result, which lacks the login
 	query    map[string]option  // by the keys of [protocol.Protocol.Options]
+
+	ofSentinels bool   // its scheme is that of Redis Sentinels, and its path begins with the name of their primary
+	primary     string // that name, if it is given
 }
+
+// sentinelSchemes maps the schemes that drivers have for Redis Sentinel to those of Redis.
+var sentinelSchemes = map[string]string{
+	"sentinel://": "redis://", "redis+sentinel://": "redis://", "rediss+sentinel://": "rediss://",
+	"redis-sentinel://": "redis://", "rediss-sentinel://": "rediss://",
+}
+
+const sentinelPort = "26379"
 
 // option is an option as it was written.
 type option struct{ name, value string }
@@ -33,6 +44,9 @@ func agree(shared *string, value string) bool {
 
 // addScheme takes a text such as postgresql://, or "". The name of a driver may follow a plus sign, as in SQLAlchemy.
 func (c *connectionString) addScheme(prefix string) error {
+	if plain, ok := sentinelSchemes[prefix]; ok {
+		prefix, c.ofSentinels = plain, true
+	}
 	scheme, _, _ := strings.Cut(strings.TrimSuffix(prefix, "://"), "+")
 	if scheme == "tls" {
 		c.TLSMode = protocol.TLSVerifyFull

@@ -86,11 +86,14 @@ func parseEndpoint(text string, shared *connectionString) (e Endpoint, _ error) 
 		return e, err
 	}
 	u, err := url.Parse("//" + rest)
-	if err != nil || strings.Contains(rest, "#") {
+	if err != nil || strings.Contains(rest, "#") && !shared.ofSentinels {
 		return e, errNoAddress
 	}
+	shared.primary = cmp.Or(shared.primary, u.Fragment) // Lettuce has the name of the primary there.
 	port := u.Port()
-	if port == "" && shared.protocol != nil {
+	if port == "" && shared.ofSentinels {
+		port = sentinelPort
+	} else if port == "" && shared.protocol != nil {
 		port = shared.protocol.DefaultPort
 	}
 	if e.Host = u.Hostname(); !validHost.MatchString(e.Host) || !isPort(port) {
@@ -105,6 +108,8 @@ func parseEndpoint(text string, shared *connectionString) (e Endpoint, _ error) 
 			e.Ports[name] = net.JoinHostPort(e.Host, number)
 		case isNamedPort:
 			return e, errors.New("has an invalid part after its port; add one database, as in /app, or a further port, as in /api=8008")
+		case shared.ofSentinels && shared.primary == "" && strings.Trim(part, "0123456789") != "":
+			shared.primary = part
 		case !agree(&shared.Database, part):
 			return e, errors.New("names a second database; give only one")
 		}

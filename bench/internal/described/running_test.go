@@ -30,11 +30,25 @@ func TestParseEndpoints(t *testing.T) {
 		"postgres://me:1,hunter2@a.test", "postgres://me:a@b,hunter2@a.test", "postgres://a.test?password=x,hunter2",
 		"postgres://a.test?password=x&hunter2", "postgres://a.test?password=hunter2@x", "postgres://me:hunter2%@a.test",
 		"postgres://a.test?sslmode=hunter2", "postgres://a.test?host=b.test", "postgres://a.test?target_session_attrs=standby",
-		"postgres://a.test,mysql://b.test", "redis://:hunter2@a.test,redis://:other@b.test", "redis+sentinel://a.test",
+		"postgres://a.test,mysql://b.test", "redis://:hunter2@a.test,redis://:other@b.test", "redis+cluster://a.test",
 		"postgres://a.test?sslmode=require,postgres://b.test?sslmode=disable", "https://a.test", "mysql://a.test/x#hunter2",
 	} {
 		if _, err := ParseEndpoints(strings.Split(text, ",")); err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: the error is %v", text, err)
+		}
+	}
+}
+
+func TestParseSentinelStrings(t *testing.T) {
+	for _, text := range []string{
+		"redis+sentinel://:secret@a.test,b.test:26380/main/2", "redis-sentinel://:secret@a.test,b.test:26380/2#main",
+	} {
+		all, err := ParseEndpoints(strings.Split(text, ","))
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		if c := all[0].connection; all[0].Address() != "a.test:26379" || c.primary != "main" || c.Database != "2" {
+			t.Errorf("%s: the first address is %s, the primary %q and the database %q", text, all[0].Address(), c.primary, c.Database)
 		}
 	}
 }

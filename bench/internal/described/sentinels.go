@@ -171,7 +171,13 @@ func (s *Sentinels) nodeOf(ctx context.Context, i instance) smr.NodeID {
 // choosePrimary sets the name of the primary to which the nodes belong.
 func (s *Sentinels) choosePrimary(ctx context.Context) error {
 	first, missing := s.all[0], new(MissingNodesError)
-	for _, name := range first.primaries {
+	names := first.primaries
+	if wanted := first.connection.primary; slices.Contains(names, wanted) {
+		names = []string{wanted}
+	} else if wanted != "" { // The message does not quote that name, because it could be the rest of a password.
+		return fmt.Errorf("the Sentinel %s monitors only %q; correct the name of the primary in --endpoints", first.Name, names)
+	}
+	for _, name := range names {
 		var members []instance
 		for _, subject := range []string{"MASTER", "REPLICAS"} {
 			a := first.send(ctx, connectLimit, "SENTINEL", subject, name)
