@@ -218,6 +218,9 @@ func (d *drill) compare(t *testing.T, u *ordinaryUser) {
 	wanted := map[string]float64{"unavailable": theirs.Outage, "lost.window": theirs.Window}
 	if d.hasReaders {
 		wanted = map[string]float64{"write.unavailable": theirs.Outage, "read.unavailable": readers.Outage, "lost.window": theirs.Window}
+		if slowest, _ := values.Of(r, "read.max"); time.Duration(slowest.Value) > time.Second {
+			t.Errorf("a read took %v, so its client did not leave the crashed node at once", time.Duration(slowest.Value))
+		}
 	}
 	for metric, want := range wanted {
 		figure, known := values.Of(r, metric)

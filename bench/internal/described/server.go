@@ -111,6 +111,9 @@ type Answer struct {
 // Text returns the reply, or the reason why there is none, without the secrets that [Server.Redact] removes.
 func (a *Answer) Text() string { return a.request.secrets.RedactKnown(a.rawText()) }
 
+// IsSilent reports whether the server gave no reply, because the connection failed or timed out.
+func (a *Answer) IsSilent() bool { return a.err != nil }
+
 func (a *Answer) rawText() string {
 	switch r := a.reply; {
 	case a.err != nil:

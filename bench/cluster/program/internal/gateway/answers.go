@@ -37,6 +37,7 @@ type Answer struct {
 	Text     []byte // for people
 	Rule     string // see [described.Answer.Rule]
 	IsUnsent bool   // consbench had no free connection, so the node never saw the request
+	IsSilent bool   // the connection failed or timed out, so the node gave no reply
 }
 
 // isDefinite reports whether the answer is an error that promises that its request had no effect.
@@ -82,7 +83,7 @@ func (n *Node) Settle(now smr.Time, r Request, a *Answer) error {
 		r.to.audited(&r, false)
 		c.countError(&r, a)
 		n.keepError(now, r, a, a.isDefinite())
-		n.reject(now, &r)
+		n.reject(now, &r, a)
 		c.noteFailed(&r)
 		return nil
 	default:

@@ -12,7 +12,7 @@ import (
 // only if its status says that it does not lead, or if another node serves what it refuses.
 
 // reject handles a request that had no effect.
-func (n *Node) reject(now smr.Time, r *Request) {
+func (n *Node) reject(now smr.Time, r *Request, a *Answer) {
 	c := n.cluster
 	if r.Key == 0 && c.Uses(extension.Status) { // A new leader may not be ready yet.
 		r.to.probeAt = now + smr.Time(time.Millisecond)
@@ -20,7 +20,7 @@ func (n *Node) reject(now smr.Time, r *Request) {
 	switch {
 	case c.sent[r.ticket] != r.ID: // No client waits for it.
 	case c.isStaleGet(r.ticket):
-		r.to.rejectStaleGet(now, r)
+		r.to.rejectStaleGet(now, r, a)
 	case !c.Uses(extension.Status):
 		r.to.respond(r, command.Deferred)
 		c.searchIfDue(now, r)

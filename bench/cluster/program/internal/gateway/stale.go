@@ -33,11 +33,12 @@ func (n *Node) servedStaleGet(r *Request) {
 	n.respond(r, command.Done)
 }
 
-// rejectStaleGet sends the readers to the next node, unless this one leads or has recently served them.
-func (n *Node) rejectStaleGet(now smr.Time, r *Request) {
+// rejectStaleGet sends the readers to the next node, unless this one has replied, and leads or has recently served them.
+func (n *Node) rejectStaleGet(now smr.Time, r *Request, a *Answer) {
 	c := n.cluster
 	leads := n.Status.Role == smr.Leader && (c.Uses(extension.Status) || c.Inferred)
-	if leads || now < n.readsUntil || len(c.DataNodes()) == 1 {
+	mayServeOthers := !a.IsSilent && (leads || now < n.readsUntil)
+	if mayServeOthers || len(c.DataNodes()) == 1 {
 		n.respond(r, command.Deferred)
 	} else {
 		n.respond(r, command.Refused)

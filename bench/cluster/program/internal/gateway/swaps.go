@@ -31,7 +31,7 @@ func (n *Node) replaceSwap(now smr.Time, r *Request, a *Answer) error {
 		c.sent[r.ticket] = r.to.request(now, r.ticket, command.Write, r.Key)
 		r.to.Waker.Wake()
 	} else {
-		n.reject(now, r)
+		n.reject(now, r, a)
 	}
 	return nil
 }

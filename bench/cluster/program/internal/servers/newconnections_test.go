@@ -11,6 +11,17 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
+func TestNewConnectionsAreComparedWithTheWriters(t *testing.T) {
+	const outage = 8 * connectInterval
+	var log connectLog
+	log.add(1, outage, described.AdmissionTimedOut, "")
+	o := new(cluster.Outcome)
+	log.report(o, &result.Run{Running: new(result.Running), Writes: &result.Kind{Unavailable: int64(outage)}}, 0)
+	if len(o.Warnings) > 0 {
+		t.Errorf("got the warnings %v, although the writers waited for as long", o.Warnings)
+	}
+}
+
 func TestFailuresOfNewConnections(t *testing.T) {
 	const half = int64(connectInterval)
 	// Each letter is half a second: a success, a failure, a timeout, a rejected login, or a pause.

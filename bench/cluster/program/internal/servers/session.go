@@ -153,7 +153,7 @@ var noConnection = gateway.Answer{
 // answerOf converts the answer of a server.
 func answerOf(a described.Answer) gateway.Answer {
 	if a.Outcome != described.Done {
-		return gateway.Answer{Code: errorCodes[a.Outcome], Text: []byte(a.Text()), Rule: a.Rule}
+		return gateway.Answer{Code: errorCodes[a.Outcome], Text: []byte(a.Text()), Rule: a.Rule, IsSilent: a.IsSilent()}
 	}
 	if a.Value == nil { // An empty value is not an absent key.
 		a.Value = []byte{}
