@@ -371,6 +371,10 @@ var (
 		refused(SimulatedProgram, "has its lost writes counted only in real time").instead("use --network inproc"),
 		refused(Cores|Library|External, "must never lose an acknowledged write").instead("remove it, or use --server or --exec"))
 
+	// Staleness is the age of the values that stale reads return.
+	Staleness = define(Cores|Library|External,
+		refused(Programs, "does not say which value a write has replaced"))
+
 	// NodeUsage is the CPU time and the memory of the processes of each node.
 	NodeUsage = define(livePrograms,
 		refused(RunningServers, "runs in processes that consbench cannot see"),

@@ -38,6 +38,8 @@ var needs = map[string]*capability.Capability{
 	"node_peak_rss": capability.NodeUsage,
 	"connect.*":     capability.Drills,
 	"lost.*":        capability.LostWrites,
+	"staleness.*":   capability.Staleness,
+	"stale_reads":   capability.Staleness,
 }
 
 // Needs returns the capability that a run must have to give a metric a value, or nil if it needs none. The name may

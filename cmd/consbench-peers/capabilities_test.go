@@ -382,7 +382,7 @@ func (w *walk) metrics(t *testing.T) {
 			args, _ := w.command("--threshold " + m.Name + "<=1" + unit)
 			wantRefused(t, args, gap)
 		}
-		needsItsSetting := needed == capability.LostWrites
+		needsItsSetting := needed == capability.LostWrites || needed == capability.Staleness
 		if run == nil || needsItsSetting || (needed == capability.NodeUsage && runtime.GOOS != "linux") {
 			continue
 		}
