@@ -87,6 +87,9 @@ func (e *EndState) WithoutLeader() []NodeState {
 	return running
 }
 
+// LacksClaimant reports whether the description can tell who leads, and no node claimed to. A silent one may still lead.
+func (e *EndState) LacksClaimant() bool { return !e.LeaderUnknown && !e.Has(NodeLeads) }
+
 // Has reports whether some node is in one of the conditions.
 func (e *EndState) Has(conditions ...Condition) bool {
 	return slices.ContainsFunc(e.Nodes, func(n NodeState) bool { return slices.Contains(conditions, n.State) })

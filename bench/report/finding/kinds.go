@@ -54,8 +54,8 @@ var kinds = []kind{
 		return fmt.Sprintf("the election timeout is too short for the fault (%s), which allows round trips of %s; "+
 			"raise --election-timeout to %s", f.Subject, timeText(f.Value), f.Detail)
 	}},
-	{result.FindingOverloaded, overloaded, func(Finding) string {
-		return "the cluster did not keep up with the load, so its latencies grow with the length of the run"
+	{result.FindingOverloaded, overloaded, func(f Finding) string {
+		return cmp.Or(f.Event, "the cluster did not keep up with the load, so its latencies grow with the length of the run")
 	}},
 	{result.FindingOverCapacity, overCapacity, overCapacityText},
 	{result.FindingFellBehind, fellBehind, func(f Finding) string {

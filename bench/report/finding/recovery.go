@@ -85,7 +85,11 @@ func overloaded(c *config.Config, r *result.Run) []Finding {
 	if r.State != result.StateOverloaded || overload.ManyErrors(r) {
 		return nil
 	}
-	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: r.StateEvidence}}}
+	f := Finding{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: r.StateEvidence}}
+	if overload.OnlyLostCommands(r) {
+		f.Event = r.StateEvidence
+	}
+	return []Finding{f}
 }
 
 // fellBehind finds the times in which a varying load overloaded the cluster. Its value is the longest response time of

@@ -38,6 +38,19 @@ func Of(r *result.Run) []result.Gap {
 	})
 }
 
+// IsBetweenReads reports whether a gap of all commands is only the time between two reads during a much longer outage of
+// the writes. The readers had no outage of their own then.
+func IsBetweenReads(r *result.Run, g result.Gap) bool {
+	during := lists.Filter(r.Gaps, func(other result.Gap) bool {
+		return other.Kind.Interrupts() && other.From < g.Until && g.From < other.Until
+	})
+	isOfReads := func(other result.Gap) bool { return other.Of == "reads" }
+	isOfWrites := func(other result.Gap) bool {
+		return other.Of == "writes" && Outlasts(other.Length(), g.Length(), r.OrdinaryGap)
+	}
+	return g.Of == "" && slices.ContainsFunc(during, isOfWrites) && !slices.ContainsFunc(during, isOfReads)
+}
+
 // Regional returns the outages in which the clients of one region or of one replica lost service while others did not. A
 // failover can keep a distant region waiting for longer than the others, so the others must have been served for most of
 // the time.

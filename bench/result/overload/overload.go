@@ -90,7 +90,8 @@ func Judge(run *result.Run, cfg *config.Config) (state result.State, evidence st
 	if run.Commands.Offered == 0 || run.Measured <= 0 {
 		return result.StateSteady, ""
 	}
-	disturbed := len(cfg.Faults)+len(externalOutages(run, cfg)) > 0
+	switchedByHand := run.Running != nil && len(run.Running.LeaderChanges) > 0
+	disturbed := len(cfg.Faults)+len(externalOutages(run, cfg)) > 0 || switchedByHand
 	switch {
 	case !ConstantRate(cfg):
 	case disturbed:
@@ -114,6 +115,11 @@ func Judge(run *result.Run, cfg *config.Config) (state result.State, evidence st
 func ManyErrors(run *result.Run) bool {
 	c := &run.Commands
 	return float64(c.Errors) > unanswered*float64(c.Offered) && 2*c.Errors >= c.Offered-c.Acknowledged
+}
+
+// OnlyLostCommands reports whether a run is overloaded because commands got no response, and not because of a backlog.
+func OnlyLostCommands(run *result.Run) bool {
+	return run.State == result.StateOverloaded && run.StateEvidence == lost(&run.Commands)
 }
 
 // Errors says how many commands of a run got errors.

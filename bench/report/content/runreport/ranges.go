@@ -42,13 +42,24 @@ func rangesOfRuns(runs []namedRun) string {
 func outagesOfRuns(runs []namedRun) string {
 	switch {
 	case slices.ContainsFunc(runs, func(r namedRun) bool { return r.Downtime != nil && r.Downtime.Outages > 0 }):
-		if downtime := rangeOf(runs, "downtime", wording.Time); downtime != "" {
-			return "The downtime of the worst-served clients was " + downtime + " per run."
+		if rangeOf(runs, "downtime", wording.Time) != "" {
+			return "The downtime of the worst-served clients was " + downtimesByFamily(runs) + " per run."
 		}
 	case !slices.ContainsFunc(runs, namedRun.hadOutage):
 		return ""
 	}
 	return "The longest wait for any acknowledgement was " + cmp.Or(rangeOf(runs, "unavailable", wording.Time), "unknown") + "."
+}
+
+// downtimesByFamily keeps the protocols apart, because one range would look like the variation between runs.
+func downtimesByFamily(runs []namedRun) string {
+	families := groupByFamily(runs)
+	if len(families) == 1 {
+		return rangeOf(runs, "downtime", wording.Time)
+	}
+	return doc.And(lists.Map(families, func(own []namedRun) string {
+		return rangeOf(own, "downtime", wording.Time) + " with " + cmp.Or(own[0].family, own[0].name)
+	}))
 }
 
 func limitedByLoad(runs []namedRun) string {

@@ -42,7 +42,9 @@ func (i interruptionOfService) rank() int64 {
 // interruptionsOfService returns the outages of a running cluster, and the changes of leader that caused none.
 func interruptionsOfService(r *result.Run) (all []interruptionOfService) {
 	for _, g := range lists.Pointers(outage.Of(r)) {
-		all = append(all, interruptionOfService{g, finding.LeaderChangeIn(r, *g)})
+		if !outage.IsBetweenReads(r, *g) {
+			all = append(all, interruptionOfService{g, finding.LeaderChangeIn(r, *g)})
+		}
 	}
 	for _, c := range lists.Pointers(r.Running.LeaderChanges) {
 		if !slices.ContainsFunc(all, func(i interruptionOfService) bool { return i.change != nil && *i.change == *c }) {

@@ -337,7 +337,9 @@ func (w *Watch) Report(o *cluster.Outcome) {
 	}
 	if missing := w.state.Missing(); len(missing) > 0 {
 		text := fmt.Sprintf("the cluster was still without %s %s", phrase.AndList(lists.Map(missing, result.NodeState.Name)), since)
-		if w.state.Has(result.NodeDown) && w.state.Has(result.NodeNotJoined) {
+		if answering := w.state.Names(result.NodeNotJoined); answering != nil && w.state.LacksClaimant() {
+			text += "; " + phrase.AndList(answering) + " answered, but no node claimed to lead"
+		} else if w.state.Has(result.NodeDown) && w.state.Has(result.NodeNotJoined) {
 			text += "; a node stayed down, which also explains this if the requests under joined ask for all nodes"
 		}
 		o.Warn(result.WarnNotRejoined, text)
