@@ -129,15 +129,6 @@ func TestSlowStepGetsMoreTime(t *testing.T) {
 	}
 }
 
-func listen(t testing.TB) net.Listener {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { listener.Close() })
-	return listener
-}
-
 // Such a connection would block a server that waits for its first bytes before it accepts the next.
 func TestNoSilentConnectionStaysOpen(t *testing.T) {
 	listener := listen(t)
