@@ -46,6 +46,7 @@ func TestConnectionStrings(t *testing.T) {
 		{"postgres", "jdbc:postgresql://a/app?user=me&password=x&ssl=true", Access{}, "me x a:5432 app", verifyFull},
 		{"postgres", "postgres://me@a?sslmode=require&sslrootcert=" + url.QueryEscape(ca), Access{}, "me  a:5432 ", verifyCA},
 		{"postgres", "postgres://me@a?sslrootcert=system", Access{}, "me  a:5432 ", verifyFull},
+		{"postgres", "postgres://me@a?sslmode=verify-ca&sslrootcert=system", Access{}, "me  a:5432 ", verifyFull},
 		{"postgres", "postgres://me@a", Access{CA: ca}, "me  a:5432 ", verifyFull},
 		{"postgres", "postgres://***@a?sslmode=disable", Access{User: "me", Password: "x"}, "me x a:5432 ", plain},
 		{"mysql", "mysql://me:x@a/app?ssl-mode=VERIFY_CA&charset=utf8", Access{CA: ca}, "me x a:3306 app", verifyCA},
@@ -79,11 +80,23 @@ func TestConnectionStringsThatContradict(t *testing.T) {
 		{"postgres://me:x@a", Access{User: "me", Password: "y"}, "differs from the login"},
 		{"postgres://***@a", Access{}, "was not saved"},
 		{"postgres://me@a?sslmode=disable", Access{SkipVerify: true}, "turns off TLS"},
-		{"postgres://me@a?sslmode=verify-ca", Access{}, "--cacert: is required"},
 		{"mysql://me@a/app", Access{}, "correct it or --server"},
 	} {
 		if _, err := connect("postgres", c.text, c.flags); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got the error %v, want %q", c.text, err, c.want)
+		}
+	}
+}
+
+// The authorities of the system would otherwise vouch for the certificate of any name.
+func TestVerifyCANeedsAnAuthority(t *testing.T) {
+	for _, c := range []struct{ server, text string }{
+		{"postgres", "postgres://me@a?sslmode=verify-ca"},
+		{"postgres", "jdbc:postgresql://a/app?user=me&ssl=true&sslmode=verify-ca"},
+		{"mysql", "mysql://me@a/app?ssl-mode=VERIFY_CA"},
+	} {
+		if _, err := connect(c.server, c.text, Access{}); err == nil || !strings.Contains(err.Error(), "--cacert: is required") {
+			t.Errorf("%s: got the error %v", c.text, err)
 		}
 	}
 }
