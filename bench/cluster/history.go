@@ -60,7 +60,6 @@ func (l *Clients) History() (history consistency.History, part client.Sample) {
 		for _, o := range w.History.Operations {
 			if part.Has(o.Key, o.Call) {
 				checked := o.Checked(w.Unsure)
-				checked.Node = w.History.NodeOf(&o)
 				checked.Stale = l.ObservedStale && checked.OnlyReads()
 				history.Operations = append(history.Operations, checked)
 			}

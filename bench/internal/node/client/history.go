@@ -16,10 +16,11 @@ type Operation struct {
 	Key     uint32
 	ID      uint64
 	Op      command.Op
-	Expect  uint64   // of a compare-and-swap
-	Call    smr.Time // first sent
-	Return  smr.Time // answered; Never if it was not
-	Found   uint64   // if it was answered
+	node    smr.NodeID // see [History.AddAt]
+	Expect  uint64     // of a compare-and-swap
+	Call    smr.Time   // first sent
+	Return  smr.Time   // answered; Never if it was not
+	Found   uint64     // if it was answered
 }
 
 // Checked converts o for the checker. It widens the interval of o by the uncertainty of its clock.
@@ -30,7 +31,7 @@ func (o *Operation) Checked(unsure smr.Time) consistency.Operation {
 	}
 	return consistency.Operation{
 		Client: int(o.Session), Key: o.Key, ID: o.ID, Op: o.Op, Expect: o.Expect,
-		Call: int64(o.Call - unsure), Return: end, Found: o.Found,
+		Call: int64(o.Call - unsure), Return: end, Found: o.Found, Node: o.node,
 	}
 }
 
@@ -97,7 +98,6 @@ type History struct {
 	Sample     Sample
 	Stale      *StaleLog // nil unless Gets may be stale; Operations then has no Gets
 	stream     *consistency.Stream
-	nodes      map[uint64]smr.NodeID // by the ID of an operation; see [History.AddAt]
 	keys       int
 	limit      int
 }
@@ -164,19 +164,11 @@ func (h *History) Add(o Operation) {
 	}
 }
 
-// AddAt is like Add, and also keeps the node that answered. All operations must have different IDs.
+// AddAt is like Add, and also keeps the node that answered.
 func (h *History) AddAt(o Operation, node smr.NodeID) {
+	o.node = node
 	h.Add(o)
-	if h.nodes == nil {
-		h.nodes = map[uint64]smr.NodeID{}
-	}
-	if n := len(h.Operations); n > 0 && h.Operations[n-1].ID == o.ID {
-		h.nodes[o.ID] = node
-	}
 }
-
-// NodeOf returns the node that AddAt has kept for an operation, or None.
-func (h *History) NodeOf(o *Operation) smr.NodeID { return h.nodes[o.ID] }
 
 // addOpen adds one of the few operations without a response, regardless of the limit.
 func (h *History) addOpen(o Operation) {
@@ -209,12 +201,6 @@ func (h *History) thin() bool {
 	} else {
 		h.Sample.Slices = h.Sample.Slices<<1 | 1
 	}
-	h.Operations = slices.DeleteFunc(h.Operations, func(o Operation) bool {
-		dropped := !h.Sample.Has(o.Key, o.Call)
-		if dropped && h.nodes != nil {
-			delete(h.nodes, o.ID)
-		}
-		return dropped
-	})
+	h.Operations = slices.DeleteFunc(h.Operations, func(o Operation) bool { return !h.Sample.Has(o.Key, o.Call) })
 	return true
 }

@@ -128,7 +128,7 @@ func (n *Node) giveUp(r *Request) {
 // the final write, and a damaged value, which has no version; see [Gateway.ReportValues].
 func (n *Node) observe(r *Request) {
 	if c := n.cluster; r.Key != 0 && r.Key != c.finalKey() && !r.damaged {
-		c.checker.observe(n, r)
+		c.checker.observe(n, *r)
 	}
 }
 

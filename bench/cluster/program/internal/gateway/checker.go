@@ -12,12 +12,13 @@ import (
 )
 
 // A checker collects the evidence for the verdict on the answers. A run has one of two: [linearizability] keeps a
-// history, and [newKeys] counts the lost writes.
+// history, and [newKeys] counts the lost writes. The methods take a copy of a request, because a pointer would make
+// each request escape to the heap.
 type checker interface {
-	// prepare may give a request another operation and key before it is sent.
-	prepare(r *Request)
+	// chooseKey returns the key that a request is to use, before it is sent.
+	chooseKey(r Request) uint32
 	// observe takes a request that n has answered, or that has been abandoned.
-	observe(n *Node, r *Request)
+	observe(n *Node, r Request)
 	// finished is called when the command of a client has its final response.
 	finished(t ticket)
 	// wrote is called when n has acknowledged the write of a client, unless the final proof has begun.
@@ -27,7 +28,7 @@ type checker interface {
 	planProof(p *finalProof, running []*Node) (keys []uint32)
 	// takeFinal reports whether an answered request after the load is the checker's own, and then handles it. failure
 	// describes the answer if that is an error.
-	takeFinal(r *Request, failure string) bool
+	takeFinal(r Request, failure string) bool
 
 	// report adds the checks and the omissions to o. The nodes must have ended.
 	report(o *cluster.Outcome)
@@ -46,14 +47,14 @@ func (c *Gateway) ReportChecker(o *cluster.Outcome) { c.checker.report(o) }
 // linearizability is the [checker] that keeps the history of the keys, which the verdict then checks.
 type linearizability struct{ *Gateway }
 
-func (linearizability) prepare(*Request) {}
+func (linearizability) chooseKey(r Request) uint32 { return r.Key }
 
 func (linearizability) finished(ticket) {}
 
-func (linearizability) takeFinal(*Request, string) bool { return false }
+func (linearizability) takeFinal(Request, string) bool { return false }
 
-func (c linearizability) observe(n *Node, r *Request) {
-	if c.isMarker(r.Key) || c.isFinal(r) {
+func (c linearizability) observe(n *Node, r Request) {
+	if c.isMarker(r.Key) || c.isFinal(&r) {
 		o := r.Checked(0)
 		o.Node = n.ID
 		o.Stale = c.ObservedStale && o.OnlyReads() && !r.settled

@@ -36,6 +36,8 @@ type store struct {
 
 func (s *store) Send(_ smr.Time, r Request, _ int) { s.queue = append(s.queue, r) }
 func (*store) HasRoom() bool                       { return true }
+func (*store) Terminating() bool                   { return false }
+func (*store) Impaired() bool                      { return false }
 
 // answer applies a request.
 func (s *store) answer(r Request) *Answer {

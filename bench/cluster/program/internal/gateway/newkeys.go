@@ -60,13 +60,12 @@ func (k *newKeys) writeOf(key uint32) *keyWrite {
 	return &k.writes[key-k.first]
 }
 
-func (k *newKeys) prepare(r *Request) {
+func (k *newKeys) chooseKey(r Request) uint32 {
 	if !r.IsFromClient() {
-		return
+		return r.Key
 	}
 	if r.Op == command.Read {
-		r.Key = cmp.Or(k.standsIn[r.Key], r.Key)
-		return
+		return cmp.Or(k.standsIn[r.Key], r.Key)
 	}
 	if _, isRetry := k.open[r.ticket]; !isRetry {
 		k.open[r.ticket] = k.first + uint32(len(k.writes))
@@ -76,8 +75,9 @@ func (k *newKeys) prepare(r *Request) {
 		k.cluster.Refuse("the clients have reached the limit of --allow-lost-writes, which is %s keys at this --size; "+
 			"shorten the run, or set a --rate", workload.Count(uint64(limit)))
 	}
-	r.Key = k.open[r.ticket] // It is no compare-and-set, because this checker never records a value to expect.
-	k.writeOf(r.Key).value = r.ID
+	key := k.open[r.ticket] // It is no compare-and-set, because this checker never records a value to expect.
+	k.writeOf(key).value = r.ID
+	return key
 }
 
 func (k *newKeys) finished(t ticket) { delete(k.open, t) }
@@ -88,12 +88,12 @@ func (k *newKeys) wrote(smr.Time, *Node) {}
 // planProof leaves only the write to the final proof, because the new keys are read at the leaders.
 func (k *newKeys) planProof(*finalProof, []*Node) []uint32 { return nil }
 
-func (k *newKeys) observe(n *Node, r *Request) {
+func (k *newKeys) observe(n *Node, r Request) {
 	c, w := k.cluster, k.writeOf(r.Key)
 	switch {
 	case r.Return == smr.Never:
 	case r.Op == command.Read:
-		k.checkValue(n, r, w)
+		k.checkValue(n, &r, w)
 	case w != nil && k.recount == nil: // Its client has long given up on a later one, and the key may have been read.
 		w.at, w.by = r.Return, n.ID
 		k.acknowledged = append(k.acknowledged, r.Key)

@@ -123,7 +123,7 @@ func (n *Node) sendFinal(now smr.Time) {
 // finalAnswered handles an answer to a request of the proof that is not an error.
 func (n *Node) finalAnswered(r *Request) {
 	c := n.cluster
-	if c.checker.takeFinal(r, "") {
+	if c.checker.takeFinal(*r, "") {
 		return
 	}
 	mayBeStale := c.ObservedStale && r.Op == command.Read
@@ -159,7 +159,7 @@ func (c *Gateway) finalSucceeded(r *Request) {
 // finalFailed handles the error m in answer to a request of the proof.
 func (c *Gateway) finalFailed(r *Request, a *Answer) {
 	c.proof.LastError = fmt.Sprintf("code %d at %v", a.Code, r.to.ID) + a.quotedText()
-	if c.checker.takeFinal(r, c.proof.LastError) {
+	if c.checker.takeFinal(*r, c.proof.LastError) {
 		return
 	}
 	if f := r.to.final; f != nil && r.Op == command.Read {

@@ -211,7 +211,7 @@ func (g *reading) batchSize() int {
 	return 1
 }
 
-func (k *newKeys) takeFinal(r *Request, failure string) bool {
+func (k *newKeys) takeFinal(r Request, failure string) bool {
 	if k.recount == nil || r.ID <= k.recount.after {
 		return false
 	}
@@ -219,10 +219,10 @@ func (k *newKeys) takeFinal(r *Request, failure string) bool {
 	case g == nil:
 		return false
 	case failure != "":
-		g.failed(r, "the last error was "+failure)
+		g.failed(&r, "the last error was "+failure)
 	default:
-		r.to.observe(r)
-		g.answered(r)
+		r.to.observe(&r)
+		g.answered(&r)
 	}
 	return true
 }

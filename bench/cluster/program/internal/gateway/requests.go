@@ -213,7 +213,7 @@ func (n *Node) newRequest(now smr.Time, t ticket, op command.Op, key uint32) (_ 
 	c.last++
 	r := Request{ticket: t, to: n, life: n.Life, term: c.Term}
 	r.Operation = client.Operation{Session: 1, Key: key, ID: c.last, Op: op, Call: c.tick(now), Return: smr.Never}
-	c.checker.prepare(&r)
+	r.Key = c.checker.chooseKey(r)
 	r.atFollower = r.isAudit() && op == command.Read && n.follows()
 	if t != (ticket{}) {
 		r.Session = command.Named(t.id).Session + 2 // c1 is the gateway itself.

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
 	"github.com/consbench/consbench/bench/cluster/program/internal/options"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim"
@@ -39,5 +40,23 @@ func TestWriteIsKeptWhileItsServerRemainsTheLeader(t *testing.T) {
 		if got := c.hopeless(write.Call, &write); got != tc.givenUp {
 			t.Errorf("%s: the write is given up: %v, want %v", name, got, tc.givenUp)
 		}
+	}
+}
+
+func TestWriteDoesNotAllocate(t *testing.T) {
+	p := newPair(t)
+	p.checker = linearizability{p.Gateway}
+	leader, done := p.Nodes[0], &Answer{Succeeded: true}
+	allocations := testing.AllocsPerRun(1000, func() { // The average is rounded down, so the history may grow.
+		p.seq++
+		p.n1.queue = p.n1.queue[:0]
+		leader.submit(p.Now(), &command.Command{Op: command.Write, Key: 1, Seq: p.seq})
+		r, _ := p.TakePending(p.LastRequest())
+		if err := leader.Settle(p.Now(), r, done); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if allocations > 0 || p.Totals.Commits < p.seq {
+		t.Errorf("%d of %d writes were acknowledged, with %v allocations each", p.Totals.Commits, p.seq, allocations)
 	}
 }

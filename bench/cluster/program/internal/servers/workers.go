@@ -51,7 +51,8 @@ func (n *node) idleWorker() *worker {
 	w := &worker{jobs: make(chan job, 1)}
 	s.workers.all[w] = struct{}{}
 	s.running.Go(func() {
-		for j := range w.jobs {
+		var j job // It escapes to the heap, so all requests share it.
+		for j = range w.jobs {
 			answer := n.kind.perform(s, w, &j)
 			s.inbox.add(arrival{answer: answer, id: j.id, at: n.cluster.Now(), worker: w})
 			n.Waker.Wake()
