@@ -35,7 +35,8 @@ type Socket struct {
 
 // NewSocket wraps a new TCP connection.
 func NewSocket(conn net.Conn) *Socket {
-	s := &Socket{Conn: conn, raw: rawConnOf(conn)}
+	s := new(Socket)
+	s.Conn, s.raw = withDescriptor(conn)
 	s.onReady = s.sendOnce
 	return s
 }
@@ -151,14 +152,13 @@ func (s *Socket) hasSentAll() bool {
 	}
 }
 
-// ClosedWhileIdle is the check of [Socket.Send] for a library that writes its own requests.
-func (s *Socket) ClosedWhileIdle() bool {
-	if !s.wasIdle || s.raw == nil {
-		return false
+// UnexpectedInput returns the error of a request that was not sent, because input had arrived before it. Only an idle
+// connection is replaced, because a server may treat each new one like that.
+func (s *Socket) UnexpectedInput() error {
+	if s.wasIdle {
+		return ErrClosedWhileIdle
 	}
-	var isReadable bool
-	err := s.raw.Control(func(fd uintptr) { isReadable = canRead(fd) })
-	return err != nil || isReadable
+	return NotSent(errors.New("the server has sent a message that answers no request"))
 }
 
 // Recycle returns a buffer for the next request. It drops a large one, which each of a thousand idle connections would

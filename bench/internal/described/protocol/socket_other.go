@@ -9,6 +9,7 @@ import (
 
 // Described servers run only on Unix, so no socket needs its descriptor here.
 
-func rawConnOf(net.Conn) syscall.RawConn { return nil }
-func canRead(uintptr) bool               { return false }
-func writeSome(uintptr, []byte) int      { return 0 }
+func withDescriptor(conn net.Conn) (net.Conn, syscall.RawConn) { return conn, nil }
+
+func canRead(uintptr) bool          { return false }
+func writeSome(uintptr, []byte) int { return 0 }

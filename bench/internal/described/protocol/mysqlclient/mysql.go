@@ -150,7 +150,8 @@ func (s *mysqlSocket) hasMatched() bool {
 var number = regexp.MustCompile(`^-?\d+(\.\d+)?$`)
 
 func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (protocol.Session, error) {
-	socket := &mysqlSocket{Conn: sqlclient.Limit(s)}
+	shared := sqlclient.NewSocket(s)
+	socket := &mysqlSocket{Conn: shared}
 	config := mysql.NewConfig()
 	config.User, config.Passwd, config.DBName = cmp.Or(login.User, "root"), login.Password, login.Database
 	config.Net, config.Addr, config.DialFunc = "tcp", socket.RemoteAddr().String(), sqlclient.DialOnce(socket)
@@ -180,7 +181,7 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 	if login.TLS == nil {
 		c.socket, socket.isPlain = socket, true
 	}
-	return &sqlclient.Session{Conn: c, Socket: s}, nil
+	return &sqlclient.Session{Conn: c, Socket: shared}, nil
 }
 
 // mysqlLiteral returns the value of a variable for SET, which accepts no string for a number.
@@ -207,7 +208,7 @@ func (c *mysqlConn) Prepare(statement string) error {
 	return nil
 }
 
-func (c *mysqlConn) Execute(statement string, parameters []string) (sqlclient.Result, error) {
+func (c *mysqlConn) Execute(statement string, parameters [][]byte) (sqlclient.Result, error) {
 	result, err := c.execute(statement, parameters)
 	if cause := c.logged.Load(); err != nil && cause != nil && errors.Is(*cause, protocol.ErrLongReply) {
 		return sqlclient.Result{}, protocol.ErrLongReply
@@ -215,7 +216,7 @@ func (c *mysqlConn) Execute(statement string, parameters []string) (sqlclient.Re
 	return result, err
 }
 
-func (c *mysqlConn) execute(statement string, parameters []string) (sqlclient.Result, error) {
+func (c *mysqlConn) execute(statement string, parameters [][]byte) (sqlclient.Result, error) {
 	ctx := context.Background()
 	if len(parameters) == 0 { // Many administrative statements cannot be prepared.
 		return c.readRows(c.QueryContext(ctx, statement, nil))

@@ -63,7 +63,7 @@ func TestMySQLMatchesDoNotDependOnTheText(t *testing.T) {
 			if err := conn.Prepare(statement); err != nil {
 				t.Fatal(err)
 			}
-			got, err := conn.Execute(statement, []string{"a"})
+			got, err := conn.Execute(statement, [][]byte{[]byte("a")})
 			if err != nil || got.Matched != c.matched || len(got.Rows) != c.rows {
 				t.Errorf("%q with %s: got %+v and the error %v", statement, c.name, got, err)
 			}

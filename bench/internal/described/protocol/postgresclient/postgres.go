@@ -64,7 +64,7 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 	if errPostgresDefaults != nil {
 		return nil, errPostgresDefaults
 	}
-	socket := sqlclient.Limit(s)
+	socket := sqlclient.NewSocket(s)
 	c := &postgresConn{socket: socket}
 	if !login.MayBePooled { // Otherwise no statement gets a name, so the server parses it each time.
 		c.prepared = map[string]*pgconn.StatementDescription{}
@@ -89,7 +89,7 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 	if c.conn, err = pgconn.ConnectConfig(ctx, config); err != nil {
 		return nil, loginError(err, login)
 	}
-	return &sqlclient.Session{Conn: c, Socket: s}, nil
+	return &sqlclient.Session{Conn: c, Socket: socket}, nil
 }
 
 // negotiateTLS asks the server for TLS if the login has it, and returns the configuration to use, or nil. pgx would need
@@ -136,16 +136,15 @@ func (c *postgresConn) Prepare(statement string) error {
 	return nil
 }
 
-func (c *postgresConn) Execute(statement string, parameters []string) (sqlclient.Result, error) {
+func (c *postgresConn) Execute(statement string, parameters [][]byte) (sqlclient.Result, error) {
 	ctx := context.Background()
 	c.unreplicated = nil
 	// The server infers the type of each parameter, and converts it from text.
-	values := lists.Map(parameters, func(p string) []byte { return []byte(p) })
 	var reader *pgconn.ResultReader
 	if prepared := c.prepared[statement]; prepared != nil {
-		reader = c.conn.ExecStatement(ctx, prepared, values, nil, nil)
+		reader = c.conn.ExecStatement(ctx, prepared, parameters, nil, nil)
 	} else { // Unlike the simple protocol, this refuses several statements.
-		reader = c.conn.ExecParams(ctx, statement, values, nil, nil, nil)
+		reader = c.conn.ExecParams(ctx, statement, parameters, nil, nil, nil)
 	}
 	const byteaOID = 17
 	var result sqlclient.Result

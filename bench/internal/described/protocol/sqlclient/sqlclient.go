@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"unsafe"
 
 	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
@@ -28,6 +29,17 @@ type Result struct {
 	IsHex   bool       // the first column has bytes, which may be written as \x and hexadecimal digits
 
 	overhead int // the bytes of the slices in Rows, without their values
+}
+
+// AddRow appends a row to the result. It limits the number of values, because a NULL takes far more memory in a row than
+// in the reply.
+func (r *Result) AddRow(row [][]byte) error {
+	const bytesPerSlice = int(unsafe.Sizeof(row))
+	if r.overhead += (len(row) + 1) * bytesPerSlice; r.overhead > protocol.MaxReply {
+		return protocol.ErrLongReply
+	}
+	r.Rows = append(r.Rows, row)
+	return nil
 }
 
 // decodeBytes replaces the hexadecimal text in a first column of bytes by those bytes.
@@ -50,8 +62,8 @@ type Conn interface {
 	Prepare(statement string) error
 
 	// Execute sends a statement once. One with parameters must have been prepared. If the error is not a
-	// [*protocol.ServerError], the outcome is unknown and the connection must be closed.
-	Execute(statement string, parameters []string) (Result, error)
+	// [*protocol.ServerError], the outcome is unknown and the connection must be closed. It does not keep the parameters.
+	Execute(statement string, parameters [][]byte) (Result, error)
 
 	// IsClosed reports whether an error has ended the session.
 	IsClosed() bool

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/internal/described/protocol"
@@ -43,10 +44,17 @@ func isQuoted(before, after string) bool {
 	return strings.TrimRight(before, `'"`) != before || strings.TrimLeft(after, `'"`) != after
 }
 
-// bind returns the values of the parameters.
-func (s *Statement) bind(o protocol.Operands) []string {
+// bind returns the values of the parameters. It reuses the memory of an earlier result, which may be nil.
+func (s *Statement) bind(earlier [][]byte, o protocol.Operands) [][]byte {
 	operands := o.All()
-	return lists.Map(s.parameters, func(p protocol.Part) string { return p.Encode(operands[p.Operand]) })
+	values := slices.Grow(earlier[:0], len(s.parameters))[:len(s.parameters)]
+	for i, p := range s.parameters {
+		values[i] = append(values[i][:0], p.Encode(operands[p.Operand])...)
+		if values[i] == nil { // That would be NULL.
+			values[i] = []byte{}
+		}
+	}
+	return values
 }
 
 // Describe implements [protocol.Message].
@@ -54,13 +62,15 @@ func (s *Statement) Describe(o protocol.Operands) string {
 	if len(s.parameters) == 0 {
 		return s.Text
 	}
-	return s.Text + " -- with " + strings.Join(s.bind(o), ", ")
+	return s.Text + " -- with " + string(bytes.Join(s.bind(nil, o), []byte(", ")))
 }
 
 // Session is a [protocol.Session] whose messages are statements.
 type Session struct {
 	Conn
-	Socket *protocol.Socket
+	Socket *Socket // the one that Conn uses
+
+	parameters [][]byte // a buffer
 }
 
 // Prepare implements [protocol.Preparer].
@@ -74,10 +84,16 @@ const readOnlyReply = "the server is read-only, so the statement was not sent"
 
 // Exchange implements [protocol.Session].
 func (s *Session) Exchange(c *protocol.Call, m protocol.Message) (reusable bool, err error) {
-	if s.Socket.ClosedWhileIdle() {
-		return false, protocol.ErrClosedWhileIdle
+	s.Socket.hold()
+	reusable, err = s.exchange(c, m.(*Statement))
+	if isUnsent := s.Socket.release(); isUnsent {
+		return false, s.Socket.sender.UnexpectedInput()
 	}
-	statement := m.(*Statement)
+	return reusable, err
+}
+
+// exchange sends the guard of a statement, prepares the statement if necessary, and executes it.
+func (s *Session) exchange(c *protocol.Call, statement *Statement) (reusable bool, err error) {
 	var result Result
 	if statement.guard != "" {
 		if result, err = s.Execute(statement.guard, nil); err == nil && !result.Matched {
@@ -90,7 +106,11 @@ func (s *Session) Exchange(c *protocol.Call, m protocol.Message) (reusable bool,
 	}
 	isSent := err == nil
 	if isSent {
-		result, err = s.Execute(statement.Text, statement.bind(c.Operands))
+		s.parameters = statement.bind(s.parameters, c.Operands)
+		result, err = s.Execute(statement.Text, s.parameters)
+		for i, value := range s.parameters {
+			s.parameters[i] = protocol.Recycle(value)
+		}
 	}
 	switch e, isReply := errors.AsType[*protocol.ServerError](err); {
 	case isReply:
@@ -121,6 +141,9 @@ func (s *Statement) replyOf(result Result) protocol.Reply {
 
 // rowsAsText returns one line for each row, with a vertical bar between its columns.
 func rowsAsText(rows [][][]byte) []byte {
+	if len(rows) == 1 && len(rows[0]) == 1 {
+		return bytes.TrimSpace(rows[0][0])
+	}
 	lines := lists.Map(rows, func(row [][]byte) []byte { return bytes.Join(row, []byte("|")) })
 	return bytes.TrimSpace(bytes.Join(lines, []byte("\n")))
 }
