@@ -26,12 +26,38 @@ func (r *runner) saveEvidence(run *result.Run, last stopped) {
 	if !launch.HasNetworks || !r.evidence.UsesFolder() || !wanted {
 		return
 	}
+	findings := evidence.Findings(run, last.excerpt)
+	if run.Outcome() == result.OutcomeIncorrect {
+		dir, err := r.keepData()
+		if err != nil {
+			run.Warn(result.WarnOther, err.Error())
+		}
+		if dir != "" {
+			run.DataDir, findings = dir, append(findings, dataLocation(dir))
+		}
+	}
 	var err error
-	run.Verdict.Evidence, run.Verdict.Stderr, err = r.saveFolder(last.outcome, evidence.Findings(run, last.excerpt))
+	run.Verdict.Evidence, run.Verdict.Stderr, err = r.saveFolder(last.outcome, findings)
 	if err != nil {
 		run.Warn(result.WarnOther, err.Error())
 	}
 }
+
+// keepData saves the data directories of a live system that has stopped, and returns where the user finds them, or "".
+// A simulation can be repeated with --keep instead, and a search reports only the directory of the case that it saves.
+func (r *runner) keepData() (dir string, err error) {
+	holder, ok := r.system.(cluster.DataHolder)
+	if !ok || r.cfg.Network == NetworkSim {
+		return "", nil
+	}
+	dir, err = r.evidence.KeepData(holder.ReleaseData(), r.options.DataDir)
+	if r.options.Explore != nil {
+		return "", err
+	}
+	return dir, err
+}
+
+func dataLocation(dir string) string { return "The data directories are in " + dir }
 
 // explainError stops the system of a run that has failed, writes its evidence folder, and adds the diagnosis and
 // the path to err, which may be nil. The result may be a [partialError] with the figures of p and end.
@@ -46,6 +72,16 @@ func (r *runner) explainError(err error, p period, end ending) error {
 	err = postmortem.Nodes(r.system, err)
 	if outcome.Files != nil { // The error may quote a command or the output of a server.
 		err = r.secrets(outcome).Error(err)
+	}
+	// An earlier failure of a node is usually a mistake in its command, which its log explains.
+	if _, isOfNode := errors.AsType[cluster.NodeFailure](err); isOfNode && r.measured.From() != smr.Never {
+		dir, keepErr := r.keepData()
+		if dir != "" {
+			err = fmt.Errorf("%w\n%s", err, dataLocation(dir))
+		}
+		if keepErr != nil {
+			err = fmt.Errorf("%w\n%v", err, keepErr)
+		}
 	}
 	findings := []string{"The run failed: " + err.Error()}
 	if state := outcome.EndState; state != nil {

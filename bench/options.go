@@ -47,6 +47,9 @@ type Options struct {
 	EvidenceDir string
 	// KeepEvidence writes that folder even if the run is CORRECT.
 	KeepEvidence bool
+	// DataDir is where a live run that is INCORRECT, or in which a node dies, leaves the data directories of its nodes.
+	// It must be a new name on the file system of Config.Dir. If it is empty, the run chooses a name in Config.Dir.
+	DataDir string
 
 	// KeepPartial keeps the figures of a run that a node has ended in or after its measured period, for example by
 	// exiting. The run still fails; see [result.Run.FailedPartway].

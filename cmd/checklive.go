@@ -217,6 +217,9 @@ func (k *checking) reportLiveFailure(s *live.Search, f *result.LiveFailure) erro
 	if f.Evidence != "" {
 		fmt.Fprintf(k.stdout, "EVIDENCE    %s\n", f.Evidence)
 	}
+	if f.Data != "" {
+		fmt.Fprintf(k.stdout, "DATA        %s\n", f.Data)
+	}
 	if f.Case != "" {
 		command := replayFile(s.Protocol, f.Case)
 		if s.Base.Start != "" {

@@ -13,17 +13,21 @@ import (
 
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/testdir"
 	"github.com/consbench/consbench/cmd"
 )
 
 // These tests check only lower bounds on times, because a busy machine cannot violate them.
 
-// onDisk returns the flags of a short run whose nodes sync, and checks that the run leaves only its evidence.
+// onDisk returns the flags of a short run whose nodes sync, and checks that the run leaves only what explains a failure.
 func onDisk(t *testing.T, more ...string) []string {
-	dir := t.TempDir()
+	dir := testdir.New(t)
 	t.Cleanup(func() {
 		left, _ := os.ReadDir(dir)
-		if slices.ContainsFunc(left, func(e os.DirEntry) bool { return !strings.Contains(e.Name(), "evidence") }) {
+		isStray := func(e os.DirEntry) bool {
+			return !strings.HasSuffix(e.Name(), ".evidence") && !strings.HasSuffix(e.Name(), ".data")
+		}
+		if slices.ContainsFunc(left, isStray) {
 			t.Errorf("the run left the files %v", left)
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/builtin"
+	"github.com/consbench/consbench/bench/support/testdir"
 	"github.com/consbench/consbench/cmd"
 )
 
@@ -25,7 +26,7 @@ func wantMatches(t *testing.T, out []byte, patterns ...string) {
 }
 
 func TestIntegrationLiveCheckPasses(t *testing.T) {
-	node, temporary := hashicorp(t), t.TempDir()
+	node, temporary := hashicorp(t), testdir.New(t)
 	t.Setenv("TMPDIR", temporary)
 	out := consbench(t, 0, "check", "--exec", node, "--upgrade-to", node, "--seeds=2", "--nodes=3",
 		"--save", filepath.Join(temporary, "case.json"))
@@ -66,7 +67,7 @@ func TestIntegrationLiveCheckFails(t *testing.T) {
 func TestIntegrationLiveReplay(t *testing.T) {
 	node := bug{line: `for line in lines:
             self.replay(json.loads(line))`, replacement: "assert not lines"}.plant(t)
-	saved := filepath.Join(t.TempDir(), "case.json")
+	saved := filepath.Join(testdir.New(t), "case.json")
 	const restart = `{"schema": "consbench.live-case/v1", "protocol": "exec", "seed": 1,
 		"settings": {"duration": "1m", "rate": "10/s"}, "faults": ["crash all at 0s for 1ms"]}`
 	if err := os.WriteFile(saved, []byte(restart), 0o600); err != nil {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/testdir"
 )
 
 // A lister shows the keys in a node's kept directory without consbench. Both commands run there, and get a free $PORT.
@@ -113,7 +114,7 @@ func logLoss(t *testing.T, r *result.Run) {
 
 func TestIntegrationRedisCountsLostWrites(t *testing.T) {
 	r := runServers(t, "servers/redis-replica.yaml", "-n=2", "--allow-lost-writes", "--rate=200/s", "-d=3s", "--warmup=0s",
-		"--keep", "--dir="+t.TempDir(), "--fault=isolate node 1 at 500ms; crash node 1 at 1500ms; run promote on node 2 at 1600ms")
+		"--keep", "--dir="+testdir.New(t), "--fault=isolate node 1 at 500ms; crash node 1 at 1500ms; run promote on node 2 at 1600ms")
 	wantLoss(t, r, true)
 	redisKeys.verify(t, &ordinaryUser{}, r)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/testdir"
 )
 
 // The leader is in region a, and b completes its quorum.
@@ -154,7 +155,7 @@ func TestIntegrationAimedReads(t *testing.T) {
 		t.Run(verb, func(t *testing.T) {
 			t.Parallel()
 			run(t, exitIncorrect, localRead.plant(t), "--rate=10/s", "--warmup=0s", "--duration=5s",
-				"--fault", verb+" leader at 500ms for 4s", "-o", filepath.Join(t.TempDir(), "result.json"))
+				"--fault", verb+" leader at 500ms for 4s", "-o", filepath.Join(testdir.New(t), "result.json"))
 		})
 	}
 }

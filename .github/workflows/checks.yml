@@ -57,6 +57,9 @@ jobs:
       - name: Nightly checks
         if: ${{ !cancelled() && env.NIGHTLY == 'true' }}
         run: make nightly
+      - name: Pack the evidence and the servers' data of failed nightly tests
+        if: ${{ failure() && env.NIGHTLY == 'true' }}
+        run: .ci/pack-failures /tmp bin/ci/nightly.tar.gz
 
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()

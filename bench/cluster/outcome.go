@@ -73,7 +73,7 @@ type Outcome struct {
 	Warnings []result.Warning
 	Setup    []string // facts about the deployment, for reports
 	Evidence []string // further paragraphs for the explanation of a failed run
-	// Files are further files for the evidence folder, by their names. They say how the nodes were set up, and may
+	// Files are further files for the evidence folder, by their names. Most say how the nodes were set up, and may
 	// contain credentials.
 	Files map[string]string
 	// AddFacts fills in the fields of the result that only this backend knows. It is called when the
@@ -87,6 +87,7 @@ const (
 	UpgradeFile     = "upgrade.yaml"
 	NodesFile       = "nodes.txt"
 	CommandsFile    = "commands.txt"
+	LostKeysFile    = "lost.txt"
 )
 
 // MaxDeviceBusy is the [Outcome.DeviceBusy] above which packets mostly wait for each other.

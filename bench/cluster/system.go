@@ -158,6 +158,12 @@ type Abandoner interface {
 	Abandon() result.Health
 }
 
+// DataHolder is implemented by a system whose nodes may have data directories that the run removes.
+type DataHolder interface {
+	// ReleaseData ends the nodes of a system that has stopped, and returns those directories. The caller may move them.
+	ReleaseData() []string
+}
+
 // Leaver is like [Abandoner] for a system that ends its faults itself.
 type Leaver interface {
 	// Leave stops the system unless it has stopped, and returns what [Abandoner.Abandon] does.

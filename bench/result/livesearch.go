@@ -70,6 +70,7 @@ type LiveFailure struct {
 	Reason  string
 
 	Case, Evidence string // the saved file and folder; each is empty if it was not written
+	Data           string // holds the data directories of the nodes; empty if they have none
 	Replays        int
 	Recurred       int // the replays with the same outcome
 }

@@ -137,7 +137,7 @@ type Run struct {
 
 	ClientRouting ClientRouting `json:"client_routing,omitempty"`
 
-	DataDir string `json:"data_dir,omitempty"` // where --keep has left the data directories of --exec or --server
+	DataDir string `json:"data_dir,omitempty"` // where --keep or an INCORRECT run has left the nodes' data directories
 
 	// PresumedLeader says that the servers do not name a leader and may have none. The node that counts as the leader
 	// is then only the one that the clients used.

@@ -19,6 +19,7 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/sample"
+	"github.com/consbench/consbench/bench/support/testdir"
 )
 
 var full = flag.Bool("conformance.full", false, "run every conformance case, not only the short form")
@@ -64,12 +65,8 @@ var conformanceCases = []conformanceCase{
 	{name: "ycsb", short: allSystems, run: ycsb("--mix", "ycsb-a")},
 	{name: "ycsb with stale reads", run: ycsb("--mix", "ycsb-f", "--read-mode", "stale")},
 	{name: "ycsb with a killed leader", run: ycsbOutage},
-	{name: "changed value of a ycsb key", only: hasKeys, run: tampered(observer.change, 1, "/key", "--mix", "ycsb-c", "--keys", "20")},
 	{name: "first endpoint only", short: allSystems, run: oneEndpoint(0)},
 	{name: "last endpoint only", run: oneEndpoint(2)}, // at least one of the two is a follower
-	{name: "deleted keys", short: allSystems, run: tampered(observer.remove, 5, "")},
-	{name: "deleted shared keys", only: hasKeys, run: tampered(observer.remove, 5, "/key", "--keys", "10000")},
-	{name: "changed value", short: "etcd", run: tampered(observer.change, 1, "")},
 	{name: "kill command does nothing", short: "etcd", run: uselessCommand("crash", "--kill", "--restart")},
 	{name: "pause command does nothing", run: uselessCommand("pause", "--pause", "--resume")},
 	{name: "kill leader", short: allSystems, run: outage("crash leader", time.Second, "--rate", "100/s")},
@@ -95,6 +92,10 @@ var conformanceCases = []conformanceCase{
 	{name: "server never returns", run: neverReturns},
 	{name: "consbench killed during a fault", dirty: true, run: killedDuringFault},
 	{name: "wiped data", dirty: true, run: wiped},
+	{name: "changed value of a ycsb key", only: hasKeys, dirty: true, run: tampered(observer.change, 1, "/key", "--mix", "ycsb-c", "--keys", "20")},
+	{name: "deleted keys", short: allSystems, dirty: true, run: tampered(observer.remove, 5, "")},
+	{name: "deleted shared keys", only: hasKeys, dirty: true, run: tampered(observer.remove, 5, "/key", "--keys", "10000")},
+	{name: "changed value", short: "etcd", dirty: true, run: tampered(observer.change, 1, "")},
 	{name: "quota with a fixed rate", short: "etcd", quota: 8_000_000, run: nearQuota(false, "--rate", "200/s", "-d", "1m")}, // exceeds the whole store of NATS
 	{name: "quota in a closed loop", quota: 8_000_000, run: nearQuota(true, "--clients", "64", "-d", "7s")},                  // the probes of a longer run would not fit
 	{name: "quota in the warm-up", quota: 8_000_000, run: nearQuota(true, "--clients", "64", "--warmup", "2m", "-d", "1s")},
@@ -164,6 +165,9 @@ func runCases(t *testing.T, s *system, cases []conformanceCase) {
 				d = deploy(t, s, settings{quota: c.quota, defaultTimers: c.defaultTimers})
 			}
 			defer func() {
+				if t.Failed() {
+					d.keep(t)
+				}
 				if t.Failed() || ownCluster || c.dirty {
 					discard()
 				}
@@ -199,7 +203,7 @@ type report struct {
 // start starts consbench-peers as a process. The function that it returns waits for the report.
 func (t *trial) start(args ...string) (*os.Process, func() report) {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "result.json")
+	file := filepath.Join(testdir.New(t), "result.json")
 	if !slices.Contains(args, "--rate") && !slices.Contains(args, "--clients") { // An existing cluster needs a load flag.
 		args = append([]string{"--clients", "64"}, args...)
 	}
@@ -428,6 +432,9 @@ func tampered(damage func(observer, context.Context, string) error, n int, part 
 		r := wait()
 		must(t.TB, errors.Join(errs...))
 		t.wantIncorrect(r)
+		if len(t.storedKeys()) == 0 {
+			t.Error("the run has deleted the keys that show the violation")
+		}
 	}
 }
 

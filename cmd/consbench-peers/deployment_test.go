@@ -65,7 +65,7 @@ type deployment struct {
 	dir   string
 	nodes []node
 
-	destroy func() error // kills the servers and removes dir
+	destroy func() error // kills the servers, and removes dir unless keep was called
 }
 
 // controlScript is run as "sh control ACTION NODE". It marks the time of the first fault with the
@@ -111,12 +111,19 @@ func deploy(t testing.TB, s *system, with settings) *deployment {
 	}
 	must(t, os.WriteFile(filepath.Join(d.dir, "control"), fmt.Appendf(nil, controlScript, &names), 0o600))
 
-	watchdog := exec.Command("sh", "-c", `trap '' INT; read -r _; kill -KILL $(cat "$0"/n?/pid); sleep 0.2; rm -rf "$0"`, dir)
+	watchdog := exec.Command("sh", "-c", `trap '' INT; read -r _; kill -KILL $(cat "$0"/n?/pid); sleep 0.2; [ -e "$0"/keep ] || rm -rf "$0"`, dir)
 	alive, err := watchdog.StdinPipe()
 	must(t, err)
 	must(t, watchdog.Start())
 	d.destroy = func() error { return errors.Join(alive.Close(), watchdog.Wait()) }
 	return d
+}
+
+// keep makes destroy leave the configuration, the logs and the data of the servers.
+func (d *deployment) keep(t testing.TB) {
+	t.Helper()
+	must(t, os.WriteFile(filepath.Join(d.dir, "keep"), nil, 0o600))
+	t.Log("the logs and the data of the servers are in", d.dir)
 }
 
 // edit changes the configuration file of each node. It takes effect when the node starts.

@@ -95,7 +95,7 @@ func TestLive(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			args = append([]string{"run", "--clients", "8", "--keys", "100", "--size", "4KiB", "--retain", "64KiB", "--warmup", "10ms", "-d", "800ms",
-				"--dir", t.TempDir(), "--fault", "crash leader at 50ms for 100ms; crash follower at 400ms for 200ms", "--quiet"}, args...)
+				"--dir", testdir.New(t), "--fault", "crash leader at 50ms for 100ms; crash follower at 400ms for 200ms", "--quiet"}, args...)
 			if out := consbench(t, args...); !strings.Contains(out, "\nCORRECT") {
 				t.Error(out)
 			}
@@ -113,7 +113,7 @@ func TestDragonboatGroups(t *testing.T) {
 	} {
 		t.Run(flags, func(t *testing.T) {
 			out := consbench(t, append([]string{"run", "-p", "dragonboat", "--groups", "6", "--clients", "12", "--size", "4KiB", "--retain", "64KiB",
-				"--warmup", "10ms", "-d", "600ms", "--dir", t.TempDir(), "--fault", "crash leader at 50ms for 400ms", "--quiet", "--verbose"}, strings.Fields(flags)...)...)
+				"--warmup", "10ms", "-d", "600ms", "--dir", testdir.New(t), "--fault", "crash leader at 50ms for 400ms", "--quiet", "--verbose"}, strings.Fields(flags)...)...)
 			// The library does not report elections, so a count of 0 lost leaders would be wrong.
 			if !strings.Contains(out, "\nCORRECT") || !strings.Contains(out, "in 6 groups") || strings.Contains(out, "lost  recovered") {
 				t.Error(out)

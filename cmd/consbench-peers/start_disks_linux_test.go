@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/consbench/consbench/bench/support/testdir"
 	"github.com/consbench/consbench/cmd"
 )
 
@@ -17,7 +18,7 @@ const stalledBlackout = "--fault=disk stall all at 500ms for 1s; power-loss all 
 
 func TestStartWithSlowDisksAndPowerLoss(t *testing.T) {
 	withServers(t)
-	dir := t.TempDir()
+	dir := testdir.New(t)
 	r := measured(t, arguments("run"+fastEtcd+"--rate 20/s --warmup 0s -d 2s --sync-latency 20ms --dir "+dir, stalledBlackout)...)[0]
 	if fastest := time.Duration(*r.Latency.Response.Min); fastest < 20*time.Millisecond || r.Totals.Fsyncs == 0 {
 		t.Errorf("the fastest write took %v, after %d syncs", fastest, r.Totals.Fsyncs)
@@ -44,6 +45,9 @@ func TestStartFindsAMissingSync(t *testing.T) {
 	args := arguments("run"+oneServer+"--rate 50/s --warmup 0s -d 2s --dir .", stalledBlackout)
 	if status := cmd.Main(protocols(), args, &out, &out); status != 3 {
 		t.Errorf("got the status %d, want 3:\n%s", status, &out)
+	}
+	if kept, _ := filepath.Glob(filepath.Join(dir, "*.data", "n1", "*")); len(kept) == 0 {
+		t.Errorf("the data of the server was not kept:\n%s", &out)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/testdir"
 	"github.com/consbench/consbench/cmd"
 	"github.com/consbench/consbench/cmd/consbench-peers/systems"
 )
@@ -175,7 +176,7 @@ func TestStartPauseDuringCrash(t *testing.T) {
 // TestStartCheck also checks a driver that passes serializable reads off as linearizable.
 func TestStartCheck(t *testing.T) {
 	onlyInConformance(t)
-	save := "--save=" + filepath.Join(t.TempDir(), "case.json")
+	save := "--save=" + filepath.Join(testdir.New(t), "case.json")
 	consbench(t, arguments("check --start etcd:3 --seeds 2", save)...)
 
 	stale, service := systems.Etcd, *systems.Etcd.Service

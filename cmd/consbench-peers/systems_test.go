@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/service/servers"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/testdir"
 	"github.com/consbench/consbench/cmd/consbench-peers/systems"
 )
 
@@ -90,7 +91,7 @@ func measured(t *testing.T, args ...string) []result.Run {
 // votes for another before the shortest election timeout has passed since the last heartbeat.
 func TestEtcdCrash(t *testing.T) {
 	withServers(t)
-	runs := measured(t, "run", "--start", "etcd:3", "-p", "raft", "--dir", t.TempDir(), "--clients", "8", "--warmup", "200ms", "-d", "5s",
+	runs := measured(t, "run", "--start", "etcd:3", "-p", "raft", "--dir", testdir.New(t), "--clients", "8", "--warmup", "200ms", "-d", "5s",
 		"--election-timeout", "500ms-1s", "--heartbeat", "50ms", "--fault", "crash leader at 500ms for 2s")
 	if len(runs) != 2 || runs[0].Protocol != "raft" || runs[1].Protocol != "etcd-server" {
 		t.Fatalf("%d runs", len(runs))
@@ -141,7 +142,7 @@ func TestStart(t *testing.T) {
 	for _, s := range []*system{natsSystem, zooKeeperSystem} {
 		t.Run(s.name, func(t *testing.T) {
 			needProgram(t, s.program)
-			r := measured(t, "run", "--start", s.name+":3", "--dir", t.TempDir(), "--clients", "8", "--warmup", "200ms", "-d", "3s",
+			r := measured(t, "run", "--start", s.name+":3", "--dir", testdir.New(t), "--clients", "8", "--warmup", "200ms", "-d", "3s",
 				"--fault", "crash leader at 500ms for 1s")[0]
 			if r.Faults[0].Skipped != "" || r.Faults[0].Unavailable == 0 {
 				t.Errorf("%+v", r.Faults[0])

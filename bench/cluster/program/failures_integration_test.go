@@ -5,6 +5,7 @@ package program_test
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -40,6 +41,28 @@ func TestIntegrationStderrIsSavedOnlyAfterFailures(t *testing.T) {
 	if !slices.Equal(starts, []int{2, 1, 1}) {
 		t.Errorf("%q show %v starts, want two of n1 and one of each other node", paths, starts)
 	}
+}
+
+// A failure in real time may never recur, so its data must outlast the run and the next one.
+func TestIntegrationDataIsKeptOnlyAfterFailures(t *testing.T) {
+	dir := t.TempDir()
+	live := func(traits string, settings ...string) (*result.Run, error) {
+		return run(node("+data_dir +status "+traits), append(settings, "network=inproc", "rate=100/s", "dir="+dir)...)
+	}
+	incorrect, err := live("rivals")
+	if err != nil || incorrect.Outcome() != result.OutcomeIncorrect {
+		t.Fatalf("want an INCORRECT run, got the error %v", err)
+	}
+	_, died := live("dies", "duration=1m", "fault=crash node 3 at 10ms for 10ms")
+	if r, err := live(""); err != nil || r.Err() != nil {
+		t.Fatalf("want a CORRECT run, got the error %v", err)
+	}
+	kept, _ := filepath.Glob(filepath.Join(dir, "*.data"))
+	stored, _ := filepath.Glob(filepath.Join(dir, "*", "n?", "started"))
+	if len(kept) != 2 || len(stored) != 6 || !slices.Contains(kept, incorrect.DataDir) {
+		t.Fatalf("two failures left %q with %q, and the result names %q", kept, stored, incorrect.DataDir)
+	}
+	wantText(t, died, slices.DeleteFunc(kept, func(path string) bool { return path == incorrect.DataDir })...)
 }
 
 func TestIntegrationErrorsOfSomeKeysAreReported(t *testing.T) {

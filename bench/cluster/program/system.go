@@ -57,6 +57,15 @@ func (c *common) SaveLogs(origin smr.Time, save nodelog.SaveFunc) (paths []strin
 	return nodelog.SaveAll(lists.Map(c.Runners, func(r *host.Runner) *nodelog.Log { return r.Log }), origin, save)
 }
 
+// ReleaseData implements [cluster.DataHolder].
+func (c *common) ReleaseData() []string {
+	if c.KeptDir() != "" {
+		return nil
+	}
+	c.kind.End()
+	return lists.Map(c.Runners, func(r *host.Runner) string { return r.Dir })
+}
+
 // Close implements [cluster.System].
 func (c *common) Close() error {
 	c.kind.End()

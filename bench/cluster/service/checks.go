@@ -16,6 +16,7 @@ import (
 type proof struct {
 	Acknowledged uint64   // acknowledged writes
 	Problems     []string // acknowledged keys that were missing, at another revision, or written more than once
+	Lost         []string // the first of those that were missing, up to maxLostKeys
 	Unheard      uint64   // keys that exist although their write was never acknowledged
 	Repeated     uint64   // second copies of writes whose attempt a silent server held beyond the retry window
 	Reads        uint64   // reads of keys whose write was already acknowledged
@@ -31,11 +32,29 @@ type proof struct {
 	Unseen   string // why the servers were not compared
 }
 
+// maxLostKeys limits the list of lost keys in the evidence.
+const maxLostKeys = 100_000
+
+// noteLost adds a key to the list of those that are lost.
+func (p *proof) noteLost(key string) {
+	if len(p.Lost) < maxLostKeys {
+		p.Lost = append(p.Lost, key)
+	}
+}
+
+// showsViolation reports whether the stored data fails a check.
+func (p *proof) showsViolation() bool {
+	return len(p.Problems) > 0 || p.Digests != nil && !p.checkServers().OK
+}
+
 // addChecks adds to o whether the cluster stores each acknowledged write exactly once, and whether its
 // members agree if they can be compared. A client cannot verify more than that.
 func (p *proof) addChecks(o *cluster.Outcome, members int) {
 	once := p.checkWrites()
 	o.Checks = append(o.Checks, once)
+	if len(p.Lost) > 0 {
+		o.Files = map[string]string{cluster.LostKeysFile: strings.Join(p.Lost, "\n") + "\n"}
+	}
 	gaps := []result.Omission{{Check: "logs and recovery", Extent: result.OmissionSkipped, Reason: "an external cluster does not expose its logs"}}
 	if !p.Values && once.OK {
 		gaps = append(gaps, result.Omission{Check: "stored values", Extent: result.OmissionSkipped, Reason: "this system's driver reads back only keys and revisions"})

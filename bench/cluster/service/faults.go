@@ -19,6 +19,7 @@ type Servers interface {
 
 // startedServers are [Servers] whose processes belong to the run.
 type startedServers interface {
+	cluster.DataHolder
 	cluster.Terminator
 	Disks() *disks.Set
 	Listens(smr.NodeID) bool
@@ -30,6 +31,14 @@ type startedServers interface {
 func (c *Cluster) disks() *disks.Set {
 	if started, ok := c.opts.Servers.(startedServers); ok {
 		return started.Disks()
+	}
+	return nil
+}
+
+// ReleaseData implements [cluster.DataHolder].
+func (c *Cluster) ReleaseData() []string {
+	if started, ok := c.opts.Servers.(startedServers); ok {
+		return started.ReleaseData()
 	}
 	return nil
 }

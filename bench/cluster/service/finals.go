@@ -123,15 +123,13 @@ func (k *final) allows(id uint64) bool {
 	return slices.ContainsFunc(k.candidates, func(c candidate) bool { return c.id == id })
 }
 
-// missing returns the number of keys that had an acknowledged write but were not read back, and the
-// first of them.
-func (f *finals) missing() (n int, first string) {
+// missing returns the keys that had an acknowledged write but were not read back, in sorted order.
+func (f *finals) missing() (keys []string) {
 	for key, k := range f.keys {
 		if k.since != 0 && !k.listed {
-			if n++; first == "" || key < first {
-				first = key
-			}
+			keys = append(keys, key)
 		}
 	}
-	return n, first
+	slices.Sort(keys)
+	return keys
 }

@@ -277,7 +277,8 @@ func appendLines(list []string, text string) []string {
 }
 
 // conclude verifies the data, removes it and checks the health of the cluster, as far as the run
-// got. It returns what it could verify. All writers must have stopped.
+// got. It returns what it could verify. All writers must have stopped. Data that shows a violation stays, because only
+// the servers can tell whether it is wrong or was read wrongly.
 func (c *Cluster) conclude(o *cluster.Outcome) *proof {
 	p := &proof{Err: errors.New("the preflight failed")}
 	if c.safety.before == nil {
@@ -296,7 +297,10 @@ func (c *Cluster) conclude(o *cluster.Outcome) *proof {
 		o.Warn(result.WarnExternalCluster, c.flush()...)
 	}
 	var leftover error
-	if c.safety.touched {
+	if p.showsViolation() || c.audits.stale.Load() != nil {
+		o.Warn(result.WarnExternalCluster, "the keys with the prefix "+c.opts.Prefix+
+			" were not deleted, because they show the violation; delete them when you have examined them")
+	} else if c.safety.touched {
 		leftover = c.clean(s)
 	}
 	survey := func(ctx context.Context) ([]smr.Member, error) { return surveyOf(ctx, s) }

@@ -185,22 +185,25 @@ func (c *Cluster) prove(s smr.Service) *proof {
 			problem("%s was acknowledged at revision %d but is stored at revision %d", key, k.revision, k.stored.revision)
 		}
 	}
-	lost, first := 0, ""
+	lost := 0
 	for session, all := range w.of {
 		for seq, revision := range all {
 			if revision == 0 || revision&readBack != 0 {
 				continue
 			}
-			if lost++; lost == 1 {
-				first = fmt.Sprintf("%s, acknowledged at revision %d", c.key(command.ID(uint32(session), uint64(seq))), revision)
-			}
+			lost++
+			key := c.key(command.ID(uint32(session), uint64(seq)))
+			p.noteLost(fmt.Sprintf("%s, acknowledged at revision %d", key, revision))
 		}
 	}
 	if lost > 0 {
-		problem("%d acknowledged writes are lost; the first is %s", lost, first)
+		problem("%d acknowledged writes are lost; the first is %s", lost, p.Lost[0])
 	}
-	if n, first := f.missing(); n > 0 {
-		problem("%d keys with acknowledged writes are lost; the first is %s", n, first)
+	if missing := f.missing(); len(missing) > 0 {
+		problem("%d keys with acknowledged writes are lost; the first is %s", len(missing), missing[0])
+		for _, key := range missing {
+			p.noteLost(key)
+		}
 	}
 	return p
 }

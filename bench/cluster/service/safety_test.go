@@ -41,7 +41,7 @@ func TestFinals(t *testing.T) {
 	}
 	begin(1)
 	end(1, 0, true, errors.New("timeout"))
-	if n, _ := f.missing(); n != 0 {
+	if n := len(f.missing()); n != 0 {
 		t.Error("a key without an acknowledged write must be allowed to be missing")
 	}
 	begin(2)
@@ -57,7 +57,7 @@ func TestFinals(t *testing.T) {
 	begin(6)
 	end(6, 1, true, nil)
 	expect("a write that replaced the unanswered one", "[6]")
-	if n, _ := f.missing(); n != 1 || f.vanished != 0 {
+	if n := len(f.missing()); n != 1 || f.vanished != 0 {
 		t.Errorf("%d keys are missing and %d vanished, want 1 and 0", n, f.vanished)
 	}
 	begin(7)

@@ -43,6 +43,7 @@ type Local struct {
 // server is one server across its restarts.
 type server struct {
 	smr.Server
+	dir   string
 	log   *nodelog.Log
 	owner *processes.Owner // nil while it is down
 }
@@ -113,7 +114,7 @@ func (l *Local) start(command func(smr.ServerConfig) smr.Server, o Options) erro
 		if err := os.Mkdir(c.Dir, 0o700); err != nil {
 			return err
 		}
-		s := &server{Server: command(c), log: nodelog.New(c.Dir+".log", l.Now)}
+		s := &server{Server: command(c), dir: c.Dir, log: nodelog.New(c.Dir+".log", l.Now)}
 		if _, err := exec.LookPath(s.Program); err != nil {
 			return fmt.Errorf("%s is not on PATH: install it, or use --endpoints to connect to a running cluster", s.Program)
 		}
@@ -284,12 +285,22 @@ func (l *Local) Restore(kind cluster.FaultKind, id smr.NodeID) error {
 	return l.launch(id)
 }
 
+// ReleaseData implements [cluster.DataHolder].
+func (l *Local) ReleaseData() []string {
+	l.killAll()
+	return lists.Map(l.all, func(s *server) string { return s.dir })
+}
+
+func (l *Local) killAll() {
+	async.Each(l.all, func(i int, _ *server) { l.kill(smr.NodeID(i + 1)) })
+}
+
 // Close implements [service.Servers].
 func (l *Local) Close() error {
-	async.Each(l.all, func(i int, s *server) {
-		l.kill(smr.NodeID(i + 1))
+	l.killAll()
+	for _, s := range l.all {
 		s.log.Close()
-	})
+	}
 	if l.network != nil {
 		l.network.close()
 	}

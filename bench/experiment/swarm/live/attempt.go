@@ -27,6 +27,7 @@ type attempt struct {
 	took     time.Duration
 	seen     bench.Exploration
 	evidence string // a temporary folder, which exists only if the run had something to explain
+	data     string // a temporary directory, which exists only if the run has kept the data of its nodes
 
 	outcome result.Outcome // correct, incorrect, undecided or interrupted
 	reason  string         // empty if it is correct
@@ -35,8 +36,9 @@ type attempt struct {
 // attempt runs a case once. It is safe for concurrent use.
 func (s *session) attempt(ctx context.Context, c *Case) *attempt {
 	a := &attempt{c: c, evidence: filepath.Join(s.dir, fmt.Sprint(s.attempts.Add(1)))}
+	a.data = a.evidence + ".data"
 	began := time.Now()
-	o := bench.Options{EvidenceDir: a.evidence, Explore: &a.seen, EndWhenHealed: c.measuresFailover()}
+	o := bench.Options{EvidenceDir: a.evidence, DataDir: a.data, Explore: &a.seen, EndWhenHealed: c.measuresFailover()}
 	o.Notify, o.Waiting = s.Notify, s.Waiting
 	a.run, a.err = s.execute(ctx, c, o)
 	a.took = time.Since(began)

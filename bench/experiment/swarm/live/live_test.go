@@ -170,10 +170,15 @@ func TestVerdictOfSearch(t *testing.T) {
 					return correct()
 				}
 				_ = os.Mkdir(o.EvidenceDir, 0o700)
+				_ = os.Mkdir(o.DataDir, 0o700)
 				return tc.endings[attempts-1]()
 			}
 			got, err := s.run(t.Context())
-			if left, _ := os.ReadDir(s.Base.Dir); err != nil || len(left) > 0 {
+			var kept []string
+			if err == nil && got.Failure != nil {
+				kept = []string{got.Failure.Data}
+			}
+			if left, _ := filepath.Glob(filepath.Join(s.Base.Dir, "*")); err != nil || !slices.Equal(left, kept) {
 				t.Fatalf("%s: got the error %v and the temporary files %v", tc.name, err, left)
 			}
 			switch f := got.Failure; {

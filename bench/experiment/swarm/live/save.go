@@ -13,7 +13,8 @@ import (
 	"github.com/consbench/consbench/bench/support/atomicfile"
 )
 
-// saveFailure adds the failure to the summary, and saves its case and its evidence. A replayed case is already saved.
+// saveFailure adds the failure to the summary, and saves its case, its evidence and the data of its nodes. A replayed
+// case is already saved.
 func (s *session) saveFailure() error {
 	a := s.failure
 	f := &result.LiveFailure{Seed: a.c.Seed, Outcome: a.outcome, Reason: a.reason}
@@ -39,7 +40,22 @@ func (s *session) saveFailure() error {
 		return fmt.Errorf("cannot save the evidence: %w", err)
 	}
 	f.Evidence = folder
+	if f.Data, err = s.keepData(a); err != nil {
+		return fmt.Errorf("cannot keep the data directories: %w", err)
+	}
 	return nil
+}
+
+// keepData moves the data of an attempt out of the temporary directory of the search. It returns "" if there is none.
+func (s *session) keepData(a *attempt) (string, error) {
+	if _, err := os.Stat(a.data); errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	kept := s.dir + ".data" // That name is unique, and on the same file system.
+	if err := os.Rename(a.data, kept); err != nil {
+		return "", err
+	}
+	return kept, nil
 }
 
 // newFolder creates a directory. It adds a number to a name that is taken, because a failure in real time may never

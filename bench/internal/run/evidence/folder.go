@@ -66,6 +66,7 @@ func (r *Recorder) createFolder() (err error) {
 	}
 	names := []string{
 		historyFile, consistency.DiagramFile, cluster.DescriptionFile, cluster.UpgradeFile, cluster.NodesFile, cluster.CommandsFile,
+		cluster.LostKeysFile,
 	}
 	for id := range smr.NodeID(smr.MaxNodes) {
 		names = append(names, (id+1).String()+".log")
@@ -182,6 +183,7 @@ func writeRedacted(w io.Writer, content func(io.Writer) error, redact func(strin
 
 const fileGuide = `timeline.txt           the phases, the faults and the leaders
 history.csv            the checked operations, the errors and the nodes that answered; "?" is an unknown outcome
+lost.txt               the keys whose writes an external cluster acknowledged, but did not return at the end
 server.yaml            the description of --server, and upgrade.yaml that of --upgrade-to
 nodes.txt              the ports, commands and files of each described server
 n1.log, ...            the output of each node, with the time at which consbench received each line

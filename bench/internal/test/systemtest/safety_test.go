@@ -84,7 +84,7 @@ func (g *guarded) Survey(ctx context.Context) ([]smr.Member, error) {
 	return all, nil
 }
 
-// run runs a light load on g, and checks that no key is left behind.
+// run runs a light load on g, and checks that only an INCORRECT run leaves its keys behind.
 func (g *guarded) run(ctx context.Context, t *testing.T, change func(*bench.Config)) (*result.File, error) {
 	t.Helper()
 	g.memory = &memory{keys: map[string]*smr.Item{}}
@@ -99,7 +99,8 @@ func (g *guarded) run(ctx context.Context, t *testing.T, change func(*bench.Conf
 		change(&c)
 	}
 	f, err := bench.Run(ctx, c, []smr.Protocol{protocol}, nil)
-	if left := len(g.keys); left > 0 {
+	isIncorrect := f != nil && len(f.Runs) > 0 && f.Runs[0].Outcome() == result.OutcomeIncorrect
+	if left := len(g.keys); left > 0 && !isIncorrect {
 		t.Errorf("%d keys are left behind", left)
 	}
 	return f, err

@@ -146,7 +146,7 @@ func TestServiceKeyValue(t *testing.T) {
 					if want := kind == "updater" || test.mode == smr.ReadStale; skipped != want {
 						t.Errorf("the omissions are %+v; want linearizability among them: %v", r.Verdict.Omissions, want)
 					}
-					if len(m.keys) > 0 {
+					if len(m.keys) > 0 && r.Outcome() != result.OutcomeIncorrect {
 						t.Errorf("%d keys are left behind", len(m.keys))
 					}
 				})

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -187,7 +188,7 @@ func (m *memory) measure(t *testing.T, change func(*bench.Config)) *result.Run {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if left := len(m.keys); left > 0 {
+	if left := len(m.keys); left > 0 && f.Runs[0].Outcome() != result.OutcomeIncorrect {
 		t.Errorf("%d keys are left behind", left)
 	}
 	return &f.Runs[0]
@@ -258,6 +259,17 @@ func TestService(t *testing.T) {
 			}
 			if c := run.Commands; c.Acknowledged == 0 || c.Acknowledged != c.Offered {
 				t.Errorf("%+v", c)
+			}
+			isIncorrect := run.Outcome() == result.OutcomeIncorrect
+			if left := len(test.system.keys); (left > 0) != isIncorrect {
+				t.Errorf("the run is %s, and has left %d keys", test.word, left)
+			}
+			if isIncorrect && !run.Warned(result.WarnExternalCluster) {
+				t.Error("no warning says that the keys remain")
+			}
+			lost, _ := os.ReadFile(filepath.Join(run.Verdict.Evidence, "lost.txt"))
+			if listsOne := strings.Count(string(lost), "\n") == 1; listsOne != (test.name == "lost write") {
+				t.Errorf("the evidence lists the lost keys %q", lost)
 			}
 		})
 	}
