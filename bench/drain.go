@@ -109,8 +109,8 @@ func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.
 	}
 	late, cancel := context.WithCancel(r.checks)
 	stop := context.AfterFunc(ctx, func() {
-		if _, ok := errors.AsType[*machine.MemoryError](context.Cause(ctx)); ok {
-			cancel() // draining would take more memory
+		if _, ok := errors.AsType[*machine.MemoryError](context.Cause(ctx)); ok || isDiscarded(ctx) {
+			cancel() // Draining would take more memory, or would be of no use.
 		}
 		if r.backend.Has(capability.Drills) {
 			if r.options.Announce != nil && !isTerminated(ctx) {

@@ -25,6 +25,10 @@ import (
 // ErrInterrupted is returned with a partial result when the context ends a run early.
 var ErrInterrupted = errors.New("interrupted")
 
+// ErrDiscarded is the cause with which to cancel a simulation whose result nobody needs. It then ends without its drain
+// and its checks. The error wraps [context.Canceled].
+var ErrDiscarded = fmt.Errorf("the run is not needed: %w", context.Canceled)
+
 // ErrAllFailed is wrapped by the error that is returned together with a result in which every run
 // failed. The result then tells how, for example in [result.Run.Stalled].
 var ErrAllFailed = errors.New("no run succeeded")
@@ -197,6 +201,9 @@ func (r *runner) run(ctx context.Context) (run *result.Run, err error) {
 	defer endChecks()
 	defer func() { r.close(run) }()
 	measured, end, err := r.runPhases(ctx)
+	if isDiscarded(ctx) {
+		return nil, ErrDiscarded
+	}
 	if _, stalled := errors.AsType[*postmortem.StallError](err); stalled { // the transcript shows why
 		if err := r.evidence.Close(); err != nil {
 			return nil, err
@@ -213,6 +220,8 @@ func (r *runner) run(ctx context.Context) (run *result.Run, err error) {
 	}
 	return run, nil
 }
+
+func isDiscarded(ctx context.Context) bool { return errors.Is(context.Cause(ctx), ErrDiscarded) }
 
 // allFailed returns an error that wraps [ErrAllFailed] if every run in the file has an error.
 func allFailed(file *result.File) error {

@@ -87,7 +87,8 @@ const sweepEnding = `
 The knee is the point with the highest ratio of throughput to mean response time
 (Kleinrock 1979). A run with --rate is overloaded if the cluster acknowledges
 less than 98% of that rate, so that the backlog grows. Simulated runs are
-deterministic and run in parallel. Live runs execute one at a time.
+deterministic and run in parallel, and a search starts its likely next runs on
+idle CPUs. Live runs execute one at a time.
 
 Exit status: 0 success, 1 failure, 2 usage error, 3 a run was INCORRECT,
 130 interrupted (completed runs are kept). A sweep fails if all runs of a curve

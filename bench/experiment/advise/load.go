@@ -134,8 +134,8 @@ func (a *advisor) search(at configAt, from, to sweep.Value, limit stat.Threshold
 	s, err := sweep.Run(a.ctx, sweep.Options{
 		Base: base, Over: []sweep.Axis{{Setting: "rate", Kind: sweep.Rate, From: from, To: to}},
 		Curves: []sweep.Curve{{Protocol: base.Protocols[0], Config: at}},
-		Repeat: 1, Jobs: 1, Objective: []stat.Threshold{limit}, Precision: precision, EndFirst: true,
-		ChooseDuration: true, Run: a.carryOut,
+		Repeat: 1, Limiter: a.limiter, Objective: []stat.Threshold{limit}, Precision: precision, EndFirst: true,
+		ChooseDuration: true, Run: a.Run,
 		Repeated: func(run *result.Run, cfg *bench.Config) { long = longRun{run, *cfg} },
 	})
 	if err != nil {

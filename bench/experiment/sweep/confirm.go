@@ -34,19 +34,18 @@ const (
 // It returns nil if the runs are not random or no value meets the objective.
 func (b *boundSearch) confirmWithSeeds(ctx context.Context) (fresh *result.FreshRuns, err error) {
 	r, curve, s := b.runner, b.curve, b.search
+	b.expectEndToHold()
 	if err := r.repeatInFull(ctx, curve, s); err != nil {
 		return nil, err
 	}
+	b.expectEndToHold() // The work of a full run is now known.
 	bounds := s.bounds()
 	if !r.isRandom(curve, bounds.best) && !r.isRandom(curve, bounds.above) {
 		s.meets = func(v Value) (bool, error) { return b.meetsInFull(ctx, v, r.o.Repeat) }
 		s.markStale(func(v Value) bool { return r.point(curve, v.Text).State.Unsteady() })
 		return nil, s.narrow()
 	}
-	affordable := int(batchBudget / r.workAt(curve, cmp.Or(bounds.best, bounds.above)))
-	batch := max(r.o.Repeat, fewestSeeds, min(mostSeeds, affordable))
-	// A few seeds can agree by chance if there are faults, for example because none of them has a split vote.
-	mayEndEarly := affordable == 0 && r.o.Repeat == 1 && len(r.o.Base.Faults) == 0
+	batch, mayEndEarly := r.batchOfSeeds(r.workAt(curve, cmp.Or(bounds.best, bounds.above)))
 	for test := 1; test <= freshTests; test++ {
 		seeds := test * batch
 		if err := b.narrowWith(ctx, seeds); err != nil {
@@ -60,6 +59,8 @@ func (b *boundSearch) confirmWithSeeds(ctx context.Context) (fresh *result.Fresh
 		if mayEndEarly && best == bounds.best && withinNoise(&p, r.o.Objective, clearErrors) == "" {
 			return r.judgeFresh(curve, best, seeds-1), nil // The first seed alone chose this value.
 		}
+		r.scheduler.Expect(nextStepsOf(curve))
+		b.expectLongRun(seeds + batch)
 		if err := r.extend(ctx, curve, best, seeds+batch, 0); err != nil {
 			return nil, err
 		}
@@ -70,9 +71,19 @@ func (b *boundSearch) confirmWithSeeds(ctx context.Context) (fresh *result.Fresh
 	return fresh, nil
 }
 
+// batchOfSeeds returns the size of a batch of runs that each take the given work, and whether a clear result of the
+// first batch makes a second one unnecessary.
+func (r *runner) batchOfSeeds(work float64) (batch int, mayEndEarly bool) {
+	affordable := int(batchBudget / work)
+	// A few seeds can agree by chance if there are faults, for example because none of them has a split vote.
+	mayEndEarly = affordable == 0 && r.o.Repeat == 1 && len(r.o.Base.Faults) == 0
+	return max(r.o.Repeat, fewestSeeds, min(mostSeeds, affordable)), mayEndEarly
+}
+
 // narrowWith continues a search until its bounds have the given number of seeds.
 func (b *boundSearch) narrowWith(ctx context.Context, seeds int) error {
 	b.search.meets = func(v Value) (bool, error) { return b.meetsInFull(ctx, v, seeds) }
+	b.search.announce = b.expectSteps(b.curve, b.search, seeds)
 	b.search.markStale(func(Value) bool { return true })
 	return b.search.narrow()
 }

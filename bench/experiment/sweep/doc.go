@@ -7,6 +7,9 @@
 // Simulated runs depend only on their configuration, so several run in parallel. Allocations and
 // CPU time cannot be attributed to one of them and are omitted.
 //
+// A simulated search is sequential, but tells a scheduler which runs it may need next (see forecast.go). Those start
+// on idle CPUs. The search sees only the runs that it then asks for, so its result does not depend on the CPUs.
+//
 // Live runs are sequential. Each repetition visits all points, forward or backward according to
 // the Thue-Morse sequence ([stat.First]), so that linear drift affects all points equally. The
 // first point also runs once as a discarded warm-up, because the first run pays for touching

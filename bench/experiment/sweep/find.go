@@ -35,6 +35,7 @@ func (r *runner) newSearch(ctx context.Context, curve int) *search {
 	start, end := r.ends()
 	s := &search{kind: axis.Kind, from: start.Number, to: end.Number, precision: r.o.Precision, confirm: !r.virtual}
 	s.meets = func(v Value) (bool, error) { return r.meetsBriefly(ctx, curve, v) }
+	s.announce = r.expectSteps(curve, s, 0)
 	s.endFirst = r.o.EndFirst
 	switch {
 	case !slices.Contains(Load, axis.Setting):
@@ -58,7 +59,9 @@ func (r *runner) search(ctx context.Context) error {
 		return err
 	}
 	var incorrect error
-	err := r.each(ctx, len(r.o.Curves), func(i int) error {
+	err := r.scheduler.Each(ctx, len(r.o.Curves), func(i int) error {
+		defer r.scheduler.Expect(nextStepsOf(i))
+		defer r.scheduler.Expect(longRunOf(i))
 		s := r.newSearch(ctx, i)
 		o, err := s.run()
 		var fresh *result.FreshRuns
@@ -171,12 +174,9 @@ func (r *runner) extend(ctx context.Context, curve int, v Value, runs int, short
 		return &c.Points[i]
 	}
 	r.mu.Lock()
-	first := len(at().Samples)
-	if at().Short {
-		first = 0
-	}
+	first := fullRuns(at())
 	r.mu.Unlock()
-	err := r.each(ctx, runs-first, func(rep int) error {
+	err := r.scheduler.Each(ctx, runs-first, func(rep int) error {
 		_, err := r.one(ctx, job{result.SweepPlace{Curve: curve}, first + rep, short, short > 0}, v, at)
 		return err
 	})
@@ -190,6 +190,14 @@ func (r *runner) extend(ctx context.Context, curve int, v Value, runs int, short
 		}
 	}
 	return nil
+}
+
+// fullRuns returns the number of runs of p that are not short.
+func fullRuns(p *result.SweepPoint) int {
+	if p.Short {
+		return 0
+	}
+	return len(p.Samples)
 }
 
 // point returns a copy of the point of a value, which is empty if the value was not tried.

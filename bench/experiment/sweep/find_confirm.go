@@ -113,6 +113,7 @@ func (b *boundSearch) runLong(ctx context.Context, v Value, duration time.Durati
 	long := longRun{SweepPoint: newPoint(v)}
 	p := &long.SweepPoint
 	j := job{SweepPlace: result.SweepPlace{Curve: b.curve}, rep: rep, duration: duration}
+	b.scheduler.Expect(longRunOf(b.curve), b.guessRuns(j, v)...)
 	run, err := b.one(ctx, j, v, func() *result.SweepPoint { return p })
 	if err != nil {
 		return long, err
@@ -136,6 +137,7 @@ func (b *boundSearch) runLong(ctx context.Context, v Value, duration time.Durati
 }
 
 func (b *boundSearch) holdsFor(ctx context.Context, duration time.Duration) (_ bool, err error) {
+	b.scheduler.Expect(nextStepsOf(b.curve))
 	if b.long, err = b.runLong(ctx, b.search.bounds().best, duration, longRep); err != nil {
 		return false, err
 	}
@@ -175,6 +177,7 @@ func (b *boundSearch) searchAgain(ctx context.Context, duration time.Duration) e
 	}
 	b.fresh = nil
 	b.search.meets = func(v Value) (bool, error) { return b.meets(ctx, b.curve, v, seeds) }
+	b.search.announce = b.expectSteps(b.curve, b.search, seeds)
 	if err := b.search.widen(); err != nil {
 		return err
 	}
@@ -199,6 +202,7 @@ func (b *boundSearch) lowerUntilSteady(ctx context.Context) (err error) {
 		}
 		return b.long.Why == "", err
 	}
+	s.announce = b.expectSteps(b.curve, s, b.o.Repeat)
 	s.thinOut()
 	s.markStale(func(Value) bool { return true })
 	if err := s.narrow(); err != nil {

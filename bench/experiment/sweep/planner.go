@@ -38,7 +38,8 @@ const (
 // planner decides how long the runs of one search must be. It counts work in units of about a microsecond. Unlike
 // a time limit, that gives the same result on every machine.
 type planner struct {
-	spent atomic.Int64
+	spent  atomic.Int64
+	latest atomic.Pointer[result.Run] // only for guesses, because runs end in any order
 }
 
 // workOf returns the work of a run of cfg.
@@ -50,12 +51,18 @@ func workOf(run *result.Run, cfg *bench.Config) float64 {
 // record adds a run to the work of the search.
 func (p *planner) record(run *result.Run, cfg *bench.Config) {
 	p.spent.Add(int64(workOf(run, cfg)))
+	p.latest.Store(run)
 }
 
 // missFactor returns the factor by which the run that repeats a miss is longer than one that takes the given work.
 func (p *planner) missFactor(perRun float64) float64 {
 	affordable := missShare * float64(p.spent.Load()) / perRun
 	return max(leastFactor, min(affordable, mostMissFactor))
+}
+
+// longDuration returns the duration of the long run of an answer, if the work of so many of its runs is affordable.
+func longDuration(duration time.Duration, affordable float64) time.Duration {
+	return twoDigits(max(leastFactor, min(affordable, mostFactor)) * float64(duration))
 }
 
 // confirmable is a simulated search that has ended.
@@ -93,7 +100,7 @@ func (p *planner) confirm(ctx context.Context, s confirmable, e effort) (time.Du
 
 		spent := float64(p.spent.Load())
 		affordable := min(confirmShare*spent, limit-spent) / perRun
-		long = max(long, times(max(leastFactor, min(affordable, mostFactor))))
+		long = max(long, longDuration(duration, affordable))
 		if holds, err := s.holdsFor(ctx, long); holds || err != nil {
 			return 0, err
 		}

@@ -11,8 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/experiment/compare"
@@ -55,6 +53,8 @@ type Options struct {
 	ChooseWarmup bool
 	// Budget limits the work of a run that a search lengthens; 0 selects [defaultBudget].
 	Budget float64
+	// Limiter, if set, replaces Jobs for a simulated sweep that shares the machine with other simulations.
+	Limiter *parallel.Limiter
 	// Run executes one run, as [bench.Run] does.
 	Run      func(context.Context, bench.Config, bench.Progress) (*result.File, error)
 	Progress func(Progress)
@@ -80,7 +80,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 	r.planners, r.shortest = make([]planner, len(o.Curves)), make([]time.Duration, len(o.Curves))
 	r.probed, r.sustained = map[string]probeResult{}, map[string]bool{}
 	r.capacities = map[string]func() (*result.Capacity, error){}
-	r.limiter = parallel.NewLimiter(r.workers())
+	r.scheduler = r.newScheduler(ctx)
 	for _, a := range o.Over {
 		axis := result.SweepAxis{Setting: a.Setting, Kind: a.Kind.String(), From: a.From.Text, To: a.To.Text}
 		axis.Values = lists.Map(a.Values, func(v Value) string { return v.Text })
@@ -93,6 +93,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 		// Set GOGC once, because parallel runs would overwrite each other's setting.
 		defer debug.SetGCPercent(debug.SetGCPercent(o.Base.GOGC))
 	}
+	defer r.scheduler.Close()
 	if len(o.Objective) > 0 {
 		r.file.Precision, r.file.FindMin = o.Precision, o.FindMin
 		r.file.Objective = lists.Map(o.Objective, stat.Threshold.String)
@@ -138,9 +139,9 @@ func notes(o *Options) (out []string) {
 type runner struct {
 	unhealthy atomic.Pointer[result.Health] // set when a run has left an external cluster unhealthy
 
-	o       Options
-	virtual bool
-	limiter *parallel.Limiter
+	o         Options
+	virtual   bool
+	scheduler *parallel.Scheduler
 
 	planners []planner // of the search of each curve
 
@@ -225,7 +226,7 @@ func (r *runner) sweep(ctx context.Context) error {
 
 // all executes runs of the points of a sweep that is not a search.
 func (r *runner) all(ctx context.Context, jobs []job) error {
-	return r.each(ctx, len(jobs), func(k int) error {
+	return r.scheduler.Each(ctx, len(jobs), func(k int) error {
 		j := jobs[k]
 		_, err := r.one(ctx, j, r.o.Over[0].Values[j.Point], func() *result.SweepPoint { return r.file.Point(j.SweepPlace) })
 		return err
@@ -240,28 +241,13 @@ func newPoint(v Value) result.SweepPoint {
 	return p
 }
 
-// workers is how many runs there are at a time at most.
-func (r *runner) workers() int {
+// newScheduler returns a scheduler that executes simulations in parallel, and live runs one at a time.
+func (r *runner) newScheduler(ctx context.Context) *parallel.Scheduler {
+	limiter := parallel.NewLimiter(1)
 	if r.virtual {
-		return max(1, r.o.Jobs)
+		limiter = cmp.Or(r.o.Limiter, parallel.NewLimiter(r.o.Jobs))
 	}
-	return 1
-}
-
-// each calls f for 0 to n-1, in parallel for simulated runs.
-func (r *runner) each(ctx context.Context, n int, f func(int) error) error {
-	group, running := errgroup.WithContext(ctx)
-	group.SetLimit(r.workers())
-	for i := range n {
-		group.Go(func() error {
-			if running.Err() != nil {
-				return nil
-			}
-			return f(i)
-		})
-	}
-	err := group.Wait()
-	return cmp.Or(context.Cause(ctx), err)
+	return parallel.NewScheduler(ctx, limiter, r.o.Run)
 }
 
 // warmUp precedes live runs with one whose result is discarded.
@@ -322,8 +308,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		capacity, err = r.saturate(ctx, name, &cfg)
 	}
 	if err == nil {
-		cfg.Repeat, cfg.Duration = 1, cmp.Or(j.duration, cfg.Duration)
-		cfg.Seed += uint64(rep)
+		r.applyJob(&cfg, j)
 		sample := r.sample
 		if j.short {
 			sample = r.sampleBriefly
@@ -357,7 +342,7 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		p.Config, p.Samples = nil, nil
 	}
 	p.Short = j.short
-	if len(p.Config) == 0 {
+	if len(p.Config) == 0 || rep == 0 { // Seeds can differ in their duration, and end in any order.
 		cfg.Seed -= uint64(rep)
 		p.Config = cfg.JSON()
 	}
@@ -378,6 +363,28 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	r.mu.Unlock()
 	r.report(name)
 	return run, nil
+}
+
+// applyJob turns the configuration of a point into that of one of its runs.
+func (r *runner) applyJob(cfg *bench.Config, j job) {
+	cfg.Repeat, cfg.Duration = 1, cmp.Or(j.duration, cfg.Duration)
+	cfg.Seed += uint64(j.rep)
+	if j.short && r.o.ChooseWarmup {
+		cfg.Warmup = min(cfg.Warmup, max(cfg.Duration/warmupDivisor, cfg.TCPWarmup()))
+	}
+}
+
+// lengthenInAdvance gives a run of a search the duration that it is known to need before it starts.
+func (r *runner) lengthenInAdvance(cfg *bench.Config, curve int) {
+	if !stretchable(cfg, r.o.Objective) {
+		return
+	}
+	if r.virtual && r.o.Over[0].Setting == "rate" {
+		cfg.Duration = preciseDuration(cfg)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	cfg.Duration = max(r.sustainedDuration(cfg, cfg.Rate), r.shortest[curve])
 }
 
 // saturate applies the search of --clients max to the configuration of a point. All runs of the point share one search.
@@ -405,14 +412,7 @@ func (r *runner) sample(ctx context.Context, of subject, cfg *bench.Config, j jo
 		return result.SweepSample{Sample: result.Sample{Pair: j.rep, Seed: cfg.Seed, Status: result.Failed, Detail: detail, Unhealthy: h.Advice()}}, nil, nil
 	}
 	asked, stretch := cfg.Duration, stretchable(cfg, r.o.Objective)
-	if stretch && r.virtual && r.o.Over[0].Setting == "rate" {
-		cfg.Duration = preciseDuration(cfg)
-	}
-	if stretch {
-		r.mu.Lock()
-		cfg.Duration = max(r.sustainedDuration(cfg, cfg.Rate), r.shortest[j.Curve])
-		r.mu.Unlock()
-	}
+	r.lengthenInAdvance(cfg, j.Curve)
 	run, err := r.execute(ctx, of, *cfg)
 	if stretch && r.virtual && err == nil && run.State.Unsteady() && cfg.Duration < overload.Settling(run) {
 		// One slow command can look like growth in so short a run, and would end the search far too early.
@@ -470,14 +470,8 @@ func (r *runner) execute(ctx context.Context, of subject, cfg bench.Config) (*re
 
 // executeFile is like execute, but returns the whole result.
 func (r *runner) executeFile(ctx context.Context, of subject, cfg bench.Config) (*result.File, error) {
-	release := r.limiter.Acquire(parallel.RunMemory(&cfg))
-	if ctx.Err() != nil {
-		release()
-		return nil, bench.ErrInterrupted
-	}
 	r.report(of.name)
-	file, err := r.o.Run(ctx, cfg, func(bench.Update) { r.report(of.name) })
-	release()
+	file, err := r.scheduler.Run(ctx, cfg, func(bench.Update) { r.report(of.name) })
 	switch {
 	case err != nil:
 		return nil, err

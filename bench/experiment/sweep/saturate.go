@@ -13,7 +13,6 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -61,12 +60,13 @@ func (e *IncorrectProbe) Unwrap() error { return e.File.Runs[0].Err() }
 // [IncorrectProbe] or [bench.ErrInterrupted].
 func FindCapacities(ctx context.Context, o Options, names []string, configs []bench.Config) ([]*result.Capacity, error) {
 	r := &runner{o: o, virtual: configs[0].Network == bench.NetworkSim, file: &result.Sweep{}}
-	r.limiter = parallel.NewLimiter(r.workers())
 	if r.virtual { // See Run.
 		defer debug.SetGCPercent(debug.SetGCPercent(configs[0].GOGC))
 	}
+	r.scheduler = r.newScheduler(ctx)
+	defer r.scheduler.Close()
 	found := make([]*result.Capacity, len(configs))
-	err := r.each(ctx, len(configs), func(i int) (err error) {
+	err := r.scheduler.Each(ctx, len(configs), func(i int) (err error) {
 		found[i], err = r.findCapacity(ctx, names[i], configs[i])
 		return err
 	})
@@ -102,6 +102,7 @@ func (r *runner) findCapacity(ctx context.Context, name string, cfg bench.Config
 	s := &capacitySearch{runner: r, name: name, config: withoutEvents(cfg), probes: []result.CapacityProbe{}}
 	s.eventRates, s.workRates = map[int]float64{}, map[int]float64{}
 	s.found = &result.Capacity{Clients: max(cfg.FewestClients(), len(cfg.Generators))}
+	defer s.expect()
 	saturated, err := s.climbSustained(ctx, s.found.Clients)
 	if err = s.conclude(ctx, saturated, err); err == nil && len(s.probes) > 0 {
 		err = s.planFinalRun(ctx)
@@ -241,35 +242,45 @@ func (s *capacitySearch) exhaustsLimit(p result.CapacityProbe) bool {
 func (s *capacitySearch) refine(ctx context.Context) error {
 	best := s.best()
 	if next := slices.Index(s.probes, best) + 1; next < len(s.probes) && !s.isClose(s.probes[next]) {
-		if _, err := s.halve(ctx, best, s.probes[next]); err != nil {
-			return err
+		if middle := s.middle(best, s.probes[next]); middle != 0 {
+			if _, err := s.probe(ctx, middle); err != nil {
+				return err
+			}
 		}
 	}
 	for {
-		i := slices.Index(s.probes, s.chosen())
-		if i == 0 {
+		middle := s.stepBelow(s.chosen())
+		if middle == 0 {
 			return nil
 		}
-		below, chosen := s.probes[i-1], s.probes[i]
-		if chosen.Clients <= finestStep*below.Clients && chosen.Response <= finestStep*below.Response {
-			return nil
-		}
-		if halved, err := s.halve(ctx, below, chosen); !halved || err != nil {
+		if _, err := s.probe(ctx, middle); err != nil {
 			return err
 		}
 	}
 }
 
-// halve adds a probe in the middle of two others, unless their clients are too close for their throughputs to differ.
-func (s *capacitySearch) halve(ctx context.Context, low, high result.CapacityProbe) (halved bool, err error) {
+// stepBelow returns the clients that halve the step below a probe, or 0 if that step is small enough.
+func (s *capacitySearch) stepBelow(p result.CapacityProbe) int {
+	i := slices.Index(s.probes, p)
+	if i == 0 {
+		return 0
+	}
+	below := s.probes[i-1]
+	if p.Clients <= finestStep*below.Clients && p.Response <= finestStep*below.Response {
+		return 0
+	}
+	return s.middle(below, p)
+}
+
+// middle returns the clients in the middle of two probes, or 0 if theirs are too close for their throughputs to differ.
+func (s *capacitySearch) middle(low, high result.CapacityProbe) int {
 	middle := int(math.Round(math.Sqrt(float64(low.Clients) * float64(high.Clients))))
 	middle = s.evenlyDivided(middle)
 	isBetween := low.Clients < middle && middle < high.Clients
 	if !isBetween || float64(low.Clients) >= (1-result.CapacityMargin(s.virtual))*float64(high.Clients) {
-		return false, nil
+		return 0
 	}
-	_, err = s.probe(ctx, middle)
-	return true, err
+	return middle
 }
 
 func (s *capacitySearch) best() result.CapacityProbe {
@@ -291,13 +302,8 @@ func (s *capacitySearch) chosen() result.CapacityProbe {
 
 // probe measures a number of clients, and adds the result to the probes.
 func (s *capacitySearch) probe(ctx context.Context, clients int) (result.CapacityProbe, error) {
-	at := lists.Count(s.probes, func(p result.CapacityProbe) bool { return p.Clients < clients })
-	var expected result.CapacityProbe
-	if at > 0 {
-		expected = s.probes[at-1]
-		expected.Response *= 2 // It grows by a factor between 1 and clientStep.
-	}
-	duration := probeLength(&s.config, expected)
+	s.expectPeak(clients)
+	at, duration := s.probesBelow(clients), s.plannedLength(clients)
 	p, err := s.measure(ctx, clients, duration)
 	// Only the first probe has nothing to estimate its length from.
 	if needed := probeLength(&s.config, p); err == nil && at == 0 && needed > clientStep*max(duration, s.shortest) {
@@ -310,6 +316,28 @@ func (s *capacitySearch) probe(ctx context.Context, clients int) (result.Capacit
 		s.probes = slices.Insert(s.probes, at, p)
 	}
 	return p, err
+}
+
+func (s *capacitySearch) probesBelow(clients int) int {
+	return lists.Count(s.probes, func(p result.CapacityProbe) bool { return p.Clients < clients })
+}
+
+// plannedLength returns the duration of a probe, as the next lower one suggests it.
+func (s *capacitySearch) plannedLength(clients int) time.Duration {
+	var expected result.CapacityProbe
+	if at := s.probesBelow(clients); at > 0 {
+		expected = s.probes[at-1]
+		expected.Response *= 2 // It grows by a factor between 1 and clientStep.
+	}
+	return probeLength(&s.config, expected)
+}
+
+// probeConfig returns the configuration of a probe that lasts for at least the given duration.
+func (s *capacitySearch) probeConfig(clients int, duration time.Duration) bench.Config {
+	cfg := s.config
+	cfg.Clients, cfg.Duration = clients, max(duration, s.shortest)
+	cfg.Warmup = max(duration/warmupDivisor, cfg.TCPWarmup())
+	return cfg
 }
 
 // mayBeCold reports whether a live probe is worth repeating before it counts as flat. The first run with more clients
@@ -327,9 +355,7 @@ func (s *capacitySearch) measure(ctx context.Context, clients int, duration time
 	if clients == s.lengthened.Clients {
 		return s.lengthened, nil
 	}
-	cfg := s.config
-	cfg.Clients, cfg.Duration = clients, max(duration, s.shortest)
-	cfg.Warmup = max(duration/warmupDivisor, cfg.TCPWarmup())
+	cfg := s.probeConfig(clients, duration)
 	run, err := s.runProbe(ctx, cfg)
 	if err != nil {
 		return p, err

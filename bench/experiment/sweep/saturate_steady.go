@@ -54,17 +54,20 @@ func (s *capacitySearch) lengthenProbes(ctx context.Context, duration time.Durat
 	return resume, nil
 }
 
-// planFinalRun sets the duration that the peak needs, and the part of it that the budget allows. A simulation then
-// confirms its peak, which may change the choice of clients.
-func (s *capacitySearch) planFinalRun(ctx context.Context) error {
-	chosen := s.chosen()
-	need, longest := s.needAt(chosen, peakAccuracy, s.budget())
+// lengthOfPeak returns the duration that the final run needs at the clients of p, and the part that the budget allows.
+func (s *capacitySearch) lengthOfPeak(p result.CapacityProbe) (_ result.Need, planned time.Duration) {
+	need, longest := s.needAt(p, peakAccuracy, s.budget())
 	if s.virtual {
-		round := time.Duration(roundOf(&s.config, chosen))
+		round := time.Duration(roundOf(&s.config, p))
 		need = longestNeed(need, needOf(round.Seconds()/peakAccuracy.pause, result.NeedRounds))
 	}
-	s.found.Need, s.found.Planned = need, min(need.Duration, longest)
-	if !s.virtual || need.IsUnmet(s.finalRun().Duration) { // The peak is already known to be uncertain.
+	return need, min(need.Duration, longest)
+}
+
+// planFinalRun sets the duration of the peak. A simulation then confirms its peak, which may change the choice of clients.
+func (s *capacitySearch) planFinalRun(ctx context.Context) error {
+	s.found.Need, s.found.Planned = s.lengthOfPeak(s.chosen())
+	if !s.virtual || s.found.Need.IsUnmet(s.finalRun().Duration) { // The peak is already known to be uncertain.
 		return nil
 	}
 	allowed := effort{runs: peakRuns, reserve: s.budget(), lengthens: true}
@@ -131,10 +134,12 @@ func (s *capacitySearch) replaceLuckyProbe(ctx context.Context) error {
 }
 
 // finalRun returns the configuration of the run that follows the search, without its faults.
-func (s *capacitySearch) finalRun() bench.Config {
+func (s *capacitySearch) finalRun() bench.Config { return s.finalRunOf(s.found) }
+
+func (s *capacitySearch) finalRunOf(found *result.Capacity) bench.Config {
 	cfg := s.config
-	cfg.Clients = s.found.Clients
-	SuitPeak(&cfg, []*result.Capacity{s.found}, true, true)
+	cfg.Clients = found.Clients
+	SuitPeak(&cfg, []*result.Capacity{found}, true, true)
 	return cfg
 }
 
@@ -146,13 +151,15 @@ func (s *capacitySearch) answer() (time.Duration, float64) {
 // holdsFor compares the final run with a long run of another seed. They must not agree only by chance.
 func (s *capacitySearch) holdsFor(ctx context.Context, duration time.Duration) (bool, error) {
 	cfg := s.finalRun()
+	longer := cfg
+	longer.Seed, longer.Duration = cfg.Seed+1, duration
+	s.expect(cfg, longer)
 	final, err := s.runProbe(ctx, cfg)
 	if err != nil {
 		return false, err
 	}
 	factor := float64(duration) / float64(cfg.Duration)
-	cfg.Seed, cfg.Duration = cfg.Seed+1, duration
-	long, err := s.runProbe(ctx, cfg)
+	long, err := s.runProbe(ctx, longer)
 	if err != nil {
 		return false, err
 	}

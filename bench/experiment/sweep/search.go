@@ -32,6 +32,8 @@ type search struct {
 	// meets reports whether v meets the objective. It may add runs to a value that was tried,
 	// and all of them decide.
 	meets func(v Value) (met bool, err error)
+	// announce is told each value before it is tried. It may be nil.
+	announce func(v Value)
 	// low reports whether a value that does not meet it is too low for that: a higher one may.
 	low func(v Value) bool
 	// transient reports whether a value missed the objective only because its backlog grew. If a
@@ -131,29 +133,7 @@ func (s *search) narrow() error {
 	}
 	hasMoved := false
 	for len(s.tried) <= maxTries {
-		o := s.bounds()
-		var next Value
-		switch lower := cmp.Or(o.best, o.below); {
-		case s.isStale(lower):
-			next = lower
-		case s.isStale(o.above):
-			next = o.above
-		case o.above.Text == "" && !s.tried[0].met && s.tried[0].stale: // the report names this miss
-			next = s.tried[0].v
-		case lower.Text == "" && s.precedes(s.kind.at(s.from).Number, s.tried[0].v.Number): // only the upper end was tried
-			next = s.kind.at(s.from)
-		case lower.Text == "": // even the lowest value fails
-		case o.above.Text == "":
-			next = s.further(lower.Number)
-		default:
-			next = s.between(lower.Number, o.above.Number)
-			if next.Text == "" && o.best.Text != "" {
-				next = s.beyond(o.above.Number)
-			}
-		}
-		if next.Text == "" && o.best.Text == "" {
-			next = s.otherEnd(o.above)
-		}
+		o, next := s.bounds(), s.next()
 		if next.Text == "" {
 			return nil
 		}
@@ -171,6 +151,33 @@ func (s *search) narrow() error {
 		}
 	}
 	return nil
+}
+
+// next returns the value to try next, which has no text if the bounds are final. Some value must have been tried.
+func (s *search) next() (next Value) {
+	o := s.bounds()
+	switch lower := cmp.Or(o.best, o.below); {
+	case s.isStale(lower):
+		next = lower
+	case s.isStale(o.above):
+		next = o.above
+	case o.above.Text == "" && !s.tried[0].met && s.tried[0].stale: // the report names this miss
+		next = s.tried[0].v
+	case lower.Text == "" && s.precedes(s.kind.at(s.from).Number, s.tried[0].v.Number): // only the upper end was tried
+		next = s.kind.at(s.from)
+	case lower.Text == "": // even the lowest value fails
+	case o.above.Text == "":
+		next = s.further(lower.Number)
+	default:
+		next = s.between(lower.Number, o.above.Number)
+		if next.Text == "" && o.best.Text != "" {
+			next = s.beyond(o.above.Number)
+		}
+	}
+	if next.Text == "" && o.best.Text == "" {
+		next = s.otherEnd(o.above)
+	}
+	return next
 }
 
 // otherEnd returns the upper end of the range if it may still meet an objective that no other value has met. missed is
@@ -250,6 +257,9 @@ func (s *search) isStale(v Value) bool {
 
 // try has v run and notes the outcome.
 func (s *search) try(v Value) (bool, error) {
+	if s.announce != nil {
+		s.announce(v)
+	}
 	met, err := s.meets(v)
 	if err != nil {
 		return false, err

@@ -61,9 +61,6 @@ func (r *runner) throughputBefore(curve int, v Value) (rate float64) {
 
 // sampleBriefly is like sample for a short run, which is neither lengthened nor followed by a probe.
 func (r *runner) sampleBriefly(ctx context.Context, of subject, cfg *bench.Config, j job) (result.SweepSample, *result.Run, error) {
-	if r.o.ChooseWarmup {
-		cfg.Warmup = min(cfg.Warmup, max(cfg.Duration/warmupDivisor, cfg.TCPWarmup()))
-	}
 	run, err := r.execute(ctx, of, *cfg)
 	if err != nil {
 		return result.SweepSample{}, nil, err
@@ -82,10 +79,12 @@ func (r *runner) repeatInFull(ctx context.Context, curve int, s *search) error {
 		}
 	}
 	s.meets = func(v Value) (bool, error) { return r.meets(ctx, curve, v, r.o.Repeat) }
+	s.announce = r.expectSteps(curve, s, r.o.Repeat)
 	s.markStale(isShort)
 	// The bounds run in parallel here, and the search then finds their runs.
 	bounds := lists.Filter([]Value{s.bounds().best, s.bounds().above}, isShort)
-	if err := r.each(ctx, len(bounds), func(i int) error { return r.extend(ctx, curve, bounds[i], r.o.Repeat, 0) }); err != nil {
+	r.expectBounds(curve, bounds)
+	if err := r.scheduler.Each(ctx, len(bounds), func(i int) error { return r.extend(ctx, curve, bounds[i], r.o.Repeat, 0) }); err != nil {
 		return err
 	}
 	return s.narrow()

@@ -1,4 +1,4 @@
-// Package parallel decides how many simulations an experiment runs at a time.
+// Package parallel decides how many simulations an experiment runs at a time, and starts those of a search early.
 //
 // Together, they may take half of the memory that the process can use. The other half covers errors in the
 // estimates. One simulation can always run, because the run itself checks whether it fits.
@@ -6,6 +6,7 @@ package parallel
 
 import (
 	"cmp"
+	"slices"
 	"sync"
 
 	"github.com/consbench/consbench/bench/config"
@@ -53,6 +54,8 @@ type Limiter struct {
 	peak      int   // the highest value of running
 	reserved  int64 // bytes, for the running simulations
 	measured  int64 // bytes per simulation; 0 until one has ended
+
+	preemptible []*func() bool // of the running simulations of tryAcquire, the latest last
 }
 
 // NewLimiter returns a limiter that admits up to jobs simulations at a time, and at least one.
@@ -75,21 +78,54 @@ func (l *Limiter) Acquire(estimate int64) (release func()) {
 	turn := l.requested
 	l.requested++
 	for turn != l.admitted || !l.hasRoom(l.need(estimate)) {
+		if turn == l.admitted {
+			l.preemptOne()
+		}
 		l.changed.Wait()
 	}
-	need := l.need(estimate)
 	l.admitted++
+	l.changed.Broadcast()
+	return l.admit(estimate, nil)
+}
+
+// tryAcquire is like Acquire for a simulation that may not be needed, and so neither waits nor overtakes another. If
+// another has to wait later, the limiter calls preempt, which must not block. It reports whether it has cancelled the
+// simulation.
+func (l *Limiter) tryAcquire(estimate int64, preempt func() bool) (release func(), ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	need := l.need(estimate)
+	// It may be the only one for a moment, but must leave room for the simulation that is needed next.
+	if l.requested != l.admitted || !l.hasRoom(need) || !l.fits(2*need) {
+		return nil, false
+	}
+	l.preemptible = append(l.preemptible, &preempt)
+	return l.admit(estimate, &preempt), true
+}
+
+// preemptOne cancels the latest simulation that allows it, which has done the least work.
+func (l *Limiter) preemptOne() {
+	for _, preempt := range slices.Backward(l.preemptible) {
+		if (*preempt)() {
+			return
+		}
+	}
+}
+
+// admit reserves the room for a simulation. preempt is its entry in l.preemptible, or nil.
+func (l *Limiter) admit(estimate int64, preempt *func() bool) (release func()) {
+	need := l.need(estimate)
 	l.running++
 	l.reserved += need
 	l.peak = max(l.peak, l.running)
-	l.changed.Broadcast()
-	return func() { l.release(need) }
+	return func() { l.release(need, preempt) }
 }
 
-func (l *Limiter) release(need int64) {
+func (l *Limiter) release(need int64, preempt *func() bool) {
 	used := l.used()
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.preemptible = slices.DeleteFunc(l.preemptible, func(p *func() bool) bool { return p == preempt })
 	l.running--
 	l.reserved -= need
 	// The value never falls, because simulations that have just started have not yet taken their memory.
