@@ -79,11 +79,25 @@ func testClosedPipes(t *testing.T, u *ordinaryUser) {
 	}
 }
 
+// redisWithSingleReads has no read-many, so each request reads one key back.
+const redisWithSingleReads = `
+write:
+  redis: HSET consbench:{run_id} {key} {value}
+read:
+  redis: HGET consbench:{run_id} {key}
+cleanup:
+  redis: UNLINK consbench:{run_id}
+`
+
 // launchLongReadBack starts a run, and returns when reading its writes back would take more than ten seconds.
 func launchLongReadBack(t *testing.T, u *ordinaryUser) (run *background, s *ownServer, path string) {
 	s = u.newServer(t).start(startRedis, redisCLI+" PING")
 	path = filepath.Join(s.dir, "result.json")
-	run = u.launch(t, "--server=redis", "--endpoints="+s.address, "--allow-lost-writes", "--read-ratio=0%", "-d=10m", "-o", path)
+	description := filepath.Join(s.dir, "single-reads.yaml")
+	if err := os.WriteFile(description, []byte(redisWithSingleReads), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	run = u.launch(t, "--server="+description, "--endpoints="+s.address, "--allow-lost-writes", "--read-ratio=0%", "-d=10m", "-o", path)
 	eventually(t, "1,100 writes", func() bool {
 		time.Sleep(time.Second)
 		return redisCount(s) > 1100
