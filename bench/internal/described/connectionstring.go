@@ -110,6 +110,9 @@ func (c *connectionString) addQuery(query string) error {
 // applyOptions is called after the last entry. It refuses an unknown option, which might change the result or the
 // security of the application's connections.
 func (c *connectionString) applyOptions() error {
+	if tls, mode := c.query["tls"], c.query["sslmode"]; tls.name != "" && mode.name != "" { // No driver has both.
+		return fmt.Errorf("the options %s and %s both choose the use of TLS; give only one", tls.name, mode.name)
+	}
 	for _, key := range slices.Sorted(maps.Keys(c.query)) {
 		o := c.query[key]
 		switch {

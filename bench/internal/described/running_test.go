@@ -32,6 +32,7 @@ func TestParseEndpoints(t *testing.T) {
 		"postgres://a.test?sslmode=hunter2", "postgres://a.test?host=b.test", "postgres://a.test?target_session_attrs=standby",
 		"postgres://a.test,mysql://b.test", "redis://:hunter2@a.test,redis://:other@b.test", "redis+cluster://a.test",
 		"postgres://a.test?sslmode=require,postgres://b.test?sslmode=disable", "https://a.test", "mysql://a.test/x#hunter2",
+		"mysql://a.test?ssl-mode=VERIFY_IDENTITY&tls=false",
 	} {
 		if _, err := ParseEndpoints(strings.Split(text, ",")); err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: the error is %v", text, err)
