@@ -66,15 +66,15 @@ func TestManualIndexesListEveryPage(t *testing.T) {
 	}
 }
 
-func TestManualNamesCommitsOnlyInFormats(t *testing.T) {
-	const formats = "docs/reports/file-formats.md"
+func TestManualNamesNoCommits(t *testing.T) {
+	const changelog = "CHANGELOG.md"
 	t.Chdir(root)
-	if len(commitsIn(ReadPage(t, formats))) == 0 {
-		t.Errorf("%s names no commit", formats)
+	if len(commitsIn(ReadPage(t, changelog))) == 0 {
+		t.Errorf("%s names no commit", changelog)
 	}
 	for _, path := range FindPages(t, "README.md", "docs/*.md", "docs/*/*.md") {
-		if commits := commitsIn(ReadPage(t, path)); len(commits) > 0 && path != formats {
-			t.Errorf("%s names the commits %v; compatibility belongs in %s, and measurements in results/", path, commits, formats)
+		if commits := commitsIn(ReadPage(t, path)); len(commits) > 0 {
+			t.Errorf("%s names the commits %v; upgrade steps belong in %s, and measurements in results/", path, commits, changelog)
 		}
 	}
 }
