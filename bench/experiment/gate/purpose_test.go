@@ -67,6 +67,7 @@ var purposes = map[string][]purpose{
 	"slow-apply":       {has("response.p90>=3ms")},
 	"proposers":        {dropsMessages, has("commands/entry<=8")},
 	"read-failover":    {reads(smr.ReadLease), has("election.first_commit<=1s")},
+	"region-cut-off":   {has("downtime>=6s"), has("unavailable<=3s")},
 	"group-overload":   {has("groups.slowest>=100ms")},
 	"group-slow-link":  {hasFault, has("groups.frames>=1/s")},
 	"group-regions":    {has("groups.slowest>=100ms"), has("unavailable<=100ms")},
