@@ -104,7 +104,7 @@ type panel struct {
 	height  float64
 	curves  []curve
 	lanes   []doc.Lane // without those of outages
-	outages []doc.Lane
+	outages []outages
 }
 
 // curve is a curve of a panel, with a zero-based style.
@@ -132,10 +132,11 @@ func maxPoints(panels int, narrow bool) int {
 	return most
 }
 
-// newPlot prepares f for c, and notes there if it downsamples a curve.
+// newPlot prepares f for c, and notes there if it downsamples a curve or combines events.
 func newPlot(f *doc.Figure, c *canvas) *plot {
 	p := &plot{Figure: f, legend: c.printed}
 	most := maxPoints(len(f.Panels), c.narrow)
+	mostEvents, combined := most/2, false
 	for i := range f.Panels {
 		d := &f.Panels[i]
 		n := panel{Panel: d, height: panelHeight(f)}
@@ -143,10 +144,13 @@ func newPlot(f *doc.Figure, c *canvas) *plot {
 			n.height = fullHeight
 		}
 		for _, l := range slices.Concat(f.Lanes, d.Lanes) {
+			drawn := l
+			drawn.Spans = combine(l.Spans, mostEvents)
+			combined = combined || len(drawn.Spans) < len(l.Spans)
 			if l.Outages {
-				n.outages = append(n.outages, l)
+				n.outages = append(n.outages, outages{drawn, l.Longest()})
 			} else {
-				n.lanes = append(n.lanes, l)
+				n.lanes = append(n.lanes, drawn)
 			}
 		}
 		for k, v := range d.Curves {
@@ -159,12 +163,16 @@ func newPlot(f *doc.Figure, c *canvas) *plot {
 				c.note = "The data is downsampled to one point every " + unit.Format(step) + ". Areas show the mean and lines show the maximum."
 			}
 			extend(&v, f.X.To) // Downsampling may have merged the last point.
+			v.Zero = combine(v.Zero, mostEvents)
 			applyZero(&v)
 			n.curves = append(n.curves, curve{v, styleOf(v.Style, k)})
 		}
 		// Curves of shares all end at the same height, so labels at their ends would overlap.
 		p.legend = p.legend || len(d.Curves) > 1 && (d.Y.Unit == doc.Share || d.Y.Unit == doc.Quantile)
 		p.panels = append(p.panels, n)
+	}
+	if combined {
+		c.note = strings.TrimSpace(c.note + " Events that are too close to tell apart are drawn as one, with their total length.")
 	}
 	p.legend = p.legend || float64(len(p.names()))*row > panelHeight(f)+row
 	isCut := func(n name) bool { return clip(n.text, longestName) != n.text }
@@ -391,7 +399,7 @@ func (p *panel) background(c *canvas, x, y *axis) {
 	c.marks("band", shades.String(), lasted)
 	for _, l := range p.outages {
 		labels := lists.Map(l.Spans, func(s doc.Span) string { return s.Name + ", " + s.Text })
-		c.marks("band outage", outagePath(&l, x, top, bottom), labels)
+		c.marks("band outage", outagePath(&l.Lane, x, top, bottom), labels)
 	}
 	grid := ""
 	for _, t := range y.ticks(maxYTicks(p.height)) {

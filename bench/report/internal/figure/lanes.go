@@ -78,11 +78,17 @@ func (c *canvas) lane(events []period, y float64) {
 	}
 }
 
+// outages is a lane of outages, which may have been combined.
+type outages struct {
+	doc.Lane
+	longest doc.Span // of the original ones
+}
+
 // outageLane draws outages as bars that end at height y, and labels the longest.
-func (c *canvas) outageLane(l *doc.Lane, x *axis, y float64) {
+func (c *canvas) outageLane(l *outages, x *axis, y float64) {
 	const thick = 4
-	c.path("flag outage", outagePath(l, x, y-thick, y))
-	longest := l.Longest()
+	c.path("flag outage", outagePath(&l.Lane, x, y-thick, y))
+	longest := l.longest
 	left := min(x.pos(longest.From), c.W-bold*textWidth(longest.Name))
 	c.text("name outage", "start", max(left, 0), y-thick-3, longest.Name)
 }
