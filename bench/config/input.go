@@ -111,11 +111,8 @@ func (in *Input) AssignFlag(name, value string) {
 	origin := Origin{Source: FromFlag, Text: "--" + name}
 	name, value = storedAs(name, value)
 	s := in.Settings.Find(name)
-	for i := range in.assigned {
-		a := &in.assigned[i]
-		if a.Name != name || a.Origin.Source != FromFlag || !s.isList() {
-			continue
-		}
+	a := lists.Find(in.assigned, func(a Assignment) bool { return a.Name == name && a.Origin.Source == FromFlag })
+	if a != nil && s.isList() {
 		a.Value += "," + s.Spelling(value)
 		if s.Var != nil {
 			a.err = s.Value(nil).Set(a.Value)

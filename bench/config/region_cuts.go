@@ -62,34 +62,43 @@ func (c *Config) keepClientsConnected() {
 	}
 }
 
-// storedFaults returns the text of a schedule with node numbers in each cut of regions that c has in that form, whatever
-// its times are. The migration writes even a single node as a set, so a fault on "node 1" is never taken for its result.
-func (c *Config) storedFaults(text string) string {
-	faults, _ := fault.Parse(text) // Schedule reports syntax errors.
-	stored := c.parsedFaults()
-	texts := lists.Map(faults, fault.Fault.String)
-	isChanged := false
-	for i, f := range faults {
-		onNodes, _ := fault.Parse(c.onNodes(texts[i]))
-		isStored := func(want fault.Fault) bool {
-			return slices.ContainsFunc(stored, func(s fault.Fault) bool { return s.Verb == want.Verb && s.Where() == want.Where() })
-		}
-		if len(onNodes) == 1 && isStored(onNodes[0]) && !isStored(f) {
-			texts[i], isChanged = onNodes[0].String(), true
-		}
+// storedFaults returns a function that gives the text of a schedule with node numbers in each cut of regions that c has
+// in that form, whatever its times are. The migration writes even a single node as a set, so a fault on "node 1" is never
+// taken for its result.
+func (c *Config) storedFaults() func(text string) string {
+	type action struct {
+		verb  fault.Verb
+		where string
 	}
-	if !isChanged {
-		return text
+	stored := map[action]bool{}
+	for _, f := range c.parsedFaults() {
+		stored[action{f.Verb, f.Where()}] = true
 	}
-	return strings.Join(texts, "; ")
+	isStored := func(f fault.Fault) bool { return stored[action{f.Verb, f.Where()}] }
+	return func(text string) string {
+		faults, _ := fault.Parse(text) // Schedule reports syntax errors.
+		texts := lists.Map(faults, fault.Fault.String)
+		isChanged := false
+		for i, f := range faults {
+			onNodes, _ := fault.Parse(c.onNodes(texts[i]))
+			if len(onNodes) == 1 && isStored(onNodes[0]) && !isStored(f) {
+				texts[i], isChanged = onNodes[0].String(), true
+			}
+		}
+		if !isChanged {
+			return text
+		}
+		return strings.Join(texts, "; ")
+	}
 }
 
 // PinFaults gives in node numbers in the cuts of regions that a stored configuration has in that form. It returns the
 // faults that it has changed.
 func (in *Input) PinFaults(stored *Config) (pins []Flag) {
 	now, _ := in.Resolve()
+	asStored := stored.storedFaults()
 	for _, a := range lists.Pointers(in.assigned) {
-		if a.Name == "fault" && stored.storedFaults(a.Value) != a.Value {
+		if a.Name == "fault" && asStored(a.Value) != a.Value {
 			a.Value = now.onNodes(a.Value)
 			pins = append(pins, Flag{RunSettings.Find("fault"), a.Value})
 		}
@@ -102,9 +111,10 @@ func (in *Input) PinFaults(stored *Config) (pins []Flag) {
 func WithStoredFaults(command []string, all ...Stored) (_ []string, ok bool) {
 	const flag = "--fault "
 	isOutdated := func(s Stored) bool {
+		asStored := s.Config.storedFaults()
 		return s.Config.FormerFaults != nil || slices.ContainsFunc(command, func(part string) bool {
 			word, isFault := strings.CutPrefix(part, flag) // A renewed baseline keeps its first command.
-			return isFault && s.Config.storedFaults(shellword.Unquote(word)) != shellword.Unquote(word)
+			return isFault && asStored(shellword.Unquote(word)) != shellword.Unquote(word)
 		})
 	}
 	if !slices.ContainsFunc(all, isOutdated) {
