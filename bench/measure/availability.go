@@ -1,9 +1,8 @@
 package measure
 
 import (
-	"cmp"
+	"iter"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
@@ -56,8 +55,8 @@ type Availability struct {
 	dropped smr.Time
 	lengths []smr.Time
 
-	settled [][]quiet // earlier contents of kept, which are not pruned any more
-	stretch smr.Time  // kept is settled once it is full and covers this much time; 0 means never
+	settled []settledQuiets // earlier contents of kept, which are not pruned any more
+	stretch smr.Time        // kept is settled once it is full and covers this much time; 0 means never
 
 	// These fields are used only with several groups. Append leaves them out.
 	OfGroups GroupGaps  // the gaps of this worker alone
@@ -164,7 +163,7 @@ func (a *Availability) Since(t, now, least smr.Time) *Availability {
 	part := &Availability{last: a.last, asking: since != smr.Never, since: since}
 	stored := a.kept
 	if n := len(a.settled); n > 0 { // The latest gaps may have been settled just now.
-		stored = slices.Concat(a.settled[n-1], a.kept)
+		stored = append(slices.Collect(a.settled[n-1].all()), a.kept...)
 	}
 	part.kept = lists.Filter(stored, func(q quiet) bool { return q.To > t && q.Length() >= least })
 	return part
@@ -197,18 +196,27 @@ func (a *Availability) makeRoom() {
 	long := lists.Count(a.kept, a.isNeeded)
 	coversStretch := a.stretch > 0 && a.last-a.kept[0].From >= a.stretch
 	if coversStretch || 2*long >= len(a.kept) {
-		a.settled, a.kept = append(a.settled, a.kept), make([]quiet, 0, keptQuiet)
+		a.settled, a.kept = append(a.settled, settle(a.kept)), a.kept[:0]
 	} else {
 		a.prune()
 	}
 }
 
+// count returns the number of stored quiet intervals.
+func (a *Availability) count() int { return len(a.settled)*keptQuiet + len(a.kept) }
+
 // stored returns all stored quiet intervals in order of time.
-func (a *Availability) stored() []quiet {
-	if a.settled == nil {
-		return a.kept
+func (a *Availability) stored() iter.Seq[quiet] {
+	parts := append(lists.Map(a.settled, settledQuiets.all), slices.Values(a.kept))
+	return func(yield func(quiet) bool) {
+		for _, part := range parts {
+			for q := range part {
+				if !yield(q) {
+					return
+				}
+			}
+		}
 	}
-	return append(slices.Concat(a.settled...), a.kept...)
 }
 
 // prune drops the shorter half and remembers the longest length dropped.
@@ -227,185 +235,7 @@ func (a *Availability) prune() {
 	}
 }
 
-// Outages is the unavailability of a run.
-type Outages struct {
-	gaps       []Gap
-	labeled    []GroupGap // see [Outages.ByGroup]
-	ofGroups   bool       // the gaps include those of single groups, so their ends are not sorted
-	unfinished Gap        // the gap that is only a lower bound; empty if there is none
-	// Resolution is the length above which all gaps are known. Shorter gaps may have been dropped
-	// to save memory. It is 0 if none were dropped.
-	Resolution smr.Time
-}
-
-// NewOutages merges the records of the workers for a period. A gap lies between two
-// acknowledgements to any worker, while at least one worker was waiting. Gaps are clipped to the
-// period.
-func NewOutages(period Gap, workers ...*Availability) *Outages {
-	o := &Outages{}
-	var all []quiet
-	for i, a := range workers {
-		o.Resolution = max(o.Resolution, a.dropped)
-		if i == 0 {
-			all = a.within(period)
-		} else {
-			all = intersect(all, a.within(period))
-		}
-	}
-	for _, q := range all {
-		o.gaps = appendClipped(o.gaps, union(append([]Gap{q.first}, q.more...)), q.Gap)
-	}
-	return o
-}
-
-// within returns the quiet intervals in a period. The last one extends to the end of the period.
-func (a *Availability) within(period Gap) []quiet {
-	stored := a.stored()
-	out := make([]quiet, 0, len(stored)+1)
-	add := func(q quiet) {
-		if q.Gap = clip(q.Gap, period); q.Length() > 0 {
-			out = append(out, q)
-		}
-	}
-	for _, q := range stored {
-		add(q)
-	}
-	last := quiet{Gap{a.last, max(period.To, a.last)}, a.first, slices.Clone(a.more)}
-	if a.asking {
-		last.more = append(last.more, Gap{max(a.since, a.last), max(period.To, a.last)})
-	}
-	add(last)
-	return out
-}
-
-// intersect returns the intervals in which both workers are quiet, with the waiting spans of both.
-func intersect(a, b []quiet) []quiet {
-	var out []quiet
-	for i, j := 0, 0; i < len(a) && j < len(b); {
-		both := clip(a[i].Gap, b[j].Gap)
-		if both.Length() > 0 {
-			spans := slices.Concat([]Gap{a[i].first, b[j].first}, a[i].more, b[j].more)
-			out = append(out, quiet{Gap: both, more: union(appendClipped(nil, spans, both))})
-		}
-		if a[i].To < b[j].To {
-			i++
-		} else {
-			j++
-		}
-	}
-	return out
-}
-
-// union joins spans that overlap or touch.
-func union(spans []Gap) []Gap {
-	slices.SortFunc(spans, func(a, b Gap) int { return cmp.Compare(a.From, b.From) })
-	var out []Gap
-	for _, g := range spans {
-		if n := len(out); n > 0 && g.From <= out[n-1].To {
-			out[n-1].To = max(out[n-1].To, g.To)
-		} else if g.Length() > 0 {
-			out = append(out, g)
-		}
-	}
-	return out
-}
-
-// clip returns the part of g inside frame. Its length is negative if they do not overlap.
-func clip(g, frame Gap) Gap { return Gap{max(g.From, frame.From), min(g.To, frame.To)} }
-
-// appendClipped appends the parts of the gaps that lie within the frame.
-func appendClipped(dst, gaps []Gap, frame Gap) []Gap {
-	for _, g := range gaps {
-		if g = clip(g, frame); g.Length() > 0 {
-			dst = append(dst, g)
-		}
-	}
-	return dst
-}
-
-// At returns the longest gap that was open just before t, if there is one.
-func (o *Outages) At(t smr.Time) (longest Gap, open bool) {
-	for _, g := range o.gaps {
-		if g.From < t && g.To >= t && g.Length() > longest.Length() {
-			longest, open = g, true
-		}
-	}
-	return longest, open
-}
-
-// End drops everything after t.
-func (o *Outages) End(t smr.Time) {
-	o.gaps = slices.DeleteFunc(o.gaps, func(g Gap) bool { return g.From >= t })
-	for i := range o.gaps {
-		o.gaps[i].To = min(o.gaps[i].To, t)
-	}
-	for i := range o.labeled {
-		o.labeled[i].To = min(o.labeled[i].To, t)
-	}
-}
-
-// MarkUnfinished marks the gap that was open just before t as an outage that had not ended.
-func (o *Outages) MarkUnfinished(t smr.Time) { o.unfinished, _ = o.At(t) }
-
-// Unfinished reports whether an outage that had not ended counts towards During(from, to), which is
-// then a lower bound.
-func (o *Outages) Unfinished(from, to smr.Time) bool {
-	g := o.unfinished
-	return g.Length() > 0 && g.From < to && g.To > from && !g.BelongsToNext(from, to)
-}
-
-// IsUnfinished reports whether g, one of the gaps of o, is an outage that had not ended.
-func (o *Outages) IsUnfinished(g Gap) bool { return o.unfinished.Length() > 0 && g == o.unfinished }
-
-// BelongsToNext reports whether g extends past to and starts nearer to to than to from.
-func (g Gap) BelongsToNext(from, to smr.Time) bool { return g.To > to && to-g.From < g.From-from }
-
-// Overlapping returns the gaps that overlap [from, to), sorted by time. The caller must not change them.
-func (o *Outages) Overlapping(from, to smr.Time) []Gap {
-	first := sort.Search(len(o.gaps), func(i int) bool { return o.gaps[i].To > from })
-	end := sort.Search(len(o.gaps), func(i int) bool { return o.gaps[i].From >= to })
-	if o.ofGroups {
-		return lists.Filter(o.gaps[:end], func(g Gap) bool { return g.To > from })
-	}
-	return o.gaps[first:max(first, end)]
-}
-
-// Without returns a copy of o without the gaps that drop selects.
-func (o *Outages) Without(drop func(Gap) bool) *Outages {
-	rest := &Outages{gaps: slices.DeleteFunc(slices.Clone(o.gaps), drop), ofGroups: o.ofGroups, Resolution: o.Resolution}
-	if slices.Contains(rest.gaps, o.unfinished) {
-		rest.unfinished = o.unfinished
-	}
-	return rest
-}
-
-// Longest returns the length of the longest gap, or 0 if there was none.
-func (o *Outages) Longest() smr.Time { return o.During(-smr.Never, smr.Never) }
-
-// During returns the length of the longest gap that overlaps [from, to). For a fault at from and
-// the next fault at to, that is the gap from the last acknowledgement before the fault to the
-// first one after it. The next fault's gap starts slightly before to and must not be attributed to
-// this fault. A gap that extends past to and starts nearer to to than to from is therefore cut off
-// at to.
-func (o *Outages) During(from, to smr.Time) smr.Time {
-	var longest smr.Time
-	for _, g := range o.gaps {
-		if g.From < to && g.To > from {
-			if g.BelongsToNext(from, to) {
-				g.To = to
-			}
-			longest = max(longest, g.Length())
-		}
-	}
-	return longest
-}
-
-// Gaps returns the gaps of at least the given length, sorted by time.
-func (o *Outages) Gaps(atLeast smr.Time) []Gap {
-	return lists.Filter(o.gaps, func(g Gap) bool { return g.Length() >= atLeast })
-}
-
 // Bytes returns the memory of the stored intervals.
 func (a *Availability) Bytes() int64 {
-	return SliceBytes(a.kept) + lists.SumOf(a.settled, SliceBytes) + a.OfGroups.bytes() + a.Shared.bytes()
+	return SliceBytes(a.kept) + lists.SumOf(a.settled, settledQuiets.bytes) + a.OfGroups.bytes() + a.Shared.bytes()
 }

@@ -2,9 +2,13 @@ package measure
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"sort"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/intervals"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // MaxEvents bounds the events that one replica's EventLog keeps.
@@ -78,6 +82,16 @@ type reader struct {
 	leaders []observation // the Elected events that raised the highest term
 	end     smr.Time      // of the measured period, or of the recorded events if that is earlier
 	horizon smr.Time      // nothing counts from here on: end, or Never if the drain counts
+
+	recentFaults intervals.Index[*Fault, smr.Time]    // each lasts until one timeout after its end
+	handovers    intervals.Index[*Handover, smr.Time] // likewise
+	acks         []termAck                            // in order of term
+}
+
+// termAck is the earliest acknowledgement that counts, of a command of a term or of any later one.
+type termAck struct {
+	term uint64
+	at   smr.Time
 }
 
 // Complete returns the time up to which no event was dropped, or Never if none was.
@@ -110,7 +124,27 @@ func newReader(l *ElectionLog) *reader {
 			r.leaders = append(r.leaders, e)
 		}
 	}
+	r.recentFaults = intervals.New(lists.Pointers(l.Faults), func(f *Fault) (from, to smr.Time) {
+		return f.At, f.end() + min(l.Timeout, smr.Never-max(f.end(), 0))
+	})
+	r.handovers = intervals.New(lists.Pointers(l.Handovers), func(h *Handover) (from, to smr.Time) {
+		return h.At, h.Until + l.Timeout + 1
+	})
+	r.acks = r.earliestAcks()
 	return r
+}
+
+// earliestAcks returns the value of r.acks.
+func (r *reader) earliestAcks() (acks []termAck) {
+	earliest := smr.Never
+	for _, term := range slices.Backward(slices.Sorted(maps.Keys(r.FirstAcks))) {
+		if at, counts := r.firstAck(term); counts {
+			earliest = min(earliest, at)
+			acks = append(acks, termAck{term, earliest})
+		}
+	}
+	slices.Reverse(acks)
+	return acks
 }
 
 // postponeEarlyFollowers moves each Following event that precedes the election of its leader to the time of that
@@ -189,7 +223,7 @@ type loss struct {
 // lossOf returns how leader was lost, given that the next leader was elected at next. It returns nil
 // if the leader stayed in office and was in service when the measured period ended.
 func (r *reader) lossOf(leader observation, next smr.Time) *loss {
-	at := min(next, r.service.crashed(leader.by, leader.Time))
+	at := r.service.crashed(leader.by, leader.Time, next)
 	for _, e := range r.between(leader.Time, at) {
 		if e.Type == smr.SteppedDown && e.by == leader.by && e.Term >= leader.Term {
 			at = e.Time
@@ -249,12 +283,10 @@ func (r *reader) provocation(leader observation, lost smr.Time) (cause *Fault) {
 // disturbance returns the latest fault on a candidate, or on its link to the leader, that was in force within
 // one timeout before its campaign. It returns nil if there is none.
 func (r *reader) disturbance(campaign observation, leader smr.NodeID) *Fault {
-	for i := range slices.Backward(r.Faults) {
-		f := &r.Faults[i]
-		recent := f.At <= campaign.Time && f.end() > campaign.Time-r.Timeout
+	for _, f := range slices.Backward(r.recentFaults.At(campaign.Time)) {
 		onLink := slices.Contains(f.Links, [2]smr.NodeID{leader, campaign.by}) ||
 			slices.Contains(f.Links, [2]smr.NodeID{campaign.by, leader})
-		if recent && f.Kind != Disqualifies && (onLink || slices.Contains(f.Nodes, campaign.by)) {
+		if f.Kind != Disqualifies && (onLink || slices.Contains(f.Nodes, campaign.by)) {
 			return f
 		}
 	}
@@ -322,14 +354,8 @@ func (r *reader) finished(l *loss, leader observation, announced smr.Time) Elect
 	if announced != smr.Never {
 		e.Announced = r.instant(announced)
 	}
-	first := smr.Never
-	for term := range r.FirstAcks {
-		if t, ok := r.firstAck(term); ok && term >= leader.Term {
-			first = min(first, t)
-		}
-	}
-	if first != smr.Never {
-		e.FirstCommit = r.instant(first)
+	if i := sort.Search(len(r.acks), func(i int) bool { return r.acks[i].term >= leader.Term }); i < len(r.acks) {
+		e.FirstCommit = r.instant(r.acks[i].at)
 	}
 	if e.Announced == nil || e.FirstCommit == nil {
 		e.Until = r.instant(max(r.end, leader.Time))

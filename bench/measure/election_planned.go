@@ -37,9 +37,8 @@ type Handover struct {
 // handover returns the operation because of which leader lost its office at lost, or nil. The next
 // leader was elected at next.
 func (r *reader) handover(leader observation, lost, next smr.Time) *Handover {
-	for i := range slices.Backward(r.Handovers) {
-		h := &r.Handovers[i]
-		if lost < h.At || lost > h.Until+r.Timeout || leader.Time > h.Until || leader.by == h.To {
+	for _, h := range slices.Backward(r.handovers.At(lost)) {
+		if leader.Time > h.Until || leader.by == h.To {
 			continue
 		}
 		campaigns := func(o observation) bool { return o.by == h.To && o.Type == smr.Campaign }

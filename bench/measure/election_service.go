@@ -166,14 +166,17 @@ func (s *service) leaves(id smr.NodeID, from, to smr.Time) smr.Time {
 	return to
 }
 
-// crashed returns the first time, not before from, at which a replica is down after a crash, or Never.
-func (s *service) crashed(id smr.NodeID, from smr.Time) smr.Time {
+// crashed returns the first time in [from, to) at which a replica is down after a crash, or else to.
+func (s *service) crashed(id smr.NodeID, from, to smr.Time) smr.Time {
 	for _, sp := range s.spans[s.find(from):] {
+		if sp.from >= to {
+			break
+		}
 		if slices.ContainsFunc(sp.faults, func(f *Fault) bool { return f.Kind == Crashes && slices.Contains(f.Nodes, id) }) {
 			return max(from, sp.from)
 		}
 	}
-	return smr.Never
+	return to
 }
 
 // removal finds the last time out of service of a replica that overlaps [from, to]. It returns the

@@ -76,6 +76,7 @@ func (o *Outages) AddGroups(period Gap, workers ...*Availability) {
 		}
 	}
 	slices.SortStableFunc(o.gaps, func(a, b Gap) int { return cmp.Compare(a.From, b.From) })
+	o.setReach()
 }
 
 // ByGroup returns the gaps of each group that may be outages, in the order of their starts. Those of a run with a single

@@ -23,10 +23,10 @@ type (
 func (a *Availability) Append(dst []byte) []byte {
 	dst = packed.Append(dst, packedAvailability{a.last, a.opened, a.since, a.dropped, a.asking, a.first})
 	dst = packed.AppendList(dst, a.more)
-	stored := a.stored()
-	kept, more := make([]packedQuiet, len(stored)), []Gap(nil)
-	for i, q := range stored {
-		kept[i] = packedQuiet{q.Gap, q.first, uint32(len(q.more))}
+	var kept []packedQuiet
+	var more []Gap
+	for q := range a.stored() {
+		kept = append(kept, packedQuiet{q.Gap, q.first, uint32(len(q.more))})
 		more = append(more, q.more...)
 	}
 	return packed.AppendList(packed.AppendList(dst, kept), more)

@@ -20,6 +20,7 @@ type disk struct {
 	corrupted bool  // a fault has damaged it
 	torn      bool  // a crash may keep some unsynced data
 	gone      error // why the replica cannot restart
+	failure   error // the cause of the latest stop; set only in the first host of a replica
 
 	stopped   atomic.Bool  // in a live run: the replica has stopped and still has to be crashed
 	stoppedAt atomic.Int64 // when it stopped
@@ -59,8 +60,14 @@ func (c *Cluster) noteStop(id smr.NodeID) {
 		}
 	})
 	if stop.Why != nil {
-		c.Stops = append(c.Stops, stop)
+		c.addStop(stop)
 	}
+}
+
+// addStop records a stop.
+func (c *Cluster) addStop(s cluster.Stop) {
+	c.Stops = append(c.Stops, s)
+	c.nodes[s.Node-1].disk.failure = s.Why
 }
 
 // cannotRecover records that n failed to recover.
@@ -74,7 +81,7 @@ func (c *Cluster) cannotRecover(n *node, err error) {
 	if !explained {
 		c.Failed(n.id, err) // no injected damage or device error explains it
 	}
-	c.Stops = append(c.Stops, cluster.Stop{Node: n.id, At: c.driver.Now(), Why: err, Gone: true})
+	c.addStop(cluster.Stop{Node: n.id, At: c.driver.Now(), Why: err, Gone: true})
 }
 
 // isDeviceError reports whether err comes from the device and says nothing about the log's

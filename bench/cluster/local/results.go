@@ -46,10 +46,8 @@ func (c *Cluster) Replicas() []cluster.ReplicaStatus {
 	c.ReadProgress(all)
 	for i := range all {
 		all[i].Acks = c.nodes[i].board.Acks()
-	}
-	for _, s := range c.Stops {
-		if r := &all[s.Node-1]; !r.Up {
-			r.Failed = s.Why
+		if !all[i].Up {
+			all[i].Failed = c.nodes[i].disk.failure
 		}
 	}
 	return all

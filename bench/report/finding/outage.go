@@ -50,14 +50,28 @@ func OutageMetrics(s *result.Sweep) []measure.Metric {
 // hadOutage reports whether clients met an outage or a failover after the start of the injected faults.
 func hadOutage(r *result.Run, faults []result.Fault) bool {
 	followsFault := func(g result.Gap) bool { return g.Until > faults[0].At && g.From < r.Measured }
-	metFailover := false
-	for i, f := range lists.Pointers(r.Faults) {
-		isOfFault := func(e result.Election) bool { return e.Crash != nil && (e.Fault == nil || *e.Fault == i) }
-		hitUnseenLeader := !r.Covers(result.AspectElections) && f.HitLeader != nil && *f.HitLeader
-		wasMet := wasInjected(*f) && f.Unavailable > 0 && !isUntested(r, f)
-		metFailover = metFailover || wasMet && (hitUnseenLeader || slices.ContainsFunc(r.Elections, isOfFault))
+	return slices.ContainsFunc(outage.Of(r), followsFault) || metFailover(r) || endsInOutage(r)
+}
+
+// metFailover reports whether clients waited during a fault that caused a failover.
+func metFailover(r *result.Run) bool {
+	caused := map[int]bool{}
+	hasUnknownCause := false
+	for _, e := range r.Elections {
+		if e.Crash != nil && e.Fault != nil {
+			caused[*e.Fault] = true
+		}
+		hasUnknownCause = hasUnknownCause || e.Crash != nil && e.Fault == nil
 	}
-	return slices.ContainsFunc(outage.Of(r), followsFault) || metFailover || endsInOutage(r)
+	isUntested := untestedIn(r)
+	for i, f := range r.Faults {
+		hitUnseenLeader := !r.Covers(result.AspectElections) && f.HitLeader != nil && *f.HitLeader
+		mayHaveCaused := hitUnseenLeader || caused[i] || hasUnknownCause
+		if mayHaveCaused && wasInjected(f) && f.Unavailable > 0 && !isUntested(f) {
+			return true
+		}
+	}
+	return false
 }
 
 // worstOutage finds the fault with the longest outage.
@@ -171,17 +185,22 @@ func LoadHidOutage(r *result.Run) bool {
 		fewCommands = 10  // If more are usual in the time before the gap, the load does not explain that time.
 		leastShare  = 0.1 // of the length of the gap
 	)
+	starts := lists.Map(lists.Filter(r.Faults, wasInjected), func(f result.Fault) int64 { return f.At })
+	ends := lists.Map(r.Gaps, func(g result.Gap) int64 { return g.Until })
+	slices.Sort(starts)
+	slices.Sort(ends)
 	return slices.ContainsFunc(r.Gaps, func(g result.Gap) bool {
 		isOfAllClients := g.Clients() == (result.Clients{})
 		if g.LostQuorum.Voters == 0 || !isOfAllClients || r.QuorumRule == result.QuorumUnstated {
 			return false
 		}
-		earlier := lists.Filter(r.Faults, func(f result.Fault) bool { return wasInjected(f) && f.At <= g.From })
-		if len(earlier) == 0 {
+		begun, _ := slices.BinarySearch(starts, g.From+1)
+		if begun == 0 {
 			return false
 		}
-		cause := lists.MaxOf(earlier, func(f result.Fault) int64 { return f.At })
-		followsOtherGap := slices.ContainsFunc(r.Gaps, func(h result.Gap) bool { return cause < h.Until && h.Until <= g.From })
+		cause := starts[begun-1]
+		ended, _ := slices.BinarySearch(ends, g.From+1)
+		followsOtherGap := ended > 0 && ends[ended-1] > cause
 		unseen := float64(g.From - cause)
 		isLarge := unseen > float64(outage.LeastLimit) && unseen > leastShare*float64(g.Length())
 		usualCommands := float64(r.Commands.Offered) * unseen / float64(r.Measured)
@@ -222,7 +241,7 @@ func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
 	gaps := outage.Unscheduled(r)
 	onlyInBottleneck := len(gaps) == 0 && r.Limit.Is(result.ResourceOutage) && worstOutage(c, r) == nil
 	if onlyInBottleneck && r.Network == config.NetworkSim { // In a live run, the machine may have caused a short one.
-		gaps = lists.Filter(outage.Of(r), func(g result.Gap) bool { return !outage.IsScheduled(c, r, g) })
+		gaps = slices.DeleteFunc(outage.Of(r), outage.Scheduled(c, r))
 	}
 	if len(gaps) == 0 || awaitsFaultsByHand(r) {
 		return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/intervals"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -201,6 +202,9 @@ func slowTakeover(c *config.Config, r *result.Run) []Finding {
 	if c.ApplyLatency == 0 {
 		return nil
 	}
+	faults := intervals.New(lists.Filter(r.Faults, wasInjected), func(f result.Fault) (from, to int64) {
+		return f.At, *cmp.Or(f.Until, new(int64(smr.Never)))
+	})
 	for i := range r.Elections {
 		e := &r.Elections[i]
 		end := cmp.Or(e.FirstCommit, e.Until)
@@ -208,11 +212,11 @@ func slowTakeover(c *config.Config, r *result.Run) []Finding {
 			continue
 		}
 		mayExplainWait := func(f result.Fault) bool {
-			overlaps := f.Skipped == "" && f.At < *end && (f.Until == nil || *f.Until > *e.Elected)
 			slowsCommits := f.Amount != "" || f.Action == diskStall
-			return overlaps && (f.At > *e.Elected || slowsCommits)
+			return f.At > *e.Elected || slowsCommits
 		}
-		if wait := *end - *e.Elected; wait > int64(c.ElectionMax) && !slices.ContainsFunc(r.Faults, mayExplainWait) {
+		wait := *end - *e.Elected
+		if wait > int64(c.ElectionMax) && !slices.ContainsFunc(faults.Overlapping(*e.Elected, *end), mayExplainWait) {
 			return []Finding{{Metrics: []string{"election.first_commit"}, From: *e.Elected, Until: *end, Evidence: Evidence{
 				Value:   values.Figure{Value: float64(wait), AtLeast: e.FirstCommit == nil},
 				Before:  values.Figure{Value: float64(*e.Elected - *e.Crash)},

@@ -7,12 +7,13 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/support/intervals"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // untestedFaults finds the faults that no command met, and names those that began first.
 func untestedFaults(_ *config.Config, r *result.Run) []Finding {
-	untested := lists.Filter(r.Faults, func(f result.Fault) bool { return isUntested(r, &f) })
+	untested := lists.Filter(r.Faults, untestedIn(r))
 	if len(untested) == 0 || r.Commands.Offered == 0 || r.Interrupted {
 		return nil
 	}
@@ -31,17 +32,20 @@ func untestedFaultText(f Finding) string {
 	return fmt.Sprintf("%s during the fault (%s), so its effect on clients was not tested", nothingSent, f.Subject)
 }
 
-// isUntested reports whether no command was due during a fault, and none waited for it. Clients can also meet a short
-// fault through the longer outage that follows it.
-func isUntested(r *result.Run, f *result.Fault) bool {
-	until := endOf(r, f)
-	if !wasInjected(*f) || f.Unavailable >= until-f.At {
-		return false
+// untestedIn returns a function that reports whether no command was due during a fault of r, and none waited for it.
+// Clients can also meet a short fault through the longer outage that follows it.
+func untestedIn(r *result.Run) func(result.Fault) bool {
+	outages := outage.Index(outage.Of(r))
+	all := intervals.New(lists.Pointers(r.Periods), func(p *result.Period) (from, to int64) { return p.From, p.Until })
+	return func(f result.Fault) bool {
+		until := endOf(r, &f)
+		if !wasInjected(f) || f.Unavailable >= until-f.At {
+			return false
+		}
+		periods := all.Overlapping(f.At, until)
+		hadCommands := slices.ContainsFunc(periods, func(p *result.Period) bool { return p.Offered > 0 })
+		return len(periods) > 0 && !hadCommands && !outages.Overlaps(f.At, until)
 	}
-	periods := lists.Filter(r.Periods, func(p result.Period) bool { return p.From < until && f.At < p.Until })
-	hadCommands := slices.ContainsFunc(periods, func(p result.Period) bool { return p.Offered > 0 })
-	clientsWaited := slices.ContainsFunc(outage.Of(r), func(g result.Gap) bool { return g.From < until && f.At < g.Until })
-	return len(periods) > 0 && !hadCommands && !clientsWaited
 }
 
 // endOf returns when a fault ended, or else the end of the measured period.

@@ -48,8 +48,10 @@ func usualGaps(gaps []measure.Gap, scheduled []smr.Time) func(measure.Gap) smr.T
 }
 
 // Joined sorts gaps, and joins those that overlap.
-func Joined(gaps []measure.Gap) (joined []measure.Gap) {
-	for _, g := range Outermost(gaps) {
+func Joined(gaps []measure.Gap) []measure.Gap {
+	outer := Outermost(gaps)
+	joined := outer[:0]
+	for _, g := range outer {
 		if last := len(joined) - 1; last >= 0 && g.From < joined[last].To {
 			joined[last].To = g.To
 		} else {
@@ -63,6 +65,7 @@ func Joined(gaps []measure.Gap) (joined []measure.Gap) {
 // must not affect the outages, because the workers do not keep all of them.
 func Outermost(gaps []measure.Gap) (outer []measure.Gap) {
 	slices.SortFunc(gaps, func(a, b measure.Gap) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.To, a.To)) })
+	outer = slices.Grow(outer, len(gaps))
 	for _, g := range gaps {
 		if len(outer) == 0 || g.To > outer[len(outer)-1].To {
 			outer = append(outer, g)

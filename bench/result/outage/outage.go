@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/intervals"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -29,11 +30,14 @@ const (
 // Of returns the outages of a run. It leaves out one of some clients that only repeats one of a larger set of clients.
 func Of(r *result.Run) []result.Gap {
 	outages := lists.Filter(r.Gaps, func(g result.Gap) bool { return g.Kind.Interrupts() })
+	byTime := Index(outages)
 	return lists.Filter(outages, func(part result.Gap) bool {
-		return part.Clients() == result.Clients{} || !slices.ContainsFunc(outages, func(whole result.Gap) bool {
-			overlaps := whole.From < part.Until && part.From < whole.Until
+		if part.Clients() == (result.Clients{}) {
+			return true
+		}
+		return !slices.ContainsFunc(byTime.Overlapping(part.From, part.Until), func(whole result.Gap) bool {
 			isLarger := whole.Clients() != part.Clients() && whole.Clients().Includes(part.Clients())
-			return overlaps && isLarger && !Outlasts(part.Length(), whole.Length(), r.OrdinaryGap)
+			return isLarger && !Outlasts(part.Length(), whole.Length(), r.OrdinaryGap)
 		})
 	})
 }
@@ -51,12 +55,18 @@ func IsBetweenReads(r *result.Run, g result.Gap) bool {
 	return g.Of == "" && slices.ContainsFunc(during, isOfWrites) && !slices.ContainsFunc(during, isOfReads)
 }
 
+// Index prepares gaps for searches by time.
+func Index(gaps []result.Gap) intervals.Index[result.Gap, int64] {
+	return intervals.New(gaps, func(g result.Gap) (from, to int64) { return g.From, g.Until })
+}
+
 // Regional returns the outages in which the clients of one region or of one replica lost service while others did not. A
 // failover can keep a distant region waiting for longer than the others, so the others must have been served for most of
 // the time.
 func Regional(r *result.Run) []result.Gap {
+	byTime := Index(r.Gaps)
 	return lists.Filter(r.Gaps, func(part result.Gap) bool {
-		return part.IsLocal() && !slices.ContainsFunc(r.Gaps, func(whole result.Gap) bool {
+		return part.IsLocal() && !slices.ContainsFunc(byTime.Overlapping(part.From, part.Until), func(whole result.Gap) bool {
 			shared := min(whole.Until, part.Until) - max(whole.From, part.From)
 			return whole.Clients() == result.Clients{Of: part.Of} && 2*shared >= part.Length()
 		})
@@ -89,9 +99,10 @@ func MarkUnscheduled(c *config.Config, r *result.Run, gaps []result.Gap) {
 	if r.Network != config.NetworkSim {
 		least = max(least, int64(busyPause))
 	}
+	isScheduled := scheduled(c, r, least)
 	for _, g := range lists.Pointers(gaps) {
 		isLong := g.Length() > least || c.ProgramHas(capability.Drills) // The user of a running cluster may have caused a short one.
-		if g.Kind == result.GapOutage && isLong && g.From < r.Measured && !isScheduled(c, r, *g, least) {
+		if g.Kind == result.GapOutage && isLong && g.From < r.Measured && !isScheduled(*g) {
 			g.Kind = result.GapUnscheduled
 		}
 	}
@@ -120,27 +131,43 @@ func Backoff(c *config.Config, length int64) int64 {
 	return min(length+int64(MinRetransmission), int64(maxBackoff))
 }
 
-// IsScheduled reports whether a cold start, a fault or an operation can explain a gap.
-func IsScheduled(c *config.Config, r *result.Run, g result.Gap) bool {
-	return isScheduled(c, r, g, int64(c.ElectionMax))
+// Scheduled returns a function that reports whether a cold start, a fault or an operation of r can explain a gap.
+func Scheduled(c *config.Config, r *result.Run) func(result.Gap) bool {
+	return scheduled(c, r, int64(c.ElectionMax))
 }
 
 // MayCause reports whether an injected fault can explain a gap.
 func MayCause(c *config.Config, f *result.Fault, g result.Gap) bool {
-	return meets(c, g, f.At, f.Until, int64(c.ElectionMax))
+	effect := effectOf(c, f.At, f.Until, int64(c.ElectionMax))
+	return effect.From < g.Until && g.From < effect.Until
 }
 
-func isScheduled(c *config.Config, r *result.Run, g result.Gap, aftermath int64) bool {
-	byFault := func(f result.Fault) bool { return f.Skipped == "" && meets(c, g, f.At, f.Until, aftermath) }
-	byOperation := func(o result.Operation) bool { return o.At != nil && meets(c, g, *o.At, o.Until, aftermath) }
-	byColdStart := c.Cold && g.From < aftermath
-	return byColdStart || slices.ContainsFunc(r.Faults, byFault) || slices.ContainsFunc(r.Operations, byOperation)
+func scheduled(c *config.Config, r *result.Run, aftermath int64) func(result.Gap) bool {
+	var effects []result.Gap
+	for _, f := range r.Faults {
+		if f.Skipped == "" {
+			effects = append(effects, effectOf(c, f.At, f.Until, aftermath))
+		}
+	}
+	for _, o := range r.Operations {
+		if o.At != nil {
+			effects = append(effects, effectOf(c, *o.At, o.Until, aftermath))
+		}
+	}
+	byTime := Index(effects)
+	return func(g result.Gap) bool {
+		byColdStart := c.Cold && g.From < aftermath
+		return byColdStart || byTime.Overlaps(g.From, g.Until)
+	}
 }
 
-// meets reports whether a gap overlaps an event, or begins within aftermath nanoseconds of its end or of TCP's backoff.
-// An election can follow that late.
-func meets(c *config.Config, g result.Gap, from int64, until *int64, aftermath int64) bool {
-	return from < g.Until && (until == nil || g.From < *until+Backoff(c, *until-from)+aftermath)
+// effectOf returns the time in which an event can cause a gap. It lasts until aftermath nanoseconds after the end of the
+// event or of TCP's backoff, because an election can follow that late.
+func effectOf(c *config.Config, from int64, until *int64, aftermath int64) result.Gap {
+	if until == nil {
+		return result.Gap{From: from, Until: int64(smr.Never)}
+	}
+	return result.Gap{From: from, Until: *until + Backoff(c, *until-from) + aftermath}
 }
 
 // Longest returns the longest of some gaps, of which there must be one.

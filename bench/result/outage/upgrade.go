@@ -23,9 +23,10 @@ func Upgrade(c *config.Config, r *result.Run) {
 		if r.Gaps == nil {
 			r.Gaps = estimatedGaps(r)
 		}
+		isScheduled := Scheduled(c, r)
 		for _, g := range lists.Pointers(r.Gaps) {
 			endsPeriod := lists.Find(r.Periods, func(p result.Period) bool { return p.Outage && p.Until == g.Until }) != nil
-			isInterruption := r.Network == config.NetworkSim && g.Length() > formerResponses*median && IsScheduled(c, r, *g)
+			isInterruption := r.Network == config.NetworkSim && g.Length() > formerResponses*median && isScheduled(*g)
 			g.Kind = result.GapOrdinary
 			if endsPeriod || isInterruption || g.Length() > limit {
 				g.Kind = result.GapOutage

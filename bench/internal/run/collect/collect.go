@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/consbench/consbench/bench/capability"
@@ -63,6 +64,9 @@ type Run struct {
 	Logs      string          // directory with a directory of log files for each replica; empty if there are none
 	SyncFloor []time.Duration // times of a bare write and sync in that directory, before and after the run
 	Copying   float64         // the copy-only upper bound in commands/s; 0 if it was not measured
+
+	arranged *events          // see [Run.events]
+	voters   []measure.Voters // see [Run.memberships]
 
 	inFlight   float64 // commands, mean over the measured period
 	regions    []result.Region
@@ -352,19 +356,24 @@ func (r *Run) costs(run *result.Run, c *measure.Costs, commits, entries uint64) 
 // stops adds each replica whose log failed to the record of the last disk fault on that replica. It
 // returns the stops that no fault explains.
 func (r *Run) stops(records []result.Fault) (others []result.Stop) {
-	for _, s := range r.Outcome.Stops {
-		stop := result.Stop{Node: uint32(s.Node), At: int64(s.At - r.From), Why: s.Why.Error(), Gone: s.Gone}
-		i := len(r.Faults) - 1
-		for ; i >= 0; i-- {
-			f := r.Faults[i]
-			if f.Record.Skipped == "" && f.Record.At <= stop.At && slices.Contains(fault.Disk, f.Action.Fault.Verb) && slices.Contains(f.Effect.Nodes, s.Node) {
-				records[i].Stopped = append(records[i].Stopped, stop)
-				break
+	diskFaults := map[smr.NodeID][]int{} // the indexes of the faults of each replica, in order of time
+	for i, f := range r.Faults {
+		if f.Record.Skipped == "" && slices.Contains(fault.Disk, f.Action.Fault.Verb) {
+			for _, id := range f.Effect.Nodes {
+				diskFaults[id] = append(diskFaults[id], i)
 			}
 		}
-		if i < 0 {
+	}
+	for _, s := range r.Outcome.Stops {
+		stop := result.Stop{Node: uint32(s.Node), At: int64(s.At - r.From), Why: s.Why.Error(), Gone: s.Gone}
+		own := diskFaults[s.Node]
+		begun := sort.Search(len(own), func(k int) bool { return r.Faults[own[k]].Record.At > stop.At })
+		if begun == 0 {
 			others = append(others, stop)
+			continue
 		}
+		last := &records[own[begun-1]]
+		last.Stopped = append(last.Stopped, stop)
 	}
 	return others
 }

@@ -119,7 +119,9 @@ func (r *Run) storedGaps(run *result.Run) (stored []result.Gap) {
 		outages := r.outagesOf(clients)
 		gaps := lists.Map(outages, func(g measure.Gap) result.Gap { return gapOf(g, result.GapOutage) })
 		if !clients.isLocal() {
-			others := lists.Filter(o.Gaps(0), func(g measure.Gap) bool { return g.Length() >= long || reported[g.Length()] || o.IsUnfinished(g) })
+			others := lists.Filter(o.Overlapping(-smr.Never, smr.Never), func(g measure.Gap) bool {
+				return g.Length() >= long || reported[g.Length()] || o.IsUnfinished(g)
+			})
 			for _, g := range outage.Outermost(others) {
 				if !liesWithin(outages, g) {
 					gaps = append(gaps, gapOf(g, result.GapOrdinary))

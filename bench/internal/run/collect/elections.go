@@ -67,6 +67,7 @@ func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 			log.FirstAcks[t.Term] = t.At
 		}
 	}
+	var disqualified []smr.NodeID
 	for i, a := range r.Faults {
 		f, matters := r.electionFault(a)
 		if !matters {
@@ -78,7 +79,11 @@ func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 			f.Kind, f.Until = measure.Impairs, min(f.Until+backoff, r.To)
 			log.Faults = append(log.Faults, f)
 		}
-		if v := a.Action.Fault.Verb; v.Subject() == fault.OnStorage && v.Impact() == fault.Kills { // the replica returns without a vote
+		verb := a.Action.Fault.Verb
+		losesLog := verb.Subject() == fault.OnStorage && verb.Impact() == fault.Kills // The replica returns without a vote.
+		hadVote := func(id smr.NodeID) bool { return !slices.Contains(disqualified, id) }
+		if losesLog && slices.ContainsFunc(f.Nodes, hadVote) {
+			disqualified = append(disqualified, f.Nodes...)
 			f.Kind, f.Until = measure.Disqualifies, smr.Never
 			log.Faults = append(log.Faults, f)
 		}
@@ -93,9 +98,8 @@ func (r *Run) electionLog(terms []client.FirstCommit) *measure.ElectionLog {
 	}
 	for _, s := range r.Outcome.Stops {
 		f := measure.Fault{ID: notInjected, Kind: measure.Crashes, At: s.At, Until: smr.Never, Nodes: []smr.NodeID{s.Node}}
-		back := func(b cluster.Restart) bool { return b.Node == s.Node && b.At >= s.At }
-		if i := slices.IndexFunc(r.Outcome.Restarts, back); i >= 0 && !s.Gone {
-			f.Until = r.Outcome.Restarts[i].At
+		if back := r.events().nextRestart(s.Node, s.At-r.From); back != smr.Never && !s.Gone {
+			f.Until = r.From + back
 		}
 		log.Faults = append(log.Faults, f)
 	}

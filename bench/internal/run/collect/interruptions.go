@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"sort"
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/fault"
@@ -64,7 +65,9 @@ func (r *Run) findInterruptions() *interruptions {
 			continue
 		}
 		lost := measure.Gap{From: at, To: smr.Never}
-		if regained := lists.Find(ends[passed(ends, at):], r.hasQuorum); regained != nil {
+		if n := len(in.noQuorum); n > 0 && in.noQuorum[n-1].From <= at && at < in.noQuorum[n-1].To {
+			lost.To = in.noQuorum[n-1].To
+		} else if regained := lists.Find(ends[passed(ends, at):], r.hasQuorum); regained != nil {
 			lost.To = *regained
 		}
 		in.noQuorum = append(in.noQuorum, lost)
@@ -119,8 +122,13 @@ func (r *Run) leaderships(g cluster.Group) (all []leadership) {
 			}
 		}
 	}
-	slices.SortFunc(all, func(a, b leadership) int { return cmp.Compare(a.from, b.from) })
+	slices.SortStableFunc(all, func(a, b leadership) int { return cmp.Compare(a.from, b.from) })
 	return all
+}
+
+// electedBy returns how many of the leaderships, which are in order of time, began at t or earlier.
+func electedBy(terms []leadership, t smr.Time) int {
+	return sort.Search(len(terms), func(i int) bool { return terms[i].from > t })
 }
 
 // of returns the times in which the given clients of a group could not be served.
@@ -138,7 +146,7 @@ func (in *interruptions) of(clients clientSet, group int) []measure.Gap {
 		times = append(times, in.cutOff[in.regionOf(clients)]...)
 	}
 	for _, s := range in.stops {
-		next, _ := slices.BinarySearchFunc(terms, s.From+1, func(l leadership, t smr.Time) int { return cmp.Compare(l.from, t) })
+		next := electedBy(terms, s.From)
 		if !in.stoppedServerOf(clients, s, terms[:next]) {
 			continue
 		}

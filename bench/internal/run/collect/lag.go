@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/intervals"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/wal"
 )
@@ -106,38 +107,41 @@ func affected(f *inject.Applied) (nodes smr.Set) {
 
 // faultsOverTime returns the function for [lag.Options.Faults]. It examines the faults again only when one begins or ends.
 func (r *Run) faultsOverTime() func(smr.Time) lag.Faults {
-	injected := r.injected()
+	delaying := lists.Filter(r.injected(), func(f *inject.Applied) bool { return f.Action.Fault.Verb.AddsLatency() })
+	delays := intervals.New(delaying, func(f *inject.Applied) (from, to smr.Time) { return smr.Time(f.Record.At), endOfEffect(f) })
+	changes := lists.FlatMap(r.injected(), func(f *inject.Applied) []smr.Time {
+		return []smr.Time{smr.Time(f.Record.At), f.Until, endOfEffect(f)}
+	})
+	slices.Sort(changes)
 	var effect lag.Faults
 	var validUntil smr.Time
 	return func(at smr.Time) lag.Faults {
 		if at < validUntil {
 			return effect
 		}
-		effect, validUntil = lag.Faults{Blocked: r.blocked(at)}, smr.Never
+		effect, validUntil = lag.Faults{Blocked: r.blocked(at)}, firstFrom(changes, at+1)
 		syncDelays := make([]smr.Time, len(r.Replicas))
-		for _, f := range injected {
-			from, until := smr.Time(f.Record.At), f.Until
-			switch spec := f.Action.Fault; {
-			case !spec.Verb.AddsLatency():
-			case spec.Verb.Subject() == fault.OnLinks:
-				until += min(spec.Amount.Max, smr.Never-until) // Delayed messages are still on their way after the healing.
-				if from <= at && at < until {
-					effect.Delay += 2 * spec.Amount.Max
-				}
-			case from <= at && at < until:
-				for _, id := range f.Effect.Nodes {
-					syncDelays[id-1] = spec.Amount.Max
-				}
+		for _, f := range delays.At(at) {
+			spec := f.Action.Fault
+			if spec.Verb.Subject() == fault.OnLinks {
+				effect.Delay += 2 * spec.Amount.Max
+				continue
 			}
-			for _, boundary := range []smr.Time{from, f.Until, until} {
-				if boundary > at {
-					validUntil = min(validUntil, boundary)
-				}
+			for _, id := range f.Effect.Nodes {
+				syncDelays[id-1] = spec.Amount.Max
 			}
 		}
 		effect.Slow = r.slowerThanQuorum(at, syncDelays)
 		return effect
 	}
+}
+
+// endOfEffect returns when f no longer has an effect. Delayed messages are still on their way after the healing.
+func endOfEffect(f *inject.Applied) smr.Time {
+	if spec := f.Action.Fault; spec.Verb.AddsLatency() && spec.Verb.Subject() == fault.OnLinks {
+		return f.Until + min(spec.Amount.Max, smr.Never-f.Until)
+	}
+	return f.Until
 }
 
 // slowerThanQuorum returns the replicas whose delay at a time exceeds that of the fastest quorum by more than the

@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/intervals"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -142,10 +143,10 @@ func (r *Run) outageTime(run *result.Run) smr.Time {
 	}
 	seen := r.seenBy(allClients)
 	seen.together = true
-	outages := r.outagesOf(allClients)
+	outages := intervals.New(r.outagesOf(allClients), func(g measure.Gap) (from, to smr.Time) { return g.From, g.To })
+	isScheduled := outage.Scheduled(r.Config, run)
 	ofCluster := lists.Filter(seen.within(measure.Gap{To: r.To - r.From}).Gaps(smr.Time(run.OrdinaryGap)), func(g measure.Gap) bool {
-		isOutage := len(intersection([]measure.Gap{g}, outages)) > 0
-		return isOutage && outage.IsScheduled(r.Config, run, result.Gap{From: int64(g.From), Until: int64(g.To)})
+		return outages.Overlaps(g.From, g.To) && isScheduled(result.Gap{From: int64(g.From), Until: int64(g.To)})
 	})
 	return totalLength(ofCluster)
 }

@@ -3,7 +3,9 @@ package collect
 import (
 	"fmt"
 	"maps"
+	"sort"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -22,8 +24,9 @@ func (r *Run) livelocks(o *measure.Outages) (out []result.Livelock) {
 	if !r.Protocol.Routing().HasLeader() || r.Hidden.Has(result.AspectElections) || r.Groups.Many() {
 		return nil
 	}
+	terms := r.leaderships(cluster.Group{Elections: r.Outcome.Elections})
 	for _, gap := range r.endless(o) {
-		gap.To = r.stableLeaderSince(gap)
+		gap.To = r.stableLeaderSince(gap, terms)
 		if gap.Length() < endless*smr.Time(r.Config.ElectionMax) || r.hub(gap, true) == smr.None {
 			continue
 		}
@@ -41,27 +44,22 @@ func (r *Run) livelocks(o *measure.Outages) (out []result.Livelock) {
 // stableLeaderSince returns from when one replica led until the end of a gap, if that was for more than an election
 // timeout and it could reach a quorum. The rest of the gap has another cause than elections, such as a backlog that the
 // leader must apply, or a follower that must catch up. Without such a leader, it returns the end of the gap.
-func (r *Run) stableLeaderSince(gap measure.Gap) smr.Time {
-	from, to := r.From+gap.From, r.From+gap.To
-	won, winner := -smr.Never, smr.None
-	for _, log := range r.Outcome.Elections {
-		for _, e := range log.Events {
-			if e.Type == smr.Elected && won <= e.Time && e.Time < to {
-				won, winner = e.Time, log.Node
-			}
-		}
+// terms has the elections of the run.
+func (r *Run) stableLeaderSince(gap measure.Gap, terms []leadership) smr.Time {
+	won, winner := gap.From, smr.None
+	if n := electedBy(terms, gap.To-1); n > 0 {
+		won, winner = max(terms[n-1].from, gap.From), terms[n-1].leader
 	}
 	_, step := r.Series.Span()
 	lastStep := min(int(gap.To/step), len(r.Leaders)-1)
 	stillLeads := winner != smr.None && lastStep >= 0 && r.Leaders[lastStep] == winner
-	won = max(won, from)
-	if !stillLeads || to-won <= smr.Time(r.Config.ElectionMax) {
+	if !stillLeads || gap.To-won <= smr.Time(r.Config.ElectionMax) {
 		return gap.To
 	}
-	if inForce := r.obstaclesAt((won+to)/2 - r.From); !inForce.reachesQuorum(winner) {
+	if inForce := r.obstaclesAt((won + gap.To) / 2); !inForce.reachesQuorum(winner) {
 		return gap.To
 	}
-	return won - r.From
+	return won
 }
 
 // endless returns the outages that lasted for many election timeouts, not counting the time in which
@@ -95,9 +93,11 @@ func (r *Run) livelock(gap measure.Gap) result.Livelock {
 	from, to := r.From+gap.From, r.From+gap.To
 	terms := map[uint64]bool{}
 	for _, log := range r.Outcome.Elections {
-		for i, e := range log.Events {
-			if e.Time < from || e.Time >= to {
-				continue
+		first := sort.Search(len(log.Events), func(i int) bool { return log.Events[i].Time >= from })
+		since := log.Events[first:]
+		for i, e := range since {
+			if e.Time >= to {
+				break
 			}
 			switch e.Type {
 			case smr.TimedOut:
@@ -106,7 +106,7 @@ func (r *Run) livelock(gap measure.Gap) result.Livelock {
 				terms[e.Term] = true
 			case smr.Elected:
 				end := smr.Never
-				if next := lists.Find(log.Events[i+1:], func(e smr.Event) bool { return e.Type == smr.SteppedDown }); next != nil {
+				if next := lists.Find(since[i+1:], func(e smr.Event) bool { return e.Type == smr.SteppedDown }); next != nil {
 					end = next.Time
 				}
 				if end >= to && to < r.To {

@@ -11,8 +11,11 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// memberships returns the voters over time, in the time of the cluster.
+// memberships returns the voters over time, in the time of the cluster. The caller must not change them.
 func (r *Run) memberships() []measure.Voters {
+	if r.voters != nil {
+		return r.voters
+	}
 	core := r.quorumConfig()
 	initial := core.InitialMembership().Voters
 	for _, w := range r.Outcome.Witnesses {
@@ -26,6 +29,7 @@ func (r *Run) memberships() []measure.Voters {
 			all = append(all, r.votersFrom(r.From+smr.Time(c.At), setOf(c.Voters)))
 		}
 	}
+	r.voters = all
 	return all
 }
 
@@ -43,11 +47,8 @@ func (r *Run) votersFrom(from smr.Time, set smr.Set) measure.Voters {
 // forcedVotersAt returns the voters that a forced operation was putting in force at a time since the start of the measured
 // period. Such a change is recorded only once it is complete, although the cluster can depend on the new voters earlier.
 func (r *Run) forcedVotersAt(at smr.Time) (next measure.Voters, isPending bool) {
-	for _, op := range r.Operations {
-		if !op.Forced || op.At == nil {
-			continue
-		}
-		requested := changeRequested(&op)
+	for _, op := range r.events().forced {
+		requested := changeRequested(op)
 		completesLater := op.Status == result.OperationDone && int64(at) < *op.Until
 		inProgress := completesLater || op.Status == result.OperationUnfinished
 		if int64(at) <= requested || !inProgress {
@@ -60,16 +61,21 @@ func (r *Run) forcedVotersAt(at smr.Time) (next measure.Voters, isPending bool) 
 			voters = others
 		case fault.Replace.String():
 			voters = append(others, op.With)
-		case fault.Add.String(), fault.Promote.String():
-			voters = append(others, op.Node)
 		default:
-			continue
+			voters = append(others, op.Node)
 		}
 		if len(voters) > 0 && !slices.Contains(voters, 0) { // A target that was never resolved is 0.
 			return r.votersFrom(r.From+smr.Time(requested), setOf(voters)), true
 		}
 	}
 	return next, false
+}
+
+// forcesVoters reports whether op has started, was forced and can change the voters.
+func forcesVoters(op *result.Operation) bool {
+	isAction := func(v fault.Verb) bool { return v.String() == op.Action }
+	changesVoters := slices.ContainsFunc([]fault.Verb{fault.Remove, fault.Replace, fault.Add, fault.Promote}, isAction)
+	return op.Forced && op.At != nil && changesVoters
 }
 
 // changeRequested returns when an operation that has started asked for its new voters, which is after any catch-up.
@@ -83,12 +89,9 @@ func changeRequested(op *result.Operation) int64 {
 // neededVoters is like [Run.memberships], but a forced change that took the quorum away counts from its request. That
 // explains why the leader stepped down.
 func (r *Run) neededVoters() []measure.Voters {
-	all := r.memberships()
-	for _, op := range r.Operations {
-		if !op.Forced || op.At == nil {
-			continue
-		}
-		at := smr.Time(changeRequested(&op)) + 1
+	all := slices.Clone(r.memberships())
+	for _, op := range r.events().forced {
+		at := smr.Time(changeRequested(op)) + 1
 		old := r.obstaclesAt(at)
 		if next, isPending := r.forcedVotersAt(at); isPending && old.hub() != smr.None && r.hubAt(at, false) == smr.None {
 			all = append(all, next)

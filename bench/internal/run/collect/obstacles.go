@@ -44,10 +44,7 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 		slowed: map[smr.NodeID]smr.Time{}, rule: r.Outcome.QuorumRule, witnesses: r.votingWitnesses(),
 		disconnected: map[connection]bool{},
 	}
-	for _, s := range r.Faults {
-		if s.Record.Skipped != "" || smr.Time(s.Record.At) > at || s.Until <= at {
-			continue
-		}
+	for _, s := range r.events().inForce.At(at) {
 		impact := s.Action.Fault.Verb.Impact()
 		for _, id := range s.Effect.Nodes {
 			switch impact {
@@ -69,20 +66,8 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 			o.disconnected[connection{l.Region, l.Node}] = true
 		}
 	}
-	for _, op := range r.Operations {
-		if op.Restart != nil && op.Restart.Stopped() <= int64(at) && int64(at) < op.Restart.Started {
-			o.down[smr.NodeID(op.Node)] = true
-		}
-	}
-	for _, s := range r.Outcome.Stops {
-		if s.At <= r.From+at && !r.restarted(s, r.From+at) {
-			o.down[s.Node] = true
-		}
-	}
-	for _, back := range r.Outcome.Restarts {
-		if back.Lost && back.At <= r.From+at { // A replica that has lost its log no longer votes.
-			o.down[back.Node] = true
-		}
+	for _, a := range r.events().absences.At(at) {
+		o.down[a.node] = true
 	}
 	return o
 }
@@ -159,11 +144,4 @@ func (o *obstacles) quorumSlowed() smr.Time {
 	added := lists.Map(serving, func(id smr.NodeID) smr.Time { return o.slowed[id] })
 	slices.Sort(added)
 	return added[o.quorum-1]
-}
-
-// restarted reports whether a replica that stopped came back before an instant.
-func (r *Run) restarted(s cluster.Stop, before smr.Time) bool {
-	return slices.ContainsFunc(r.Outcome.Restarts, func(back cluster.Restart) bool {
-		return back.Node == s.Node && back.At >= s.At && back.At <= before
-	})
 }

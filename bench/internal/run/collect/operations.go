@@ -5,11 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sort"
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/intervals"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -19,11 +22,18 @@ type impact struct {
 	run       *result.Run
 	outages   []*measure.Outages // of all commands, and of each kind of command
 	bySet     []*measure.Outages // of every set of clients
-	handovers []*result.Election // the elections that operations caused
 	responses *measure.Responses // nil if the workers did not record them
 	ordinary  smr.Time           // a wait for a response of up to this length is no outage
 
 	manyGroups bool // the outages include the gaps of single groups
+
+	// These fields are set by [impact.arrange].
+	ends      []smr.Time                                  // by operation: when it ended, and a leader that it chose had acknowledged a command
+	following []smr.Time                                  // by operation: the start of the next one that had any effect, or Never
+	started   intervals.Index[int, smr.Time]              // the indexes of the operations, from their starts to those ends
+	handovers intervals.Index[*result.Election, smr.Time] // the elections that operations caused, just before their recovery
+	faults    []smr.Time                                  // the ascending starts of the injected faults
+	settling  []measure.Gap                               // see [settlingTimes]
 }
 
 // operations adds the pauses and response times to the operations of run, which must already have its
@@ -38,7 +48,7 @@ func (r *Run) operations(run *result.Run, responses *measure.Responses) {
 		m.outages = []*measure.Outages{reads, writes, all}
 	}
 	m.bySet = slices.Collect(maps.Values(r.gaps))
-	m.handovers = lists.Filter(lists.Pointers(run.Elections), func(e *result.Election) bool { return e.Operation != nil })
+	m.arrange()
 	m.ordinary = 2 * r.shortestResponse()
 	for i := range run.Operations {
 		if run.Operations[i].At != nil {
@@ -50,18 +60,69 @@ func (r *Run) operations(run *result.Run, responses *measure.Responses) {
 	}
 }
 
+// arrange prepares the events of the run for searches by time.
+func (m *impact) arrange() {
+	ops := m.run.Operations
+	m.ends, m.following = make([]smr.Time, len(ops)), make([]smr.Time, len(ops))
+	var started []int
+	next := smr.Never
+	for i, op := range slices.Backward(ops) {
+		if op.At == nil {
+			continue
+		}
+		started = append(started, i)
+		m.ends[i], m.following[i] = smr.Time(*op.Until), next
+		if op.Status != result.OperationRefused || len(op.Changes) > 0 {
+			next = smr.Time(*op.At)
+		}
+	}
+	slices.Reverse(started)
+
+	handovers := lists.Filter(lists.Pointers(m.run.Elections), func(e *result.Election) bool { return e.Operation != nil })
+	for _, e := range handovers {
+		m.ends[*e.Operation] = max(m.ends[*e.Operation], recovered(e))
+	}
+	m.handovers = intervals.New(handovers, func(e *result.Election) (from, to smr.Time) { return recovered(e) - 1, recovered(e) })
+	m.started = intervals.New(started, func(i int) (from, to smr.Time) { return smr.Time(*ops[i].At), m.ends[i] })
+
+	injected := lists.Filter(m.run.Faults, func(f result.Fault) bool { return f.Skipped == "" })
+	m.faults = lists.Map(injected, func(f result.Fault) smr.Time { return smr.Time(f.At) })
+	slices.Sort(m.faults)
+	m.settling = settlingTimes(injected, m.run.Elections)
+}
+
+// settlingTimes returns the starts and the ends of faults, and the time from each election to its recovery. They are sorted
+// by both ends, because those that lie within another are left out.
+func settlingTimes(faults []result.Fault, elections []result.Election) []measure.Gap {
+	var times []measure.Gap
+	for _, f := range faults {
+		for _, t := range []*int64{&f.At, f.Until} {
+			if t != nil {
+				times = append(times, measure.Gap{From: smr.Time(*t), To: smr.Time(*t)})
+			}
+		}
+	}
+	for _, e := range lists.Pointers(elections) {
+		if e.Elected != nil {
+			times = append(times, measure.Gap{From: smr.Time(*e.Elected), To: recovered(e)})
+		}
+	}
+	return outage.Outermost(times)
+}
+
 // planned reports whether a gap is the pause of a transfer, a handover or a named command, and of no fault. Such a
 // gap does not count towards the unavailability of an earlier fault.
 func (m *impact) planned(g measure.Gap) bool {
-	for i, op := range m.run.Operations {
-		if op.At == nil || smr.Time(*op.At)-g.From > m.ordinary || g.To <= smr.Time(*op.At) {
+	for _, i := range m.started.Overlapping(g.From, g.To) {
+		op := &m.run.Operations[i]
+		if smr.Time(*op.At)-g.From > m.ordinary {
 			continue
 		}
 		movesLeader := op.IsTransfer() || op.Action == fault.Drain.String() || op.Restart != nil
 		mayPause := movesLeader || op.Command != ""
 		if own, _ := m.handedOver(i, g); own || mayPause && g.From < smr.Time(*op.Until) {
-			since := min(int64(g.From-m.ordinary), *op.At)
-			return !slices.ContainsFunc(m.run.Faults, func(f result.Fault) bool { return f.Skipped == "" && since <= f.At && f.At < int64(g.To) })
+			since := min(g.From-m.ordinary, smr.Time(*op.At))
+			return firstFrom(m.faults, since) >= g.To
 		}
 	}
 	return false
@@ -70,10 +131,8 @@ func (m *impact) planned(g measure.Gap) bool {
 // handedOver reports whether a gap ends with the first acknowledgement after a handover by operation i,
 // or by another operation. Distant clients may see that gap only after the next operation has started.
 func (m *impact) handedOver(i int, g measure.Gap) (own, other bool) {
-	for _, e := range m.handovers {
-		if at := smr.Time(recovered(e)); g.From < at && at <= g.To {
-			own, other = own || *e.Operation == i, other || *e.Operation != i
-		}
+	for _, e := range m.handovers.Overlapping(g.From, g.To) {
+		own, other = own || *e.Operation == i, other || *e.Operation != i
 	}
 	return own, other
 }
@@ -81,7 +140,7 @@ func (m *impact) handedOver(i int, g measure.Gap) (own, other bool) {
 // measure fills in operation i. The earlier operations must have been measured.
 func (m *impact) measure(i int) {
 	op := &m.run.Operations[i]
-	from, end, next := smr.Time(*op.At), m.end(i), m.next(i)
+	from, end, next := smr.Time(*op.At), m.ends[i], m.next(i)
 	if len(op.Changes) > 0 || op.Restart != nil || op.Command != "" {
 		end = m.extend(i, end, next)
 	}
@@ -103,18 +162,6 @@ func (m *impact) measure(i int) {
 		}
 	}
 	op.Pause, op.PauseAtLeast = new(int64(pause)), op.PauseAtLeast || op.Status == result.OperationUnfinished
-}
-
-// end returns when operation i ended. If it moved the leadership, that is no earlier than the first
-// acknowledgement from the new leader.
-func (m *impact) end(i int) smr.Time {
-	end := *m.run.Operations[i].Until
-	for _, e := range m.handovers {
-		if *e.Operation == i {
-			end = max(end, recovered(e))
-		}
-	}
-	return smr.Time(end)
 }
 
 // extend moves the end of membership change or restart i into an outage that the first commands after it meet. A
@@ -139,26 +186,15 @@ func (m *impact) extend(i int, end, next smr.Time) smr.Time {
 }
 
 // recovered returns when clients were served again after an election, or when observation ended.
-func recovered(e *result.Election) int64 {
-	return *cmp.Or(e.FirstCommit, e.Until)
+func recovered(e *result.Election) smr.Time {
+	return smr.Time(*cmp.Or(e.FirstCommit, e.Until))
 }
 
 // next returns the start of the first operation or fault after operation i, or Never. It ignores
 // operations that were refused without any effect.
 func (m *impact) next(i int) smr.Time {
-	ops, next := m.run.Operations, smr.Never
-	for _, op := range ops[i+1:] {
-		if op.At != nil && (op.Status != result.OperationRefused || len(op.Changes) > 0) {
-			next = smr.Time(*op.At)
-			break
-		}
-	}
-	for _, f := range m.run.Faults {
-		if f.Skipped == "" && f.At >= *ops[i].Until && f.At > *ops[i].At {
-			next = min(next, smr.Time(f.At))
-		}
-	}
-	return next
+	op := &m.run.Operations[i]
+	return min(m.following[i], firstFrom(m.faults, smr.Time(max(*op.Until, *op.At+1))))
 }
 
 // share returns the length of the part of a gap that counts for operation i, whose effects can be seen
@@ -183,23 +219,9 @@ func (m *impact) share(i int, g measure.Gap, to, next smr.Time) smr.Time {
 // few commands for a p99, the operation shares the window of the previous one.
 func (m *impact) before(i int) *result.Window {
 	at, from := *m.run.Operations[i].At, int64(0)
-	disturbedAt := func(t int64) {
-		if t < at {
-			from = max(from, t)
-		}
-	}
-	for _, f := range m.run.Faults {
-		if f.Skipped == "" {
-			disturbedAt(f.At)
-			if f.Until != nil {
-				disturbedAt(*f.Until)
-			}
-		}
-	}
-	for k := range m.run.Elections {
-		if e := &m.run.Elections[k]; e.Elected != nil && *e.Elected < at {
-			from = max(from, min(recovered(e), at))
-		}
+	begun := sort.Search(len(m.settling), func(k int) bool { return int64(m.settling[k].From) >= at })
+	if begun > 0 {
+		from = max(from, min(int64(m.settling[begun-1].To), at))
 	}
 	var previous *result.Window
 	if i > 0 && m.run.Operations[i-1].During != nil {

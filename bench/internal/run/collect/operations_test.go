@@ -12,6 +12,7 @@ func TestGapDuringACommandIsNotThatOfAnEarlierFault(t *testing.T) {
 	m := impact{ordinary: 10, run: &result.Run{
 		Operations: []result.Operation{switchover}, Faults: []result.Fault{{At: 100}, {At: 1400}},
 	}}
+	m.arrange()
 	for name, c := range map[string]struct {
 		gap  measure.Gap
 		want bool

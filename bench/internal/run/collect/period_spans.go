@@ -127,7 +127,7 @@ func (r *Run) spans(operations []result.Operation, committing clientSet, times *
 	outages := outage.Dividing(r.outagesOf(committing), r.gaps[committing], scheduled, outage.Shortest(r.Config))
 	for _, g := range lists.Pointers(outages) {
 		// An operation can end 1 ns into the next gap; see [impact.extend]. That instant must not become a span.
-		if slices.Contains(scheduled, g.To+1) {
+		if _, found := slices.BinarySearch(scheduled, g.To+1); found {
 			g.To++
 		}
 	}

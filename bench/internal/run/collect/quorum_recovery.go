@@ -33,12 +33,13 @@ func (r *Run) addQuorumRecoveries(records []result.Fault, stalls *measure.Outage
 // fault began in them.
 func (r *Run) markLostQuorums(gaps []result.Gap) {
 	faults := lists.Map(r.injected(), func(f *inject.Applied) smr.Time { return smr.Time(f.Record.At) })
+	hadCommand := r.hadCommand()
 	for _, g := range lists.Pointers(gaps) {
 		from, until := smr.Time(g.From), min(smr.Time(g.Until), r.To-r.From)
 		if !g.Kind.Interrupts() || from >= until {
 			continue
 		}
-		if !g.AtLeast && r.hadCommand() && !r.hasQuorum(until) { // An operator's command can make do without a majority.
+		if !g.AtLeast && hadCommand && !r.hasQuorum(until) { // An operator's command can make do without a majority.
 			continue
 		}
 		times := append([]smr.Time{from, (from + until) / 2}, faults[passed(faults, from):passed(faults, until-1)]...)
@@ -58,9 +59,10 @@ func (r *Run) hasQuorum(at smr.Time) bool { return r.hubAt(at, true) != smr.None
 
 // keepsQuorum returns the time of the first fault between from and to that leaves no quorum, or to if there is none.
 func (r *Run) keepsQuorum(from, to smr.Time) smr.Time {
-	for _, f := range r.Faults {
-		if at := smr.Time(f.Record.At); from < at && at < to && !r.hasQuorum(at) {
-			to = at
+	starts := r.events().starts
+	for _, at := range starts[passed(starts, from):] {
+		if at >= to || !r.hasQuorum(at) {
+			return min(at, to)
 		}
 	}
 	return to

@@ -27,12 +27,13 @@ func (r *Run) backoffAfter(f *inject.Applied) smr.Time {
 // backoffWarning explains the first gap that outlasted a cut by more than an election, or returns "".
 func (r *Run) backoffWarning(run *result.Run) string {
 	election := smr.Time(r.Config.ElectionMax + 3*r.Config.Trip()) // The trips are the pre-vote, the vote and a commit.
+	gaps := outage.Index(run.Gaps)
 	for _, f := range r.injected() {
 		backoff := r.backoffAfter(f)
 		if backoff == 0 {
 			continue
 		}
-		for _, gap := range run.Gaps {
+		for _, gap := range gaps.Overlapping(int64(f.Until), int64(f.Until+backoff)) {
 			from, until := max(smr.Time(gap.From), f.Until), smr.Time(gap.Until)
 			if !gap.IsLocal() && from < f.Until+backoff && until-from > election {
 				return fmt.Sprintf("clients were still waiting %v after the %s fault ended: TCP retries at doubling intervals, "+

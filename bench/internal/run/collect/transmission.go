@@ -6,7 +6,6 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/fault"
-	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -157,15 +156,11 @@ func (r *Run) routeBefore(e *result.Election) (route, bool) {
 		return p, false
 	}
 	// Without pre-vote, a slow link to a single follower is enough to replace the leader.
-	for _, a := range r.Faults {
-		if f := a.Action.Fault; !r.Config.PreVote && e.Detected != nil && inForce(a, *e.Detected) {
-			p = p.slowedBy(f)
+	if !r.Config.PreVote && e.Detected != nil {
+		at := smr.Time(*e.Detected)
+		for _, f := range r.events().inForce.Overlapping(at-1, at+1) {
+			p = p.slowedBy(f.Action.Fault)
 		}
 	}
 	return p, true
-}
-
-// inForce reports whether a fault was in force at a time in the measured period.
-func inForce(a *inject.Applied, at int64) bool {
-	return a.Record.Skipped == "" && a.Record.At <= at && smr.Time(at) <= a.Until
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/intervals"
 )
 
 // Options describe the run whose samples are analyzed.
@@ -59,6 +60,7 @@ type Analysis struct {
 	options    Options
 	resolution smr.Time
 	allowance  smr.Time
+	restarts   intervals.Index[Change, smr.Time]
 
 	frontier curve // the most that any replica had applied
 	quorum   curve // the most that a replication quorum had applied
@@ -74,6 +76,7 @@ type Analysis struct {
 // Analyze computes the condition of the replicas in each sample of l, which must have at least one.
 func Analyze(l *Log, o Options) *Analysis {
 	a := &Analysis{log: l, options: o, states: make([]state, len(l.statuses))}
+	a.restarts = intervals.New(o.Restarts, func(c Change) (from, to smr.Time) { return c.At, c.At + 1 })
 	a.drawCurves()
 	a.comparable = a.comparableSamples()
 	a.hindrances = slices.Repeat([]hindrance{{-smr.Never, -smr.Never}}, l.nodes)

@@ -84,8 +84,8 @@ func (a *Analysis) recoveryAt(node, k int, healings map[int]smr.Time) (cause res
 
 // restartTime returns when the restart began that sample k is the first to show.
 func (a *Analysis) restartTime(node, k int) smr.Time {
-	for _, restart := range a.options.Restarts {
-		if restart.Nodes.Has(node) && a.log.times[k-1] <= restart.At && restart.At <= a.log.times[k] {
+	for _, restart := range a.restarts.Overlapping(a.log.times[k-1], a.log.times[k]+1) {
+		if restart.Nodes.Has(node) {
 			return restart.At
 		}
 	}

@@ -22,11 +22,22 @@ type electionTime struct {
 // electionTimes returns the time from each fault of r to the first leader that it is known to have brought in. Nobody
 // observes when a later leader under the same fault is lost.
 func electionTimes(r *result.Run) (times []electionTime) {
+	byFault := map[int]*result.Election{}
+	byCrash := map[int64]*result.Election{} // An older file does not name the fault of an election.
+	for _, e := range slices.Backward(lists.Pointers(r.Elections)) {
+		switch {
+		case e.Elected == nil:
+		case e.Fault != nil:
+			byFault[*e.Fault] = e
+		case e.Crash != nil:
+			byCrash[*e.Crash] = e
+		}
+	}
 	for i, f := range lists.Pointers(r.Faults) {
-		e := lists.Find(r.Elections, func(e result.Election) bool {
-			isOfOlderFile := e.Fault == nil && e.Crash != nil && *e.Crash == f.At && wasApplied(*f)
-			return e.Elected != nil && (isOfOlderFile || e.Fault != nil && *e.Fault == i)
-		})
+		e := byFault[i]
+		if unnamed := byCrash[f.At]; unnamed != nil && wasApplied(*f) && (e == nil || *unnamed.Elected < *e.Elected) {
+			e = unnamed
+		}
 		if l := f.NewLeader; e != nil {
 			times = append(times, electionTime{fault: f, took: *e.Elected - f.At})
 		} else if l != nil {
