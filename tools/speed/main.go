@@ -1,10 +1,11 @@
 // Command speed checks that the working tree has at least 95% of the fault-free live throughput of a revision, for
 // every built-in protocol and for many groups, in process and over TCP, and for the client of described servers. It also
-// compares the CPU time of four simulated commands.
+// compares the CPU time of four simulated commands, and checks how the cost of each feature grows with its size.
 //
 //	make speed                                   # against the release that the budget refers to
 //	make speed AGAINST=main SPEED='-only raft/tcp -budget 5m'
 //	make speed SPEED='-only cpu'                 # only the CPU times
+//	make speed SPEED='-only growth/fault -seed 7'
 //
 // For throughput, it uses the builds, the interleaved pairs and the statistics of consbench gate. Unlike the gate,
 // it ignores changes in simulated figures, and measures every protocol even after one has failed.
@@ -30,6 +31,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -47,9 +49,10 @@ func main() {
 	against := flag.String("against", "", "the git `revision` to compare with")
 	budget := flag.Duration("budget", 20*time.Minute, "time limit for all live runs")
 	only := flag.String("only", "", "measure only the workloads whose `name` contains this text, such as raft/tcp or cpu")
+	seed := flag.String("seed", time.Now().Format("20060102"), "the `seed` of the part growth; the default is the date")
 	flag.Parse()
 	if *against == "" || *budget <= 0 || flag.NArg() > 0 {
-		fmt.Fprintln(os.Stderr, "Usage: speed -against REVISION [-budget 20m] [-only raft/tcp]")
+		fmt.Fprintln(os.Stderr, "Usage: speed -against REVISION [-budget 20m] [-only raft/tcp] [-seed NUMBER]")
 		os.Exit(2)
 	}
 	selected, err := selectWorkloads(*only)
@@ -58,7 +61,12 @@ func main() {
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err = run(ctx, *against, selected, *budget)
+	if len(selected.live)+len(selected.simulated) > 0 {
+		err = run(ctx, *against, selected, *budget)
+	}
+	if len(selected.growth) > 0 && ctx.Err() == nil {
+		err = errors.Join(err, runGrowth(ctx, selected.growth, *seed))
+	}
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "speed:", err)
@@ -132,9 +140,11 @@ func workloads() []bench.Config {
 type selection struct {
 	live      []bench.Config
 	simulated []experiment
+	growth    []job
 }
 
-// selectWorkloads returns the workloads whose name, such as raft/tcp or cpu/gate, contains the text.
+// selectWorkloads returns the workloads whose name, such as raft/tcp or cpu/gate, contains the text. The names
+// of the part growth must begin with it instead, because they contain words such as cpu.
 func selectWorkloads(text string) (selection, error) {
 	var selected selection
 	var names []string
@@ -156,7 +166,9 @@ func selectWorkloads(text string) (selection, error) {
 			selected.simulated = append(selected.simulated, e)
 		}
 	}
-	if len(selected.live)+len(selected.simulated) == 0 {
+	names = append(names, growthPart)
+	selected.growth = lists.Filter(growthJobs(), func(j job) bool { return strings.HasPrefix(growthPart+"/"+j.name, text) })
+	if len(selected.live)+len(selected.simulated)+len(selected.growth) == 0 {
 		return selected, fmt.Errorf("-only %s selects no workload; use a part of one of %s", text, strings.Join(names, ", "))
 	}
 	return selected, nil
