@@ -196,8 +196,8 @@ var changes = []change{
 		what: "the client builds each payload in a new buffer",
 		pairs: `
 @@ bench/internal/node/client/send.go
--copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+id, seq), size))
-+w.payload = append([]byte(nil), w.Payloads.At(command.ID(g.firstSession+id, seq), size)...)
+-copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+c.session, c.seq), size))
++w.payload = append([]byte(nil), w.Payloads.At(command.ID(g.firstSession+c.session, c.seq), size)...)
 +copy(dst[command.HeaderSize:], w.payload)
 @@ bench/internal/node/client/client.go
  unwoken []bool

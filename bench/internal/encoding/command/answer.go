@@ -93,10 +93,15 @@ func AppendDone(dst []byte, from, session uint32, seq, result uint64) []byte {
 
 // ReadDone is a fast path of ReadAnswer. It reports false unless the status is Done.
 func ReadDone(src []byte) (from, session uint32, seq, result uint64, ok bool) {
-	_ = src[AnswerSize-1]
-	le := binary.LittleEndian
-	head := le.Uint64(src)
-	return uint32(head >> 40), uint32(head >> 8), le.Uint64(src[8:]), le.Uint64(src[16:]), Status(head) == Done
+	le, answer := binary.LittleEndian, (*[AnswerSize]byte)(src)
+	head := le.Uint64(answer[:])
+	return uint32(head >> 40), uint32(head >> 8), le.Uint64(answer[8:]), le.Uint64(answer[16:]), Status(head) == Done
+}
+
+// Origin returns a number that is equal for two responses to commands if they have the same status and replica.
+func Origin(src []byte) uint64 {
+	const sessionBits = (1<<32 - 1) << 8
+	return binary.LittleEndian.Uint64(src) &^ sessionBits
 }
 
 // Read is [ReadAnswer] in place, which is faster for Done and Value responses.

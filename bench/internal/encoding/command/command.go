@@ -106,12 +106,15 @@ func Put(dst []byte, c Command, n int) { PutHead(dst, c.Session, c.Seq, c.Key, c
 
 // PutHead is like Put, but takes the fields separately for speed (see [Plain]).
 func PutHead(dst []byte, session uint32, seq uint64, key uint32, op Op, n int) {
-	binary.LittleEndian.PutUint32(dst, session)
-	binary.LittleEndian.PutUint32(dst[4:], uint32(n))
-	binary.LittleEndian.PutUint64(dst[8:], seq)
-	binary.LittleEndian.PutUint32(dst[16:], key)
-	binary.LittleEndian.PutUint32(dst[20:], uint32(op))
-	clear(dst[HeaderSize+n:])
+	head := (*[HeaderSize]byte)(dst)
+	binary.LittleEndian.PutUint32(head[:], session)
+	binary.LittleEndian.PutUint32(head[4:], uint32(n))
+	binary.LittleEndian.PutUint64(head[8:], seq)
+	binary.LittleEndian.PutUint32(head[16:], key)
+	binary.LittleEndian.PutUint32(head[20:], uint32(op))
+	if n%8 != 0 {
+		clear(dst[HeaderSize+n:])
+	}
 }
 
 // PutExpect writes into the payload of a CompareAndSwap what it expects.
@@ -217,10 +220,8 @@ func (s *Seen) Has(seq uint64) bool {
 func (s *Seen) Add(seq uint64) bool {
 	if seq == s.Base { // the common case: in order
 		s.Base++
-		s.Bits >>= 1
-		if run := bits.TrailingZeros64(^s.Bits); run > 0 {
-			s.Base += uint64(run)
-			s.Bits >>= run
+		for s.Bits >>= 1; s.Bits&1 == 1; s.Bits >>= 1 {
+			s.Base++
 		}
 		return true
 	}

@@ -199,7 +199,7 @@ type Worker struct {
 	served   smr.Time // see Progress.Served; it never decreases
 	shortest smr.Time // the shortest response time so far, including the warm-up, or Never
 	held     uint16   // the replica whose box is locked, or 0; it is released before another group runs
-	batch    int      // the commands sent under that lock; at most maxHold
+	batch    int      // the commands sent under that lock; at most maxRun
 	ledger   Ledger
 	sums     *measure.IntervalSums
 	members  members
@@ -216,6 +216,8 @@ type Worker struct {
 	failures    failures
 	replicaGaps []ReplicaGaps // by route; see [Worker.newReplicaGaps]
 	moves       []Move
+
+	run runBuffers
 }
 
 // NewWorker returns a worker that waits for Control.Start.

@@ -92,7 +92,7 @@ func (w *Worker) dispatchDue(now, until smr.Time) (wake smr.Time) {
 	if runs && w.thinker != nil {
 		return w.dispatchAfterPauses(now)
 	}
-	for runs && w.hasFreeClient() {
+	for runs && w.freeClients() > 0 {
 		w.dispatch(now)
 	}
 	return start
@@ -120,9 +120,7 @@ func (w *Worker) runGroups(now, until smr.Time) (wake smr.Time) {
 			g.asked(false, w.open-before, since)
 		}
 		for g.queue.Len() > 0 && g.ready.len() > 0 {
-			a := g.queue.Pop()
-			w.queued--
-			w.openRequest(g, int(g.ready.take(w.Recent)), a.request, a.intended, now)
+			w.issueQueued(g, now)
 		}
 		if g.queue.Len() > 0 && w.Measured.Has(now) {
 			g.stats.FirstFull = cmp.Or(g.stats.FirstFull, now)
@@ -132,6 +130,17 @@ func (w *Worker) runGroups(now, until smr.Time) (wake smr.Time) {
 		w.agenda.Set(g.number, min(due, w.nextRetry(g, now)))
 	}
 	return min(wake, w.agenda.Next(now))
+}
+
+// issueQueued sends the next run of the requests that wait at g.
+func (w *Worker) issueQueued(g *group, now smr.Time) {
+	due := w.run.due[:min(g.queue.Len(), g.runLimit())]
+	for k := range due {
+		a := g.queue.Pop()
+		w.run.requests[k], due[k] = a.request, a.intended
+	}
+	w.queued -= len(due)
+	w.issue(g, due, now)
 }
 
 // groupAnswers passes responses to their groups, and reports whether any command was acknowledged for the

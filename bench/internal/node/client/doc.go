@@ -23,6 +23,12 @@
 // Each worker returns a [Record] of what happened to its commands. The correctness checks
 // compare it with the session tables of the replicas.
 //
+// # Runs
+//
+// New commands (open.go, send.go) and their responses (done.go) are processed in runs of up to 64. A run needs one
+// reservation in a replica's queue and one update of the open commands. Each step is a short loop over the run, and
+// the steps for keys, sizes and traces are skipped as a whole. A single command or a retry is a run of one.
+//
 // # Routing
 //
 // Routing decides only where clients start, and which replica is the next one:

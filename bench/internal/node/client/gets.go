@@ -24,34 +24,6 @@ type WrongValues struct {
 	Version uint64
 }
 
-// openGet creates and sends a Get of session i.
-func (w *Worker) openGet(g *group, i int, r request, intended, now smr.Time) {
-	row := g.own + i
-	s := &g.sessions[row]
-	n := row*w.Inflight + int(s.at)
-	seq := s.next
-	s.advance(w.Inflight)
-	o := &g.slots[n]
-	o.reset(intended, w.Measured.Has(intended))
-	o.key = r.key
-	o.op = command.Get
-	o.modifies = r.modifies
-	if w.Trace != nil {
-		w.traceAssigned(g, intended, now, w.id(g, i), seq, true)
-	}
-	w.open++
-	w.openGets++
-	g.routes[s.route].opened(now)
-	if o.measured {
-		w.ledger.Issued++
-	}
-	g.sessions[i].listed = false
-	w.shareWindow(g, i)
-	if !w.sendGet(g, row, n, seq, now) {
-		w.enqueue(g, n)
-	}
-}
-
 // shareWindow leaves the writes of session i the part of the window that its Gets do not occupy.
 func (w *Worker) shareWindow(g *group, i int) {
 	gets := &g.sessions[g.own+i]
@@ -75,51 +47,18 @@ func (w *Worker) row(id uint32) int {
 	return int(id) / w.Workers
 }
 
-// sendGet is [Worker.send] for a Get.
-func (w *Worker) sendGet(g *group, row, n int, seq uint64, now smr.Time) bool {
-	to := g.routes[g.sessions[row].route].to
-	o := &g.slots[n]
-	if to == 0 || !w.putGet(g, to, w.id(g, row), seq, o.key) {
-		return false
-	}
-	if w.Trace != nil {
-		w.traceGet(g, Sent, now, w.id(g, row), seq, to)
-	}
-	if o.first == smr.Never {
-		o.first = now
-		w.handed++
-		w.called(g, n, w.id(g, row), seq)
-	} else if o.measured {
-		w.ledger.Retried++
-	}
-	o.sentTo(to, now)
-	return true
-}
-
-// putGet writes a Get to a replica's queue. It reports false if the queue has no room.
-func (w *Worker) putGet(g *group, to uint16, session uint32, seq uint64, key uint32) bool {
-	dst := w.hold(g, to).Reserve(command.Size(0))
-	if dst == nil {
-		return false
-	}
-	command.PutHead(dst, session, g.tagged(seq), w.Groups.LocalKey(key), command.Get, 0)
-	g.touched[to-1] = true
-	return true
-}
-
-// getOf returns the row of the session to which a response to a Get belongs, and the slot of that
-// Get. The slot is nil if the Get is not in flight, and the row is too if the worker sends no Gets
-// for that session.
-func (w *Worker) getOf(g *group, a *command.Answer) (*session, *slot) {
+// getOf returns the row of the session to which a response to a Get belongs, and the number of that Get's slot.
+// The number is noSlot if the Get is not in flight, and the row is nil if the worker sends no Gets for that session.
+func (w *Worker) getOf(g *group, a *command.Answer) (s *session, n int) {
 	row := g.own + w.row(a.Session)
 	if row >= len(g.sessions) {
-		return nil, nil
+		return nil, noSlot
 	}
-	s := &g.sessions[row]
-	if a.Seq >= s.next || s.acked.Has(a.Seq) {
-		return s, nil
+	s = &g.sessions[row]
+	if !s.isOpen(a.Seq) {
+		return s, noSlot
 	}
-	return s, &g.slots[row*w.Inflight+int(a.Seq%uint64(w.Inflight))]
+	return s, s.slotOf(row, a.Seq, w.Inflight)
 }
 
 // value processes a Value response and reports whether it was the first one for its Get.
@@ -128,17 +67,18 @@ func (w *Worker) value(g *group, now smr.Time, a *command.Answer, value []byte) 
 	if w.Trace != nil {
 		w.traceGet(g, Answered, now, a.Session, a.Seq, from)
 	}
-	s, o := w.getOf(g, a)
-	if o == nil {
+	s, n := w.getOf(g, a)
+	if n == noSlot {
 		w.ledger.Superfluous++
 		if s != nil {
 			w.repeatedAnswer(g, now, &g.routes[s.route], from, trial{command.ID(a.Session, a.Seq), true})
 		}
 		return false
 	}
+	o := &g.slots[n]
 	w.verify(g, now, a, o.key, value)
 	rt := &g.routes[s.route]
-	rt.sampleResponse(now, from, o)
+	rt.sampleResponses(now, from, o, 1)
 	if !w.streak.get || !w.streak.continues(rt, from, o) {
 		w.beginStreak(g, now, from, rt, o)
 		w.streak.get = true
@@ -207,10 +147,11 @@ func (w *Worker) refusedGet(g *group, now smr.Time, a *command.Answer) {
 	if w.Trace != nil {
 		w.traceGet(g, Refused, now, a.Session, a.Seq, from)
 	}
-	s, o := w.getOf(g, a)
-	if o == nil {
+	s, n := w.getOf(g, a)
+	if n == noSlot {
 		return
 	}
+	o := &g.slots[n]
 	if o.attempted == from {
 		o.outcome = rejected
 	}
@@ -221,7 +162,7 @@ func (w *Worker) refusedGet(g *group, now smr.Time, a *command.Answer) {
 	w.count(g, now)
 	if o.to == from {
 		o.state = refused
-		w.enqueue(g, (g.own+w.row(a.Session))*w.Inflight+int(a.Seq%uint64(w.Inflight)))
+		w.enqueue(g, n)
 	}
 	w.refusedBy(g, now, rt, from, uint16(a.Node))
 }

@@ -84,7 +84,7 @@ func (w *Worker) retry(g *group, now smr.Time) {
 		w.scan(g, now)
 	}
 	for i := range g.routes {
-		w.resend(g, &g.routes[i].unsent, now)
+		w.resend(g, &g.routes[i], now)
 	}
 }
 

@@ -121,11 +121,17 @@ func NewLazyHistory(o *Options, limit int) *History {
 // NewStreamedHistory returns a history that passes its operations to s, which all workers share.
 func NewStreamedHistory(s *consistency.Stream) *History { return &History{stream: s} }
 
-// called notes that the command in slot n, number seq of a session, was sent for the first time.
-func (w *Worker) called(g *group, n int, session uint32, seq uint64) {
-	if w.History != nil && w.History.stream != nil {
-		o := g.unanswered(n, session, seq)
-		w.History.stream.Call(o.Checked(0))
+// called notes the commands of a run that are about to get their first attempt.
+func (w *Worker) called(g *group, now smr.Time, run []outgoing) {
+	if w.History == nil || w.History.stream == nil {
+		return
+	}
+	for _, c := range run {
+		if c.slot.first == smr.Never && c.slot.key != 0 {
+			o := g.unanswered(c.slot, c.session, c.seq)
+			o.Call = now
+			w.History.stream.Call(o.Checked(0))
+		}
 	}
 }
 

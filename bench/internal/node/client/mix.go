@@ -86,8 +86,8 @@ func (w *Worker) draw(i int) request {
 	return request{key: m.first + uint32(key)*m.stride, get: reads || modifies, modifies: modifies}
 }
 
-// openMixed creates and sends the next request of session i in a key-value workload.
-func (w *Worker) openMixed(g *group, i int, intended, now smr.Time) {
+// drawMixed returns the next request of session i in a key-value workload, which is not due before intended.
+func (w *Worker) drawMixed(g *group, i int, intended smr.Time) (r request, due smr.Time) {
 	s := &g.sessions[i]
 	if w.Rate == 0 {
 		number := s.next
@@ -96,14 +96,14 @@ func (w *Worker) openMixed(g *group, i int, intended, now smr.Time) {
 		}
 		intended = max(intended, *w.freed(i, number))
 	}
-	r := w.draw(i)
+	r = w.draw(i)
 	if w.kinds != nil {
 		w.issuedKind(w.kinds.of(r.get), intended)
 	}
 	if w.conflicts != nil {
 		w.useKey(g, i, r)
 	}
-	w.openRequest(g, i, r, intended, now)
+	return r, intended
 }
 
 // freed returns the element of mixer.freed for a request of session i.
@@ -137,6 +137,15 @@ func (w *Worker) mixedAnswers(g *group, now smr.Time, data []byte) bool {
 	var read, written bool
 	var a command.Answer
 	for n := command.AnswerLen(data); n > 0; n = command.AnswerLen(data) {
+		if status := command.Status(data[0]); status == command.Done || status == command.Unknown {
+			if w.streak.get {
+				w.count(g, now)
+			}
+			var acknowledged bool
+			data, acknowledged = w.done(g, now, data)
+			written = written || acknowledged
+			continue
+		}
 		a.Read(data)
 		switch a.Status {
 		case command.Value:
@@ -145,10 +154,6 @@ func (w *Worker) mixedAnswers(g *group, now smr.Time, data []byte) bool {
 			}
 		case command.Refused:
 			w.refusedGet(g, now, &a)
-		case command.Done, command.Unknown:
-			if w.written(g, now, &a) {
-				written = true
-			}
 		default:
 			w.notice(g, now, &a, data)
 		}
@@ -165,21 +170,11 @@ func (w *Worker) mixedAnswers(g *group, now smr.Time, data []byte) bool {
 	return read || written
 }
 
-// written is [Worker.done] for a write of a key-value workload.
-func (w *Worker) written(g *group, now smr.Time, a *command.Answer) bool {
-	if w.streak.get {
-		w.count(g, now)
-	}
-	i := w.row(a.Session)
-	if i >= g.own {
-		return w.done(g, now, uint16(a.From), a.Session, a.Seq, a.Result, a.Status == command.Done)
-	}
-	before := w.passed(g, i)
-	open := w.open
-	first := w.done(g, now, uint16(a.From), a.Session, a.Seq, a.Result, a.Status == command.Done)
-	w.slid(g, i, before, now)
-	if w.open < open && w.Mix.Writes == workload.Insert {
+// written records the end of a write of session i, whose oldest open write was base until then.
+func (w *Worker) written(g *group, i int, base uint64, now smr.Time) {
+	places := g.sessions[i].acked.Base - base
+	w.slid(g, i, w.passed(g, i)-places, now)
+	if w.Mix.Writes == workload.Insert {
 		w.mixer.inserts.completed.Add(1)
 	}
-	return first
 }

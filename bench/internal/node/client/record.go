@@ -107,13 +107,12 @@ func (w *Worker) openOperations(g *group) {
 			continue
 		}
 		i := n / w.Inflight
-		w.History.addOpen(g.unanswered(n, w.id(g, i), w.seq(&g.sessions[i], n)))
+		w.History.addOpen(g.unanswered(&g.slots[n], w.id(g, i), w.seq(&g.sessions[i], n)))
 	}
 }
 
-// unanswered is the command in slot n, number seq of a session, as its client saw it.
-func (g *group) unanswered(n int, session uint32, seq uint64) Operation {
-	o := &g.slots[n]
+// unanswered is the command in o, number seq of a session, as its client saw it.
+func (g *group) unanswered(o *slot, session uint32, seq uint64) Operation {
 	return g.unique(Operation{
 		Session: session, Key: o.key, ID: command.ID(session, seq), Op: o.op,
 		Expect: o.expect, Call: o.first, Return: smr.Never,

@@ -70,13 +70,20 @@ func (w *Worker) acknowledged(g *group, now smr.Time, rt *route, by uint16, o *s
 	}
 }
 
-// sampleResponse updates the mean response time of the route's current replica. If the command waits for
-// another one, the response answers a probe or an earlier attempt, and o.last is not when that was sent.
+// sampleResponses updates the mean response time of the route's current replica with n responses like that to the
+// command in o. Each one moves the mean by an eighth of its distance. If the command waits for
+// another replica, the response answers a probe or an earlier attempt, and o.last is not when that was sent.
 // Counting the whole wait for a lost attempt would lengthen the timeouts, and with them the next wait.
-func (rt *route) sampleResponse(now smr.Time, from uint16, o *slot) {
-	if from == o.to && from == rt.to {
-		rt.meanResponse += (now - o.last - rt.meanResponse) / 8
+func (rt *route) sampleResponses(now smr.Time, from uint16, o *slot, n int) {
+	if from != o.to || from != rt.to {
+		return
 	}
+	sample := now - o.last
+	distance := rt.meanResponse - sample
+	for range n {
+		distance -= distance / 8
+	}
+	rt.meanResponse = sample + distance
 }
 
 // scan handles all timeouts.
@@ -219,15 +226,12 @@ func (w *Worker) probeIdle(g *group, now smr.Time, rt *route) {
 // other commands are no longer queued there.
 func (w *Worker) probe(g *group, now smr.Time, rt *route, replica uint16) {
 	n := w.latest(g, rt)
-	current := rt.to
 	o := &g.slots[n]
 	before := *o
 	rt.probed.Add(int(replica) - 1)
 	rt.idle.Remove(int(replica) - 1)
-	rt.to = replica
-	w.sendSlot(g, n, now)
-	rt.to = current
-	if replica == current {
+	w.sendSlot(g, replica, n, now)
+	if replica == rt.to {
 		o.repeated = false
 	} else if before.state == sent || before.state == deferred {
 		o.to, o.last, o.state = before.to, before.last, before.state // The command still waits for that attempt.

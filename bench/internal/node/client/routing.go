@@ -38,12 +38,12 @@ type route struct {
 	nearest *nearest // nil unless the route prefers the nearest replica; see also [Worker.proposerRoute]
 }
 
-// opened counts a new command.
-func (rt *route) opened(now smr.Time) {
-	rt.open++
-	if rt.open == 1 {
+// opened counts n new commands.
+func (rt *route) opened(n int, now smr.Time) {
+	if rt.open == 0 {
 		rt.heard = now // The timeout starts with the first request.
 	}
+	rt.open += n
 }
 
 // searching reports whether the route is looking for a replica that works.
@@ -219,11 +219,12 @@ func (w *Worker) tryOthers(g *group, now smr.Time, rt *route, session uint32, se
 	}
 	current := slices.Index(n.order, rt.to)
 	n.triedAt = now
+	run := []outgoing{{slot: o, session: session, seq: seq}}
 	n.trial = trial{command.ID(session, seq), o.op == command.Get}
 	for i, replica := range n.order {
 		unknown := i != current && now-rt.retries.replicas[replica].heard >= w.RetryAfter
 		if i < current || (slow && unknown) {
-			w.putCopy(g, replica, session, seq, o)
+			w.put(g, replica, run)
 		}
 	}
 }

@@ -26,74 +26,95 @@ func (w *Worker) enqueue(g *group, n int) {
 	}
 }
 
-// send hands the command in slot n, number seq of own session i, to its route's replica. It
-// reports false if none is known or has no room.
-func (w *Worker) send(g *group, i, n int, seq uint64, now smr.Time) bool {
-	rt := &g.routes[g.sessions[i].route]
-	if rt.to == 0 {
+// outgoing is a command or a Get in a run that is about to be sent.
+type outgoing struct {
+	slot    *slot
+	seq     uint64
+	session uint32 // its number among those of all workers in the group
+	size    uint32 // of the payload, in bytes; see [Worker.setSizes]
+}
+
+// send hands a run of commands to a replica, and records the attempts. It sends none of them and reports false if
+// the replica is 0, or if it has no room for all.
+func (w *Worker) send(g *group, to uint16, run []outgoing, now smr.Time) bool {
+	if to == 0 || !w.put(g, to, run) {
 		return false
 	}
-	o := &g.slots[n]
-	id := uint32(i*w.Workers + w.Worker)
-	size := w.SizeOf(command.ID(g.firstSession+id, seq))
-	dst := w.hold(g, rt.to).Reserve(command.Size(size))
-	if dst == nil {
-		return false
-	}
-	// This repeats a part of [Worker.putCopy], because a shared function would be too large to be inlined.
-	command.PutHead(dst, id, g.tagged(seq), w.Groups.LocalKey(o.key), o.op, size)
-	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+id, seq), size))
-	if o.op == command.CompareAndSwap {
-		command.PutExpect(dst, o.expect)
-	}
-	g.touched[rt.to-1] = true
 	if w.Trace != nil {
-		w.trace(g, Sent, now, id, seq, rt.to)
+		w.traceSent(g, now, run, to)
 	}
-	if o.first == smr.Never {
-		o.first = now
-		w.handed++
-		if o.key != 0 {
-			w.called(g, n, id, seq)
+	if w.Keys > 0 {
+		w.called(g, now, run)
+	}
+	handed := 0
+	for k := range run {
+		o := run[k].slot
+		if o.first == smr.Never {
+			o.first = now
+			handed++
+		} else if o.measured {
+			w.ledger.Retried++
 		}
-	} else if o.measured {
-		w.ledger.Retried++
+		o.sentTo(to, now)
 	}
-	o.sentTo(rt.to, now)
+	w.handed += handed
 	return true
 }
 
-// putCopy writes another copy of the command or Get in o to a replica's queue, and changes nothing
-// else. It reports false if the queue has no room.
-func (w *Worker) putCopy(g *group, to uint16, session uint32, seq uint64, o *slot) bool {
-	if o.op == command.Get {
-		return w.putGet(g, to, session, seq, o.key)
+// put writes a run of commands to a replica's queue with one reservation, and changes no other state. It reports
+// false if the queue has no room for all of them.
+func (w *Worker) put(g *group, to uint16, run []outgoing) bool {
+	size := w.Size
+	bytes := len(run) * command.Size(size)
+	sizesVary := w.Sizes != nil || w.kinds != nil
+	if sizesVary {
+		bytes = w.setSizes(g, run)
 	}
-	size := w.SizeOf(command.ID(g.firstSession+session, seq))
-	dst := w.hold(g, to).Reserve(command.Size(size))
-	if dst == nil {
+	reserved := w.hold(g, to, len(run)).Reserve(bytes)
+	if reserved == nil {
 		return false
 	}
-	command.PutHead(dst, session, g.tagged(seq), w.Groups.LocalKey(o.key), o.op, size)
-	copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+session, seq), size))
-	if o.op == command.CompareAndSwap {
-		command.PutExpect(dst, o.expect)
+	start := 0
+	for k := range run {
+		c := &run[k]
+		if sizesVary {
+			size = int(c.size)
+		}
+		end := start + command.Size(size)
+		dst := reserved[start:end:end]
+		start = end
+		command.PutHead(dst, c.session, g.tagged(c.seq), w.Groups.LocalKey(c.slot.key), c.slot.op, size)
+		copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+c.session, c.seq), size))
+		if c.slot.op == command.CompareAndSwap {
+			command.PutExpect(dst, c.slot.expect)
+		}
 	}
 	g.touched[to-1] = true
 	return true
 }
 
-// maxHold is how many commands are written under one lock of a replica's box.
-const maxHold = 64
+// setSizes sets the payload size of each command of a run, and returns the encoded size of the run in bytes.
+func (w *Worker) setSizes(g *group, run []outgoing) (bytes int) {
+	for k := range run {
+		c := &run[k]
+		size := w.SizeOf(command.ID(g.firstSession+c.session, c.seq))
+		if c.slot.op == command.Get {
+			size = 0
+		}
+		c.size = uint32(size)
+		bytes += command.Size(size)
+	}
+	return bytes
+}
 
-// hold locks the box of a replica, if it is not locked already.
-func (w *Worker) hold(g *group, to uint16) *mailbox.Box {
-	if w.held != to || w.batch == maxHold {
+// hold locks the box of a replica for a number of commands, if it is not locked already.
+func (w *Worker) hold(g *group, to uint16, commands int) *mailbox.Box {
+	if w.held != to || w.batch+commands > maxRun {
 		w.release(g)
 		g.replicas[to-1].Box.Begin()
 		w.held = to
 	}
-	w.batch++
+	w.batch += commands
 	return g.replicas[to-1].Box
 }
 
@@ -115,22 +136,20 @@ func (w *Worker) seq(s *session, n int) uint64 {
 }
 
 // sendSlot is [Worker.send] for the command or Get in slot n.
-func (w *Worker) sendSlot(g *group, n int, now smr.Time) bool {
+func (w *Worker) sendSlot(g *group, to uint16, n int, now smr.Time) bool {
 	row := n / w.Inflight
-	seq := w.seq(&g.sessions[row], n)
-	if g.slots[n].op == command.Get {
-		return w.sendGet(g, row, n, seq, now)
-	}
-	return w.send(g, row, n, seq, now)
+	run := []outgoing{{slot: &g.slots[n], session: w.id(g, row), seq: w.seq(&g.sessions[row], n)}}
+	return w.send(g, to, run, now)
 }
 
 // resend sends the commands in a route's queue, as long as its replica has room for them.
-func (w *Worker) resend(g *group, unsent *ring, now smr.Time) {
+func (w *Worker) resend(g *group, rt *route, now smr.Time) {
+	unsent := &rt.unsent
 	for range unsent.len() {
 		n := int(unsent.peek())
 		o := &g.slots[n]
 		if o.state == waiting || o.state == refused {
-			if !w.sendSlot(g, n, now) {
+			if !w.sendSlot(g, rt.to, n, now) {
 				return
 			}
 		}

@@ -20,6 +20,24 @@ type session struct {
 // hasRoom reports whether s may send another command.
 func (s *session) hasRoom() bool { return s.next-s.acked.Base < uint64(s.window) }
 
+// isOpen reports whether command seq of s has been created, and neither acknowledged nor abandoned.
+func (s *session) isOpen(seq uint64) bool {
+	offset := seq - s.acked.Base // It wraps around for earlier commands.
+	return offset < s.next-s.acked.Base && s.acked.Bits>>(offset%command.WindowSize)&1 == 0
+}
+
+// noSlot stands for the slot of a command that is not open.
+const noSlot = -1
+
+// slotOf returns the number of the slot of the open command seq. s is the given row of group.sessions.
+func (s *session) slotOf(row int, seq uint64, inflight int) int {
+	at := int(s.at) - int(s.next-seq) // An open command is at most inflight behind the next.
+	if at < 0 {
+		at += inflight
+	}
+	return row*inflight + at
+}
+
 // advance moves on to the next command number and its slot.
 func (s *session) advance(inflight int) {
 	s.next++
@@ -69,18 +87,21 @@ type slot struct {
 	modifies  bool  // it is the Get of a read-modify-write
 }
 
-// reset prepares a free slot for a new command. The caller sets the key and the operation.
-func (o *slot) reset(intended smr.Time, measured bool) {
+// reset prepares a free slot for a new command. The caller sets the key, the operation and measured.
+func (o *slot) reset(intended smr.Time) {
 	// Assign field by field, because a composite literal would be built separately and copied.
 	o.intended = intended
 	o.first = smr.Never
 	o.last = 0
 	o.to = 0
 	o.state = waiting
-	o.measured = measured
+	o.measured = false
 	o.doublings = 0
 	o.repeated = false
 }
+
+// sentOnceAt reports whether the only attempt of the command was made at the given time.
+func (o *slot) sentOnceAt(at smr.Time) bool { return o.first == at && o.last == at && !o.repeated }
 
 // sentTo records an attempt.
 func (o *slot) sentTo(replica uint16, now smr.Time) {

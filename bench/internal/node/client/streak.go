@@ -22,12 +22,11 @@ type streak struct {
 
 // continues reports whether a replica's response to the command in o belongs to the streak.
 func (r *streak) continues(rt *route, from uint16, o *slot) bool {
-	if r.route != rt || r.from != from || r.measured != o.measured {
-		return false
-	}
-	// The command must have been sent only once, together with the others.
-	return o.first == r.first && o.last == r.first && !o.repeated
+	return r.route == rt && r.from == from && r.admits(o)
 }
+
+// admits reports whether the command in o was sent only once, together with those of the streak.
+func (r *streak) admits(o *slot) bool { return o.sentOnceAt(r.first) && o.measured == r.measured }
 
 // add adds the response to a command that was due at intended.
 func (r *streak) add(intended smr.Time) {
@@ -51,7 +50,7 @@ func (w *Worker) beginStreak(g *group, now smr.Time, from uint16, rt *route, o *
 	r.measured = o.measured
 	r.get = false
 	rt.answered = true
-	if o.repeated || o.first != o.last {
+	if !o.sentOnceAt(o.first) {
 		r.route = nil
 	}
 	if by := cmp.Or(from, o.to); int(by) < len(g.unserved) {

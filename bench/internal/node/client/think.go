@@ -112,11 +112,8 @@ func (w *Worker) issueAfterPauses(g *group, now smr.Time) (wake smr.Time) {
 	for n := 0; n < w.Burst && p.nextEnd() <= now; n++ {
 		i := w.endPause(p, now)
 		p.count[i]--
-		if w.Keys == 0 {
-			w.openCommand(g, i, now, now)
-		} else {
-			w.openKeyed(g, i, now, now)
-		}
+		g.list(i) // It is the only session in g.ready.
+		w.issue(g, []smr.Time{now}, now)
 		w.thinker.pauseReady(g, now) // The session is listed again if its other places are still pausing.
 	}
 	return max(p.nextEnd(), now)

@@ -1,6 +1,9 @@
 package client
 
 import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -49,12 +52,14 @@ func (w *Worker) trace(g *group, kind EventKind, at smr.Time, session uint32, se
 	})
 }
 
-// traceAssigned reports that a client took a command at now.
-func (w *Worker) traceAssigned(g *group, intended, now smr.Time, session uint32, seq uint64, get bool) {
-	w.Trace(Event{
-		Kind: Assigned, Worker: w.Worker, Group: g.number, At: intended, Assigned: now,
-		Session: g.firstSession + session, Seq: seq, Get: get,
-	})
+// traceAssigned reports that clients took a run of commands at now.
+func (w *Worker) traceAssigned(g *group, now smr.Time, run []outgoing) {
+	for _, c := range run {
+		w.Trace(Event{
+			Kind: Assigned, Worker: w.Worker, Group: g.number, At: c.slot.intended, Assigned: now,
+			Session: g.firstSession + c.session, Seq: c.seq, Get: c.slot.op == command.Get,
+		})
+	}
 }
 
 // traceGet is [Worker.trace] for a Get.
@@ -65,13 +70,27 @@ func (w *Worker) traceGet(g *group, kind EventKind, at smr.Time, session uint32,
 	})
 }
 
-// traceResponse reports a replica's response to a command.
-func (w *Worker) traceResponse(g *group, now smr.Time, from uint16, session uint32, seq uint64, known bool) {
-	kind := Answered
-	if !known {
-		kind = Abandoned
+// traceSent reports that a run of commands was sent to a replica.
+func (w *Worker) traceSent(g *group, now smr.Time, run []outgoing, to uint16) {
+	for _, c := range run {
+		if c.slot.op == command.Get {
+			w.traceGet(g, Sent, now, c.session, c.seq, to)
+		} else {
+			w.trace(g, Sent, now, c.session, c.seq, to)
+		}
 	}
-	w.trace(g, kind, now, session, seq, from)
+}
+
+// traceResponses reports a run of responses to commands.
+func (w *Worker) traceResponses(g *group, now smr.Time, data []byte) {
+	for response := range slices.Chunk(data, command.AnswerSize) {
+		from, session, seq, _, known := command.ReadDone(response)
+		kind := Answered
+		if !known {
+			kind = Abandoned
+		}
+		w.trace(g, kind, now, session, seq, uint16(from))
+	}
 }
 
 // tracedArrivals reports each time that an arrival process draws.
