@@ -16,7 +16,7 @@ type Operation struct {
 	Key     uint32
 	ID      uint64
 	Op      command.Op
-	node    smr.NodeID // see [History.AddAt]
+	Node    smr.NodeID // see [History.AddAt]
 	Expect  uint64     // of a compare-and-swap
 	Call    smr.Time   // first sent
 	Return  smr.Time   // answered; Never if it was not
@@ -31,7 +31,7 @@ func (o *Operation) Checked(unsure smr.Time) consistency.Operation {
 	}
 	return consistency.Operation{
 		Client: int(o.Session), Key: o.Key, ID: o.ID, Op: o.Op, Expect: o.Expect,
-		Call: int64(o.Call - unsure), Return: end, Found: o.Found, Node: o.node,
+		Call: int64(o.Call - unsure), Return: end, Found: o.Found, Node: o.Node,
 	}
 }
 
@@ -172,7 +172,7 @@ func (h *History) Add(o Operation) {
 
 // AddAt is like Add, and also keeps the node that answered.
 func (h *History) AddAt(o Operation, node smr.NodeID) {
-	o.node = node
+	o.Node = node
 	h.Add(o)
 }
 
