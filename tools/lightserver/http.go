@@ -7,7 +7,7 @@ import (
 	"strconv"
 )
 
-// httpSession stores the body of a PUT under its path, and takes any other request for a GET.
+// httpSession stores the body of a PUT under its path, removes it for a DELETE, and takes any other request for a GET.
 type httpSession struct{}
 
 func (httpSession) greeting() []byte { return nil }
@@ -24,9 +24,12 @@ func (httpSession) answer(reply, received []byte) (_ []byte, length int) {
 	key, _, _ := bytes.Cut(target, []byte(" "))
 	var value []byte
 	found := true
-	if string(method) == "PUT" {
+	switch string(method) {
+	case "PUT":
 		put(key, rest[:size])
-	} else {
+	case "DELETE":
+		delete(store.values, string(key))
+	default:
 		value, found = get(key)
 	}
 	if found {

@@ -12,7 +12,8 @@ import (
 
 // A job is a row of the part growth. In its command lines, {size} is its size, {seed} the seed, and {address1} to
 // {address3} are free addresses on this machine. {input} is the result of [inputCommand] at that size, and {description}
-// describes tools/lightserver. A command may write [resultFile] and [pageFile].
+// and {running} describe tools/lightserver as a server to start and as a running one. A command may write [resultFile]
+// and [pageFile].
 type job struct {
 	name    string
 	size    int // the usual one
@@ -102,7 +103,7 @@ var backendJobs = map[capability.Backend]job{
 	},
 	capability.Library: {name: "library", command: "consbench-peers run -p hashicorp --network inproc --rate 5k/s" + liveRun},
 	capability.SimulatedProgram: {
-		name: "simulated program", size: 5, faults: "crash leader every 2s for 500ms",
+		name: "simulated program", size: 3, faults: "crash leader every 2s for 500ms",
 		command: "consbench run --exec {python} --network sim --rate 100/s --duration {size}s" + saved,
 	},
 	capability.LiveProgram:    {name: "live program", command: "consbench run --exec {python} --network inproc --rate 500/s" + liveRun},
@@ -115,9 +116,10 @@ var backendJobs = map[capability.Backend]job{
 	},
 	capability.DescribedServers: {name: "described server", command: "consbench run --server {description} --nodes 1 --rate 10k/s" + liveRun},
 	capability.RunningServers: {
-		name:    "running server",
-		command: "consbench run --server {description} --endpoints {address1} --rate 10k/s" + liveRun,
-		servers: []string{"lightserver http {address1}"},
+		name:        "running server",
+		command:     "consbench run --server {running} --endpoints {address1} --rate 10k/s" + liveRun,
+		servers:     []string{"lightserver http {address1}"},
+		memoryLimit: 4, reason: "the checks keep each write until they have read it back",
 	},
 }
 

@@ -54,7 +54,7 @@ func (l *lab) measure(ctx context.Context, j job, size int) (cost, error) {
 			return cost{}, err
 		}
 	}
-	if strings.Contains(j.command, "{description}") {
+	if strings.Contains(j.command, "--server") {
 		if err := l.describe(ctx); err != nil {
 			return cost{}, err
 		}
@@ -90,7 +90,15 @@ func (l *lab) input(size int) string { return filepath.Join(l.dir, fmt.Sprintf("
 
 func (l *lab) description() string { return filepath.Join(l.dir, "lightserver.yaml") }
 
-// describe writes the description of tools/lightserver, with a command that does nothing.
+func (l *lab) running() string { return filepath.Join(l.dir, "running.yaml") }
+
+// runningDescription describes a tools/lightserver that a job has started itself.
+const runningDescription = `write: {http: 'PUT /{run_id}/{key}', body: '{value}'}
+read: {http: 'GET /{run_id}/{key}'}
+cleanup: {http: 'DELETE /{run_id}/{key}'}
+`
+
+// describe writes both descriptions of tools/lightserver. That of a server to start gets a command that does nothing.
 func (l *lab) describe(ctx context.Context) error {
 	c, err := l.command(ctx, []string{"lightserver", "describe", "http"}, l.dir)
 	if err != nil {
@@ -100,7 +108,8 @@ func (l *lab) describe(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(l.description(), append(text, "commands: {nothing: 'true'}\n"...), 0o600)
+	text = append(text, "commands: {nothing: 'true'}\n"...)
+	return errors.Join(os.WriteFile(l.description(), text, 0o600), os.WriteFile(l.running(), []byte(runningDescription), 0o600))
 }
 
 // execute runs the command of j beside its servers, in a new directory.
@@ -115,7 +124,8 @@ func (l *lab) execute(ctx context.Context, j job, size int) (used cost, err erro
 		return used, err
 	}
 	placeholders := strings.NewReplacer(
-		"{size}", strconv.Itoa(size), "{seed}", l.seed, "{input}", l.input(size), "{description}", l.description(),
+		"{size}", strconv.Itoa(size), "{seed}", l.seed, "{input}", l.input(size),
+		"{description}", l.description(), "{running}", l.running(),
 		"{python}", shellword.QuotePOSIX(filepath.Join(l.tree, "examples", "python", "raft.py")),
 		"{address1}", addresses[0], "{address2}", addresses[1], "{address3}", addresses[2],
 	)
