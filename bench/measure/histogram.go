@@ -205,6 +205,15 @@ func Enough[N int | uint64](n N, q float64) bool {
 	return float64(n)*(1-q) >= TailSamples-rounding
 }
 
+// SamplesFor returns the number of samples from which [Enough] holds for the quantile q.
+func SamplesFor(q float64) uint64 {
+	n := uint64(math.Round(TailSamples / (1 - q)))
+	if !Enough(n, q) {
+		n++
+	}
+	return n
+}
+
 // rankOf returns ceil(q n), the rank of quantile q among n values.
 func rankOf(q, n float64) float64 {
 	const rounding = 1e-6 // q n is not exact: .99 of 1000 values are 990

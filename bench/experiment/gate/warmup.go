@@ -76,7 +76,7 @@ func (t *Trial) neededDuration() time.Duration {
 	var enough float64
 	for _, l := range t.Thresholds {
 		if isResponsePercentile(l.Metric) {
-			least := measure.TailSamples / (1 - l.Metric.Quantile)
+			least := float64(measure.SamplesFor(l.Metric.Quantile))
 			enough = max(enough, least+3*math.Sqrt(least)) // The number of random arrivals varies by its square root.
 		}
 	}

@@ -2,7 +2,6 @@ package finding
 
 import (
 	"fmt"
-	"math"
 	"strings"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -104,7 +103,7 @@ func whyNoLatency(l *result.Latency, m measure.Metric) MissingValue {
 	case l.Count == 0:
 		return MissingValue{Cause: NoSamples}
 	case m.Statistic == measure.Percentile && !measure.Enough(l.Count, m.Quantile):
-		return MissingValue{Cause: TooFewSamples, Count: l.Count, Needed: samplesFor(m.Quantile)}
+		return MissingValue{Cause: TooFewSamples, Count: l.Count, Needed: measure.SamplesFor(m.Quantile)}
 	case l.Min != nil && !l.Resolves(float64(*l.Min)):
 		return MissingValue{Cause: CoarseClock}
 	}
@@ -118,20 +117,11 @@ func whyNoFailoverValue(r *result.Run, m measure.Metric) MissingValue {
 	count := uint64(len(values.OfFailovers(r, family+"."+phase)))
 	switch {
 	case count > 0 && m.Statistic == measure.Percentile:
-		return MissingValue{Cause: TooFewFailovers, Count: count, Needed: samplesFor(m.Quantile)}
+		return MissingValue{Cause: TooFewFailovers, Count: count, Needed: measure.SamplesFor(m.Quantile)}
 	case len(r.Failovers()) == 0:
 		return MissingValue{Cause: NoObservedFailover}
 	}
 	return MissingValue{Cause: NotMeasured}
-}
-
-// samplesFor returns the number of samples from which [measure.Enough] holds for a quantile.
-func samplesFor(q float64) uint64 {
-	n := uint64(math.Round(measure.TailSamples / (1 - q)))
-	if !measure.Enough(n, q) {
-		n++
-	}
-	return n
 }
 
 // missingTexts has the words for each cause that has no counts.
