@@ -195,7 +195,9 @@ func lagChart(runs ...namedRun) *doc.Figure {
 		f.X.To = max(f.X.To, float64(r.Measured))
 		f.Extra = f.Extra && !lagIsNotable(r.Run)
 	}
-	f.Key = "A line is interrupted while its replica is not running. Shaded areas are faults or operations, and a bar is time at risk."
+	if slices.ContainsFunc(f.Panels, func(p doc.Panel) bool { return len(p.Lanes) > 0 }) {
+		f.Key = "A line is interrupted while its replica is not running. Shaded areas are faults or operations, and a bar is time at risk."
+	}
 	f.Caption = wording.Sentences("The highest lag of each replica in each interval.", f.Key)
 	switch len(f.Panels) {
 	case 0:

@@ -51,10 +51,10 @@ func outagesOfRuns(runs []namedRun) string {
 	return "The longest wait for any acknowledgement was " + cmp.Or(rangeOf(runs, "unavailable", wording.Time), "unknown") + "."
 }
 
-// downtimesByFamily keeps the protocols apart, because one range would look like the variation between runs.
+// downtimesByFamily keeps a few protocols apart, because one range would look like the variation between runs.
 func downtimesByFamily(runs []namedRun) string {
 	families := groupByFamily(runs)
-	if len(families) == 1 {
+	if len(families) == 1 || len(families) > wording.MaxNamed {
 		return rangeOf(runs, "downtime", wording.Time)
 	}
 	return doc.And(lists.Map(families, func(own []namedRun) string {
