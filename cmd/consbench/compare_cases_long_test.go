@@ -47,7 +47,7 @@ func TestLongMisleadingComparisons(t *testing.T) {
 			[]string{`response.p90 \S+ \S+ (same|cannot tell)`, `election.unavailable \S+ \S+ (same|cannot tell) p90 few samples`, `the sides elected different regions in \d+ pairs`},
 		},
 		"a list of regions": {
-			"raft:replica-regions=us-east-1,us-west-2,eu-west-1 raft:replica-regions=us-east-1,us-west-2,eu-west-1,us-west-1,batch=8 -d 3s",
+			"raft:replica-regions=us-east-1,us-west-2,eu-west-1 raft:replica-regions=us-east-1,us-west-2,eu-west-1,us-west-1,batch=8 -d 3s --rate 500/s",
 			[]string{"3 regions", "--nodes 3 vs 4"},
 		},
 		"three sides with reads and a fault": {

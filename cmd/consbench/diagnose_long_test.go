@@ -7,7 +7,7 @@ import "testing"
 // TestLongCausesAreTested has runs whose busiest resource is not the whole answer.
 func TestLongCausesAreTested(t *testing.T) {
 	// The queue of the disk fills the window.
-	checkOutput(t, words("run --like etcd --sync-latency 2ms --disk-bandwidth 125MB/s --size 4KiB --rate 13500/s"),
+	checkOutput(t, words("run --like etcd --sync-latency 2ms --disk-bandwidth 125MB/s --size 4KiB --rate 15500/s"),
 		`BOTTLENECK [^;]*the disks[^;]*; use run --diagnose`, "!raise --window")
 
 	// The link and the window are both full.

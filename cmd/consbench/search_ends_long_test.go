@@ -14,11 +14,12 @@ func TestLongSearchConfirmsBothEnds(t *testing.T) {
 		flags       string
 		least, most float64
 	}{
-		// With the default seed, a pause near the end looks like overload from 5,360/s on.
+		// With the default seed, a pause near the end looks like overload from 5,360/s on. Long runs meet the limit up
+		// to about 7,300/s, and the answer may be lower by the precision.
 		"false overload": {
 			"--like etcd --disk-bandwidth 125MB/s --sync-latency 2ms --size 4KiB " +
 				"--over rate=5.42k..8k --precision 10% --find-max 'p99<=50ms'",
-			6700, 7500,
+			6600, 7500,
 		},
 		// The link carries about 930/s. Up to 985/s, the lag grows too slowly for a run of 5s to show it.
 		"growing lag": {
