@@ -52,6 +52,7 @@ func TestDefaultsOfARun(t *testing.T) {
 		{"storage=disk fsync=always", "think-time", IndependentClients},
 		{"sync-latency=2ms", "think-time", IndependentClients},
 		{"like=etcd", "think-time", IndependentClients},
+		{"sync-latency=2ms clients=max cost=epyc", "think-time", "0s"},
 		{"storage=disk network=tcp", "think-time", "0s"},
 		{"batch=1 think-time=0s", "think-time", "0s"},
 		{"batch=1 clients=1", "think-time", "0s"},

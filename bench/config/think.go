@@ -20,7 +20,8 @@ var thinkSetting = Setting{
 	Help: "closed loop: pause of a client after each response, as a duration or a range. It is not part of the " +
 		"response time. Without it, clients that are answered together also send together",
 	Kind: "time|range", Example: "1ms-5ms", Default: "0s",
-	DefaultHelp: "0s; " + IndependentClients + " with --fsync always, simulated syncs that take time, or a simulated --batch 1",
+	DefaultHelp: "0s; " + IndependentClients + " with --fsync always, a simulated --batch 1, " +
+		"or simulated syncs that take time and a fixed number of clients",
 	Field:       func(c *Config) any { return &workload.Range{Min: &c.ThinkMin, Max: &c.ThinkMax} },
 	Needs:       needsNothing,
 	Derive: func(c *Config, _ IsSet) {
@@ -46,7 +47,9 @@ func (c *Config) closedLoop() bool { return c.Rate == 0 && c.RateTrace == nil &&
 func (c *Config) PausesByDefault() bool {
 	waitsForBlockingSyncs := c.BlockingSync && c.closedLoop() && c.SyncsTakeTime()
 	simulatesSeveralClients := c.Network == NetworkSim && c.hasConcurrentClients()
-	wouldSendInStep := simulatesSeveralClients && (c.SyncsTakeTime() || c.Batch == 1)
+	// At a peak, queues separate the clients. Pauses would only make the search go on to counts that cannot be sustained.
+	sharesSyncs := c.SyncsTakeTime() && !c.Saturate
+	wouldSendInStep := simulatesSeveralClients && (sharesSyncs || c.Batch == 1)
 	return waitsForBlockingSyncs || c.clientsCompeteForSyncs() || wouldSendInStep
 }
 
