@@ -22,8 +22,8 @@ var thinkSetting = Setting{
 	Kind: "time|range", Example: "1ms-5ms", Default: "0s",
 	DefaultHelp: "0s; " + IndependentClients + " with --fsync always, a simulated --batch 1, " +
 		"or simulated syncs that take time and a fixed number of clients",
-	Field:       func(c *Config) any { return &workload.Range{Min: &c.ThinkMin, Max: &c.ThinkMax} },
-	Needs:       needsNothing,
+	Field: func(c *Config) any { return &workload.Range{Min: &c.ThinkMin, Max: &c.ThinkMax} },
+	Needs: needsNothing,
 	Derive: func(c *Config, _ IsSet) {
 		if c.PausesByDefault() {
 			c.ThinkMax = separatingPause
