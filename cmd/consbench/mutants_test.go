@@ -144,8 +144,10 @@ func TestVerdictFindsMutants(t *testing.T) {
 				continue
 			}
 			var stdout, stderr bytes.Buffer
+			// The bugs swap and early need an entry with several commands, so the clients must send together.
 			args := []string{
 				"run", "-p", protocol, "-d", "500ms", "--warmup", "100ms", "--retain", "1MiB", "--clients", "32", "--sync-latency", "2ms",
+				"--think-time", "0s",
 			}
 			if m.fault != "" {
 				args = append(args, "--fault", m.fault)
