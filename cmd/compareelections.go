@@ -22,8 +22,8 @@ func (k *comparing) electionSides(c *invocation) ([]compare.Electing, error) {
 	var errs []error
 	for _, arg := range c.args {
 		path, protocol := arg, ""
-		if i := strings.LastIndexByte(arg, ':'); i > 0 && !result.HoldsElections(path) {
-			path, protocol = arg[:i], arg[i+1:]
+		if before, after, found := strings.CutLast(arg, ":"); found && before != "" && !result.HoldsElections(path) {
+			path, protocol = before, after
 		}
 		if !result.HoldsElections(path) {
 			others = append(others, arg)

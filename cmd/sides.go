@@ -354,9 +354,9 @@ func (e *severalError) Error() string {
 func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 	path, protocol := arg, ""
 	if _, err := os.Stat(path); err != nil {
-		if i := strings.LastIndexByte(arg, ':'); i > 0 {
-			if _, err := os.Stat(arg[:i]); err == nil {
-				path, protocol = arg[:i], arg[i+1:]
+		if before, after, found := strings.CutLast(arg, ":"); found {
+			if _, err := os.Stat(before); err == nil {
+				path, protocol = before, after
 			}
 		}
 		if path == arg {

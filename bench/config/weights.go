@@ -15,15 +15,15 @@ const maxRegionWeight = 1000
 // splitWeight splits an element of --client-regions, such as us-east-1=3, into the region and its
 // weight. The weight is 1 if there is none, and 0 if it is invalid.
 func splitWeight(m *topology.Matrix, element string) (region string, weight int) {
-	at := strings.LastIndex(element, "=")
-	if at < 0 || slices.Contains(m.Regions, element) {
+	name, number, weighted := strings.CutLast(element, "=")
+	if !weighted || slices.Contains(m.Regions, element) {
 		return element, 1
 	}
-	weight, err := strconv.Atoi(strings.TrimSpace(element[at+1:]))
+	weight, err := strconv.Atoi(strings.TrimSpace(number))
 	if err != nil || weight < 1 || weight > maxRegionWeight {
 		weight = 0
 	}
-	return strings.TrimSpace(element[:at]), weight
+	return strings.TrimSpace(name), weight
 }
 
 // clientRegions returns the names and the weights in --client-regions.

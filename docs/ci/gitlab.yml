@@ -9,7 +9,7 @@
 .consbench:
   stage: .post
   needs: [] # do not wait for earlier stages
-  image: golang:1.26 # use the Go version in go.mod
+  image: golang:1.27 # use the Go version in go.mod
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH

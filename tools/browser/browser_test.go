@@ -2,6 +2,7 @@ package browser
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/network"
@@ -58,13 +60,13 @@ func browser(t testing.TB) context.Context {
 		return shared.ctx
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.DisableGPU,
-		chromedp.Flag("force-device-scale-factor", "1"), chromedp.Flag("hide-scrollbars", true), chromedp.WSURLReadTimeout(2*time.Minute))
+		chromedp.Flag("force-device-scale-factor", "1"), chromedp.Flag("hide-scrollbars", true))
 	if os.Geteuid() == 0 {
 		options = append(options, chromedp.NoSandbox)
 	}
 	ctx, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, closeTab := chromedp.NewContext(ctx)
-	if err := chromedp.Run(ctx); err != nil {
+	if err := chromedp.Do(ctx); err != nil {
 		stop()
 		t.Fatalf("%s does not start: %v", path, err)
 	}
@@ -80,7 +82,7 @@ func open(t testing.TB) *tab {
 	ctx, expire := context.WithTimeout(ctx, 4*time.Minute) // a browser that hangs
 	t.Cleanup(expire)
 	b := &tab{t: t, ctx: ctx}
-	chromedp.ListenTarget(ctx, func(event any) {
+	err := chromedp.Listen(ctx, func(event any) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		switch e := event.(type) {
@@ -89,7 +91,7 @@ func open(t testing.TB) *tab {
 		case *log.EventEntryAdded:
 			b.said = append(b.said, fmt.Sprintf("%s: %s", e.Entry.Level, e.Entry.Text))
 		case *runtime.EventExceptionThrown:
-			b.said = append(b.said, e.ExceptionDetails.Error())
+			b.said = append(b.said, (&chromedp.ExceptionError{ExceptionDetails: e.ExceptionDetails}).Error())
 		case *runtime.EventConsoleAPICalled:
 			text := "console." + string(e.Type)
 			for _, arg := range e.Args {
@@ -98,26 +100,51 @@ func open(t testing.TB) *tab {
 			b.said = append(b.said, text)
 		}
 	})
-	b.do(network.Enable(), log.Enable(), runtime.Enable(), chromedp.ActionFunc(func(ctx context.Context) error {
-		// Some errors, such as those of a ResizeObserver, reach only the window's error event.
-		_, err := cdppage.AddScriptToEvaluateOnNewDocument(`addEventListener("error", (e) => console.error(e.message))`).Do(ctx)
-		return err
-	}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.call(network.Enable, network.EnableParams{})
+	b.call(log.Enable, cdp.Empty{})
+	b.call(runtime.Enable, cdp.Empty{})
+	// Some errors, such as those of a ResizeObserver, reach only the window's error event.
+	b.call(cdppage.AddScriptToEvaluateOnNewDocument, cdppage.AddScriptToEvaluateOnNewDocumentParams{
+		Source: `addEventListener("error", (e) => console.error(e.message))`,
+	})
 	return b
 }
 
-func (b *tab) do(actions ...chromedp.Action) {
+func (b *tab) do(actions ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	if err := chromedp.Run(b.ctx, actions...); err != nil {
+	if err := chromedp.Do(b.ctx, actions...); err != nil {
 		b.t.Fatal(err)
 	}
+}
+
+// run performs an action and returns its result.
+func (b *tab) run[T any](action chromedp.Action[T]) T {
+	b.t.Helper()
+	result, err := chromedp.Run(b.ctx, action)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	return result
+}
+
+// call sends a command of the DevTools protocol and returns its result.
+func (b *tab) call[P, R any](command cdp.Command[P, R], params P) R {
+	b.t.Helper()
+	return b.run(func(ctx context.Context, target *chromedp.Target) (R, error) {
+		return cdp.Call(ctx, target, command, params)
+	})
 }
 
 // load shows a page of that width in a colour scheme.
 func (b *tab) load(path string, width int, scheme string) {
 	b.t.Helper()
+	b.call(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{
+		{Name: "prefers-color-scheme", Value: scheme}, {Name: "prefers-reduced-motion", Value: "reduce"},
+	}})
 	b.do(
-		emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}, {Name: "prefers-reduced-motion", Value: "reduce"}}),
 		chromedp.EmulateViewport(int64(width), 900),
 		chromedp.Navigate(address(path)),
 	)
@@ -125,10 +152,17 @@ func (b *tab) load(path string, width int, scheme string) {
 
 func address(path string) string { return "file://" + filepath.ToSlash(path) }
 
-// ask evaluates an expression that must be of the type of into.
-func (b *tab) ask(expression string, into any) {
+// ask evaluates an expression that must be of the type of into. If into is nil, it ignores the value.
+func (b *tab) ask(expression string, into any, options ...chromedp.EvaluateOption) {
 	b.t.Helper()
-	b.do(chromedp.Evaluate(expression, into))
+	if into == nil {
+		b.do(chromedp.Evaluate[chromedp.Void](expression, options...))
+		return
+	}
+	value := b.run(chromedp.Evaluate[[]byte](expression, options...))
+	if err := json.Unmarshal(value, into); err != nil {
+		b.t.Fatalf("%s: %v", expression, err)
+	}
 }
 
 // quiet fails if the page asked for anything but itself, or had anything to complain of.

@@ -53,7 +53,7 @@ func TestEveryColumnIsReachable(t *testing.T) {
 				Buttons  int
 				Problems []string
 			}
-			b.do(chromedp.Evaluate(unreachable, &got, awaited))
+			b.ask(unreachable, &got, chromedp.EvalAwaitPromise)
 			buttons += got.Buttons
 			var overflow []string
 			b.ask(outside, &overflow)
@@ -79,7 +79,7 @@ func TestNoTableScrollsOnALaptop(t *testing.T) {
 		path := page(t, name)
 		for _, width := range []int{1280, 1440} {
 			b.load(path, width, "light")
-			b.do(chromedp.Evaluate(unreachable, nil, awaited))
+			b.ask(unreachable, nil, chromedp.EvalAwaitPromise)
 			for _, expression := range []string{cut, outside, coversContents} {
 				var problems []string
 				b.ask(expression, &problems)
@@ -97,7 +97,7 @@ func TestNoTableScrollsOnALaptop(t *testing.T) {
 func TestNoScriptHidesNoColumn(t *testing.T) {
 	b := open(t)
 	path := page(t, "regions")
-	b.do(emulation.SetScriptExecutionDisabled(true))
+	b.call(emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
 	b.load(path, 400, "light")
 	var displays []string
 	b.ask(`[...document.querySelectorAll("th.spare")].map((e) => getComputedStyle(e).display)`, &displays)

@@ -11,14 +11,10 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
 	"github.com/consbench/consbench/bench/report/web/webtest"
 )
-
-// awaited makes an evaluation wait for the promise that it comes to.
-func awaited(p *runtime.EvaluateParams) *runtime.EvaluateParams { return p.WithAwaitPromise(true) }
 
 // outside lists what reaches over the edge of the page, or would scroll it sideways.
 const outside = `(() => {
@@ -167,11 +163,11 @@ func TestValues(t *testing.T) {
 			}
 		}
 		var list []string
-		b.do(chromedp.Evaluate(saved, &list, awaited))
+		b.ask(saved, &list, chromedp.EvalAwaitPromise)
 		for _, s := range list {
 			t.Errorf("%s: saved: %s", name, s)
 		}
-		b.do(chromedp.Evaluate(folded, &list, awaited))
+		b.ask(folded, &list, chromedp.EvalAwaitPromise)
 		for _, s := range list {
 			t.Errorf("%s: %s", name, s)
 		}
@@ -259,7 +255,7 @@ func TestTap(t *testing.T) {
 func TestNoScript(t *testing.T) {
 	b := open(t)
 	path := page(t, "closed")
-	b.do(emulation.SetScriptExecutionDisabled(true))
+	b.call(emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
 	for _, width := range []int{400, 1280} {
 		b.load(path, width, "light")
 		for what, expression := range map[string]string{"over the edge": outside, "pale": pale, "without marks": empty} {
@@ -308,7 +304,7 @@ func TestKeyboard(t *testing.T) {
 	var levels []string
 	for name, width := range map[string]int{"closed": 1280, "worse": 240} {
 		b.load(page(t, name), width, "light")
-		b.do(chromedp.Evaluate(stops, &levels, awaited))
+		b.ask(stops, &levels, chromedp.EvalAwaitPromise)
 		for _, s := range levels {
 			t.Errorf("%s, %d px: %s", name, width, s)
 		}
@@ -406,7 +402,7 @@ func TestHostile(t *testing.T) {
 		b.load(html, width, "light")
 		var list []string
 		b.ask(hovered, &list) // names go through the script, too
-		b.do(chromedp.Evaluate(folded, &list, awaited))
+		b.ask(folded, &list, chromedp.EvalAwaitPromise)
 		b.ask(`(() => {
 			const out = [];
 			if (typeof hacked !== "undefined") out.push("a script ran");

@@ -3,7 +3,6 @@ package browser
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"flag"
 	"fmt"
 	"image"
@@ -73,22 +72,20 @@ func (b *tab) take(path string, p *webtest.Picture) []byte {
 	b.load(path, 960, p.Scheme)
 	var box []float64
 	// Positions are final when all sections are laid out and the page has measured their tables.
-	b.do(chromedp.Evaluate(`(async () => {
+	b.ask(`(async () => {
 		for (const s of document.querySelectorAll("section")) s.style.contentVisibility = "visible";
 		for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
-	})()`, nil, awaited))
+	})()`, nil, chromedp.EvalAwaitPromise)
 	b.ask(fmt.Sprintf(`(() => {
 		const heading = [...document.querySelectorAll("h2")].find((h) => h.textContent === %q);
 		const part = heading ? heading.parentElement : document.querySelector("main");
 		const top = part.getBoundingClientRect().top + scrollY, tools = part.querySelector("figure .tools").getBoundingClientRect();
 		return [top, tools.top + scrollY];
 	})()`, p.Section), &box)
-	var data []byte
-	b.do(chromedp.ActionFunc(func(ctx context.Context) (err error) {
-		data, err = cdppage.CaptureScreenshot().WithCaptureBeyondViewport(true).
-			WithClip(&cdppage.Viewport{X: 32, Y: box[0], Width: 896, Height: box[1] - box[0], Scale: 1}).Do(ctx)
-		return err
-	}))
+	data := b.call(cdppage.CaptureScreenshot, cdppage.CaptureScreenshotParams{
+		CaptureBeyondViewport: new(true),
+		Clip:                  &cdppage.Viewport{X: 32, Y: box[0], Width: 896, Height: box[1] - box[0], Scale: 1},
+	}).Data
 	picture, err := png.Decode(bytes.NewReader(data))
 	if err != nil {
 		t.Fatal(err)

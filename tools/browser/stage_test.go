@@ -60,7 +60,7 @@ func (b *tab) at(path, hash string, width int, scheme string) {
 // await waits until an expression holds.
 func (b *tab) await(expression string) {
 	b.t.Helper()
-	if err := chromedp.Run(b.ctx, chromedp.Poll(expression, nil, chromedp.WithPollingTimeout(3*time.Minute))); err != nil {
+	if err := chromedp.Do(b.ctx, chromedp.Poll[chromedp.Void](expression, chromedp.WithPollingTimeout(3*time.Minute))); err != nil {
 		b.t.Fatalf("never: %s: %v\n%s", expression, err, b.text(`location.hash + " " + document.querySelector("#notice").textContent + page.place`))
 	}
 }
@@ -68,9 +68,9 @@ func (b *tab) await(expression string) {
 // click clicks the element of a selector, and the button of the menu that opens then, if one is named.
 func (b *tab) click(selector, button string) {
 	b.t.Helper()
-	b.do(chromedp.Click(selector, chromedp.ByQuery))
+	b.do(chromedp.Click(chromedp.CSS(selector)))
 	if button != "" {
-		b.do(chromedp.Click(fmt.Sprintf(`//*[@id="menu"]//button[text()=%q]`, button), chromedp.BySearch))
+		b.do(chromedp.Click(fmt.Sprintf(`//*[@id="menu"]//button[text()=%q]`, button)))
 	}
 }
 
@@ -109,7 +109,7 @@ func TestStageTopics(t *testing.T) {
 	for i, topic := range topics {
 		width := 400 + 880*(i%2)
 		// SetValue sends the change event. A second one would open the topic again, possibly after the first click.
-		b.do(chromedp.EmulateViewport(int64(width), 900), chromedp.SetValue("#topic", "topic="+topic, chromedp.ByQuery))
+		b.do(chromedp.EmulateViewport(int64(width), 900), chromedp.SetValue(chromedp.CSS("#topic"), "topic="+topic))
 		b.await(fmt.Sprintf(`page.link.topic === %q`, topic))
 		var steps int
 		b.ask(`page.story ? page.story.steps.length : 0`, &steps)
@@ -120,7 +120,7 @@ func TestStageTopics(t *testing.T) {
 		seen := map[string]bool{}
 		for k := range steps {
 			if k > 0 {
-				b.do(chromedp.Click("#story .main", chromedp.ByQuery))
+				b.do(chromedp.Click(chromedp.CSS("#story .main")))
 			}
 			b.await(fmt.Sprintf(`document.querySelector("#story .pages span").textContent === "%d of %d"`, k+1, steps))
 			seen[b.text(`document.querySelector("#story .words").textContent`)] = true
@@ -133,7 +133,7 @@ func TestStageTopics(t *testing.T) {
 		if len(seen) != steps {
 			t.Errorf("%s: %d texts for %d steps", topic, len(seen), steps)
 		}
-		b.do(chromedp.Click("#story summary", chromedp.ByQuery))
+		b.do(chromedp.Click(chromedp.CSS("#story summary")))
 		if answer := b.text(`document.querySelector("#story details[open]").innerText`); len(answer) < 40 {
 			t.Errorf("%s: the answer is %q", topic, answer)
 		}
@@ -146,7 +146,9 @@ func TestStagePlays(t *testing.T) {
 	b := open(t)
 	path := stage(t)
 	b.at(path, "#protocol=raft&cold-start=true&propose=red+at+250ms&duration=300ms", 1280, "light")
-	b.do(emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-reduced-motion", Value: "no-preference"}}))
+	b.call(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{
+		{Name: "prefers-reduced-motion", Value: "no-preference"},
+	}})
 	b.ask(`(() => {
 		window.seen = new Set();
 		new MutationObserver((all) => { for (const m of all) for (const e of m.addedNodes) if (e.matches?.(".message, .request")) seen.add(e.textContent); }).observe(document.querySelector("#stage"), { childList: true, subtree: true });
@@ -191,12 +193,12 @@ func TestStageChanges(t *testing.T) {
 	}
 	crashed := b.text(`JSON.stringify(page.traces)`)
 
-	b.do(chromedp.Click("#undo", chromedp.ByQuery))
+	b.do(chromedp.Click(chromedp.CSS("#undo")))
 	b.await(`page.past.length === 0`)
 	if b.text(`JSON.stringify(page.traces)`) != all || b.text(`document.querySelector(".leader").dataset.node`) != leader {
 		t.Error("undo does not bring back what was")
 	}
-	b.do(chromedp.Click("#redo", chromedp.ByQuery))
+	b.do(chromedp.Click(chromedp.CSS("#redo")))
 	b.await(`page.past.length === 1`)
 	if b.text(`JSON.stringify(page.traces)`) != crashed {
 		t.Error("redo does not bring back the crash")
@@ -205,7 +207,7 @@ func TestStageChanges(t *testing.T) {
 	b.ask(`page.go(page.timeline.place(900e6))`, nil)
 	b.click(".crashed", "Restart")
 	b.await(`page.past.length === 2 && !document.querySelector(".crashed")`)
-	b.do(chromedp.Click("[data-client]", chromedp.ByQuery), chromedp.SendKeys("#menu input", "blue\r", chromedp.ByQuery))
+	b.do(chromedp.Click(chromedp.CSS("[data-client]")), chromedp.SendKeys(chromedp.CSS("#menu input"), "blue\r"))
 	b.await(`page.past.length === 3`)
 	b.do(chromedp.KeyEvent(kb.End))
 	if log := b.text(`document.querySelector(".log .leader").textContent`); !strings.Contains(log, "blue") {
@@ -220,12 +222,12 @@ func TestStageChanges(t *testing.T) {
 	b.ask(`(() => { const f = page.clusters[0].flights.find((f) => f.message.sent > 1e9 && f.message.came); page.go(f.start + 0.3 * (f.end - f.start)); return f.index; })()`, new(int))
 	message := b.text(`document.querySelector(".message[transform]").dataset.message`)
 	b.ask(`document.querySelector(".message[transform]").dispatchEvent(new MouseEvent("click", { bubbles: true }))`, nil)
-	b.do(chromedp.Click(`//*[@id="menu"]//button[text()="Drop this message"]`, chromedp.BySearch))
+	b.do(chromedp.Click(`//*[@id="menu"]//button[text()="Drop this message"]`))
 	b.await(`page.past.length === 4`)
 	if came := b.text(fmt.Sprintf(`String(page.traces[0].messages[%s].came)`, message)); came != "undefined" {
 		t.Errorf("message %s still arrives, at %s", message, came)
 	}
-	b.do(chromedp.Click(".replica[data-node='1']", chromedp.ByQuery), chromedp.Click(`[aria-label="Link to n2"]`, chromedp.ByQuery), chromedp.Click(`//*[@id="menu"]//button[text()="Cut both directions"]`, chromedp.BySearch))
+	b.do(chromedp.Click(chromedp.CSS(".replica[data-node='1']")), chromedp.Click(chromedp.CSS(`[aria-label="Link to n2"]`)), chromedp.Click(`//*[@id="menu"]//button[text()="Cut both directions"]`))
 	b.await(`document.querySelector(".link.cut")?.dataset.link === "1 2"`)
 	b.still(path)
 }
@@ -320,7 +322,7 @@ func TestStageKeys(t *testing.T) {
 	b.await(`!document.querySelector("#menu").matches(":popover-open") && document.activeElement.dataset.node === "1"`)
 	b.do(chromedp.KeyEvent("1"), chromedp.KeyEvent(kb.Tab), chromedp.KeyEvent(kb.Enter)) // the button after Crash
 	b.await(`document.querySelector(".paused")?.dataset.node === "1"`)
-	b.do(chromedp.KeyEvent("z", chromedp.KeyModifiers(2)))
+	b.do(chromedp.KeyEvent("z", chromedp.KeyModifiers(chromedp.ModifierCtrl)))
 	b.await(`!document.querySelector(".paused")`)
 
 	// Every control can be reached, and shows that it is.
@@ -372,7 +374,7 @@ func TestReportLinks(t *testing.T) {
 		return since
 	}
 	listen(1280)
-	b.do(chromedp.Click(`//a[starts-with(text(), "crash n")]`, chromedp.BySearch))
+	b.do(chromedp.Click(`//a[starts-with(text(), "crash n")]`))
 	if since := shown(); math.Abs(since-1e9) > 1 {
 		t.Errorf("shown is %.9f s, not the crash at 1 s", since/1e9)
 	}
@@ -473,9 +475,9 @@ func TestStageViolation(t *testing.T) {
 		if said := b.text(`document.querySelector("#notice").textContent`); !strings.HasPrefix(said, "INCORRECT: ") || strings.Contains(before, "VIOLATED") {
 			t.Errorf("%d px: it begins with %q and\n%s", width, said, before)
 		}
-		b.do(chromedp.Click("#step", chromedp.ByQuery))
+		b.do(chromedp.Click(chromedp.CSS("#step")))
 		b.await(`document.querySelector(".said").textContent.includes("VIOLATED")`)
-		b.do(chromedp.Click("#back", chromedp.ByQuery))
+		b.do(chromedp.Click(chromedp.CSS("#back")))
 		if again := b.text(picture); again != before {
 			t.Errorf("%d px: a step on and back leads to\n%s\nand not\n%s", width, again, before)
 		}

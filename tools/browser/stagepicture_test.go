@@ -30,11 +30,8 @@ func TestPicturesStage(t *testing.T) {
 	}
 	b := open(t)
 	b.at(stage(t), "#topic=raft-election&at=173500000", 1000, "light")
-	var data []byte
-	b.do(
-		chromedp.EmulateViewport(1000, 780),
-		chromedp.CaptureScreenshot(&data),
-	)
+	b.do(chromedp.EmulateViewport(1000, 780))
+	data := b.run(chromedp.CaptureScreenshot())
 	if err := os.WriteFile(file, data, 0o644); err != nil {
 		t.Fatal(err)
 	}

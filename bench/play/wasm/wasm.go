@@ -147,7 +147,7 @@ func build(info *debug.BuildInfo) (*Simulator, error) {
 	from, mode := ".", "-mod=readonly" // a checkout of consbench or of a third-party protocol
 	if IsReleased(info) {
 		from, mode = dir, "-mod=mod"
-		module := fmt.Sprintf("module page\n\ngo 1.26\n\nrequire %s %s\n", info.Main.Path, info.Main.Version)
+		module := fmt.Sprintf("module page\n\ngo 1.27\n\nrequire %s %s\n", info.Main.Path, info.Main.Version)
 		if err := os.WriteFile(filepath.Join(dir, "go.mod"), []byte(module), 0o644); err != nil {
 			return nil, err
 		}

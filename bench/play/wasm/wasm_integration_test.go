@@ -20,7 +20,7 @@ func TestIntegrationPrivateModule(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles the Go runtime for WebAssembly")
 	}
-	const path, version, goMod = "private.example/bench", "v1.0.0", "module private.example/bench\n\ngo 1.26\n"
+	const path, version, goMod = "private.example/bench", "v1.0.0", "module private.example/bench\n\ngo 1.27\n"
 	var archive bytes.Buffer
 	z := zip.NewWriter(&archive)
 	for name, text := range map[string]string{"go.mod": goMod, "main.go": "package main\n\nfunc main() {}\n"} {

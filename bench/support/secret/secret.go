@@ -230,8 +230,8 @@ func Split(endpoint string) (scheme, login, address string) {
 	if i := strings.Index(endpoint, "://"); i >= 0 && !strings.Contains(endpoint[:i], ":") {
 		scheme, endpoint = endpoint[:i+3], endpoint[i+3:]
 	}
-	if i := strings.LastIndexByte(endpoint, '@'); i >= 0 {
-		return scheme, endpoint[:i], endpoint[i+1:]
+	if login, host, found := strings.CutLast(endpoint, "@"); found {
+		return scheme, login, host
 	}
 	return scheme, "", endpoint
 }

@@ -23,7 +23,7 @@ var Protocol = smr.Protocol{
 	ReadModes: []smr.ReadMode{smr.ReadIndex, smr.ReadFollower, smr.ReadStale},
 	Setup: []string{
 		"go.etcd.io/raft v3.6.0 in its own event loop", "one proposal message per event-loop iteration", "messages up to 1 MiB", "asynchronous storage writes",
-		"in-process replicas share entry data", "the on-disk log is etcd's WAL v3.6.17",
+		"in-process replicas share entry data", "the on-disk log is etcd's WAL v3.6.18",
 	},
 }
 

@@ -61,13 +61,13 @@ func parseNATSAddress(endpoint string) (natsAddress, error) {
 	if strings.Contains(rest, "://") {
 		return natsAddress{}, invalid
 	}
-	if at := strings.LastIndexByte(rest, '@'); at >= 0 {
-		if user, password, ok := strings.Cut(rest[:at], ":"); ok {
+	if login, host, found := strings.CutLast(rest, "@"); found {
+		if user, password, ok := strings.Cut(login, ":"); ok {
 			a.login = nats.UserInfo(percentDecoded(user), percentDecoded(password))
 		} else {
 			a.login = nats.Token(percentDecoded(user))
 		}
-		rest = rest[at+1:]
+		rest = host
 	}
 	u, err := url.Parse("//" + rest)
 	if err != nil || u.Hostname() == "" {

@@ -56,7 +56,7 @@ jobs:
       - &go
         uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - &install
         name: Install consbench

@@ -24,7 +24,7 @@
 
 consbench-install:
   extends: .consbench
-  image: golang:1.26
+  image: golang:1.27
   cache:
     key: consbench-$SOURCE_REVISION-$BINARY_SHA256
     paths: [consbench]
