@@ -50,9 +50,14 @@ func (r *runner) savesInterim() bool {
 // endLoad makes the clients give up on their remaining commands. The first call passes on the figures of the load.
 func (r *runner) endLoad(p period) {
 	r.clients.Silence()
-	if !r.savesInterim() {
-		return
+	if r.savesInterim() {
+		r.interim(p)
+		r.interim = nil
 	}
+}
+
+// interimResult returns the figures of the load, without the final checks.
+func (r *runner) interimResult(p period) *result.Run {
 	end := ending{interrupted: p.interrupted, stats: r.stats()}
 	last := stopped{replicas: r.system.Replicas(), faults: r.faults.Applied()}
 	clients := r.clients.Silenced()
@@ -67,6 +72,5 @@ func (r *runner) endLoad(p period) {
 		}}})
 	})
 	run.Interrupted = true
-	r.interim(run)
-	r.interim = nil
+	return run
 }

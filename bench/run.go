@@ -118,7 +118,8 @@ func (o Options) runAll(
 		}
 		r := newRunner(&cfg, complete, o, progress)
 		if launch.HasNetworks && o.Interim != nil {
-			r.interim = func(run *result.Run) {
+			r.interim = func(p period) {
+				run := r.interimResult(p)
 				_ = label(run, nil)
 				interim := *file
 				interim.Runs, interim.Interrupted = append(slices.Clone(file.Runs), *run), true

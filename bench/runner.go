@@ -35,8 +35,11 @@ type runner struct {
 	measured *measure.Period
 	series   *measure.Series
 
-	checks  context.Context   // ends when the final checks must give way to the cleanup; see [untilCleanup]
-	interim func(*result.Run) // passes a result to [Options.Interim]; nil if there is none, or if it has been called
+	checks context.Context // ends when the final checks must give way to the cleanup; see [untilCleanup]
+
+	// interim passes a result to [Options.Interim]. It is nil if there is none, or if it has been called. It also builds
+	// that result, so that the simulator in a page, which only calls [Watch], does not contain the code for results.
+	interim func(period)
 
 	// These are set when the system starts.
 	schedule    []fault.Fault
