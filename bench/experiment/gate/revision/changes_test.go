@@ -81,7 +81,7 @@ func TestIntegrationNotRun(t *testing.T) {
 		},
 		{ // The text of the new statement occurs elsewhere in the function.
 			from: "if first {", to: "if !first {\nreturn 4\n}\nif first {", reached: true,
-			notRun: []result.GateFunction{{File: file, Line: 20, Name: "pick", Partly: true}},
+			notRun: []result.GateFunction{{File: file, Line: 21, Name: "pick", Partly: true}},
 		},
 		{
 			from: "unused", to: "renamed", widespread: true,
