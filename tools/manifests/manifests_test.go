@@ -53,8 +53,13 @@ func knows(t *testing.T, args []string) {
 }
 
 func TestCompose(t *testing.T) {
+	text := print(t, deploy.Compose, options)
+	// The loader derives restart from the restart policy, so only the text shows whether the file sets it.
+	if bytes.Contains(text, []byte("restart:")) {
+		t.Errorf("the file sets restart, which Swarm ignores:\n%s", text)
+	}
 	project, err := loader.LoadWithContext(t.Context(), types.ConfigDetails{
-		WorkingDir: t.TempDir(), ConfigFiles: []types.ConfigFile{{Filename: "compose.yaml", Content: print(t, deploy.Compose, options)}},
+		WorkingDir: t.TempDir(), ConfigFiles: []types.ConfigFile{{Filename: "compose.yaml", Content: text}},
 	}, func(o *loader.Options) { o.SetProjectName("trial", true) })
 	if err != nil {
 		t.Fatal(err)
@@ -72,8 +77,8 @@ func TestCompose(t *testing.T) {
 		if len(s.Volumes) != 1 || s.Volumes[0].Source != name || s.Volumes[0].Type != types.VolumeTypeVolume {
 			t.Errorf("%s: volumes %+v", name, s.Volumes)
 		}
-		if p := s.Deploy.RestartPolicy; s.Restart != "" || p == nil || p.Condition != "any" {
-			t.Errorf("%s: Swarm ignores restart %q and needs a restart policy, which is %+v", name, s.Restart, p)
+		if p := s.Deploy.RestartPolicy; p == nil || p.Condition != "any" {
+			t.Errorf("%s: got the restart policy %+v, want the condition any", name, p)
 		}
 		knows(t, s.Command)
 		knows(t, s.HealthCheck.Test[2:])
