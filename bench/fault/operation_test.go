@@ -224,7 +224,7 @@ func TestOutCountsOnlyVoters(t *testing.T) {
 	view := changing{leader: 1}
 	a := Expand(mustParse(t, "partition {1,3,6,7} at 1s"), 2*s, 1)[0]
 	e, err := a.Resolve(view)
-	if got := fmt.Sprint(e.Out(Partition, view.Members())); err != nil || got != "[n1 n3 n6 n7]" {
+	if got := fmt.Sprint(e.Out(&Fault{Verb: Partition}, view.Members())); err != nil || got != "[n1 n3 n6 n7]" {
 		t.Errorf("got %s and %v, want the four replicas that reach only one voter", got, err)
 	}
 }

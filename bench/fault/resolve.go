@@ -109,7 +109,7 @@ func (a *Action) Resolve(v View) (Effect, error) {
 func (e *Effect) Hits(f *Fault, id smr.NodeID, members []smr.NodeID) bool {
 	switch {
 	case len(e.Groups) > 0:
-		return slices.Contains(e.Out(f.Verb, members), id)
+		return slices.Contains(e.Out(f, members), id)
 	case f.Arrow != NoLink:
 		return slices.ContainsFunc(e.Links, func(l Link) bool { return l.From == id || l.To == id })
 	}
@@ -119,11 +119,11 @@ func (e *Effect) Hits(f *Fault, id smr.NodeID, members []smr.NodeID) bool {
 // Out returns, in ascending order, the replicas that the effect takes out of service: those that
 // crash, pause or stop at their next write, and those that no longer have two-way links to a
 // majority of the voters. Callers use it to find out whether a fault removes the leader.
-func (e *Effect) Out(verb Verb, members []smr.NodeID) []smr.NodeID {
-	if verb.Stops() || verb.Impact() == Suspends {
+func (e *Effect) Out(f *Fault, members []smr.NodeID) []smr.NodeID {
+	if f.Verb.Stops() || f.Verb.Impact() == Suspends {
 		return e.Nodes
 	}
-	if verb.Impact() != Cuts {
+	if !f.Silences() {
 		return nil
 	}
 	silent := map[[2]smr.NodeID]bool{}

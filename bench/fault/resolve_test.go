@@ -152,11 +152,12 @@ func TestOut(t *testing.T) {
 		"cut node 1 -> node 2":      "[]",
 		"delay 10ms leader":         "[]",
 		"loss 1% leader":            "[]",
+		"loss 100% leader":          "[n1]",
 	} {
 		f := parse(t, in+" at 1s")
 		a := Action{Fault: &f[0]}
 		e, err := a.Resolve(g)
-		if got := fmt.Sprint(e.Out(f[0].Verb, g.Members())); err != nil || got != want {
+		if got := fmt.Sprint(e.Out(&f[0], g.Members())); err != nil || got != want {
 			t.Errorf("%s: %s, %v; want %s", in, got, err, want)
 		}
 	}

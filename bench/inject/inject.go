@@ -218,7 +218,7 @@ func (j *Injector) Step() {
 	} else {
 		leader := j.Leader()
 		f.Record.HitLeader = new(effect.Hits(a.Fault, leader, j.Voters()))
-		if slices.Contains(effect.Out(a.Fault.Verb, j.Voters()), leader) {
+		if slices.Contains(effect.Out(a.Fault, j.Voters()), leader) {
 			f.Leader = leader
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"sort"
 
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/measure"
@@ -103,9 +102,9 @@ func (r *Run) lacksOnlyElectionQuorum(at smr.Time) bool {
 // takenOutBy returns the voters that a fault stopped, or that could no longer reach a quorum for commits because of it.
 func (r *Run) takenOutBy(f *inject.Applied) []smr.NodeID {
 	before, after := r.commitObstaclesAt(smr.Time(f.Record.At)-1), r.commitObstaclesAt(smr.Time(f.Record.At))
-	out := f.Effect.Out(f.Action.Fault.Verb, after.voters) // A failed disk stops its replica only at the next write.
+	out := f.Effect.Out(f.Action.Fault, after.voters) // A failed disk stops its replica only at the next write.
 	minorityCanCommit := after.quorum <= len(after.voters)/2
-	if minorityCanCommit && f.Action.Fault.Verb.Impact() == fault.Cuts {
+	if minorityCanCommit && f.Action.Fault.Silences() {
 		out = nil // It lists the replicas that lack a majority.
 	}
 	return lists.Filter(after.voters, func(id smr.NodeID) bool {

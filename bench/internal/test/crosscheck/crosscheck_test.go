@@ -53,7 +53,9 @@ func TestPinnedMeasurements(t *testing.T) {
 	const lostInCoolDown = 97251600302   // The leader was paused long before the healing makes it lose its office.
 	const lateAnnouncement = 97251600388 // An interface delivers an announcement just after a response.
 	const missedAnnouncement = 93        // The first commit of a term is for clients that were cut off during its election.
-	for _, seed := range []uint64{lostInCoolDown, lateAnnouncement, missedAnnouncement} {
+	const servingMinority = 64240900236  // The leader's region is isolated, but the leader keeps its small quorum.
+	const totalLoss = 64240901397        // A paused replica also loses all of its messages.
+	for _, seed := range []uint64{lostInCoolDown, lateAnnouncement, missedAnnouncement, servingMinority, totalLoss} {
 		flags := draw(seed)
 		if c := check(t, flags, false); len(c.problems) > 0 {
 			t.Errorf("%s\nThe run:\n  consbench run %s", strings.Join(c.problems, "\n"), commandLine(flags))

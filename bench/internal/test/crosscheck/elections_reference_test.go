@@ -48,7 +48,11 @@ func (r *recording) inForce(t int64, matches func(fault) bool) []fault {
 
 // serves reports whether node reaches a quorum if the faults stop their replicas and cut their links.
 func (r *recording) serves(node smr.NodeID, faults []fault) bool {
-	reached := 0
+	return r.reachedBy(node, faults) >= r.quorum()
+}
+
+// reachedBy returns how many replicas node reaches under the faults, including itself.
+func (r *recording) reachedBy(node smr.NodeID, faults []fault) (reached int) {
 	for _, other := range r.members() {
 		if !slices.ContainsFunc(faults, func(f fault) bool {
 			return slices.Contains(f.nodes, node) || slices.Contains(f.nodes, other) || f.links[[2]smr.NodeID{node, other}]
@@ -56,7 +60,7 @@ func (r *recording) serves(node smr.NodeID, faults []fault) bool {
 			reached++
 		}
 	}
-	return reached >= r.quorum()
+	return reached
 }
 
 func (r *recording) inService(node smr.NodeID, t int64) bool {

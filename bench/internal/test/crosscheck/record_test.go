@@ -342,7 +342,8 @@ func (r *recording) readRegionCut(f *fault, targets string) {
 		}
 	}
 	for _, region := range slices.Concat(regions(near, far), regions(far, near)) {
-		if f.action == "cut" || !r.serves(node(region), []fault{*f}) {
+		isInMinority := 2*r.reachedBy(node(region), []fault{*f}) <= r.cfg.Nodes
+		if f.action == "cut" || isInMinority {
 			f.targets = append(f.targets, node(region))
 		}
 	}
