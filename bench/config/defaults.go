@@ -109,8 +109,8 @@ func defaultDuration(c *Config, isSet IsSet) {
 	}
 }
 
-// defaultClients sets the number of sessions for an open loop. There are enough for one second
-// without a response, up to a million commands in flight.
+// defaultClients sets the number of sessions for an open loop. There are enough for one second without a response, and
+// for [Config.longestCutWithReads], up to a million commands in flight.
 func defaultClients(c *Config, _ IsSet) {
 	if c.Rate == 0 {
 		if len(c.Propose) > 0 {
@@ -122,8 +122,9 @@ func defaultClients(c *Config, _ IsSet) {
 	if t := c.RateTrace; t != nil {
 		_, rate = t.Rates(0, t.Length())
 	}
+	waiting := rate * (time.Second + c.longestCutWithReads()).Seconds()
 	c.Clients = 1024
-	for float64(c.Clients*openInflight) < rate && c.Clients < 1<<14 {
+	for float64(c.Clients*openInflight) < waiting && c.Clients < 1<<14 {
 		c.Clients *= 2
 	}
 }

@@ -1,8 +1,10 @@
 package config
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/fault"
@@ -14,6 +16,16 @@ import (
 // CutsRegions reports whether a fault cuts off a region together with its clients.
 func (c *Config) CutsRegions() bool {
 	return c.Topology != "" && slices.ContainsFunc(c.parsedFaults(), fault.Fault.CutsRegions)
+}
+
+// longestCutWithReads returns the longest time for which one fault cuts off a region whose clients can still read. Their
+// writes wait for all of that time, and must not take the sessions that the reads need.
+func (c *Config) longestCutWithReads() time.Duration {
+	if c.ReadMode != smr.ReadStale {
+		return 0
+	}
+	cuts := lists.Filter(c.parsedFaults(), fault.Fault.CutsRegions)
+	return lists.MaxOf(cuts, func(f fault.Fault) time.Duration { return cmp.Or(time.Duration(f.For), c.Duration) })
 }
 
 // checkRegionCut returns an error if f cuts off a region, and a backend of the run could cut off only its replicas.

@@ -47,6 +47,9 @@ func rerunFlags(c Config, usable func(*Setting) bool) (flags []Flag) {
 		if s.Name == "rate" && (c.RateTrace != nil || c.Rate == 0) {
 			continue
 		}
+		if s.Name == "clients" && c.Rate > 0 { // The sessions of an open loop follow from its other settings.
+			continue
+		}
 		want := s.Value(&c)
 		if s.Name == "fault" {
 			for _, text := range c.Faults {

@@ -465,7 +465,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "inflight", Group: "Workload", Key: "workload.inflight",
-		Help: "maximum number of commands in flight per client, from 1 to 64. An open loop has 1,024 clients, or more for a high rate, and new commands wait when all of them are at this limit",
+		Help: "maximum number of commands in flight per client, from 1 to 64. An open loop has 1,024 clients, or more for a high rate or a long cut with stale reads, and new commands wait when all of them are at this limit",
 		Min:  1, Max: 64, Example: "8", Default: "1", DefaultHelp: "1, or 64 in an open loop",
 		Field:  func(c *Config) any { return &c.Inflight },
 		Needs:  needsNothing,

@@ -26,6 +26,12 @@ var warningRows = []Explanation{
 		Advice: "Lower the rate. If you have set `--inflight`, raise it.",
 	},
 	{
+		Code: WarnHeldReads, Category: CategoryFigures, Severity: SeverityQualifies,
+		Meaning: "Stale reads waited in the load generator, because unanswered writes had taken all of its sessions. " +
+			"Their response times and outages include that wait, although the replicas kept answering reads.",
+		Advice: "Lower the rate, or shorten the fault.",
+	},
+	{
 		Code: WarnImprecise, Category: CategoryFigures, Severity: SeverityQualifies,
 		Meaning: "The throughput or a latency has a known error. For example, throughput is imprecise if the " +
 			"responses arrived in a few large batches.",
@@ -244,9 +250,8 @@ var warningRows = []Explanation{
 	},
 	{
 		Code: WarnConnections, Category: CategoryOwnSystem, Severity: SeverityQualifies,
-		Meaning: "A tenth of the requests or more waited for a [connection to an SQL " +
-			"database](../your-system/sql-databases.md#connections). The figures may then show that limit, and not " +
-			"the database's own.",
+		Meaning: "A tenth of the requests or more waited for a [connection](../your-system/sql-databases.md#connections) " +
+			"to an SQL database or a running cluster. The figures may then show that limit, and not the servers' own.",
 		Advice: "Raise the limit that the warning names. If the throughput stays the same, the servers or their " +
 			"links are overloaded.",
 	},
@@ -255,6 +260,12 @@ var warningRows = []Explanation{
 		Meaning: "A running cluster failed [new connections](../your-system/running-clusters.md#new-connections) for " +
 			"clearly longer than it failed the open ones.",
 		Advice: "If your application opens connections while it runs, take `connect.unavailable` for its outage.",
+	},
+	{
+		Code: WarnFirstHost, Category: CategoryOwnSystem, Severity: SeverityQualifies,
+		Meaning: "With this connection string, a driver takes the first host that answers, and at the end that was not the " +
+			"primary. The application could then not write, although the clients of consbench could.",
+		Advice: "Add the option that the warning names to the application's connection string, and repeat the drill.",
 	},
 	{
 		Code: WarnTwoLeaders, Category: CategoryOwnSystem, Severity: SeverityQualifies,

@@ -78,6 +78,8 @@ func (f Finding) Doubts(l MetLimit) string {
 		return nothingSent + " during a fault"
 	case f.Code == result.FindingSkippedFault && dependsOnFaults:
 		return "a scheduled fault was skipped"
+	case f.Code == result.WarnFirstHost && (dependsOnOutages || m.Name == "connect.unavailable"):
+		return "a driver with this connection string would end at a standby"
 	case f.Code == result.FindingNoFailover && slices.Contains(lossMetrics, m.Name):
 		return UnseenFailover
 	case f.Code == result.FindingOverCapacity && (suffersFromBacklog || isRate && !l.holdsAtCapacity(f.Value)):

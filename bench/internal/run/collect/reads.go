@@ -1,6 +1,7 @@
 package collect
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/node/client"
@@ -35,6 +36,28 @@ func (r *Run) readsAndWrites(run *result.Run) {
 }
 
 func hasKinds(records []*client.Record) bool { return len(records) > 0 && records[0].Kinds != nil }
+
+// heldReads returns a warning if stale reads waited for sessions that unanswered writes had taken. No read then spent
+// nearly as long in the cluster as in the load generator, but a write did.
+func (r *Run) heldReads() string {
+	if r.Config.ReadMode != smr.ReadStale || !hasKinds(r.Clients.Records()) {
+		return ""
+	}
+	longest := func(times measure.CommandTimes) smr.Time { return times.Observed().Max() }
+	var worst smr.Time
+	for _, w := range r.Clients.Records() {
+		inCluster := longest(w.Kinds.Read.Service)
+		held := longest(w.Kinds.Read.Response) - inCluster
+		if held > max(inCluster, smr.Time(r.Config.Timeout)) && longest(w.Kinds.Write.Service) > held/2 {
+			worst = max(worst, held)
+		}
+	}
+	if worst == 0 {
+		return ""
+	}
+	return fmt.Sprintf("reads waited up to %v in the load generator, and not in the cluster, because unanswered writes had "+
+		"taken all of its sessions; lower --rate", rounded(worst))
+}
 
 // writeOutage returns the outage of the writes in a workload whose reads have no separate results. It is nil if the
 // clients did not record it.

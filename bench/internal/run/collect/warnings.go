@@ -173,6 +173,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		warn(result.WarnUnsent, "%s commands were never sent to a replica: the offered rate exceeded the cluster's capacity, "+
 			"or --inflight was too low", workload.Count(n))
 	}
+	run.Warn(result.WarnHeldReads, r.heldReads())
 	if elsewhere := len(run.Machines) > 0; live && r.Wall > 0 && !elsewhere { // time of other processors is in r.CPU, and their load is unknown
 		share, processors := r.utilization()
 		if !run.Covers(result.AspectProcesses) && !onlySendsLoad(run) { // the replicas are among the other programs

@@ -96,7 +96,7 @@ var aboutFigures = []result.WarningCode{
 	result.WarnFewSamples, result.WarnTooShort, result.WarnDiskMeasurement, result.WarnRouter, result.WarnUnanswered,
 	result.WarnUnsent, result.WarnImprecise, result.WarnLittlesLaw, result.WarnNoConflicts, result.WarnTimers,
 	result.WarnTopology, result.WarnLinkOrder, result.WarnQueueFull, result.WarnSaturated, result.WarnThrottled,
-	result.WarnSocketBuffer, result.WarnTCPBackoff, result.WarnFirstRound,
+	result.WarnSocketBuffer, result.WarnTCPBackoff, result.WarnFirstRound, result.WarnHeldReads,
 	result.WarnDisturbed, result.WarnLoadGenerator, result.WarnLateFault, result.WarnProbeLoad, result.WarnPacing,
 	result.WarnNodeErrors, result.WarnWrongLeader,
 }
