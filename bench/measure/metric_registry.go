@@ -214,7 +214,7 @@ var entries = slices.Concat(
 			"The longest [gap](#unavailability) without an acknowledgement, from the start of an operation until all "+
 				"commands that waited during it are answered. It is that of "+
 				"[the worst-served clients](#the-worst-served-clients): all clients, the readers, the writers, or "+
-				"those of one region, group or replica. For the operation `run`, a gap that began earlier counts in "+
+				"those of one region, group or replica, unless that region was already cut off. For the operation `run`, a gap that began earlier counts in "+
 				"full.",
 		).noting(worstOperation),
 		define("operation.p99_before", Nanoseconds, Lower, true, ClientLatency, Detail,

@@ -60,12 +60,47 @@ func TestReportOfCutNamesBothSides(t *testing.T) {
 	const cut = "run --read-ratio 50% --fault 'isolate region b at 200ms for 2s'" + cutCluster
 	for mode, want := range map[string]string{"stale": "but could still read.", "index": "and could not read for 1."} {
 		report := strings.Join(strings.Fields(runLine(t, 0, cut+" --read-mode "+mode)), " ")
-		for _, text := range []string{"the clients in b could not write for 1.", want, "The other clients had no outage."} {
+		for _, text := range []string{"the clients in b could not write for 1.", want, "The other clients were served"} {
 			if !strings.Contains(report, text) {
 				t.Errorf("%s reads: %q is not in\n%s", mode, text, report)
 			}
 		}
 	}
+}
+
+func findingIn(run *result.Run, code result.WarningCode) *finding.Finding {
+	findings := finding.Assess(new(config.Defaults()), run)
+	return lists.Find(findings, func(f finding.Finding) bool { return f.Code == code })
+}
+
+func TestSidesOfARegionalOutage(t *testing.T) {
+	for _, test := range []struct {
+		fault            string
+		affected, others []string // the regions that shared the longest outage, and the further ones that had any
+	}{
+		{"isolate region b at 200ms for 1500ms", []string{"b"}, nil},
+		{"isolate region b at 200ms for 1500ms; isolate region c at 2s for 500ms", []string{"b"}, []string{"c"}},
+		{"isolate region b at 200ms for 1500ms; crash leader at 2s for 500ms", []string{"b"}, []string{"a", "c", "d"}},
+		{"isolate region b at 200ms for 2s; crash node 3 at 1s for 300ms", []string{"b"}, []string{"a", "c", "d"}},
+		{"cut region {c,d} -> region a at 200ms for 1500ms", []string{"c", "d"}, nil},
+	} {
+		const cluster = " --topology 'a b 10ms; a c 10ms; b c 10ms; a d 10ms; b d 10ms; c d 10ms' --replica-regions a,b,c " +
+			"--client-regions all --leader a --rate 120/s -d 3s --quiet"
+		run, _ := runWithReport(t, "--fault '"+test.fault+"'"+cluster)
+		sides := findingIn(run, result.FindingOutage).Sides
+		others := lists.Distinct(sides.Outside, func(g result.Gap) string { return g.Region })
+		if !slices.Equal(sides.Regions, test.affected) || !slices.Equal(others, test.others) {
+			t.Errorf("%s: the outage was in %v, and others in %v", test.fault, sides.Regions, others)
+		}
+		if want := len(run.Regions) - len(test.affected) - len(test.others); len(sides.Served) != want {
+			t.Errorf("%s: %d regions were served, want %d", test.fault, len(sides.Served), want)
+		}
+	}
+}
+
+func TestAnOperationIsNotChargedWithACut(t *testing.T) {
+	const faults = "--fault 'isolate region c at 200ms for 2s; replace node 3 with node 4 in b at 1s'"
+	runLine(t, 0, "run --threshold 'operation.pause<=200ms' "+faults+cutCluster)
 }
 
 func TestLimitsWithACutThatDoesNotHeal(t *testing.T) {
@@ -93,8 +128,7 @@ func TestAQuietRegionDoesNotHideItsCut(t *testing.T) {
 func TestTheCutExplainsTheOutageOfItsRegion(t *testing.T) {
 	for _, other := range []string{"crash node 2 at 1s for 300ms", "replace node 3 with node 4 in b at 1s"} {
 		run, _ := runWithReport(t, "--fault 'isolate region c at 500ms for 2s; "+other+"'"+cutCluster)
-		findings := finding.Assess(new(config.Defaults()), run)
-		outage := lists.Find(findings, func(f finding.Finding) bool { return f.Code == result.FindingOutage })
+		outage := findingIn(run, result.FindingOutage)
 		if outage == nil || outage.Subject != finding.FaultAt(&run.Faults[0]) {
 			t.Errorf("with %s, the outage is %+v", other, outage)
 		}

@@ -36,8 +36,7 @@ type Evidence struct {
 	Before values.Figure // what Value is compared with
 	Count  int           // of the events concerned, such as elections
 
-	Clients result.Clients // those that had an outage, if the others were served
-	Sides   string         // if they were cut off, a text about both sides that replaces Clients and Value
+	Sides *Sides // nil unless some clients had an outage while the others were served
 
 	Subject string // names the fault, the replica or the period
 	Event   string // a clause that can replace Subject, such as "the leader (n1) crashed at 1.00s"; may be empty

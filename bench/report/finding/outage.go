@@ -101,36 +101,32 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
 		f.Count, f.Subject, f.Event = 1, OperationAt(op), ""
 	}
-	searchUntil := r.Measured
 	if gap, cause := regionalOutage(r, faults); cause != nil && float64(gap.Length()) > f.Value.Value {
 		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
-		searchUntil = f.Until
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
-		f.Metrics, f.Event, f.Clients = []string{"downtime"}, "", gap.Clients()
-		f.Subject, f.Sides = faultsAt(beganWith(cause, faults)), sidesOfCut(r, gap)
+		f.Metrics, f.Event, f.Subject = []string{"downtime"}, "", faultsAt(beganWith(cause, faults))
+		f.Sides = sidesOf(r, gap)
+		return []Finding{f}
 	}
 	if f.Value.Value == 0 {
 		return nil
 	}
-	f.Detail += CauseOfOutage(r, f.From, searchUntil)
+	f.Detail += CauseOfOutage(r, f.From, r.Measured)
 	return []Finding{f}
 }
 
 // outageText says how long clients waited. Under a light load, the cluster may have been unable to answer for longer.
 func outageText(f Finding) string {
-	when, who := "after the fault ("+f.Subject+")", "clients"
+	when := "after the fault (" + f.Subject + ")"
 	if f.Event != "" {
 		when = "when " + f.Event
 	} else if f.Count > 1 {
 		when = fmt.Sprintf("after the worst of %d faults (%s)", f.Count, f.Subject)
 	}
-	if f.Sides != "" {
-		return when + ", " + f.Sides
+	if f.Sides != nil {
+		return when + ", " + f.Sides.affected() + f.Detail + f.Sides.others()
 	}
-	if f.Clients != (result.Clients{}) {
-		who = f.Clients.String()
-	}
-	return fmt.Sprintf("%s, %s waited for %s%s", when, who, timeText(f.Value), f.Detail)
+	return fmt.Sprintf("%s, clients waited for %s%s", when, timeText(f.Value), f.Detail)
 }
 
 // beganWith returns the faults that were scheduled for the same time as one of them, including that one.

@@ -3,7 +3,6 @@ package collect
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"sort"
 
@@ -21,7 +20,6 @@ import (
 type impact struct {
 	run       *result.Run
 	outages   []*measure.Outages // of all commands, and of each kind of command
-	bySet     []*measure.Outages // of every set of clients
 	responses *measure.Responses // nil if the workers did not record them
 	ordinary  smr.Time           // a wait for a response of up to this length is no outage
 
@@ -47,17 +45,27 @@ func (r *Run) operations(run *result.Run, responses *measure.Responses) {
 	if reads != nil && writes != nil {
 		m.outages = []*measure.Outages{reads, writes, all}
 	}
-	m.bySet = slices.Collect(maps.Values(r.gaps))
 	m.arrange()
 	m.ordinary = 2 * r.shortestResponse()
 	for i := range run.Operations {
-		if run.Operations[i].At != nil {
-			m.measure(i)
+		if at := run.Operations[i].At; at != nil {
+			m.measure(i, r.gapsOfConnected(smr.Time(*at)))
 		}
 	}
 	if len(run.Faults) > 0 {
 		run.Faults = r.faultRecords(all.Without(m.planned))
 	}
+}
+
+// gapsOfConnected returns the gaps of every set of clients, except those in a region that is cut off at a time.
+func (r *Run) gapsOfConnected(at smr.Time) (gaps []*measure.Outages) {
+	cutOff := lists.FlatMap(r.events().inForce.At(at), r.cutOffBy)
+	for clients, o := range r.gaps {
+		if clients.region == anyRegion || !slices.Contains(cutOff, r.regionOf(clients)) {
+			gaps = append(gaps, o)
+		}
+	}
+	return gaps
 }
 
 // arrange prepares the events of the run for searches by time.
@@ -137,8 +145,8 @@ func (m *impact) handedOver(i int, g measure.Gap) (own, other bool) {
 	return own, other
 }
 
-// measure fills in operation i. The earlier operations must have been measured.
-func (m *impact) measure(i int) {
+// measure fills in operation i, given the gaps of each set of clients. The earlier operations must have been measured.
+func (m *impact) measure(i int, bySet []*measure.Outages) {
 	op := &m.run.Operations[i]
 	from, end, next := smr.Time(*op.At), m.ends[i], m.next(i)
 	if len(op.Changes) > 0 || op.Restart != nil || op.Command != "" {
@@ -150,7 +158,7 @@ func (m *impact) measure(i int) {
 		op.Before, op.During, felt = m.before(i), stored(from, end, during), max(end, during.End)
 	}
 	var pause smr.Time
-	for _, o := range m.bySet {
+	for _, o := range bySet {
 		pause = max(pause, o.Resolution)
 		for _, g := range o.Overlapping(from, felt) {
 			if m.manyGroups && g.From >= end && g.To > felt {

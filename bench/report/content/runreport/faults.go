@@ -143,7 +143,7 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 	}
 	facts := doc.Labeled("Unavailable", text)
 	if writes, longer := longerWriteOutage(r); longer {
-		facts.Add("No writes", wording.Time(writes)+": the longest wait for any acknowledged write")
+		facts.Add("No writes", wording.Time(writes)+": the longest wait for any acknowledged write"+inOneGroup(r))
 	}
 	return append(facts, downtime(c, r)...)
 }

@@ -142,7 +142,7 @@ func kindsByRegion(r *result.Run) *doc.Table {
 		t.Columns = append(t.Columns, doc.Column{Name: k.name + "s", Optional: doc.WideOnly}, doc.Column{Name: k.name + " p50"},
 			doc.Column{Name: k.name + " p99", Optional: 1}, doc.Column{Name: k.name + " mean", Optional: 5})
 		if faults {
-			t.Columns = append(t.Columns, doc.Column{Name: k.name + " outage"})
+			t.Columns = append(t.Columns, doc.Column{Name: k.name + " gap"})
 		}
 	}
 	for i := range r.Regions {

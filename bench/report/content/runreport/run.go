@@ -319,7 +319,7 @@ func regions(r *result.Run) *doc.Table {
 	t := &doc.Table{Title: "Regions", Columns: []doc.Column{{}, {Name: "clients"}, {Name: "acknowledged", Optional: 1}, {Name: distanceHeading(r)},
 		{Name: "response min"}, {Name: "p50"}, {Name: "p99", Optional: 3}, {Name: "max"}, {Name: "mean", Optional: 2}}}
 	if partialOutages(r) {
-		t.Columns = append(t.Columns, doc.Column{Name: "outage"})
+		t.Columns = append(t.Columns, doc.Column{Name: "longest gap"})
 	}
 	for i := range r.Regions {
 		g := &r.Regions[i]
