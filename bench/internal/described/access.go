@@ -98,7 +98,7 @@ func (d *decoder) decodeAccess(top map[string]*yaml.Node) {
 	d.clients = clients
 	d.decodeSQL(top["sql"], clients != nil && clients.IsSQL)
 	if flags := d.flags(); clients != nil && !clients.HasLogin && flags.User+flags.Password != "" {
-		d.flagErr = errors.Join(d.flagErr, fmt.Errorf("--user: %s has no login; remove the flag", clients.Title))
+		d.flagErr = errors.Join(d.flagErr, fmt.Errorf("%s has no login; remove %s", clients.Title, flags.loginFlag()))
 	}
 	d.portLogins = map[*protocol.Protocol]portLogin{}
 	for _, p := range withLoginSection() {

@@ -115,6 +115,9 @@ func (f *Failure) explainCertificate(e *tls.CertificateVerificationError) string
 		return "has a certificate that is not valid for a server; the reply says why"
 	}
 	issuer, ca := show(leaf.Issuer.String()), d.fix("tls.ca", "--cacert")
+	if d.flags().connection.CA != "" {
+		ca = "its file in --endpoints"
+	}
 	if r.pool.login.TLS.RootCAs == nil {
 		return fmt.Sprintf("has a certificate from the authority %q, which this machine does not trust; give its file with %s", issuer, ca)
 	}
@@ -147,6 +150,8 @@ func (f *Failure) explainLogin() string {
 		return "rejects the login or the database; correct " + keys + ", or the database in the address"
 	case cause.WrongLogin || cause.NeedsLogin && hasLogin:
 		return "rejects the login; correct " + keys + ", or leave that out if this port needs no login"
+	case cause.NeedsLogin && !r.protocol.HasLogin:
+		return "requires a login, which consbench cannot send with " + r.protocol.Title
 	case cause.NeedsLogin:
 		return "requires a login; add " + keys
 	case !hasLogin && f.server.offersLogin && cause.MayNeedLogin:

@@ -177,7 +177,7 @@ func TestMistakesShowWithinTenSeconds(t *testing.T) {
 		{"no quorum", nil, all(answers("PUT", never)), waits, ":2:8: write: n1 does not answer this request"},
 		{"wrong leader", []string{end, refused}, all(answers("PUT", withError(421, "no"))), waits, "n1 refuses writes; it appears to lead"},
 		{"wrong value", []string{`GET /kv/{key}"`, `GET /kv/{key}", value: $.v`}, usual, ends, ":3:7: read: n1 did not return the value"},
-		{"wrong absent", []string{`GET /kv/{key}"`, `GET /kv/{key}", absent: 410`}, usual, ends, "not recognized as such; set absent"},
+		{"wrong absent", []string{`GET /kv/{key}"`, `GET /kv/{key}", absent: 410`}, usual, ends, "not recognized as such; if that reply says so, set absent"},
 		{"refused absent", []string{end, end + "refused: 404"}, usual, waits, "refused must not match that reply"},
 		{"unlisted refusal", nil, follower(refusesReads), ends, ":3:7: read: n2 neither served nor refused a read; list the reply"},
 		{"refusal with 404", nil, follower(answers("GET /kv", withError(404, "no"))), waits, "list its text under refused"},

@@ -99,7 +99,7 @@ func TestRulesOfRunningDescriptions(t *testing.T) {
 		{valid + "preflight: {redis: INFO, forbidden: x}", "preflight: needs the keys forbidden and message"},
 		{valid + "connections: 0", "connections: "},
 		{valid + "start: x", "cleanup: applies only to running servers"},
-		{write + read + "start: x", "unknown placeholder"},
+		{write + read + "start: x", "only for running servers"},
 		{write + read + "start: x\nlists: {run_id: '{name}'}", ""}, // A list keeps its name.
 	} {
 		_, err := parse("s.yaml", []byte(c.text))

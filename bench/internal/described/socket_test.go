@@ -44,6 +44,22 @@ func TestClosedIdleConnectionIsNotUsed(t *testing.T) {
 	}
 }
 
+// The first round trip of a request may have had an effect, so a connection that ends after it is no idle one.
+func TestSecondRoundTripIsNotRepeated(t *testing.T) {
+	p := wireProtocols["redis"]
+	address, _ := serveConnections(t, func(conn net.Conn) {
+		conn.Read(make([]byte, 1000))
+		io.WriteString(conn, p.reply)
+	})
+	_, s := mustServer(t, p.description, at(address), 1)
+	s.Do(t.Context(), command.Write, smallWrite)
+	socket := idleSocket(s)
+	socket.Read(make([]byte, 1)) // The end of the connection has then arrived.
+	if err := socket.Send([]byte("PING\r\n")); err == nil || errors.Is(err, protocol.ErrClosedWhileIdle) {
+		t.Errorf("a further round trip of the same exchange gives %v", err)
+	}
+}
+
 func TestUnansweredRequestEnds(t *testing.T) {
 	for name, p := range wireProtocols {
 		running, stop := context.WithCancel(t.Context())

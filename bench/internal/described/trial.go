@@ -340,7 +340,8 @@ func (s *Server) expectAbsent(a Answer) error {
 			"refused must not match that reply; if the key belongs to another shard: "+oneGroup)
 	}
 	return s.expect(a, Absent,
-		"gave a reply for a key without a value that is not recognized as such; set absent, and value if the status is no error")
+		"gave a reply for a key without a value that is not recognized as such; if that reply says so, set absent, "+
+			"and value if the status is no error")
 }
 
 // readClientKeys shows that the servers have no data from an earlier run, which would have written the key 0. If

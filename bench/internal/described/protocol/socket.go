@@ -3,6 +3,7 @@ package protocol
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
 	"sync"
 	"syscall"
@@ -20,6 +21,7 @@ type Socket struct {
 	raw     syscall.RawConn // nil if the connection is simulated
 	records *recordStream   // nil unless Conn is a TLS connection
 	wasIdle bool            // it has been in a pool, where nothing reads from it
+	hasSent bool            // the current exchange has sent something, so it must not be repeated
 
 	mu      sync.Mutex
 	watched <-chan struct{} // closes when the context of the latest call ends
@@ -48,6 +50,7 @@ var longAgo = time.Unix(1, 0)
 func (s *Socket) begin(c *Call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.hasSent = false
 	s.SetDeadline(c.Deadline)
 	if done := c.Context.Done(); done != s.watched {
 		s.watch(c.Context)
@@ -91,6 +94,15 @@ func (s *Socket) Close() error {
 // A read right after a write would find nothing yet, and waste a system call. Send spends that call before the write
 // instead, to find out whether the server has closed the connection.
 func (s *Socket) Send(request []byte) error {
+	err := s.send(request)
+	if errors.Is(err, ErrClosedWhileIdle) && s.hasSent {
+		return io.ErrUnexpectedEOF
+	}
+	s.hasSent = true
+	return err
+}
+
+func (s *Socket) send(request []byte) error {
 	if s.records != nil {
 		return s.sendEncrypted(request)
 	}
