@@ -64,6 +64,8 @@ type Outcome struct {
 	Witnesses []result.Witness
 	EndState  *result.EndState // nil unless the system is an [EndWatcher], and was asked for it or has lost a node
 
+	SecondLeader *result.SecondLeader // see [result.Run.SecondLeader]
+
 	// LostWrites is nil unless the run allows lost writes. The clients then keep no history, and Omissions says so.
 	LostWrites *result.LostWrites
 

@@ -72,6 +72,9 @@ func TestIntegrationDrillStaysWithTheOldPrimary(t *testing.T) {
 			if second := r.SecondLeader; second == nil || second.Node != 2 || !opensWith(r, result.FindingSecondLeader) {
 				t.Errorf("the second leader is %+v", second)
 			}
+			if r.Lag != nil {
+				t.Errorf("the positions in two different logs gave the lag %+v", r.Lag)
+			}
 		})
 	}
 }
@@ -131,6 +134,9 @@ func TestIntegrationDrillWithoutAFailover(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newStandIn().drill(t, tc.nodes, append(tc.settings, allowLoss, "duration=500ms")...)
+			if hasLag := r.Lag != nil; hasLag != (tc.nodes > 1) {
+				t.Errorf("the lag is %+v", r.Lag)
+			}
 			if !r.Verdict.Correct || doubtsLosses(r) != tc.doubted {
 				t.Errorf("the verdict is %+v, and the run has %+v", r.Verdict, r.Running)
 			}

@@ -25,7 +25,7 @@ write: {http: "PUT /{run_id}/{key}/{value}"}
 read: {http: "GET /{run_id}/{key}"}
 cleanup: {http: "DELETE /{run_id}"}
 refused: 503
-status: {http: GET /status, leads: $.leads, term: $.term}
+status: {http: GET /status, leads: $.leads, term: $.term, applied: $.applied}
 `
 
 // standIn is a running cluster with a primary, which copies each write to the nodes that do not lead. Its script is driven
@@ -90,7 +90,7 @@ func (s *standIn) serve(n *standInNode) http.Handler {
 		})
 	}
 	handle("GET /status", func(w http.ResponseWriter, _ *http.Request) {
-		fmt.Fprintf(w, `{"leads": %t, "term": %d}`, n.leads, n.term)
+		fmt.Fprintf(w, `{"leads": %t, "term": %d, "applied": %d}`, n.leads, n.term, len(n.values))
 	})
 	handle("PUT /{run}/{key}/{value}", func(w http.ResponseWriter, r *http.Request) {
 		s.advance(r.PathValue("key"))

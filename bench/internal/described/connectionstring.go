@@ -107,6 +107,16 @@ func (c *connectionString) addQuery(query string) error {
 	return nil
 }
 
+// MissingPrimaryOption returns the option that the connection string needs so that the application's driver looks for the
+// primary, as consbench does. It returns "" if the string has it, or if the addresses are no connection string.
+func (d *Description) MissingPrimaryOption() string {
+	c := d.flags().connection
+	if c.protocol == nil || c.SeeksPrimary {
+		return ""
+	}
+	return c.protocol.PrimaryOption
+}
+
 // applyOptions is called after the last entry. It refuses an unknown option, which might change the result or the
 // security of the application's connections.
 func (c *connectionString) applyOptions() error {

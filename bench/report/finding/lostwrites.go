@@ -135,7 +135,7 @@ func secondLeader(_ *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	length := float64(s.Length())
-	text := fmt.Sprintf("n%d claimed to lead for %s from %s, while n%d kept serving the clients",
+	text := fmt.Sprintf("node n%d claimed to lead for %s from %s, while n%d kept serving the clients",
 		s.Node, doc.Duration(length), doc.Seconds(s.From), s.Serving)
 	return []Finding{{From: s.From, Until: s.Until, Evidence: Evidence{Value: values.Figure{Value: length}, Detail: text}}}
 }

@@ -27,6 +27,7 @@ type Options struct {
 	TLSMode        TLSMode
 	CA, Cert, Key  string        // the paths of PEM files
 	ConnectTimeout time.Duration // 0 if it is not given
+	SeeksPrimary   bool          // the application's driver skips the hosts that are not the primary
 }
 
 // An Option applies the value of an option in a connection string. Its error follows the name of that option, and does

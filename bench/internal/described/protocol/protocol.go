@@ -36,6 +36,9 @@ type Protocol struct {
 	// Options has the options that such an address may have, by their names in lower case and without - and _.
 	Options map[string]Option
 
+	// PrimaryOption is the option without which the usual drivers take the first host of a list that answers.
+	PrimaryOption string
+
 	// Greeting is a harmless request that needs no login, and a reply to it begins with one of the bytes in FirstBytes.
 	// They show that a port has no TLS if its server does not react to a handshake.
 	Greeting, FirstBytes string

@@ -121,7 +121,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	run.SetBackend(r.Backend, r.Outcome.Hidden, r.Outcome.Opaque)
 	run.PresumedLeader, run.QuorumRule = r.Outcome.PresumedLeader, r.Outcome.QuorumRule
-	run.Witnesses, run.EndState = r.Outcome.Witnesses, r.Outcome.EndState
+	run.Witnesses, run.EndState, run.SecondLeader = r.Outcome.Witnesses, r.Outcome.EndState, r.Outcome.SecondLeader
 	run.MeasuredFrom = result.FormatTime(r.FromTime)
 	run.UnavailableAtLeast = outages.Unfinished(0, smr.Never)
 	if seconds := time.Duration(length).Seconds(); seconds > 0 {

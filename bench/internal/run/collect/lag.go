@@ -56,6 +56,9 @@ func (r *Run) analyzeLag() *lag.Analysis {
 	if r.Progress == nil || r.To <= r.From {
 		return nil
 	}
+	if r.Outcome.SecondLeader != nil { // The positions of two leaders are in different logs, so they cannot be compared.
+		return nil
+	}
 	if !capability.Commits.On(r.Backend) && !r.Progress.AllReported() {
 		return nil
 	}

@@ -348,6 +348,38 @@ func TestReadBackInBatches(t *testing.T) {
 	}
 }
 
+// Many lost keys are confirmed in batches too, unless the batches omit keys that exist.
+func TestManyLostWritesInBatches(t *testing.T) {
+	const written, lost = 900, 600
+	for name, tc := range map[string]struct {
+		omits func(key uint32) bool
+		limit smr.Time
+	}{
+		"complete batches": {func(uint32) bool { return false }, 2500 * ms},
+		"empty batches":    {func(uint32) bool { return true }, 20 * second},
+	} {
+		p := newPair(t)
+		p.Opts.ReadBackRate = 100
+		s := &batchStore{store: p.n1, batched: map[uint64]bool{}}
+		p.Nodes[0].Adapter = s
+		s.fails = func(r Request) uint64 {
+			if s.batched[r.ID] && tc.omits(r.Key) {
+				return CodeAbsent
+			}
+			return 0
+		}
+		for _, key := range p.write(written, true)[:lost] {
+			delete(s.values, key)
+		}
+		began := p.Now()
+		p.finish()
+		l, took := p.LostWrites(), p.Now()-began
+		if !l.Complete() || l.Leaders[0].Lost != lost || took > tc.limit {
+			t.Errorf("%s: the count took %v, and gave %+v", name, time.Duration(took), l)
+		}
+	}
+}
+
 func TestTakeoverCountsAsIsolatedOnlyBehindACut(t *testing.T) {
 	cut := cluster.Fault{Kind: cluster.LinkFailure, Node: 1, To: 2}
 	cut.Link.Cut = true

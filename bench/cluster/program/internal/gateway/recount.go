@@ -45,6 +45,9 @@ type reading struct {
 	waiting int      // the reads without an answer
 	heardAt smr.Time // when the last read was sent or answered
 
+	foundInBatch bool // the first pass has found a key
+	wasCorrected bool // a read has failed, or has found a key that was absent before
+
 	quietSince smr.Time // when a key was last found absent for the first time, or present after that
 }
 
@@ -69,6 +72,9 @@ const (
 
 	// batchesAtOnce is how many requests with several keys a node may have in progress.
 	batchesAtOnce = 4
+
+	// singleLosses is how many keys reads of their own must have shown to be lost before batches may confirm the others.
+	singleLosses = 20
 
 	// readingsPerNode limits the new readings in a cluster whose leader keeps changing.
 	readingsPerNode = 3
@@ -187,7 +193,10 @@ func (g *reading) send(now smr.Time) {
 	for window := max(finalBatch, batchesAtOnce*size); g.next < len(k.acknowledged) && g.waiting < window && now >= t.nextRead; {
 		keys := k.acknowledged[g.next:min(g.next+size, len(k.acknowledged))]
 		g.next += len(keys)
-		if g.repeats && g.states[keys[0]-k.first] >= keyLost {
+		if g.repeats {
+			keys = lists.Filter(keys, func(key uint32) bool { return g.states[key-k.first] < keyLost })
+		}
+		if len(keys) == 0 {
 			continue
 		}
 		if rate := c.Opts.ReadBackRate; rate > 0 {
@@ -202,10 +211,11 @@ func (g *reading) send(now smr.Time) {
 	}
 }
 
-// batchSize returns how many keys the present pass reads with one request. Only the first pass reads several, so a key
-// counts as lost only after a read of its own, and a server that cannot answer a batch only takes longer.
+// batchSize returns how many keys the present pass reads with one request. A later pass reads several only after
+// single reads have agreed with the batches, so a server that cannot answer a batch only takes longer.
 func (g *reading) batchSize() int {
-	if reader, readsMany := g.node.Adapter.(BatchReader); readsMany && !g.repeats {
+	areBatchesRight := g.foundInBatch && g.lost >= singleLosses && !g.wasCorrected
+	if reader, readsMany := g.node.Adapter.(BatchReader); readsMany && (!g.repeats || areBatchesRight) {
 		return reader.BatchSize()
 	}
 	return 1
@@ -255,9 +265,10 @@ func (g *reading) learn(state *keyState, r *Request) (changed bool) {
 		return false
 	case isPresent:
 		if *state != keyUnread { // The node is still catching up.
-			g.quietSince = r.Return
+			g.quietSince, g.wasCorrected = r.Return, true
 			g.doubtLosses()
 		}
+		g.foundInBatch = g.foundInBatch || !g.repeats
 		*state = keyPresent
 		g.open--
 	case *state == keyUnread:
@@ -291,5 +302,6 @@ func (g *reading) failed(r *Request, description string) {
 	g.notBefore = c.Now() + errorPause
 	if r.Op == command.Read {
 		g.waiting, g.heardAt = max(g.waiting-1, 0), c.Now()
+		g.wasCorrected = true
 	}
 }

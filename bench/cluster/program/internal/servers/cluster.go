@@ -120,6 +120,7 @@ func (c *Cluster) quorumRule() result.QuorumRule {
 // reportLeaders adds to o what is known about the leaders.
 func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	c.ReportLeaders(o)
+	o.SecondLeader = c.claims.secondLeader()
 	if !c.description.FindsLeader && len(c.DataNodes()) > 1 {
 		o.PresumedLeader = true
 		o.Warn(result.WarnOther, "the clients used the first server that answered, which may forward their requests; "+

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -20,8 +21,8 @@ import (
 const (
 	connectInterval = smr.Time(500 * time.Millisecond)
 
-	// mostTimeouts is the number of consecutive timeouts after which the probe leaves a node alone. MySQL blocks a host
-	// for interrupted handshakes, and a database keeps the session of an abandoned statement.
+	// mostTimeouts is the number of consecutive timeouts after which the probe waits for the clients to recover. MySQL blocks
+	// a host for interrupted handshakes, and a database keeps the session of an abandoned statement.
 	mostTimeouts = 5
 
 	// clearExcess is the least time by which the figure must exceed the outage for a mention, in addition to a tenth.
@@ -33,6 +34,34 @@ type connectTarget struct {
 	node   *node
 	ctx    context.Context
 	cancel context.CancelFunc
+}
+
+// recovery tells the probe when an outage of the clients has ended.
+type recovery struct {
+	isPending atomic.Bool   // the latest request of the clients has failed
+	signal    chan struct{} // has room for one
+}
+
+// note takes the outcome of a client's request. One that succeeds slowly has waited for the end of an outage.
+func (r *recovery) note(hasFailed, wasSlow bool) {
+	hadFailed := r.isPending.Load()
+	if hasFailed != hadFailed {
+		r.isPending.Store(hasFailed)
+	}
+	if !hasFailed && (hadFailed || wasSlow) {
+		select {
+		case r.signal <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// forget drops the signal of an earlier recovery.
+func (r *recovery) forget() {
+	select {
+	case <-r.signal:
+	default:
+	}
 }
 
 // connectLog sums up the attempts of the probe. It is safe for concurrent use.
@@ -67,6 +96,13 @@ func (l *connectLog) add(began, ended smr.Time, admission described.Admission, r
 		}
 		l.until = ended
 	}
+}
+
+// extendFailure takes the present failure to have lasted until now.
+func (l *connectLog) extendFailure(now smr.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.until = now
 }
 
 // withPresentFailure returns the figures if the present failure ends now. mayBeLonger says that its real end is unknown.
@@ -139,12 +175,13 @@ func (c *Running) probeConnections() {
 
 // probeNode makes the attempts at one node, until the clients leave it.
 func (c *Running) probeNode(t *connectTarget) (isRejected bool) {
-	for timeouts := 0; timeouts < mostTimeouts && t.ctx.Err() == nil; {
+	for timeouts := 0; t.ctx.Err() == nil; {
 		began := c.Now()
 		if !c.Opts.Measured.Has(began) {
 			async.Sleep(t.ctx, time.Duration(connectInterval/10))
 			continue
 		}
+		c.recovery.forget()
 		admission, reply := t.node.server.TryNewConnection(t.ctx)
 		if c.lifetime.Err() != nil {
 			return false
@@ -153,18 +190,31 @@ func (c *Running) probeNode(t *connectTarget) (isRejected bool) {
 			reply = c.quote(reply)
 		}
 		c.connects.add(began, c.Now(), admission, reply)
-		pause := began + connectInterval - c.Now()
 		switch admission {
 		case described.LoginRejected:
 			return true
 		case described.AdmissionTimedOut:
 			timeouts++
-			pause = connectInterval << timeouts
+			c.backOff(t.ctx, timeouts)
 		default:
 			timeouts = 0
+			async.Sleep(t.ctx, time.Duration(began+connectInterval-c.Now()))
 		}
-		async.Sleep(t.ctx, time.Duration(pause))
 	}
-	<-t.ctx.Done()
 	return false
+}
+
+// backOff waits after some consecutive timeouts. The end of an outage of the clients ends the wait, and new connections
+// then count as having failed for as long as the open ones did.
+func (c *Running) backOff(ctx context.Context, timeouts int) {
+	var pause <-chan time.Time // nil never ends
+	if timeouts < mostTimeouts {
+		pause = time.After(time.Duration(connectInterval << timeouts))
+	}
+	select {
+	case <-c.recovery.signal:
+		c.connects.extendFailure(c.Now())
+	case <-pause:
+	case <-ctx.Done():
+	}
 }

@@ -22,6 +22,28 @@ func TestNewConnectionsAreComparedWithTheWriters(t *testing.T) {
 	}
 }
 
+// After the last timeout, only the end of the clients' outage lets the probe go on.
+func TestTheProbeResumesWithTheClients(t *testing.T) {
+	r := recovery{signal: make(chan struct{}, 1)}
+	for i, step := range []struct{ hasFailed, wasSlow, resumes bool }{
+		{}, {hasFailed: true}, {hasFailed: true, wasSlow: true}, {resumes: true}, {}, {wasSlow: true, resumes: true},
+	} {
+		r.forget()
+		r.note(step.hasFailed, step.wasSlow)
+		if resumes := len(r.signal) > 0; resumes != step.resumes {
+			t.Errorf("request %d: the probe resumes: %t", i, resumes)
+		}
+	}
+
+	var log connectLog
+	log.add(connectInterval, 2*connectInterval, described.AdmissionTimedOut, "")
+	log.extendFailure(30 * connectInterval)
+	log.add(30*connectInterval, 30*connectInterval, described.Admitted, "")
+	if got := log.figures; got.AtLeast || got.Unavailable != int64(29*connectInterval) {
+		t.Errorf("the figures are %+v", got)
+	}
+}
+
 func TestFailuresOfNewConnections(t *testing.T) {
 	const half = int64(connectInterval)
 	// Each letter is half a second: a success, a failure, a timeout, a rejected login, or a pause.

@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program/internal/options"
 	"github.com/consbench/consbench/bench/cluster/program/internal/phrase"
 	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
@@ -41,6 +42,7 @@ type Running struct {
 
 	connectTarget atomic.Pointer[connectTarget] // nil until the clients have a node
 	connects      connectLog
+	recovery      recovery
 
 	reconnection sync.Once // before the first request after the load
 
@@ -96,6 +98,7 @@ func NewRunning(h *host.Host) (*Running, error) {
 	}
 	o := h.Opts.Running
 	c := &Running{Cluster: shared, Visit: described.NewVisit(o.Endpoints, o.Pace), options: o}
+	c.recovery.signal = make(chan struct{}, 1)
 	c.faults = hooks.NewLedger(o.Commands(), c)
 	c.usualPoll, c.urgentPoll = smr.Time(100*time.Millisecond), smr.Time(25*time.Millisecond) // The servers have other users.
 	c.OnMove, c.MayMoveTo = c.clientsMoved, c.mayUse
@@ -140,6 +143,7 @@ func (c *Running) Statuses() []cluster.ReplicaStatus {
 func (c *Running) clientsMoved(from, to *gateway.Node) {
 	c.Cluster.clientsMoved(from, to)
 	if from != nil {
+		c.backlog.begin(time.Now()) // The commands that have waited for a leader are sent now.
 		c.nodes[from.ID-1].session.freeConnections()
 		c.nodes[to.ID-1].session.freeConnections()
 	}
@@ -200,6 +204,9 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 		c.backlog.begin(time.Now())
 		c.ending.Disturb()
 	}
+	if j.isClient && j.op != command.Get { // Other nodes may answer stale reads.
+		c.recovery.note(hasFailed, took > slowRequest)
+	}
 	if connections := s.connectionsFor(j); hasFailed {
 		n.server.RestoreTable(s.ctx, &a)
 		time.AfterFunc(failurePause, func() { <-connections })
@@ -212,7 +219,8 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	if j.isClient && hasFailed && j.due < c.Opts.Measured.From() {
 		c.failedEarly.Store(true)
 	}
-	if j.isClient && a.Outcome == described.Unknown && took >= c.runningLimit() {
+	wasGivenUp := took > slowRequest && j.ctx.Err() != nil && s.ctx.Err() == nil // See [session.freeConnections].
+	if j.isClient && a.Outcome == described.Unknown && (took >= c.runningLimit() || wasGivenUp) {
 		c.timeouts.Add(1)
 	}
 	n.countConnection(j, &a)
@@ -363,15 +371,32 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 			", which may keep the data of run ID "+c.RunID+" unless it rejoins as a follower")
 	}
 	c.warnOfFormerServer(o)
+	o.Warn(result.WarnFirstHost, standbyComesFirst(o.EndState, d.MissingPrimaryOption()))
 	if c.failedEarly.Load() {
 		o.Warn(result.WarnExternalCluster, "requests failed during the warm-up, and an outage at that time is in no figure; "+
 			"cause a failover only once consbench is measuring")
 	}
-	if n := c.timeouts.Load(); n > 0 && !d.FindsLeader { // Otherwise the polls have moved the clients on.
+	if n := c.timeouts.Load(); n > 0 && d.FindsLeader { // The polls have moved the clients on.
+		o.Warn(result.WarnOther, fmt.Sprintf("%s of the requests got no reply, and the clients gave them up; an application "+
+			"without a timeout for its requests may wait for as long as the server stays silent", workload.Count(n)))
+	} else if n > 0 {
 		limit := workload.FormatDuration(c.runningLimit())
 		o.Warn(result.WarnOther, fmt.Sprintf("%s of the requests got no reply, and each held its connection for %s; "+
 			"a client that gives up sooner may see an outage that is shorter by up to that time", workload.Count(n), limit))
 	}
+}
+
+// standbyComesFirst returns a warning if a driver without the given option would connect to a standby at the end.
+func standbyComesFirst(end *result.EndState, option string) string {
+	if option == "" || end == nil || len(end.Leaders()) == 0 {
+		return ""
+	}
+	first := lists.Find(end.Nodes, func(n result.NodeState) bool { return n.State != result.NodeDown && n.State != result.NodeSilent })
+	if first.State == result.NodeLeads {
+		return ""
+	}
+	return fmt.Sprintf("an application with this connection string could not write at the end, because its driver takes "+
+		"the first host that answers, and %s is a standby; add %s to the string", first.Name(), option)
 }
 
 // warnOfFormerServer says what is known about a server to which the only address no longer leads.

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/cluster/program/internal/host"
 	"github.com/consbench/consbench/bench/internal/described"
+	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -25,6 +26,25 @@ func TestTimeoutChangesTheLimitOfARequest(t *testing.T) {
 		c.Opts.Clients.Timeout = smr.Time(tc.timeout)
 		if got := c.runningLimit(); got != tc.want {
 			t.Errorf("%+v: the limit is %v", tc, got)
+		}
+	}
+}
+
+func TestADriverThatTakesTheFirstHost(t *testing.T) {
+	for _, tc := range []struct {
+		first  result.Condition // the second node leads
+		option string
+		warns  bool
+	}{
+		{result.NodeFollows, "missing", true},
+		{result.NodeNotJoined, "missing", true},
+		{result.NodeFollows, "", false},
+		{result.NodeSilent, "missing", false},
+		{result.NodeLeads, "missing", false},
+	} {
+		end := &result.EndState{Nodes: []result.NodeState{{Node: 1, State: tc.first}, {Node: 2, State: result.NodeLeads}}}
+		if text := standbyComesFirst(end, tc.option); (text != "") != tc.warns {
+			t.Errorf("%+v: the warning is %q", tc, text)
 		}
 	}
 }

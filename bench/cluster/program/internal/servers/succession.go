@@ -31,7 +31,6 @@ func (c *Cluster) clientsMoved(_, to *gateway.Node) {
 // AddFacts completes the result, and adds the changes of leader to its faults.
 func (c *Cluster) AddFacts(o *cluster.Outcome, run *result.Run) {
 	c.CompleteResult(o, run, "client", 1) // The messages between servers do not pass the event loop.
-	run.SecondLeader = c.claims.secondLeader()
 	addNewLeaders(run, c.successions, c.Opts.Measured.From(), c.Opts.Replica.Core.ElectionMax)
 }
 

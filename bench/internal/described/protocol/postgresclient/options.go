@@ -20,8 +20,8 @@ var options = map[string]protocol.Option{
 	}),
 	"channelbinding": setChannelBinding, "connecttimeout": setConnectTimeout, "options": setServerOptions,
 
-	"targetsessionattrs": protocol.Only("read-write", "primary", "any"),
-	"targetservertype":   protocol.Only("primary", "master", "any"),
+	"targetsessionattrs": setTarget("read-write", "primary"),
+	"targetservertype":   setTarget("primary", "master"),
 	"gssencmode":         protocol.Only("disable"),
 
 	"applicationname": protocol.Harmless, "fallbackapplicationname": protocol.Harmless,
@@ -34,6 +34,14 @@ func setAuthority(o *protocol.Options, path string) error {
 		return nil
 	}
 	return protocol.CAOption(o, path)
+}
+
+// setTarget returns the option that chooses among several hosts. It accepts any, and the given names of the primary.
+func setTarget(primary ...string) protocol.Option {
+	return func(o *protocol.Options, value string) error {
+		o.SeeksPrimary = !strings.EqualFold(value, "any")
+		return protocol.Only(append(primary, "any")...)(o, value)
+	}
 }
 
 func setChannelBinding(o *protocol.Options, value string) error {

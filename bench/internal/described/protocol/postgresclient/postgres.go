@@ -26,8 +26,9 @@ var Protocol = &protocol.Protocol{
 	Key: "postgres", Title: "PostgreSQL's protocol",
 	Schema:  map[string]string{"postgres": sqlclient.Schema},
 	Compile: compile, Connect: connect,
-	Schemes:     map[string]protocol.TLSMode{"postgres": protocol.TLSPreferred, "postgresql": protocol.TLSPreferred},
-	DefaultPort: "5432", Options: options,
+	PrimaryOption: "target_session_attrs=read-write",
+	Schemes:       map[string]protocol.TLSMode{"postgres": protocol.TLSPreferred, "postgresql": protocol.TLSPreferred},
+	DefaultPort:   "5432", Options: options,
 	HasLogin: true, HasDatabases: true, IsSQL: true,
 }
 
