@@ -16,7 +16,9 @@ import (
 // Comparison is the answer of a comparison.
 type Comparison struct {
 	Sides []Side // in the order of the file; the first is the base
-	Rows  []Row  // the table of the answer
+	// unpooled has the original sides if the headline of a sweep has merged them.
+	unpooled []Side
+	Rows     []Row // the table of the answer
 
 	// GroupOf gives, in a sweep, the [Row.Setting] of every line that was judged.
 	GroupOf map[*result.Line]string
@@ -40,8 +42,6 @@ type Comparison struct {
 
 	// RegionalOutage says that some clients had an outage while others were served, so that the downtime is only theirs.
 	RegionalOutage bool
-
-	Untried []Condition // the conditions that no side ran under
 
 	FailedRuns []result.FailedRuns // the runs that the answer leaves out
 
@@ -177,7 +177,6 @@ func compare(c *result.Comparison, brief bool) *Comparison {
 		}
 	}
 	f.GuaranteesDiffer = guaranteesDiffer(lists.Map(f.Sides, func(s Side) Guarantees { return s.Guarantees }))
-	f.Untried = untried(configs)
 	f.RegionalOutage = c.HasRegionalOutage()
 	f.MissesCapacity = missesCapacity(configs, c.Sides)
 	hasLeaderRegion := slices.ContainsFunc(f.Sides, func(s Side) bool { return s.Leader != "" })

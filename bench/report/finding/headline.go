@@ -41,7 +41,8 @@ func (c *Change) Factor() float64 {
 
 // isPartial reports whether the change concerns only one region, or only a part of what clients wait for.
 func (c *Change) isPartial() bool {
-	return c.Line.Region != "" || c.Line.Metric == "commit.p50" || slices.Contains(secondary, c.Line.Metric) || c.IsMinor()
+	isOfReplicas := slices.Contains([]string{"commit.p50", "lag.max", "at_risk"}, c.Line.Metric)
+	return c.Line.Region != "" || isOfReplicas || slices.Contains(secondary, c.Line.Metric) || c.IsMinor()
 }
 
 // IsMinor reports whether the factor of the change overstates its importance. The last period of a run may be only the

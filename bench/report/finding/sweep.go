@@ -79,7 +79,6 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 		f.addFound(s)
 	}
 	configs := f.describe(s)
-	f.Untried = untried(configs)
 	sides := lists.Map(namedPoints(s), namedPoint.Side)
 	if s.Exact {
 		f.Caveats = modelLimits(configs, sides)

@@ -17,10 +17,10 @@ func (f *Sweep) headline(judged [][]*result.Line) *Comparison {
 	if len(f.Sides) <= mostHeadlineSides || f.protocols {
 		return &f.Comparison
 	}
-	merged := &Comparison{GroupOf: map[*result.Line]string{}, Workload: f.Workload, Warnings: f.Warnings, Untried: f.Untried}
+	merged := &Comparison{GroupOf: map[*result.Line]string{}, Workload: f.Workload, Warnings: f.Warnings}
 	merged.MissesCapacity = f.MissesCapacity
 	merged.GuaranteesDiffer = f.GuaranteesDiffer
-	merged.FailedRuns = f.FailedRuns
+	merged.FailedRuns, merged.unpooled = f.FailedRuns, f.Sides
 	var points []*result.SweepPoint
 	for side := 1; side < len(f.Sides); side++ {
 		where := func(group string) string { return strings.TrimSpace(f.Sides[side].Name + " " + group) }
@@ -40,6 +40,14 @@ func (f *Sweep) headline(judged [][]*result.Line) *Comparison {
 	}
 	merged.summarize(1, slices.Concat(judged...))
 	return merged
+}
+
+// SingleSides returns the sides without merging any, for a statement that may be true of only one.
+func (f *Comparison) SingleSides() []Side {
+	if f.unpooled != nil {
+		return f.unpooled
+	}
+	return f.Sides
 }
 
 // pointsOf returns the points of a side in all groups.

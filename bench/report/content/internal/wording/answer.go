@@ -21,8 +21,8 @@ const mostInSentence = 2
 
 // answerWithStalls is like [answer], but says so if only some sides ended in an outage.
 func answerWithStalls(f *finding.Comparison) string {
-	stalled := lists.Filter(f.Sides, func(s finding.Side) bool { return s.StalledRuns > 0 })
-	serving := lists.Filter(f.Sides, func(s finding.Side) bool { return s.StalledRuns == 0 && s.Runs > 0 })
+	stalled := lists.Filter(f.SingleSides(), func(s finding.Side) bool { return s.StalledRuns > 0 })
+	serving := lists.Filter(f.SingleSides(), func(s finding.Side) bool { return s.StalledRuns == 0 && s.Runs > 0 })
 	if len(stalled) == 0 || len(serving) == 0 {
 		return answer(f)
 	}
@@ -139,7 +139,7 @@ func leastCertain(sides []finding.Side) string {
 	if l.Region != "" {
 		figure += " in " + l.Region
 	}
-	subject := "even the least certain figure"
+	subject := "even the least certain of the main figures"
 	open := lists.FlatMap(sides, func(s finding.Side) []*result.Line { return s.Open })
 	if slices.ContainsFunc(open, func(l *result.Line) bool { return l.Lacks == result.LacksSamples }) {
 		subject += " with enough samples"
@@ -228,14 +228,10 @@ func MetricInWords(metric string) string {
 	return statistic + " " + latency
 }
 
-// notTried names the conditions that a comparison without any difference left out.
+// notTried says that sides without any difference may differ under other conditions.
 func notTried(f *finding.Comparison) doc.Facts {
-	if len(f.Untried) == 0 || slices.ContainsFunc(f.Sides, differs) {
+	if slices.ContainsFunc(f.Sides, differs) {
 		return nil
 	}
-	names := map[finding.Condition]string{
-		finding.Faults: "faults", finding.Regions: "several regions", finding.LimitedCPU: "limited CPU time",
-	}
-	conditions := lists.Map(f.Untried, func(c finding.Condition) string { return names[c] })
-	return doc.Labeled("Not tried", doc.And(conditions)+"; use compare with "+doc.Keep("--scenarios standard"))
+	return doc.Labeled("Not tried", "other loads, faults and regions; use compare with "+doc.Keep("--scenarios standard"))
 }

@@ -2,6 +2,7 @@ package wording
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
@@ -319,7 +320,9 @@ func hasSeveralCandidates(b *result.Bottleneck) bool {
 // sameClaims reports whether one line can describe two limits.
 func sameClaims(a, b *result.Bottleneck) bool {
 	sameResource := func(x, y *result.Bottleneck) bool { return x.Resource == y.Resource }
-	return a.SameKind(b) && a.SyncBound == b.SyncBound && (!a.Resource.IsLoad() || a.ExceedsCapacity() == b.ExceedsCapacity()) &&
+	const closeUtilization = 0.1
+	statesOneFigure := a.Resource.IsLoad() || math.Abs(a.Utilization()-b.Utilization()) < closeUtilization
+	return a.SameKind(b) && statesOneFigure && a.SyncBound == b.SyncBound && (!a.Resource.IsLoad() || a.ExceedsCapacity() == b.ExceedsCapacity()) &&
 		slices.EqualFunc(a.Also.Candidates(), b.Also.Candidates(), sameResource) &&
 		slices.EqualFunc(a.AtOtherTimes.Candidates(), b.AtOtherTimes.Candidates(), sameResource)
 }

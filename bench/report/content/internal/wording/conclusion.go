@@ -151,7 +151,7 @@ func changedFigures(c *finding.Change) string {
 // sides that were overloaded or stalled, and the models that do not apply.
 func Limits(f *finding.Comparison) doc.Facts {
 	var skipped, overloaded, stalled, models, routes []string
-	for _, s := range f.Sides {
+	for _, s := range f.SingleSides() {
 		describe := func(evidence []string) string {
 			return fmt.Sprintf("%s in %d of %s (the first: %s)", s.Name, len(evidence), doc.Plural(s.Runs, "run"), evidence[0])
 		}
