@@ -274,12 +274,12 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 	if file == nil {
 		return nil, failed(err)
 	}
-	if setting := hiddenSetting(finding.Compare(file).Caveats); setting != "" && k.anyLoad && !file.Interrupted {
+	if reason, setting := whyRepeatAtCapacity(file, sides); reason != "" && k.anyLoad && !file.Interrupted {
 		c.AssignFlag("clients", "max")
 		if sides, err = k.sides(c); err != nil {
 			return nil, noCapacityFor(setting)
 		}
-		ex.progress.notice(repeatsAtCapacity(setting))
+		ex.progress.notice(reason)
 		return k.run(ctx, ex, c, sides)
 	}
 	k.annotate(ex, c, sides, file)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
@@ -24,6 +25,30 @@ func hiddenSetting(caveats []finding.Caveat) string {
 		return ""
 	}
 	return hidden.Setting
+}
+
+// saturatesOnlySome reports whether the default clients of a simulated comparison have saturated one side, but have
+// limited another. The ratio of the throughputs is then neither that of the capacities nor that at an easy load.
+func saturatesOnlySome(c *result.Comparison, sides []compare.Side) bool {
+	hasNoPeak := func(s compare.Side) bool {
+		return !s.Config.CanSaturate() || s.Config.Rate > 0 || len(s.Config.Faults) > 0
+	}
+	isSaturated := func(s result.Side) bool { return s.Limit() != nil && s.Limit().Saturated }
+	isLimitedByClients := func(s result.Side) bool { return s.Limit().Is(result.ResourceClients) }
+	isMixed := slices.ContainsFunc(c.Sides, isSaturated) && slices.ContainsFunc(c.Sides, isLimitedByClients)
+	return c.Exact && isMixed && !slices.ContainsFunc(sides, hasNoPeak)
+}
+
+// whyRepeatAtCapacity returns the reason for repeating a comparison with --clients max, and the setting that the load
+// has hidden, if any. The reason is "" if there is none.
+func whyRepeatAtCapacity(c *result.Comparison, sides []compare.Side) (reason, setting string) {
+	if setting := hiddenSetting(finding.Compare(c).Caveats); setting != "" {
+		return repeatsAtCapacity(setting), setting
+	}
+	if saturatesOnlySome(c, sides) {
+		return "the default load saturates only some of the sides, so the runs are repeated with --clients max", ""
+	}
+	return "", ""
 }
 
 func repeatsAtCapacity(setting string) string {

@@ -237,6 +237,7 @@ func (in *invocation) executeRun(
 		in.diagnoseRuns(ctx, ex, cfg, file)
 	}
 	file.Expectations = evaluate(expected, file)
+	in.confirmOnOtherSeeds(ctx, ex, cfg, expected, file)
 	file.Unjudged = unjudged(expected, file)
 	file.Rerun = config.Command("run", config.RerunFlags(cfg), in.CommandFlags())
 	// Flags can repeat a result without it, unless it has supplied the contents of a file.

@@ -34,6 +34,17 @@ var (
 	loadSettings = slices.Concat(closedLoopSettings, openLoopSettings)
 )
 
+// CapacitySettings are the settings that change how much a cluster can do, but little else. The default load can be
+// too light to show their effect.
+var CapacitySettings = []string{
+	"fsync", "group-log", "window", "batch", "bandwidth", "interface", "disk-bandwidth", "cores", "loops",
+}
+
+// HasDefaultClients reports whether c has the closed loop of a run without a load setting.
+func (c *Config) HasDefaultClients() bool {
+	return c.Rate == 0 && c.Clients == defaultClientCount && c.Inflight == 1
+}
+
 // DescribesLoad reports whether the named setting takes the place of the default load.
 func DescribesLoad(name string) bool { return slices.Contains(loadSettings, name) }
 
@@ -53,8 +64,11 @@ func defaultRate(c *Config, isSet IsSet) {
 func (c *Config) opensLoopByDefault() bool {
 	isOwnCluster := len(c.Endpoints) == 0 && (c.System == "" || c.Start != "")
 	hasStalls := c.SyncDistribution != nil && c.SyncDistribution.Stalls()
-	return isOwnCluster && (hasStalls || slices.ContainsFunc(c.parsedFaults(), canStopService))
+	return isOwnCluster && (hasStalls || c.MayStopService())
 }
+
+// MayStopService reports whether a fault or an operation of c can do more than slow the cluster down.
+func (c *Config) MayStopService() bool { return slices.ContainsFunc(c.parsedFaults(), canStopService) }
 
 // canStopService reports whether f can do more than slow a cluster down. A wrong clock can cause an election.
 func canStopService(f fault.Fault) bool {

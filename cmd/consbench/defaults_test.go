@@ -104,6 +104,47 @@ func TestASettingForCapacityIsComparedAtTheCapacity(t *testing.T) {
 	runLine(t, 0, sweep+" --clients 64", "--clients 64")
 }
 
+func TestClientsThatSaturateOnlyOneSideAreReplaced(t *testing.T) {
+	t.Chdir(t.TempDir())
+	runLine(t, 0, "compare raft:interface=100Mbit/s raft:interface=1Gbit/s --size 1KiB -d 200ms --warmup 50ms --pairs 2 -o c.json")
+	sides := savedTable(t, "c.json").Sides
+	if gain := sides[1].Samples[0].Values["throughput"] / sides[0].Samples[0].Values["throughput"]; math.Abs(gain-10) > 1 {
+		t.Errorf("ten times the bandwidth gives %g times the throughput", gain)
+	}
+}
+
+func TestALuckyFailoverMeetsNoLimit(t *testing.T) {
+	const run = "run --rate 200/s -d 3s --election-timeout 500ms-1s --fault 'crash leader at 100ms' --seed 1 --threshold "
+	runLine(t, 4, run+"'unavailable<=700ms'", "--repeat 20")
+	runLine(t, 99, run+"'unavailable<=700ms' --repeat 20")
+	runLine(t, 0, run+"'unavailable<=1200ms'")
+
+	const short = "run --rate 200/s -d 1s --warmup 100ms "
+	runLine(t, 4, short+"--fault 'crash node 1 at 100ms' --threshold 'unavailable<=100ms'") // It is a follower.
+	runLine(t, 4, short+"--groups 2 --fault 'crash leader at 100ms' --threshold 'unavailable<=230ms'")
+}
+
+func TestTheGateOfTwoFilesNeedsALoadThatShowsTheCapacity(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for load, status := range map[string]int{"": 4, "--clients 1024": 99} {
+		run := "run -d 200ms --warmup 50ms --size 64B " + load
+		runLine(t, 0, run+" --bandwidth 200Mbit/s -o old.json")
+		runLine(t, 0, run+" --bandwidth 150Mbit/s -o new.json")
+		runLine(t, status, "gate old.json new.json")
+	}
+}
+
+func TestTheGateOfTwoFilesJudgesEachRegion(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const run = "run --topology 'a b 2ms; a c 4ms; b c 2ms' --client-regions a=1,b=5 --rate 20k/s --size 8B -d 300ms --warmup 50ms "
+	runLine(t, 0, run+"--leader a -o old.json")
+	runLine(t, 0, run+"--leader a --seed 7 -o same.json")
+	runLine(t, 0, run+"--leader b -o new.json")
+	runLine(t, 0, "gate old.json same.json")
+	runLine(t, 99, "gate old.json new.json", "response.mean@a")
+	runLine(t, 0, "gate old.json new.json --threshold 'mean@a<=+150%'")
+}
+
 func TestSingleCommandsShareFewMessages(t *testing.T) {
 	messages := func(protocol string) float64 {
 		run, _ := runWithReport(t, "-n 5 --batch 1 -d 100ms --warmup 100ms -p "+protocol)

@@ -41,6 +41,12 @@ func (p *filePair) driftLimits() []stat.Threshold {
 	if c.RunsProgram() {
 		limits = mustParse(programLimits...)
 	}
+	median := *lists.Find(limits, func(l stat.Threshold) bool { return l.Metric.Name == "response.p50" })
+	for _, regional := range p.inEachRegion(median.Metric) {
+		limit := median
+		limit.Metric = regional
+		limits = append(limits, limit)
+	}
 	if len(c.Faults) > 0 || p.hasFailoversByHand() {
 		limits = append(limits, mustParse(outageLimitOf(c))...)
 	}

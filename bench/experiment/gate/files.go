@@ -58,6 +58,22 @@ func (o *FileOptions) isReplaced(m measure.Metric) bool {
 	return limitsMetric(o.Thresholds, m) && !o.KeepDefaults
 }
 
+// inEachRegion returns m for each region that has clients in both files, because a gain in most regions can hide a harm
+// in one. It returns nil if there is only one region, or if a threshold has replaced the limit of m.
+func (p *filePair) inEachRegion(m measure.Metric) (all []measure.Metric) {
+	before, now := p.runs[0][0].Regions, p.runs[1][0].Regions
+	if len(before) < 2 || p.isReplaced(m) {
+		return nil
+	}
+	for _, region := range before {
+		isInBoth := slices.ContainsFunc(now, func(other result.Region) bool { return other.Name == region.Name })
+		if regional, err := measure.Find(measure.InRegion(m.Name, region.Name)); err == nil && isInBoth {
+			all = append(all, regional)
+		}
+	}
+	return all
+}
+
 // judge adds the checks of all protocols to g.
 func (o *FileOptions) judge(g *ledger) error {
 	if err := o.New.checkFinished(); err != nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/internal/onerun"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
@@ -25,7 +26,18 @@ func (p *filePair) simulations() onerun.Sides {
 
 // reference returns the old simulations, which determine the tolerances and the margins.
 func (p *filePair) reference() *reference {
-	return &reference{config: p.configs[0], run: p.runs[0][0], samples: lists.Map(p.runs[0], sampleOf)}
+	return &reference{config: p.configs[0], run: p.runs[0][0], samples: p.samples(0)}
+}
+
+// mainMetrics returns the metrics that have a default limit in simulations.
+func (p *filePair) mainMetrics() []measure.Metric {
+	return slices.Concat(judgedMetrics, p.inEachRegion(measure.Lookup("response.mean")))
+}
+
+// samples returns the main metrics of the runs of a side.
+func (p *filePair) samples(side int) []sample {
+	metrics := p.mainMetrics()
+	return lists.Map(p.runs[side], func(r *result.Run) sample { return sampleWith(metrics, r) })
 }
 
 // judgeSimulated judges the main metrics as those of a changed baseline. A threshold replaces the default limit
@@ -49,15 +61,35 @@ func (p *filePair) judgeSimulated(g *ledger) {
 			g.Skipped = append(g.Skipped, c.skip("", why))
 			continue
 		}
+		if setting := p.hiddenSetting(); setting != "" && c.metric.Name == "throughput" {
+			c.withholdPass("the default load is too light to show the effect of --" + setting +
+				"; save both files with the --clients that consbench run --clients max finds")
+		}
 		g.add(c)
 	}
 	p.excuseCostsOfGain(checks)
 }
 
+// hiddenSetting returns a setting for capacity in which the files differ, if the default clients have limited both.
+// Otherwise it returns "".
+func (p *filePair) hiddenSetting() string {
+	for side, c := range p.configs {
+		if !c.HasDefaultClients() || !c.CanSaturate() || !p.runs[side][0].Limit.Is(result.ResourceClients) {
+			return ""
+		}
+	}
+	for _, d := range config.Differences(*p.configs[0], *p.configs[1]) {
+		if slices.Contains(config.CapacitySettings, d.Name) {
+			return d.Name
+		}
+	}
+	return ""
+}
+
 // mainChecks returns a check for each main metric that a file has and whose default limit applies. It lists those in g
 // as skipped that the age of a file makes incomparable.
 func (p *filePair) mainChecks(g *ledger) (checks []*check) {
-	for _, m := range judgedMetrics {
+	for _, m := range p.mainMetrics() {
 		c := p.newCheck(m)
 		switch {
 		case p.isReplaced(m), c.old == nil && c.new == nil:
@@ -78,7 +110,7 @@ func (p *filePair) mainChecks(g *ledger) (checks []*check) {
 
 // judgeMetrics judges the metrics by the statistics of the seeds or, if those are too few, by the rule of package onerun.
 func (p *filePair) judgeMetrics(old *reference, metrics []measure.Metric) []*judgement {
-	now := lists.Map(p.runs[1], sampleOf)
+	now := p.samples(1)
 	if p.pairs() >= stat.MinPairs {
 		return old.compare(metrics, now, significance/float64(len(p.selected(p.Old))), true)
 	}

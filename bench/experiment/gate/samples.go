@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -19,9 +20,12 @@ import (
 type sample map[string]values.Figure
 
 // sampleOf returns the figures of a run, rounded as a baseline stores them.
-func sampleOf(r *result.Run) sample {
+func sampleOf(r *result.Run) sample { return sampleWith(judgedMetrics, r) }
+
+// sampleWith is like [sampleOf] for the given metrics.
+func sampleWith(metrics []measure.Metric, r *result.Run) sample {
 	s := sample{}
-	for _, m := range judgedMetrics {
+	for _, m := range metrics {
 		if f, known := values.Of(r, m.Name); known {
 			s[m.Name], _ = parseFigure(formatFigure(f))
 		}

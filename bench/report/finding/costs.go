@@ -93,16 +93,11 @@ func spread(sides []result.Side, of func(values map[string]float64) float64) flo
 	return slices.Max(medians) / slices.Min(medians)
 }
 
-// capacitySettings are the settings that change how much a cluster can do, but little else.
-var capacitySettings = []string{
-	"fsync", "group-log", "window", "batch", "bandwidth", "interface", "disk-bandwidth", "cores", "loops",
-}
-
 // hiddenByLightLoad returns a caveat if the sides differ in a setting for capacity, but all have about the same
 // figures, because a closed loop or the default rate across regions is too light a load.
 func hiddenByLightLoad(configs []config.Config, sides []result.Side) []Caveat {
 	const alike = 1.05
-	setting := lists.Find(capacitySettings, func(name string) bool { return differIn(configs, name) })
+	setting := lists.Find(config.CapacitySettings, func(name string) bool { return differIn(configs, name) })
 	if setting == nil {
 		return nil
 	}

@@ -68,6 +68,9 @@ func (s Sides) direction(metric string) int {
 			count = kind + ".acknowledged"
 		}
 	}
+	if _, region := measure.SplitRegion(metric); region != "" {
+		count = measure.InRegion("acknowledged", region)
+	}
 	factor := 1 + standardErrors*math.Sqrt(1/s.Mean(0, count)+1/s.Mean(1, count))
 	switch before, now := s.Mean(0, metric), s.Mean(1, metric); {
 	case now > before*factor:

@@ -1,0 +1,72 @@
+//go:build !js
+
+package cmd
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/config/scenario"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// The length of an outage depends on random timeouts, and on which replica happens to lead. If one simulated run
+// meets a limit on it narrowly, the command tries the limit on other seeds.
+
+// confirmingRuns is the number of faults, or of seeds, that must meet such a limit.
+const confirmingRuns = 20
+
+// mayBeLuck reports whether x is a met limit on an outage that one more round of an election would have broken.
+func mayBeLuck(cfg *config.Config, file *result.File, x *result.Expectation) bool {
+	limit, err := stat.ParseLimit(x.Threshold)
+	if err != nil || !x.Met || limit.AtLeast {
+		return false
+	}
+	m := limit.Metric
+	limitsOutage := m.Kind == measure.LongestGap || m.Name == "downtime" || m.IsLatency() && m.Statistic == measure.Maximum
+	faults := len(file.RunOf(x).Faults)
+	hasFewFaults := faults > 0 && faults < confirmingRuns && cfg.MayStopService()
+	withFurtherRound := values.Figure{Value: *x.Value + float64(cfg.ElectionMax)}
+	return limitsOutage && hasFewFaults && !withFurtherRound.Meets(limit)
+}
+
+// confirmOnOtherSeeds makes each expectation in file inconclusive that may be luck, and that another seed misses.
+func (in *invocation) confirmOnOtherSeeds(
+	ctx context.Context, ex *execution, cfg config.Config, expected []scenario.Expected, file *result.File,
+) {
+	isSingleSimulation := cfg.Network == config.NetworkSim && !cfg.RunsProgram() && cfg.Repeat <= 1
+	narrow := lists.Filter(lists.Pointers(file.Expectations), func(x *result.Expectation) bool {
+		return mayBeLuck(&cfg, file, x)
+	})
+	if !isSingleSimulation || len(narrow) == 0 {
+		return
+	}
+	cfg.Protocols = lists.Distinct(narrow, func(x *result.Expectation) string { return x.Protocol })
+	cfg.Seed, cfg.Repeat = cfg.Seed+1, confirmingRuns-1
+	cfg.Transcript, cfg.Evidence = nil, ""
+	others, err := runBench(bench.Options{})(ctx, cfg, in.known(), ex.progress.update)
+	var judged []result.Expectation
+	if err == nil {
+		judged = evaluate(expected, others)
+	}
+	for _, x := range narrow {
+		same := lists.Filter(judged, func(other result.Expectation) bool {
+			return other.Protocol == x.Protocol && other.Threshold == x.Threshold
+		})
+		misses := lists.Count(same, func(other result.Expectation) bool { return !other.Met })
+		switch {
+		case len(same) < cfg.Repeat:
+			x.Doubts = []string{"the runs that were to confirm it with other seeds did not finish"}
+		case misses > 0:
+			x.Doubts = []string{fmt.Sprintf("%d of %d other seeds do not meet it; see them with --repeat %d",
+				misses, len(same), confirmingRuns)}
+		}
+		x.Met = len(x.Doubts) == 0
+	}
+}
