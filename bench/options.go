@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/result"
 )
@@ -20,6 +21,9 @@ type Options struct {
 	// Announce, if it is not nil, is told what a run will write to a running cluster and how to remove that, and what the
 	// run still does after an interruption. It may be called from any goroutine.
 	Announce func(text string)
+
+	// CommandFlags are the flags of consbench run that are no settings of the run, for a command in an error message.
+	CommandFlags []config.Flag
 
 	// Events, if it is not nil, receives faults, operations and the ends of outages as they happen. It is called from
 	// the same goroutine as [Progress], whose updates then include recent response times.

@@ -103,6 +103,7 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 		Notify:         r.options.Notify,
 		Waiting:        r.options.Waiting,
 		Announce:       r.options.Announce,
+		CommandFlags:   r.options.CommandFlags,
 		Abort:          func(reason error) { abort(abortError{reason}) },
 		Interrupted:    ctx.Done(),
 		Checks:         r.checks,

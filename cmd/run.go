@@ -200,7 +200,7 @@ func (in *invocation) executeRun(
 		o := bench.Options{
 			Heap: true, KeepPartial: true, Notify: ex.progress.notice, Events: ex.progress.events(), Follower: ex.follower,
 		}
-		o.Announce = ex.progress.announce
+		o.Announce, o.CommandFlags = ex.progress.announce, in.AllCommandFlags()
 		o.Interim = ex.interimSaver(func(file *result.File) {
 			for _, r := range lists.Pointers(file.Runs) {
 				r.Findings = finding.Serious(&cfg, r)

@@ -25,7 +25,7 @@ exec redis-server $DIR/sentinel.conf --sentinel --dir $DIR`
 	sentinel := u.newServer(t).start(fmt.Sprintf(script, portOf(primary.address), portOf(other.address)),
 		redisCLI+" SENTINEL REPLICAS main | grep -x ip")
 	begin := func(endpoints string) *background {
-		return u.begin(t, "--server=redis", "--user=default:password1", "-d=500ms", "--endpoints="+endpoints)
+		return u.begin(t, "--server=redis", "--user=default:password1", "-d=500ms", "--threshold=max<=1m", "--endpoints="+endpoints)
 	}
 	complete := strings.Join([]string{primary.address, replica.address, sentinel.address}, ",")
 	named := "redis+sentinel://" + sentinel.address + "/main"
@@ -39,6 +39,9 @@ exec redis-server $DIR/sentinel.conf --sentinel --dir $DIR`
 		text := run.stdout.String() + run.stderr.String()
 		if !strings.Contains(text, " --endpoints "+want+" ") || strings.Contains(text, other.address) != (given == sentinel.address) {
 			t.Errorf("with %s, consbench printed:\n%s", given, text)
+		}
+		if !strings.Contains(text, " --threshold 'response.max<=1m") || !strings.Contains(text, " --live ") {
+			t.Errorf("with %s, the command lacks a flag:\n%s", given, text)
 		}
 	}
 	if r := begin(complete).result(0); r.Nodes != 2 || !r.Verdict.Correct {

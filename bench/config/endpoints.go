@@ -44,6 +44,11 @@ var describedParts = sync.OnceValues(func() (name, port *regexp.Regexp) {
 	return regexp.MustCompile(`^\w[\w.-]*=([^=]*:\d)`), regexp.MustCompile(`/\w+=\d+`)
 })
 
+// optionsOfURL matches a query whose parts all have the form NAME=VALUE.
+var optionsOfURL = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\?[\w.-]+=[^&]+(&[\w.-]+=[^&]+)*$`)
+})
+
 // addInvalidEndpoints adds to set each entry of a value of --endpoints that is not an address. Errors about other flags
 // may repeat the whole command line.
 func addInvalidEndpoints(set *secret.Set, value string) {
@@ -51,6 +56,7 @@ func addInvalidEndpoints(set *secret.Set, value string) {
 	for entry := range strings.SplitSeq(value, ",") {
 		entry = strings.TrimSpace(entry)
 		_, _, address := secret.Split(port.ReplaceAllString(name.ReplaceAllString(entry, "$1"), ""))
+		address = optionsOfURL().ReplaceAllString(address, "") // The secrets among them are recognized by their names.
 		if !driverAddress().MatchString(address) && !isUnixSocket(entry) {
 			set.Add(entry)
 			set.Add(value) // The next entry may be the rest of a password with a comma.

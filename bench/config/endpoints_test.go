@@ -60,3 +60,16 @@ func TestEndpointsOfExistingClusters(t *testing.T) {
 		}
 	}
 }
+
+func TestOptionsOfAConnectionStringAreNoSecret(t *testing.T) {
+	for text, want := range map[string]string{
+		"rediss://:hunter2x@a:1,b:2/0?ssl_ca_certs=/ca.crt":  "rediss://***@a:1,b:2/0?ssl_ca_certs=/ca.crt",
+		"postgres://a/app?sslmode=require&password=hunter2x": "postgres://a/app?sslmode=require&password=***",
+		"postgres://a/app?sslpassword=hunter2x":              "postgres://a/app?sslpassword=***",
+		"a:1?hunter2x":                                       "***",
+	} {
+		if got := SecretsIn([]string{"--endpoints", text}, nil).Redact("use " + text); got != "use "+want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -106,6 +106,11 @@ func (in *Input) CommandFlags() []Flag {
 	return in.flags(func(s *Setting) bool { return s.Var != nil && !s.Aside })
 }
 
+// AllCommandFlags is like [Input.CommandFlags], but includes those that do not affect the result, such as --output.
+func (in *Input) AllCommandFlags() []Flag {
+	return in.flags(func(s *Setting) bool { return s.Var != nil })
+}
+
 // Flags returns those of [Input.RunFlags] and [Input.CommandFlags] in the order of the settings.
 func (in *Input) Flags() []Flag { return in.flags(func(s *Setting) bool { return !s.Aside }) }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/fault"
 )
@@ -129,7 +130,8 @@ func (r *Run) LacksFailover() bool {
 		return false
 	}
 	if r.Nodes == 1 {
-		return r.Running.Undisturbed
+		const leastSwitchover = time.Second // A pooler can hold the requests meanwhile, so that none fails.
+		return r.Running.Undisturbed && r.LongestOutage < int64(leastSwitchover)
 	}
 	return !r.LostWrites.TookOverSince(math.MinInt64)
 }

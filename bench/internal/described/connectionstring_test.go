@@ -49,6 +49,7 @@ func TestConnectionStrings(t *testing.T) {
 		{"postgres", "postgres://me@a?sslmode=verify-ca&sslrootcert=system", Access{}, "me  a:5432 ", verifyFull},
 		{"postgres", "postgres://me@a", Access{CA: ca}, "me  a:5432 ", verifyFull},
 		{"postgres", "postgres://***@a?sslmode=disable", Access{User: "me", Password: "x"}, "me x a:5432 ", plain},
+		{"mysql", "mysql://me:x@a/app?ssl_verify_cert=true&ssl_verify_identity=false", Access{CA: ca}, "me x a:3306 app", verifyCA},
 		{"mysql", "mysql://me:x@a/app?ssl-mode=VERIFY_CA&charset=utf8", Access{CA: ca}, "me x a:3306 app", verifyCA},
 		{"mysql", "mysql://me:x@a/app?tls=skip-verify", Access{}, "me x a:3306 app", required},
 		{"redis", "rediss://:x@a/0", Access{}, " x a:6379 0", verifyFull},

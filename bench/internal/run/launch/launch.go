@@ -34,16 +34,17 @@ type Setup struct {
 	TimesElections     bool // the run is a series of election trials
 
 	// The system reports to these.
-	Measured    *measure.Period
-	Series      *measure.Series
-	Evidence    *evidence.Recorder
-	Connections *Connections
-	Trace       client.Trace       // may be nil
-	Explore     bool               // see [cluster.Options.Explore]
-	Notify      func(text string)  // receives urgent messages; may be nil
-	Waiting     func(text string)  // is told what a slow start waits for; may be nil
-	Announce    func(text string)  // receives the ID of a run on a running cluster; may be nil
-	Abort       func(reason error) // ends the load, to protect an external cluster
+	Measured     *measure.Period
+	Series       *measure.Series
+	Evidence     *evidence.Recorder
+	Connections  *Connections
+	Trace        client.Trace       // may be nil
+	Explore      bool               // see [cluster.Options.Explore]
+	Notify       func(text string)  // receives urgent messages; may be nil
+	Waiting      func(text string)  // is told what a slow start waits for; may be nil
+	Announce     func(text string)  // receives the ID of a run on a running cluster; may be nil
+	CommandFlags []config.Flag      // complete the commands in errors
+	Abort        func(reason error) // ends the load, to protect an external cluster
 
 	Interrupted <-chan struct{} // is closed when the caller ends the run
 	Checks      context.Context // ends when the final checks must give way to the cleanup

@@ -51,7 +51,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 		running.Announce, running.Checks = run.Announce, run.Checks
 		nodes, err := program.FindSentinels(running, run.Protocol.Description)
 		if err != nil {
-			return nil, withCompleteCommands(c.Config, running.Endpoints, err)
+			return nil, run.withCompleteCommands(running.Endpoints, err)
 		}
 		c.Nodes = nodes // The rest of the run uses this configuration too.
 	}
@@ -107,8 +107,9 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 }
 
 // withCompleteCommands adds to a [described.MissingNodesError] the command for each of its choices. endpoints are
-// those of given, whose entries stay as they are, because they may have options.
-func withCompleteCommands(given *config.Config, endpoints []described.Endpoint, err error) error {
+// those of the run, whose entries stay as they are, because they may have options.
+func (run *Setup) withCompleteCommands(endpoints []described.Endpoint, err error) error {
+	given := run.Plan.Config
 	missing, ok := errors.AsType[*described.MissingNodesError](err)
 	if !ok {
 		return err
@@ -123,7 +124,8 @@ func withCompleteCommands(given *config.Config, endpoints []described.Endpoint, 
 			}
 		}
 		c.Nodes = len(c.Endpoints)
-		fmt.Fprintf(&commands, "\nFor the primary %q:\n%s", choice.Primary, strings.Join(config.Command("run", config.RerunFlags(c)), " "))
+		command := config.Command("run", config.RerunFlags(c), run.CommandFlags)
+		fmt.Fprintf(&commands, "\nFor the primary %q:\n%s", choice.Primary, strings.Join(command, " "))
 	}
 	if given.Service.User != "" {
 		commands.WriteString("\nAlso give the login, in " + config.Variable("user") + " or with --user.")

@@ -17,7 +17,7 @@ type Cluster interface {
 	Voters() []smr.NodeID
 	// KnowsLeader reports whether the status tells the leader from the followers.
 	KnowsLeader() bool
-	// AwaitsClosedNodes reports whether a node that refuses connections gets the whole time to settle.
+	// AwaitsClosedNodes reports whether a node that refuses connections or stays silent gets the whole time to settle.
 	AwaitsClosedNodes() bool
 	// LookLimit returns how long one look may take. It is known once the cluster has started.
 	LookLimit() smr.Time

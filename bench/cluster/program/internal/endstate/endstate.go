@@ -216,10 +216,14 @@ func (w *Watch) keepsWaiting(now smr.Time, rivals []smr.NodeID) bool {
 	return slices.ContainsFunc(rivals, isUnconfirmed)
 }
 
-// hasGivenUpOn reports whether a node has refused connections for so long that somebody must have ended it for good.
+// hasGivenUpOn reports whether a node has not answered for so long that somebody must have ended it for good. Silence
+// may be brief, so unlike a closed port it counts only from the end of the load.
 func (w *Watch) hasGivenUpOn(id smr.NodeID, now smr.Time) bool {
-	hasWaited := now >= min(smr.Time(w.disturbedAt.Load()), w.beganAt)+leastSettling
-	return w.nodes[id-1].last.IsClosed && hasWaited && !w.cluster.AwaitsClosedNodes()
+	seen, since := w.nodes[id-1].last, w.beganAt
+	if seen.IsClosed {
+		since = min(smr.Time(w.disturbedAt.Load()), w.beganAt)
+	}
+	return seen.Silence != "" && now >= since+leastSettling && !w.cluster.AwaitsClosedNodes()
 }
 
 // claims reports whether a node claims to lead. Its claim outlasts a look that got no answer.

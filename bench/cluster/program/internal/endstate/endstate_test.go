@@ -179,7 +179,7 @@ func TestClosedNodeIsAwaitedOnlyBriefly(t *testing.T) {
 	}{
 		"it has just been killed": {true, true, second, leastSettling},
 		"it was killed long ago":  {true, true, 10 * second, 10*second + tick},
-		"it is only silent":       {true, false, second, startLimit},
+		"it is only silent":       {true, false, second, second + leastSettling},
 		"its return is asked for": {false, true, second, startLimit},
 	} {
 		c := newFakeCluster()

@@ -401,16 +401,14 @@ func standbyComesFirst(end *result.EndState, option string) string {
 
 // warnOfFormerServer says what is known about a server to which the only address no longer leads.
 func (c *Running) warnOfFormerServer(o *cluster.Outcome) {
-	losses := c.LostWrites()
-	hasLoss := losses != nil && slices.ContainsFunc(losses.Leaders, func(at result.LostAt) bool { return at.Lost > 0 })
 	switch {
 	case len(c.nodes) > 1 || c.leftover != "":
 	case c.FoundFormer:
 		o.Warn(result.WarnExternalCluster, "the address led to another server at the end, while open connections stayed with the "+
 			"former one, which still served them; the final reads went to the new server, and the cleanup to both")
-	case hasLoss && !c.wasUndisturbed():
+	case !c.wasUndisturbed():
 		o.Warn(result.WarnExternalCluster, "the cleanup reached only the server that is now behind the address; "+
-			"the former one may keep the data of run ID "+c.RunID+" unless it rejoins as a follower")
+			"any former one may keep the data of run ID "+c.RunID+" unless it rejoins as a follower")
 	}
 }
 

@@ -42,10 +42,21 @@ var options = map[string]protocol.Option{
 		"false": protocol.TLSDisabled, "preferred": protocol.TLSPreferred, "skip-verify": protocol.TLSRequired,
 		"true": protocol.TLSVerifyFull,
 	}),
+	"sslverifycert": atLeastIfTrue(protocol.TLSVerifyCA), "sslverifyidentity": atLeastIfTrue(protocol.TLSVerifyFull),
 
 	"charset": protocol.Harmless, "collation": protocol.Harmless, "characterencoding": protocol.Harmless,
 	"useunicode": protocol.Harmless, "parsetime": protocol.Harmless, "loc": protocol.Harmless,
 	"servertimezone": protocol.Harmless,
+}
+
+// atLeastIfTrue returns a switch of PyMySQL, which can only make the use of TLS stricter.
+func atLeastIfTrue(mode protocol.TLSMode) protocol.Option {
+	return func(o *protocol.Options, value string) error {
+		if strings.EqualFold(value, "true") {
+			o.TLSMode = max(o.TLSMode, mode)
+		}
+		return protocol.Only("true", "false")(o, value)
+	}
 }
 
 func compile(s protocol.Source) protocol.Message {
