@@ -14,6 +14,9 @@ type Running struct {
 	Undisturbed bool `json:"undisturbed,omitempty"`
 	// NoFailoverExpected is set by --fault none.
 	NoFailoverExpected bool `json:"no_failover_expected,omitempty"`
+	// SilentHostWait is the time that the application's driver spends on a silent host of its connection string before it
+	// tries the next one. It is 0 unless the clients met such a host. They did not wait for it.
+	SilentHostWait int64 `json:"silent_host_wait_ns,omitempty"`
 	// NewConnections is nil if they were not tried, or if a login or a quota ended the attempts.
 	NewConnections *NewConnections `json:"new_connections,omitempty"`
 }

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/support/secret"
@@ -115,6 +116,17 @@ func (d *Description) MissingPrimaryOption() string {
 		return ""
 	}
 	return c.protocol.PrimaryOption
+}
+
+// SilentHostWait returns how long the application's driver waits for a silent host before it tries the next one. It
+// returns 0 unless the addresses are a connection string whose driver tries them in turn.
+func (d *Description) SilentHostWait() time.Duration {
+	const kernelLimit = 127 * time.Second // Linux retries a connection for this long.
+	c := d.flags().connection
+	if c.protocol == nil || c.protocol.PrimaryOption == "" {
+		return 0
+	}
+	return cmp.Or(c.ConnectTimeout, kernelLimit)
 }
 
 // applyOptions is called after the last entry. It refuses an unknown option, which might change the result or the

@@ -13,13 +13,15 @@ import (
 
 // hiddenOutage returns the reason why a limit on outages may be met only because of the load, or "".
 func (l MetLimit) hiddenOutage() string {
-	limitsOutages := !l.AtLeast && (l.Metric.Kind == measure.LongestGap || l.Metric.Name == "downtime")
+	isOutage := l.Metric.Kind == measure.LongestGap || l.Metric.Name == "downtime" || l.Metric.Name == "connect.unavailable"
 	ofWrites, hasWrites := values.Of(l.Run, "write.unavailable")
 	switch {
-	case !limitsOutages:
+	case !isOutage || l.AtLeast:
 		return ""
 	case l.Run.Running != nil && l.Metric.Name == "unavailable" && hasWrites && !ofWrites.Meets(l.Threshold):
 		return "only the reads were served, and write.unavailable exceeds the limit"
+	case l.Run.Running != nil && !l.holdsAt(l.observed()+float64(l.Run.Running.SilentHostWait)):
+		return "a host was silent, and a driver also waits for its connect_timeout there; lower that in the connection string"
 	case l.Metric.Name == "downtime" && l.Run.Latency.Commit.Count > 0 && !l.holdsAt(float64(longestCutOff(l.Run))):
 		return "some clients were cut off for longer, and sent too few commands to show it; raise the load of their region"
 	case l.Run.Commands.Errors > 0 && l.pauseEndedOutage():

@@ -18,6 +18,11 @@ func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
 	writesWait := func(length int64) result.Run {
 		return result.Run{Running: new(result.Running), Writes: &result.Kind{Offered: 1, Unavailable: length}}
 	}
+	silentHost := func(wait int64) result.Run {
+		r := writesWait(second)
+		r.Running.SilentHostWait = wait
+		return r
+	}
 	for name, test := range map[string]struct {
 		run     result.Run
 		limit   string
@@ -28,6 +33,8 @@ func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
 		"a limit of another metric":  {failingUntil(4 * second), "p50<=2s", false},
 		"writes wait for longer":     {writesWait(3 * second), "unavailable<=2s", true},
 		"writes meet the limit too":  {writesWait(second), "unavailable<=2s", false},
+		"a long connect_timeout":     {silentHost(10 * second), "write.unavailable<=5s", true},
+		"a short one":                {silentHost(2 * second), "write.unavailable<=5s", false},
 		"a limit of the reads alone": {writesWait(3 * second), "read.unavailable<=2s", false},
 	} {
 		limit, err := stat.ParseLimit(test.limit)

@@ -378,7 +378,7 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 	}
 	if n := c.timeouts.Load(); n > 0 && d.FindsLeader { // The polls have moved the clients on.
 		o.Warn(result.WarnOther, fmt.Sprintf("%s of the requests got no reply, and the clients gave them up; an application "+
-			"without a timeout for its requests may wait for as long as the server stays silent", workload.Count(n)))
+			"waits for its own timeouts, also when it connects to the silent node again", workload.Count(n)))
 	} else if n > 0 {
 		limit := workload.FormatDuration(c.runningLimit())
 		o.Warn(result.WarnOther, fmt.Sprintf("%s of the requests got no reply, and each held its connection for %s; "+
@@ -423,6 +423,9 @@ func (c *Running) AddFacts(o *cluster.Outcome, run *result.Run) {
 	c.Cluster.AddFacts(o, run)
 	facts := &result.Running{RunID: c.RunID, Leftover: c.leftover}
 	facts.Undisturbed, facts.NoFailoverExpected = c.wasUndisturbed(), c.options.NoFailover
+	if c.timeouts.Load() > 0 && len(c.nodes) > 1 {
+		facts.SilentHostWait = int64(c.description.SilentHostWait())
+	}
 	start, former := c.Opts.Measured.From(), smr.None
 	for _, s := range c.successions {
 		if former != smr.None && s.seen > start {
