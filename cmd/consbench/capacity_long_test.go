@@ -21,7 +21,7 @@ func TestLongThroughputIsRankedByItsLimit(t *testing.T) {
 	}
 	expectOutput(t, 0, words(modelled+"--clients max --size 4KiB --delay 20us"),
 		"epaxos did better in throughput", "interface of 10Gbit/s, and not a service such as etcd", "interface (100%")
-	expectOutput(t, 0, words("compare raft:groups=1 raft:groups=8 --apply-latency 500us -d 1s --pairs 6 --quiet"), "/s better 5.")
+	expectOutput(t, 0, words("compare raft:groups=1 raft:groups=8 --apply-latency 500us -d 1s --pairs 6 --quiet"), "/s better 7.9x")
 }
 
 // TestIntegrationLiveCapacity runs the live command of make run for one protocol. It checks no figure, so that it

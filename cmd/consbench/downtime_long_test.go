@@ -82,7 +82,7 @@ func TestLongDowntimeOfKnownCases(t *testing.T) {
 func TestLongOutageOfOneRegionIsCompared(t *testing.T) {
 	const load = "--topology 'fra dub 24ms; fra iad 88ms; dub iad 68ms' --rate 300/s --conflicts 2% "
 	const crash = load + "-d 15s --fault 'crash node 1 at 5s for 5s'"
-	run, _ := runWithReport(t, "-p epaxos "+crash, "the clients in fra waited for")
+	run, _ := runWithReport(t, "-p epaxos "+crash, "the clients in fra got no response for")
 	if d := run.Downtime; *d.Clients != (result.Clients{Region: "fra"}) || d.Total < 500e6 || d.Total > 700e6 {
 		t.Errorf("the downtime is %+v, want about 570ms in fra", *d)
 	}
