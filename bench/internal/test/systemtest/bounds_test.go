@@ -81,6 +81,9 @@ var pinnedSeeds = map[string][]uint64{
 	"TestRelationFasterLink/multipaxos": {98391000077},
 	// One region waits for more than a second behind the commands of the others, and sends a probe.
 	"TestRelationBurstTakesItsBacklog/paxos": {98584400017},
+	// An isolated leader refuses reads, whose clients move to a dead node. It then regains its quorum in the same term.
+	"TestRelationRecoveryAfterAnyOutage/raft":       {18172400019},
+	"TestRelationRecoveryAfterAnyOutage/multipaxos": {18172400004, 18172400019},
 	// Logging the open slots for a new ballot looks like a hung disk, or delays the promises that q2 needs.
 	"TestOverloadedDisksDrain/multipaxos": {10079, 20098},
 	// Nothing is applied for 20 s after the last response, because the disks are still writing.
