@@ -21,6 +21,9 @@ func TestLongCapacityOfDrawnSimulations(t *testing.T) {
 	resources := []result.Resource{result.ResourceLink, result.ResourceApply, result.ResourceInterface, result.ResourceCPU}
 	misses := sample.Share{Name: "four times the clients add less than 10%", Limit: 0.05}
 	pinned := map[string][]uint64{
+		"raft": {
+			18172400011, // The leader needs 168 ms for a round at the peak, and 673 ms with four times the clients.
+		},
 		"epaxos": {
 			35123400004, // 64 clients saturate the links in their probe, but not in the final run.
 			38943100020, // 16 clients, which three replicas share unevenly, stay 6% below the peak.
@@ -45,6 +48,8 @@ func TestLongCapacityOfDrawnSimulations(t *testing.T) {
 				sweep.SuitPeak(&cfg, found, true, true)
 				peak := throughputOf(t, cfg)
 				cfg.Clients, cfg.Duration = 4*cfg.Clients, 2*cfg.Duration
+				// A round of these clients takes four times as long, and must not cost the leader its followers.
+				cfg.ElectionMin, cfg.ElectionMax = 4*cfg.ElectionMin, 4*cfg.ElectionMax
 				gain := throughputOf(t, cfg) / peak
 				t.Logf("peak %.0f/s, closed form %.0f/s, gain %.3f, search %+v", peak, capacity, gain, found[0])
 				if isSampled := k < len(sampled); isSampled {
