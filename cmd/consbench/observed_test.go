@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -127,12 +126,12 @@ func TestOnlyTheAdvisedFlagsGiveASnapshotValues(t *testing.T) {
 
 func TestGainInOneRegionDoesNotHideALossOverall(t *testing.T) {
 	const command = "compare raft mencius --topology wan5 --rate 100/s -d 6s --pairs 12 --fault 'crash node 3 at 2s for 2s'"
-	c := savedBy[result.Comparison](t, command)
-	if !slices.ContainsFunc(c.Against[0].Regions, func(l result.Line) bool { return l.Metric == "response.p50" && l.Is(stat.Better) }) {
-		t.Fatal("no region has a better median")
+	side := finding.Compare(savedBy[result.Comparison](t, command)).Sides[1]
+	if side.Gain == nil || side.Loss == nil {
+		t.Fatalf("got the gain %+v and the loss %+v, want both", side.Gain, side.Loss)
 	}
-	if gain := finding.Compare(c).Sides[1].Gain; gain != nil && gain.Line.Metric == "response.p50" {
-		t.Errorf("the gain is %+v, although the median of all clients is worse", gain.Line)
+	if !side.Gain.IsOutweighed || side.Loss.IsOutweighed {
+		t.Errorf("got the gain %+v and the loss %+v, want only the gain to be outweighed", side.Gain, side.Loss)
 	}
 }
 

@@ -413,21 +413,12 @@ func (f *Comparison) summarize(side int, judged []*result.Line) {
 	s.Standing = combineVerdicts(outcomes)
 	s.OnlyRanked = f.onlyRanked(side, outcomes)
 	s.Costs = combineVerdicts(costs)
-	s.Gain = f.largest(f.withoutOutweighedGains(outcomes), stat.Better)
+	s.Gain = f.largest(outcomes, stat.Better)
 	s.Loss = f.largest(outcomes, stat.Worse)
 	s.Saving = f.largest(costs, stat.Better)
 	s.Cost = f.largest(costs, stat.Worse)
 	s.Doubt = f.largest(lists.Filter(outcomes, mayBeLarge), stat.CannotTell)
 	s.Widest = widest(s.Open)
-}
-
-// withoutOutweighedGains leaves out the lines of regions whose metric is worse over all clients.
-func (f *Comparison) withoutOutweighedGains(lines []*result.Line) []*result.Line {
-	return lists.Filter(lines, func(l *result.Line) bool {
-		return !slices.ContainsFunc(lines, func(all *result.Line) bool {
-			return all.Region == "" && all.Metric == l.Metric && f.GroupOf[all] == f.GroupOf[l] && all.Is(stat.Worse)
-		})
-	})
 }
 
 // widest returns [Side.Widest] among lines without a verdict. Percentiles with too few samples have no figure to bound.

@@ -25,6 +25,8 @@ type Change struct {
 
 	// OfStall says that a side ended in an outage, so that the size of the change depends on the length of the runs.
 	OfStall bool
+	// IsOutweighed says that this is a gain in one region, and that the same metric is worse over all clients.
+	IsOutweighed bool
 }
 
 // Factor returns the larger figure divided by the smaller one. Heartbeats and catch-up messages count with their
@@ -100,6 +102,9 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 	for _, c := range changes {
 		c.OfStall = slices.ContainsFunc(lines, func(l *result.Line) bool {
 			return (l.A.Stalled || l.B.Stalled) && f.GroupOf[l] == f.GroupOf[c.Line]
+		})
+		c.IsOutweighed = verdict == stat.Better && slices.ContainsFunc(lines, func(l *result.Line) bool {
+			return l.Region == "" && l.Metric == c.Line.Metric && f.GroupOf[l] == f.GroupOf[c.Line] && l.Is(stat.Worse)
 		})
 	}
 	overall := lists.Filter(changes, func(c *Change) bool { return !c.isPartial() && c.Factor() >= harm.NoticeableFactor })

@@ -184,6 +184,9 @@ func changeInWords(c *finding.Change) string {
 	if !hasFactor(c) || c.IsMinor() {
 		size = changedFigures(c)
 	}
+	if c.IsOutweighed {
+		return text + " (" + doc.Keep(size) + ", although it is worse over all clients)"
+	}
 	return text + " (" + doc.Keep(size) + ")"
 }
 
