@@ -72,8 +72,8 @@
 //   - A replica that reports a loss, as it does after a restart, no longer holds its probe. It gets another at once.
 //   - A cut between clients and a replica is silent too. When it ends, the connection reports a loss of everything,
 //     and that replica gets a probe at once.
-//   - No announcement ends the wait if there is no leader, or if the leader regains its quorum within its term. One of
-//     the replicas that have refused, or else that leader if it has refused, is therefore probed again at least every T/4.
+//   - Without a leader, no announcement ends the wait. One of the replicas that have refused is therefore probed again
+//     at least every T/4. So is a leader that has refused a read, because it may regain its quorum within its term.
 //   - If another replica answers, and their own stays silent for a further R (from T/8 to 8T), the clients move.
 //
 // Overdue commands:
