@@ -85,7 +85,7 @@ func (d *diagnosis) isSyncBound() bool {
 		const inTurn = 3 // the sync in progress at the leader, the command's own, and the one that delays its commit
 		syncing *= inTurn
 	} else { // A command that finds a sync in progress waits for half of it on average.
-		syncing *= 1 + d.ofNeededDisks(d.syncShare)/2
+		syncing *= 1 + float64(d.ofNeededDisks(d.syncShare)/2) // The conversion keeps arm64 from fusing.
 	}
 	if d.Config.Topology == "" { // The estimate is an upper bound, and the round trips give another.
 		syncing = min(syncing, d.writeTime-float64(2*d.Config.Delay+d.Config.LocalTrip()))
