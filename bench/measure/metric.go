@@ -2,7 +2,9 @@ package measure
 
 import (
 	"slices"
-	"strings"
+
+	"github.com/consbench/consbench/bench/capability"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Direction says whether lower or higher values of a metric are better.
@@ -82,27 +84,21 @@ type Metric struct {
 	Concern   Concern
 	Statistic Statistic
 	Quantile  float64 // of a [Percentile], such as 0.99
+	Traits    Traits
+
+	needs *capability.Capability // see [Needs]
+	since int                    // see [IntroducedIn]
 }
+
+// Has reports whether m has any of the given traits.
+func (m Metric) Has(traits Traits) bool { return m.Traits&traits != 0 }
 
 // IsCost reports whether m measures the use of a resource, instead of an outcome that clients notice.
 func (m Metric) IsCost() bool { return m.Kind == Cost || m.Kind == ProcessCPU || m.Kind == Allocations }
 
 // IsOutcome reports whether m measures something that the users of a cluster observe. That excludes costs, best
 // cases, and the parts and causes of a response time or of an outage.
-func (m Metric) IsOutcome() bool {
-	if m.Better == Neither || m.Statistic == Minimum {
-		return false
-	}
-	startsWith := func(prefixes ...string) bool {
-		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(m.Name, prefix) })
-	}
-	switch m.Kind {
-	case CommandRate, FailureCount, ClientLatency, LongestGap:
-		return !startsWith("service.", "retried", "duplicates")
-	default:
-		return m.Concern == Outage || startsWith("election.unavailable", "needless_elections", "stale", "groups.recovery.")
-	}
-}
+func (m Metric) IsOutcome() bool { return m.Has(outcome) && m.Statistic != Minimum }
 
 // IsGap reports whether m is the length of a time without an acknowledgement, which may or may not be an outage.
 func (m Metric) IsGap() bool { return m.Concern == Outage && m.Unit == Nanoseconds }
@@ -119,19 +115,25 @@ func (m Metric) DependsOnDuration() bool {
 }
 
 // IsTotal reports whether m is a sum over the measured period.
-func (m Metric) IsTotal() bool {
-	return m.Kind == CommandCount || m.Kind == FailureCount || m.Name == "at_risk" || m.Name == "downtime"
-}
+func (m Metric) IsTotal() bool { return m.Has(total) }
 
 // IsShare reports whether m is a part of a whole, so that its limit can be written as a percentage.
-func (m Metric) IsShare() bool {
-	olderShares := []string{"stale_reads", "fast_path", "election.split_votes", "tcp.retransmitted", "tcp.limited"}
-	return m.Unit == Fraction || slices.Contains(olderShares, m.Name)
-}
+func (m Metric) IsShare() bool { return m.Unit == Fraction || m.Has(share) }
 
 // Definitions is the version of the metric definitions, and is stored in results. The table in
 // result/values/definitions.go says what each version changed.
 const Definitions = 12
+
+// MetricSet is the newest set of metrics, and is stored in results. Unlike a change of [Definitions], a new set
+// leaves all existing metrics comparable.
+var MetricSet = lists.MaxOf(registry, func(m Metric) int { return m.since })
+
+// IntroducedIn returns the first metric set that has a metric. The name may include a region.
+func IntroducedIn(metric string) int { return Lookup(metric).since }
+
+// Needs returns the capability that a run must have to give a metric a value, or nil if it needs none. The name may
+// include a region.
+func Needs(metric string) *capability.Capability { return Lookup(metric).needs }
 
 // Metrics returns a copy of the registry, in the order used by reports.
 func Metrics() []Metric { return slices.Clone(registry) }

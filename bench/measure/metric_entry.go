@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/support/markdown"
 )
 
@@ -37,8 +38,9 @@ func inTable(table string, rows ...Entry) []Entry {
 }
 
 // define returns the entry of a single metric.
-func define(name, unit string, better Direction, exact bool, kind Kind, concern Concern, definition string) Entry {
-	m := Metric{Name: name, Unit: unit, Better: better, Exact: exact, Kind: kind, Concern: concern}
+func define(name, unit string, better Direction, kind Kind, concern Concern, traits Traits, definition string) Entry {
+	m := Metric{Name: name, Unit: unit, Better: better, Kind: kind, Concern: concern, Traits: traits}
+	m.Exact = !m.Has(inexact)
 	m.Doc = markdown.Plain(definition)
 	return Entry{Name: name, Definition: definition, Metrics: []Metric{m}}
 }
@@ -46,6 +48,33 @@ func define(name, unit string, better Direction, exact bool, kind Kind, concern 
 // of declares that the single metric of e is a statistic of a distribution.
 func (e Entry) of(statistic Statistic, quantile float64) Entry {
 	e.Metrics[0].Statistic, e.Metrics[0].Quantile = statistic, quantile
+	return e
+}
+
+// with adds traits to the named members of a family.
+func (e Entry) with(traits Traits, members ...string) Entry {
+	for _, member := range members {
+		name := memberName(strings.TrimSuffix(e.Name, ".*"), member)
+		i := slices.IndexFunc(e.Metrics, func(m Metric) bool { return m.Name == name })
+		e.Metrics[i].Traits |= traits
+	}
+	return e
+}
+
+// needing declares the capability without which a run neither measures nor models the metrics of e.
+func (e Entry) needing(needed *capability.Capability) Entry {
+	for i := range e.Metrics {
+		e.Metrics[i].needs = needed
+	}
+	return e
+}
+
+// since declares the [MetricSet] that added the metrics of e. New metrics get a new number, because stored results
+// already claim to have measured everything in the existing sets.
+func (e Entry) since(set int) Entry {
+	for i := range e.Metrics {
+		e.Metrics[i].since = set
+	}
 	return e
 }
 
@@ -68,16 +97,23 @@ type member struct {
 	note      string // optional, and without markup
 }
 
+func memberName(family, member string) string { return strings.TrimSuffix(family+"."+member, ".") }
+
 // family returns the entry of several statistics of a time. The members that main names have the given concern, and
 // the others are details.
-func family(name string, kind Kind, definition string, members []member, concern Concern, main ...string) Entry {
+func family(
+	name string, kind Kind, traits Traits, definition string, members []member, concern Concern, main ...string,
+) Entry {
 	e := Entry{Name: name + ".*", Definition: definition}
 	plain := markdown.Plain(definition)
 	for _, s := range members {
 		m := Metric{
-			Name: strings.TrimSuffix(name+"."+s.name, "."), Doc: plain + " This metric is the " + s.words + ".",
+			Name: memberName(name, s.name), Doc: plain + " This metric is the " + s.words + ".",
 			Unit: Nanoseconds, Better: Lower, Exact: true, Kind: kind, Concern: Detail,
-			Statistic: s.statistic, Quantile: s.quantile,
+			Statistic: s.statistic, Quantile: s.quantile, Traits: traits,
+		}
+		if m.IsExtreme() { // It does not depend on how many commands were slow.
+			m.Traits &^= Sampled
 		}
 		if slices.Contains(main, s.name) {
 			m.Concern = concern
@@ -105,8 +141,8 @@ var latencyStatistics = []member{
 }
 
 // latency returns the entry of a histogram of times. The statistics that main names have the concern ResponseTime.
-func latency(name string, kind Kind, definition string, main ...string) Entry {
-	return family(name, kind, definition, latencyStatistics, ResponseTime, main...)
+func latency(name string, kind Kind, traits Traits, definition string, main ...string) Entry {
+	return family(name, kind, traits, definition, latencyStatistics, ResponseTime, main...)
 }
 
 // electionStatistics are the metrics that every phase of an election has.
@@ -121,8 +157,8 @@ var electionStatistics = []member{
 }
 
 // electionTime returns the entry of a time that each election has. The median and the p99 have the given concern.
-func electionTime(name string, concern Concern, definition string) Entry {
-	e := family(name, PerFailover, definition, electionStatistics, concern, "", "p99")
+func electionTime(name string, concern Concern, traits Traits, definition string) Entry {
+	e := family(name, PerFailover, traits, definition, electionStatistics, concern, "", "p99")
 	return e.noting(overFailovers).noting(unfinishedFailover)
 }
 
@@ -133,21 +169,16 @@ var groupRanks = []member{
 	{name: "last", words: "time of the last of those groups"},
 }
 
-// recordedHistograms returns the entries of the [Histograms] that have metrics.
-func recordedHistograms() (rows []Entry) {
-	for _, h := range Histograms {
-		if h.Doc != "" {
-			rows = append(rows, latency(h.Name, h.Kind, h.Doc))
-		}
-	}
-	return rows
+// recorded returns the entry of one of the [Histograms].
+func recorded(id HistogramID, kind Kind, traits Traits) Entry {
+	return latency(Histograms[id].Name, kind, traits, Histograms[id].Doc)
 }
 
 // recordedCounters returns the entries of the [Counters] that have metrics.
 func recordedCounters() (rows []Entry) {
 	for _, c := range Counters {
 		if c.Doc != "" {
-			rows = append(rows, define(c.Name, Count, Neither, true, Other, Detail, c.Doc))
+			rows = append(rows, define(c.Name, Count, Neither, Other, Detail, OfCosts, c.Doc).since(c.Since))
 		}
 	}
 	return rows

@@ -3,7 +3,6 @@ package measure
 import (
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -20,6 +19,9 @@ func TestRegistry(t *testing.T) {
 		if m.Unit == "" || !strings.HasSuffix(m.Doc, ".") || strings.Contains(m.Doc, "  ") || m.Name != strings.ToLower(m.Name) {
 			t.Errorf("%+v", m)
 		}
+		if !m.Has(Subjects &^ Sampled) {
+			t.Errorf("%s needs a subject among its traits, such as OfLatency", m.Name)
+		}
 		if found, err := Find(m.Name); err != nil || found != m {
 			t.Errorf("%s: %v", m.Name, err)
 		}
@@ -27,11 +29,6 @@ func TestRegistry(t *testing.T) {
 	for alias, name := range aliases {
 		if m, err := Find(alias); err != nil || m.Name != name || seen[alias] {
 			t.Errorf("%s: %s, %v; want %s", alias, m.Name, err, name)
-		}
-	}
-	for _, name := range slices.Concat(keys, sideBySide) {
-		if !seen[name] {
-			t.Errorf("%s is shown by default and not in the registry", name)
 		}
 	}
 	Metrics()[0].Name = "x"

@@ -25,13 +25,7 @@ func InRegion(metric, region string) string {
 }
 
 // HasRegions reports whether results also have a metric of the registry for the clients in each region.
-func HasRegions(metric string) bool {
-	switch family, _, _ := strings.Cut(metric, "."); family {
-	case "response", "service", "read", "write", "offered", "acknowledged", "unavailable":
-		return true
-	}
-	return false
-}
+func HasRegions(metric string) bool { return Lookup(metric).Has(perRegion) }
 
 // The names of the periods that do not belong to a phase.
 const (
@@ -61,15 +55,7 @@ func IsPeriod(name string) bool {
 }
 
 // HasPeriods reports whether results also have a metric of the registry for each period.
-func HasPeriods(metric string) bool {
-	switch family, _, _ := strings.Cut(metric, "."); family {
-	case "response", "read", "write", "commit":
-		return Lookup(metric).IsLatency()
-	case "throughput", "offered", "acknowledged", "lag", "at_risk":
-		return true
-	}
-	return false
-}
+func HasPeriods(metric string) bool { return Lookup(metric).Has(perPeriod) }
 
 // NotPerPeriod returns the error for a period that follows a metric without [HasPeriods].
 func NotPerPeriod(metric string) error {

@@ -74,18 +74,19 @@ type Definition struct {
 	// list it under its name.
 	Dedicated bool
 
-	Kind Kind // the kind of the metrics of a histogram
+	Since int // the [MetricSet] that added the metric of a counter
 }
 
-// Histograms defines the histograms. One that is not dedicated must hold times.
+// Histograms defines the histograms. One that is not dedicated must hold times. One with a Doc also needs a row in
+// the registry of metrics.
 var Histograms = [numHistograms]Definition{
 	CommitLatency: {
-		Name: "commit", Kind: ReplicaLatency, Dedicated: true,
+		Name: "commit", Dedicated: true,
 		Doc: "The time from when the proposing replica took a command from its queue until that replica learned that " +
 			"the command was committed. It covers the commands that were taken in the measured period.",
 	},
 	ExecutionLatency: {
-		Name: "execution", Kind: ReplicaLatency, Dedicated: true,
+		Name: "execution", Dedicated: true,
 		Doc: "The time from when the proposing replica took a command from its queue until that replica applied the " +
 			"command, or answered it early with `--out-of-order`. Only Mencius and EPaxos have it, because there a " +
 			"committed command may have to wait for other commands before it can be applied.",

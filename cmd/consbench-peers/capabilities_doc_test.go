@@ -67,7 +67,8 @@ func manualTable() string {
 	add("`isolate`, `partition` or `cut` of a region", capability.RegionCuts)
 	for _, m := range measure.Metrics() {
 		name := m.Name
-		if family, _, _ := strings.Cut(name, "."); measure.Needs(family+".*") != nil {
+		// The metric recovery has no dot, so recovery.* would not include it.
+		if family, _, isMember := strings.Cut(name, "."); isMember && !measure.IsRegistered(family) {
 			name = family + `.\*`
 		}
 		if needed := measure.Needs(m.Name); needed != nil {
