@@ -49,7 +49,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - &cache
-        uses: actions/cache@v5
+        uses: actions/cache@v6
         with:
           path: ${{ runner.temp }}/consbench
           key: consbench-${{ runner.os }}-${{ runner.arch }}-${{ env.SOURCE_REVISION }}-${{ env.BINARY_SHA256 }}
