@@ -52,21 +52,18 @@ func TestDefaultLimits(t *testing.T) {
 	}
 }
 
-// TestDefaultSoakFitsHalfAnHour adds up the nominal times, which leave a margin for a slow machine.
-func TestDefaultSoakFitsHalfAnHour(t *testing.T) {
-	const cpus = 2
-	s := &soak{parts: allParts(false), dir: t.TempDir(), first: 1}
-	shards, err := s.plan(nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var sum time.Duration
-	for _, next := range shards {
-		if !next.part.mostlyWaits() {
-			sum += next.nominalTime()
+func TestOnlyTheDefaultSoakFailsOnItsMeasuredCost(t *testing.T) {
+	for _, c := range []struct {
+		cpu         time.Duration // of each of two shards
+		long, fails bool
+	}{
+		{cpu: time.Hour},
+		{cpu: time.Hour + time.Second, fails: true},
+		{cpu: 5 * time.Hour, long: true},
+	} {
+		finished := &shard{part: part{long: c.long}, result: &result{CPU: c.cpu}}
+		if err := checkCost([]*shard{finished, finished, {}}); (err != nil) != c.fails {
+			t.Errorf("%+v: got the error %v", c, err)
 		}
-	}
-	if elapsed := sum / cpus; elapsed > 30*time.Minute {
-		t.Errorf("the default soak takes %v on %d CPUs; give some parts fewer seeds", elapsed, cpus)
 	}
 }

@@ -9,7 +9,7 @@
 // later soak of the same code and seeds runs only what is missing.
 //
 // The exit status is 0 if nothing has failed, even if parts are incomplete. It is 1 if a shard or a part has failed,
-// 2 for a usage error, and 130 after an interruption.
+// or if the default soak has used more than two CPU-hours. It is 2 for a usage error, and 130 after an interruption.
 package main
 
 import (

@@ -59,7 +59,7 @@ func (s *soak) run(ctx context.Context) error {
 		return err
 	}
 	err = s.runMissing(ctx, shards, scratch)
-	return errors.Join(err, summarize(s.out, s.parts, shards))
+	return errors.Join(err, summarize(s.out, s.parts, shards), checkCost(shards))
 }
 
 // build compiles the tests of all parts into scratch, and returns them by the directories of their packages.

@@ -205,3 +205,22 @@ func summarize(out io.Writer, parts []part, shards []*shard) error {
 	fmt.Fprintf(out, "\n%s\n", strings.Join(failures, "\n"))
 	return fmt.Errorf("these parts failed: %s", strings.Join(failedParts, ", "))
 }
+
+// mostCPU is the CPU time that the default soak may use. It should take half an hour on two CPUs, and a slow machine
+// takes twice as long.
+const mostCPU = 2 * time.Hour
+
+// checkCost returns an error if the finished shards of the default soak have used more than mostCPU.
+func checkCost(shards []*shard) error {
+	var used time.Duration
+	for _, s := range shards {
+		if s.finished() && !s.part.long {
+			used += s.result.CPU
+		}
+	}
+	if used > mostCPU {
+		return fmt.Errorf("the default soak has used %.0f CPU-minutes, but may use only %.0f; give its slowest parts fewer seeds",
+			used.Minutes(), mostCPU.Minutes())
+	}
+	return nil
+}
