@@ -1,8 +1,7 @@
 # Prints the help of the Makefile. Unless the variable all is 1, it gives only the names of the targets in a group.
 BEGIN {
   FS = ":.*## "
-  groups = split("ci slow results other", order, " ")
-  heading["ci"] = "Parts of .ci/run"
+  groups = split("slow results other", order, " ")
   heading["slow"] = "Slow checks"
   heading["results"] = "Figures and benchmarks"
   heading["other"] = "Other targets"
@@ -23,7 +22,7 @@ BEGIN {
 }
 
 END {
-  printf "  %-13s %s\n", ".ci/run", "run the checks of a pull request (30 to 45 minutes)"
+  printf "  %-13s %s\n", ".ci/run", "run the checks of a pull request (about 30 minutes)"
   print ""
   for (i = 1; i <= groups; i++) print heading[order[i]] ":" text[order[i]]
   if (!all) print "\nmake help ALL=1 describes each target."

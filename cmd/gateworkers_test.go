@@ -11,10 +11,12 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestIntegrationGateOnAllCores saves and checks baselines with a user's own program, which has a protocol of its own.
 func TestIntegrationGateOnAllCores(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("the race detector cannot see into the programs that this test builds")
 	}

@@ -4,6 +4,11 @@ package cmd
 
 import (
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
-func TestLongHostile(t *testing.T) { checkHostile(t, 1) }
+func TestLongHostile(t *testing.T) {
+	nightly.Only(t)
+	checkHostile(t, 1)
+}

@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"strconv"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 var (
@@ -27,6 +29,7 @@ func TestCheckIsClean(t *testing.T) {
 func TestCheckFindsBugs(t *testing.T) {
 	for _, b := range bugs {
 		t.Run(b.name, func(t *testing.T) {
+			nightly.Cases(t, "older term committed by counting")
 			node, saved := b.plant(t), filepath.Join(t.TempDir(), "case.json")
 			t.Chdir(t.TempDir())
 			want := "VIOLATION   linearizable"

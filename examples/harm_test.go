@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // This file checks that a run leaves the replication of a running database intact.
@@ -122,6 +123,7 @@ func TestIntegrationRunsDoNoHarm(t *testing.T) {
 		"PgBouncer":                  testPgBouncer,
 	} {
 		t.Run(name, func(t *testing.T) {
+			nightly.Cases(t, "subscriber", "PgBouncer")
 			t.Parallel()
 			test(t, u)
 		})

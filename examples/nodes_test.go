@@ -1,6 +1,6 @@
 //go:build long && unix
 
-// Package examples tests the example nodes through the command line. Run the tests with make examples.
+// Package examples tests the example nodes through the command line. Run the tests with .ci/run drill examples.
 // They fail if Python 3, a C compiler, libraft, Jansson, PySyncObj, dqlite-demo or redis-server is missing.
 package examples
 

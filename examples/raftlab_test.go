@@ -14,6 +14,7 @@ import (
 
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/cmd"
 )
 
@@ -102,6 +103,7 @@ func TestIntegrationLabLayouts(t *testing.T) {
 		{"2025", labOf2025, "raft1", "16B-1KiB"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			nightly.Cases(t, "2023")
 			t.Parallel()
 			r := run(t, 0, labNode(t, c.script, c.path)+" --snapshot-every 10", "--rate=50/s", "--warmup=200ms",
 				"--size", c.size, "--duration=4s", "--fault=crash leader at 200ms for 1500ms; crash all at 3s for 100ms")

@@ -27,11 +27,12 @@ jobs:
         with:
           fetch-depth: 0 # Several checks read earlier releases.
           persist-credentials: false
-      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+      - uses: actions/setup-go@d8cbb8045d7f43706b9177cceb36c1f91a6644d5 # v7.1.0
         with:
-          go-version-file: go.mod
+          go-version: "1.27" # go-version-file would select 1.27.0.
+          check-latest: true
           cache: false # Its cache is renewed only with the dependencies, and lacks the linters' results.
-      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      - uses: actions/cache@55cc8345863c7cc4c66a329aec7e433d2d1c52a9 # v6.1.0
         with:
           path: |
             ~/.cache/go-build
@@ -43,25 +44,28 @@ jobs:
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
 
       - name: Checks of a pull request
+        if: env.NIGHTLY != 'true'
         run: .ci/run
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         timeout-minutes: 90
 
-      # These steps also need the packages that .ci/run has installed.
+      # .ci/run installs the packages of its own stages.
       - name: Install the packages of the nightly checks
-        if: ${{ !cancelled() && env.NIGHTLY == 'true' }}
+        if: env.NIGHTLY == 'true'
         run: |
           sudo apt-get update -qq
           sudo apt-get install -qq -y --no-install-recommends patroni etcd-server python3-etcd mariadb-server galera-4 \
             repmgr haproxy pgbouncer python3-psycopg2 python3-redis prometheus rsync \
             lsof wine wine64 binutils-mingw-w64-x86-64 qemu-user
       - name: Nightly checks
-        if: ${{ !cancelled() && env.NIGHTLY == 'true' }}
+        if: env.NIGHTLY == 'true'
         run: make nightly
       - name: Pack the evidence and the servers' data of failed nightly tests
         if: ${{ failure() && env.NIGHTLY == 'true' }}
         run: .ci/pack-failures /tmp bin/ci/nightly.tar.gz
 
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: failure()
         with:
           name: logs
@@ -69,3 +73,17 @@ jobs:
             bin/ci
             bin/soak/**/*.log
           if-no-files-found: ignore
+
+  report:
+    needs: checks
+    if: ${{ failure() && github.event_name == 'schedule' }}
+    runs-on: ubuntu-24.04
+    permissions:
+      issues: write
+    steps:
+      - name: Open an issue for the failed night
+        run: gh issue create --title "The nightly checks failed at ${GITHUB_SHA:0:8}" --body "$RUN"
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+          RUN: ${{ github.server_url }}/${{ github.repository }}/actions/runs/${{ github.run_id }}

@@ -13,8 +13,8 @@ import (
 	"github.com/consbench/consbench/raft"
 )
 
-// TestIntegrationLiveStorms injects the faults of TestStorms in real time.
-func TestIntegrationLiveStorms(t *testing.T) {
+// TestRaceLiveStorms injects the faults of TestStorms in real time.
+func TestRaceLiveStorms(t *testing.T) {
 	faults := 30
 	if testing.Short() {
 		faults = 6
@@ -30,9 +30,9 @@ func TestIntegrationLiveStorms(t *testing.T) {
 	}
 }
 
-// TestIntegrationRemoteStorm: what can be done to replicas in this process can be done to those
+// TestRaceRemoteStorm: what can be done to replicas in this process can be done to those
 // in others.
-func TestIntegrationRemoteStorm(t *testing.T) {
+func TestRaceRemoteStorm(t *testing.T) {
 	faults := 6
 	if testing.Short() {
 		faults = 2

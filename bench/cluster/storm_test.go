@@ -26,7 +26,7 @@ import (
 
 var protocols = builtin.Protocols()
 
-// TestMain lets this binary serve as the replica processes of TestIntegrationRemoteStorm.
+// TestMain lets this binary serve as the replica processes of TestRaceRemoteStorm.
 func TestMain(m *testing.M) {
 	if os.Getenv(remote.NodeEnv) == "" {
 		goleak.VerifyTestMain(m)

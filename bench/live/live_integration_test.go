@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 func TestIntegrationLinesHaveTheTimeOfDay(t *testing.T) {
@@ -98,6 +99,7 @@ func stored(t *testing.T, address, metric string) (values []float64) {
 }
 
 func TestIntegrationPrometheusAgreesWithTheLines(t *testing.T) {
+	nightly.Only(t)
 	metrics, listener := NewMetrics(), listen(t)
 	defer metrics.Serve(listener)()
 	address := startPrometheus(t, listener.Addr().String())

@@ -189,7 +189,7 @@ func makeRepeatable(t *testing.T, d *Disk, seed uint64) {
 	d.dev = device
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("replay seed %d with go test -tags long ./bench/wal -run '^%s$' -model.seed %d -model.record %s",
+			t.Logf("replay seed %d with go test -tags long,nightly ./bench/wal -run '^%s$' -model.seed %d -model.record %s",
 				seed, t.Name(), seed, strings.Join(device.record, ","))
 		}
 	})

@@ -21,6 +21,7 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/cmd"
 )
 
@@ -181,6 +182,7 @@ func checkOtherLeaders(t *testing.T, a *result.Advice) {
 // TestLongAdviceSharesRegions checks that five replicas can use the regions of three, and that the report says what
 // each layout survives. The median of two equal regions falls on either by chance, which must not change the advice.
 func TestLongAdviceSharesRegions(t *testing.T) {
+	nightly.Only(t)
 	const command = "advise --topology wan9 --client-regions eu-west-1,eu-central-1 --like etcd --seed "
 	for _, seed := range []string{"1", "100"} {
 		t.Run(seed, func(t *testing.T) {
@@ -196,6 +198,7 @@ func TestLongAdviceSharesRegions(t *testing.T) {
 // TestLongAdviceForOneProtocol checks that --protocol excludes all others, and that a uniform network leaves
 // one placement to consider.
 func TestLongAdviceForOneProtocol(t *testing.T) {
+	nightly.Only(t)
 	for protocol, leaderless := range map[string]bool{"raft": false, "mencius": true} {
 		a := advise(t, "--delay", "0.25ms", "-n", "3", "--protocol", protocol)
 		if rerun := a.Places[0].More; strings.Contains(strings.Join(rerun, " "), "--out-of-order") != leaderless {
@@ -261,6 +264,7 @@ func TestLongAdviceForSlowDisk(t *testing.T) {
 }
 
 func TestLongAdvisedFailoverUsesTheNetwork(t *testing.T) {
+	nightly.Only(t)
 	a := advise(t, words("-p raft -n 3 --delay 20ms --loss 30% --jitter 1ms --bandwidth 1MB/s")...)
 	lossy := &a.Outages.Settings[a.Timer]
 	if c := lossy.Config; c.Loss != .3 || c.Jitter != 1e6 || c.Bandwidth != 1e6 {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongThroughputIsRankedByItsLimit asks about capacity with and without enough load.
@@ -32,6 +33,7 @@ func TestIntegrationLiveCapacity(t *testing.T) {
 
 // TestLongPeakCanBeSustained checks loads whose short runs give a wrong peak.
 func TestLongPeakCanBeSustained(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	const rareLarge = "--bandwidth 100Mbit/s --size 200B=99.9%,1MiB=0.1%"
 	for _, c := range []struct {

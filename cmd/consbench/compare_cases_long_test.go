@@ -5,10 +5,13 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongMisleadingComparisons checks comparisons whose true figures invite a wrong conclusion.
 func TestLongMisleadingComparisons(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	for name, k := range map[string]struct {
 		args string

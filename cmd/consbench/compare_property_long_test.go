@@ -25,6 +25,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/cmd"
 )
@@ -86,6 +87,7 @@ func drawComparison(rng *rand.Rand) (args []string) {
 
 // TestLongComparisonProperties checks the conclusions of random comparisons.
 func TestLongComparisonProperties(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	var falseVerdicts, missed, verdicts, reversed int
 	seeds := sample.Seeds(3)

@@ -15,12 +15,14 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 var equalTables = flag.Int("tables", 0, "the number of tables that TestLongEqualTables compares; each takes about a minute of CPU time")
 
 // TestLongPlantedDifferences checks that a table finds each change in the scenario where theory expects it.
 func TestLongPlantedDifferences(t *testing.T) {
+	nightly.Only(t)
 	for side, scenario := range map[string]string{
 		"raft:pre-vote=false":               "flapping-link",
 		"raft:election-timeout=300ms-600ms": "leader-crash",

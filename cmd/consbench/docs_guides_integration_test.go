@@ -24,9 +24,9 @@ var (
 	statedStatus = regexp.MustCompile(`# exits with status (\d+)\n$`)
 )
 
-// TestIntegrationGuides runs the commands of each guide in an empty directory, and checks their exit
+// TestGuideCommands runs the commands of each guide in an empty directory, and checks their exit
 // statuses and the output that the guide shows. make docs regenerates that output.
-func TestIntegrationGuides(t *testing.T) {
+func TestGuideCommands(t *testing.T) {
 	installAsUser(t)
 	for _, path := range repotest.FindPages(t, "docs/guides/*.md") {
 		// The tests of the examples cover these two. The first needs dqlite, and the second has addresses that no test may use.

@@ -26,8 +26,8 @@ git add --all
 git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit --quiet --message=source
 `
 
-// TestIntegrationReadmeCommands runs the README's commands as written. Those of its table run in a new repository.
-func TestIntegrationReadmeCommands(t *testing.T) {
+// TestReadmeCommands runs the README's commands as written. Those of its table run in a new repository.
+func TestReadmeCommands(t *testing.T) {
 	installAsUser(t)
 	browser := t.TempDir()
 	for _, opener := range []string{"open", "xdg-open"} {

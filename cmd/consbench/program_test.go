@@ -36,7 +36,7 @@ func built(t *testing.T, flags string) string {
 		path := filepath.Join(binaryDir, fmt.Sprint(len(binaries)), "consbench")
 		build := exec.Command("go", append(append([]string{"build"}, strings.Fields(flags)...), "-o", path, "./cmd/consbench")...)
 		build.Dir = "../.."
-		build.Env = append(build.Environ(), "CGO_ENABLED=0") // Under make race, cgo would compile all packages again.
+		build.Env = append(build.Environ(), "CGO_ENABLED=0") // Under the race detector, cgo would compile all packages again.
 		if out, err := build.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %v\n%s", build, err, out)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // The tests in this file check that the commands which an experiment prints give its figures again, and that each
@@ -160,6 +161,7 @@ func checkAdvisedRuns(t *testing.T, protocol string, r *result.AdvisedRun) {
 }
 
 func TestLongAdviceReproduces(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	a := search[result.Advice](t, "advise --topology 'a b 20ms; a c 30ms; b c 40ms' -n 3 -p raft,multipaxos,epaxos "+
 		"--sync-latency 1ms --size 4KiB --bandwidth 20Mbit/s")

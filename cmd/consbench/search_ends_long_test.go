@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongSearchConfirmsBothEnds has searches whose ordinary runs are misleading. The ranges are narrow to save time.
 func TestLongSearchConfirmsBothEnds(t *testing.T) {
+	nightly.Only(t)
 	for name, c := range map[string]struct {
 		flags       string
 		least, most float64

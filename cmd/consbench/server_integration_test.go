@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // enterServerDirectory changes to a new directory with the descriptions a.yaml and b.yaml. Their server creates a file
@@ -81,6 +83,7 @@ status: {http: GET /status, leads: leader}
 func TestIntegrationCheckOfSlowFailover(t *testing.T) {
 	for seconds, limit := range map[string]string{"2": "1s", "15": "1m"} {
 		t.Run(seconds+"s", func(t *testing.T) {
+			nightly.Cases(t, "15s")
 			describeSlowServer(t, seconds)
 			out := expectOutput(t, 0, words("check --server slow.yaml --jobs 3 --seeds 1 --time "+limit),
 				"to fail over", "although --time is "+limit, "no violation in 2 cases in real time with crashes")

@@ -12,8 +12,8 @@ import (
 	"github.com/consbench/consbench/netsim"
 )
 
-// TestIntegrationOnlyDeadConnectionsAreReplaced runs four kinds of connection side by side. No node ever reads.
-func TestIntegrationOnlyDeadConnectionsAreReplaced(t *testing.T) {
+// TestRaceOnlyDeadConnectionsAreReplaced runs four kinds of connection side by side. No node ever reads.
+func TestRaceOnlyDeadConnectionsAreReplaced(t *testing.T) {
 	const idle, paused, cutIdle, cutSending, sender = 1, 2, 3, 4, 5
 	peers := []smr.NodeID{idle, paused, cutIdle, cutSending}
 	o := options(t, append(peers, sender)...)

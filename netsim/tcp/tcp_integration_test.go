@@ -6,6 +6,6 @@ import (
 	"testing"
 )
 
-func TestIntegrationConformanceTLS(t *testing.T) { conform(t, secured(identity(t))) }
+func TestRaceConformanceTLS(t *testing.T) { conform(t, secured(identity(t))) }
 
-func TestIntegrationStormTLS(t *testing.T) { storm(t, secured(identity(t))) }
+func TestRaceStormTLS(t *testing.T) { storm(t, secured(identity(t))) }

@@ -4,10 +4,13 @@ package epaxos
 
 import (
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongConformance runs the suite with its default numbers of random schedules.
 func TestLongConformance(t *testing.T) {
-	t.Log("to replay a failure, add -tags long to the command shown")
+	nightly.Only(t)
+	t.Log("to replay a failure, add -tags long,nightly to the command shown")
 	TestConformance(t)
 }

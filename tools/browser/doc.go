@@ -2,7 +2,7 @@
 // the screenshots for the documentation. It is a separate module, so that consbench itself does
 // not depend on a browser driver.
 //
-//	make browser     run the tests; they are skipped if no browser is installed
+//	.ci/run browser  install a browser if there is none, and run the tests
 //	make pictures    update the screenshots in results/pictures
 //
 // The tests look for Chromium or Chrome on the PATH. Set CONSBENCH_BROWSER to use another

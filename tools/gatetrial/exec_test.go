@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 var (
@@ -103,7 +105,10 @@ func TestLongExecTemplate(t *testing.T) {
 	github.shell(t, github.variables+save)
 	must(t, git(t.Context(), s.origin, "add --all", "commit -m baselines"))
 	t.Run("github", github.tryChanges)
-	t.Run("gitlab", func(t *testing.T) { install(t, s, source, execGitLabTemplate, update).tryChanges(t) })
+	t.Run("gitlab", func(t *testing.T) {
+		nightly.Only(t)
+		install(t, s, source, execGitLabTemplate, update).tryChanges(t)
+	})
 	t.Run("reseedings", github.tryReseedings)
 }
 

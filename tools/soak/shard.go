@@ -62,7 +62,7 @@ func (s *shard) flags() string {
 
 // replay returns the command that runs the shard again.
 func (s *shard) replay() string {
-	return fmt.Sprintf("go test -C %s -tags long -run '%s' %s", s.part.dir, s.pattern(), s.flags())
+	return fmt.Sprintf("go test -C %s -tags long,nightly -run '%s' %s", s.part.dir, s.pattern(), s.flags())
 }
 
 // load chooses the names of the shard's files in dir, and reads its result if the same code has already run it.

@@ -76,7 +76,7 @@ func (s *soak) build(ctx context.Context, scratch string) (map[string]binary, er
 			dir:  filepath.Join(s.root, p.dir),
 		}
 		// Without the state of the repository, the binary's hash depends only on the code.
-		build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-tags=long", "-trimpath", "-buildvcs=false",
+		build := exec.CommandContext(ctx, "go", "test", "-c", "-vet=off", "-tags=long,nightly", "-trimpath", "-buildvcs=false",
 			"-ldflags=-w -buildid=", "-o", b.path)
 		build.Dir = b.dir
 		if out, err := build.CombinedOutput(); err != nil {

@@ -48,8 +48,8 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// TestIntegrationHooks: commands are given the server, quoted, and what fails is undone and told.
-func TestIntegrationHooks(t *testing.T) {
+// TestRaceHooks: commands are given the server, quoted, and what fails is undone and told.
+func TestRaceHooks(t *testing.T) {
 	dir := t.TempDir()
 	h := NewCommands(t.Context(), &config.Service{
 		Kill: "echo {host} {id} >" + dir + "/{node}", Restart: "rm " + dir + "/{node}",

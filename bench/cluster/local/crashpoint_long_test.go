@@ -2,6 +2,13 @@
 
 package local_test
 
-import "testing"
+import (
+	"testing"
 
-func TestLongPowerLoss(t *testing.T) { losePower(t, 8, true) }
+	"github.com/consbench/consbench/bench/support/nightly"
+)
+
+func TestLongPowerLoss(t *testing.T) {
+	nightly.Only(t)
+	losePower(t, 8, true)
+}

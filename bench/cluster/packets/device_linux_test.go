@@ -70,7 +70,7 @@ func connect(t testing.TB, link netsim.Link) (d *Device, n1, n2 net.Conn) {
 	return d, n1, n2
 }
 
-func TestIntegrationTCPRepairsOneDirection(t *testing.T) {
+func TestRaceTCPRepairsOneDirection(t *testing.T) {
 	const segments = 1000
 	d, n1, n2 := connect(t, netsim.Link{})
 	d.SetLink(1, 2, netsim.Link{Loss: 0.02, Duplicate: 0.02, Reorder: 0.02})

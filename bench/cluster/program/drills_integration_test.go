@@ -21,7 +21,7 @@ import (
 
 const allowLoss = "allow-lost-writes=true"
 
-func TestIntegrationDrillErrorsAreOneOutage(t *testing.T) {
+func TestRaceDrillErrorsAreOneOutage(t *testing.T) {
 	for name, trouble := range map[string]trouble{"errors": rejects, "closed connections": hangsUp} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -57,7 +57,7 @@ func TestIntegrationDrillEndsWithErrors(t *testing.T) {
 	}
 }
 
-func TestIntegrationDrillStaysWithTheOldPrimary(t *testing.T) {
+func TestRaceDrillStaysWithTheOldPrimary(t *testing.T) {
 	for name, term := range map[string]int{"without terms": 0, "with terms": 1} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -154,7 +154,7 @@ func TestIntegrationDrillBlamesNoFormerServerForAnEviction(t *testing.T) {
 	}
 }
 
-func TestIntegrationDrillFreesTheConnectionsOfANewLeader(t *testing.T) {
+func TestRaceDrillFreesTheConnectionsOfANewLeader(t *testing.T) {
 	t.Parallel()
 	const connections = 10
 	s := newStandIn()
@@ -171,7 +171,7 @@ func TestIntegrationDrillFreesTheConnectionsOfANewLeader(t *testing.T) {
 }
 
 // Each case crashes the follower with commands that create and remove a file.
-func TestIntegrationDrillVerifiesItsCommands(t *testing.T) {
+func TestRaceDrillVerifiesItsCommands(t *testing.T) {
 	type outcome struct {
 		verdict   result.Outcome
 		isSkipped bool

@@ -25,7 +25,7 @@ func version(t *testing.T, traits string) (exec, path string) {
 // up to six with the race detector on a busy machine.
 var upgradeSettings = []string{"fault=restart all in turn at 300ms", "duration=15s", "read-ratio=0%"}
 
-func TestIntegrationUpgrade(t *testing.T) {
+func TestRaceUpgrade(t *testing.T) {
 	old, _ := version(t, "")
 	_, next := version(t, "newer")
 	r := runServers(t, old, "CORRECT", append(upgradeSettings, "upgrade-to="+next)...)

@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 func runServers(t *testing.T, exec, verdict string, settings ...string) *result.Run {
@@ -31,7 +32,7 @@ func runServers(t *testing.T, exec, verdict string, settings ...string) *result.
 }
 
 // The term is constant, which would be a violation if it came from a program.
-func TestIntegrationDescribedServers(t *testing.T) {
+func TestRaceDescribedServers(t *testing.T) {
 	r := runServers(t, describe(t, ""), "CORRECT", "delay=5ms", "size=2KiB",
 		"fault=crash node 3 at 0s for 50ms", "fault=pause leader at 200ms for 10ms")
 	if got := r.Faults[1].Nodes; !slices.Equal(got, []uint32{2}) {
@@ -149,6 +150,7 @@ func TestIntegrationSlowSetup(t *testing.T) {
 func TestIntegrationSlowStart(t *testing.T) {
 	for name, seconds := range map[string]string{"seconds": "1", "minute": "65"} {
 		t.Run(name, func(t *testing.T) {
+			nightly.Cases(t, "minute")
 			t.Parallel()
 			exec := describe(t, "", "start:", "start-timeout: 3m\nstart: sleep "+seconds+" &&")
 			known := []smr.Protocol{smr.Exec(exec)}

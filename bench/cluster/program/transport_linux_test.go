@@ -45,7 +45,7 @@ func TestIntegrationAddressesSurviveRestarts(t *testing.T) {
 	}
 }
 
-func TestIntegrationProxyKnowsTheCaller(t *testing.T) {
+func TestRaceProxyKnowsTheCaller(t *testing.T) {
 	wrapped := "sh -c " + config.Quote(proxiedNode+"; exit")
 	for command, link := range map[string]string{proxiedNode: "node 2 -> node 1", wrapped: "node 3 -> node 2"} {
 		r := runTCP(t, command, "delay=1ms", "fault=delay 30ms "+link+" at 0s")

@@ -16,9 +16,9 @@ import (
 	"github.com/consbench/consbench/raft"
 )
 
-// TestIntegrationOperations adds a process under load, kills and restarts it, makes it the leader, and removes
+// TestRaceOperations adds a process under load, kills and restarts it, makes it the leader, and removes
 // another. Each step waits for the previous one, so no timing decides the outcome.
-func TestIntegrationOperations(t *testing.T) {
+func TestRaceOperations(t *testing.T) {
 	o := options(raft.Protocol)
 	core := &o.Replica.Core
 	core.Peers, core.Spares, core.Reconfigures = cluster.Members(5), 2, true

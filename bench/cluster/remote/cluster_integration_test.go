@@ -47,9 +47,9 @@ func TestIntegrationForgetfulReplica(t *testing.T) {
 	}
 }
 
-// TestIntegrationNodeDies checks that the unexpected exit of a replica's process is an error that
+// TestRaceNodeDies checks that the unexpected exit of a replica's process is an error that
 // includes its standard error output.
-func TestIntegrationNodeDies(t *testing.T) {
+func TestRaceNodeDies(t *testing.T) {
 	t.Setenv(nodeRole, "panics")
 	r := start(t, options(raft.Protocol))
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)

@@ -71,9 +71,9 @@ func loaded(o remote.Options, load ...string) (*remote.Cluster, error) {
 	return remote.New(o)
 }
 
-// TestIntegrationLoadGenerators checks that the records of remote clients agree with the replicas'
+// TestRaceLoadGenerators checks that the records of remote clients agree with the replicas'
 // state and form one linearizable history, and that the generators can serve a second run.
-func TestIntegrationLoadGenerators(t *testing.T) {
+func TestRaceLoadGenerators(t *testing.T) {
 	one, _ := machine(t, remote.ForLoad, 0)
 	two, _ := machine(t, remote.ForLoad, 0)
 	for range 2 {
@@ -215,9 +215,9 @@ func TestIntegrationLoadGeneratorDies(t *testing.T) {
 	}
 }
 
-// TestIntegrationGroups runs active and idle groups on nodes, with clients at load generators. In the end,
+// TestRaceGroups runs active and idle groups on nodes, with clients at load generators. In the end,
 // it restarts a replica whose log is in memory, which must be noticed.
-func TestIntegrationGroups(t *testing.T) {
+func TestRaceGroups(t *testing.T) {
 	o := options(raft.Protocol)
 	for range o.Nodes {
 		addr, _ := machine(t, remote.ForReplica, 0)

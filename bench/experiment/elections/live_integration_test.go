@@ -13,9 +13,9 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// TestIntegrationLive checks that trials in process and over TCP pass through all phases in order, and
+// TestRaceLive checks that trials in process and over TCP pass through all phases in order, and
 // that no timeout fires early. It sets no upper limits, because those depend on the machine.
-func TestIntegrationLive(t *testing.T) {
+func TestRaceLive(t *testing.T) {
 	for _, network := range []string{elections.NetworkInproc, elections.NetworkTCP} {
 		for _, p := range builtin.WithLeader() {
 			for _, start := range []string{result.StartCrash, result.StartFresh} {

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	paths "github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // intendedPaths lists the uncommon code paths for which a workload exists, if its figures cannot show them.
@@ -34,6 +35,7 @@ func TestLongWorkloadsReachTheirPaths(t *testing.T) {
 
 // TestLongWorkloadsReachTheirConditions checks all other workloads. With -v, it prints each share below 100%.
 func TestLongWorkloadsReachTheirConditions(t *testing.T) {
+	nightly.Only(t)
 	checkShares(t, func(workload, protocol string) bool { return pathsOf(workload, protocol) == nil })
 }
 

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 const module = "github.com/consbench/consbench/"
@@ -58,6 +60,7 @@ func matches(pattern, name string) bool {
 // that testdata/not-in-suite.txt does not list, and all statements of those in flow control. With -v, it prints the
 // statement coverage.
 func TestIntegrationSuiteCoverage(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("the race detector cannot see into the program that this test builds")
 	}

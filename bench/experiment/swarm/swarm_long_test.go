@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/raft"
 )
 
@@ -55,7 +56,10 @@ func TestLongSearch(t *testing.T) { search(t, 60, true) }
 
 func TestLongToy(t *testing.T) { toy(t, 500) }
 
-func TestLongTwice(t *testing.T) { twice(t, 30) }
+func TestLongTwice(t *testing.T) {
+	nightly.Only(t)
+	twice(t, 30)
+}
 
 // TestLongSearchIgnoresJobs checks that the failing seed and the coverage do not depend on Jobs.
 func TestLongSearchIgnoresJobs(t *testing.T) {

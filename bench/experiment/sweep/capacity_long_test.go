@@ -11,11 +11,13 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongSustainableRate checks the search against closed forms. A link of B bytes per second carries
 // B/(size+overhead) commands per second, and a leader that spends t on a command handles 1/t.
 func TestLongSustainableRate(t *testing.T) {
+	nightly.Only(t)
 	const (
 		overhead = 24  // bytes of headers per command in the large batches of a saturated link
 		single   = 104 // bytes of headers in a message with one command

@@ -4,6 +4,11 @@ package export
 
 import (
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
-func TestLongInert(t *testing.T) { checkInert(t, 1) }
+func TestLongInert(t *testing.T) {
+	nightly.Only(t)
+	checkInert(t, 1)
+}

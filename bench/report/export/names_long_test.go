@@ -7,9 +7,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 func TestLongBaselinesHaveDistinctNames(t *testing.T) {
+	nightly.Only(t)
 	paths, err := filepath.Glob("../../../results/baseline/*.json")
 	if err != nil || len(paths) < 2 {
 		t.Fatalf("%d baselines, %v", len(paths), err)

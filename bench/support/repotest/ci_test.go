@@ -10,37 +10,27 @@ import (
 	"testing"
 )
 
-// fakeProgram stands for each program that .ci/run starts. It prints its command line, which selects what it does.
-const fakeProgram = `#!/bin/sh
-command="${0##*/} $*"
-case $command in
-"go env"*) exit ;;
-python3*) exit 1 ;;
-"make build") mkdir -p bin && cp "$0" bin/consbench ;;
-consbench*) echo CORRECT ;;
-esac
-case $GOFLAGS in
-*-count=1*) echo "ran $command without the cache" ;;
-*) echo "ran $command with the cache" ;;
-esac
-[ "$command" != "$EDITING" ] || echo edited >>source
-[ "$command" != "$LEAKING" ] || touch "$TMPDIR/consbench-file"
-[ "$command" != "$FAILING" ]
+// fakeStages stands for .ci/stages. The stage named in FAILING fails in its first command, and that in LEAKING leaves a file.
+const fakeStages = `
+first=(build) computing=(long web_pages) waiting=(race) last=(timed)
+paths_web_pages='web cmd/page*.go'
+act() {
+  [ "$1" != "${FAILING:-}" ]
+  [ "$1" != "${LEAKING:-}" ] || touch "$TMPDIR/consbench-file"
+  echo "finished with $tags"
+}
+for stage in build long web_pages race timed; do eval "stage_$stage() { act $stage; }"; done
 `
 
-// fakeCheckout returns a repository with .ci/run, and a directory of fake programs.
-func fakeCheckout(t *testing.T) (checkout, programs string) {
-	checkout = t.TempDir()
-	programs = t.TempDir()
-	files := map[string]string{
-		filepath.Join(checkout, ".ci", "run"): ReadPage(t, filepath.Join(root, ".ci", "run")),
-		filepath.Join(checkout, ".gitignore"): "/bin/\n",
-		filepath.Join(checkout, "source"):     "",
+// TestIntegrationStagesOfCI runs .ci/run several times in one checkout. Each step depends on those before it.
+func TestIntegrationStagesOfCI(t *testing.T) {
+	checkout := t.TempDir()
+	files := map[string]string{".ci/stages": fakeStages, ".gitignore": "/bin/\n", "web/page.css": "", "cmd/pages.go": ""}
+	for _, script := range []string{".ci/run", ".ci/time-tool", ".ci/pack-failures"} {
+		files[script] = ReadPage(t, filepath.Join(root, script))
 	}
-	for _, name := range []string{"make", "go", "apt-get", "sudo", "python3"} {
-		files[filepath.Join(programs, name)] = fakeProgram
-	}
-	for path, text := range files {
+	for name, text := range files {
+		path := filepath.Join(checkout, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -48,62 +38,52 @@ func fakeCheckout(t *testing.T) (checkout, programs string) {
 			t.Fatal(err)
 		}
 	}
-	return checkout, programs
-}
-
-// TestIntegrationResume runs .ci/run several times in one checkout. Each step depends on those before it.
-func TestIntegrationResume(t *testing.T) {
 	const (
-		commit    = "git add . && git -c user.name=a -c user.email=a@example.com commit -qm message && "
-		allPassed = "21 passed, 0 failed"
-		oneFailed = "20 passed, 1 failed"
-		skipped   = "has already passed"
+		commit   = "git add . && git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m message && "
+		ranPages = "[web-pages] finished with long\n"
+		leftOut  = "left to the night"
 	)
-	checkout, programs := fakeCheckout(t)
-	path := programs + string(os.PathListSeparator) + os.Getenv("PATH")
-	environment := []string{"PATH=" + path, "TMPDIR=" + t.TempDir(), "HOME=" + t.TempDir()}
+	environment := []string{"PATH=" + os.Getenv("PATH"), "TMPDIR=" + t.TempDir(), "HOME=" + t.TempDir()}
 	for _, step := range []struct {
-		script string
-		want   []string // in this order
-		absent string
+		script, want, absent string
+		status               int
 	}{
-		{
-			"git init -q && " + commit + "FAILING='make race' .ci/run",
-			[]string{"go clean -testcache", "make lint", "make test", "race failed", "== timed", "== leftovers", oneFailed}, skipped,
-		},
-		{".ci/run --resume", []string{"long " + skipped, "make race without the cache", allPassed}, "make long"},
-		{"CI=true .ci/run --resume", []string{"go clean -testcache", "make long", allPassed}, skipped},
-		{"FAILING='make manual' .ci/run manual test", []string{"make test without the cache", "1 passed, 1 failed"}, "make long"},
-		{
-			"echo fix >>source && .ci/run --resume",
-			[]string{"make manual", "make test with the cache", "make integration without the cache", allPassed}, skipped,
-		},
-		{"echo new >untracked && .ci/run --resume", []string{allPassed}, skipped},
-		{"echo more >>untracked && .ci/run --resume", []string{allPassed}, skipped},
-		{"EDITING='make lint' .ci/run", []string{"The code changed during this run"}, skipped},
-		// This restores the code with which the previous run started, but on which its later stages did not run.
-		{"echo fix >source && .ci/run --resume", []string{"tidy " + skipped, "make lint", "make long"}, "test " + skipped},
-		{"LEAKING='make long' .ci/run", []string{"make long", "go clean -testcache", "leftovers failed", oneFailed}, skipped},
-		{"LEAKING='make long' .ci/run --resume", []string{"make long", "leftovers failed", oneFailed}, "make test"},
-		{"FAILING='make build' .ci/run", []string{"build failed", "failed: build gate smoke"}, skipped},
+		{"git init -q && " + commit + commit + ".ci/run", "4 passed, 0 failed", ranPages, 0},
+		{"FAILING=long .ci/run", "3 passed, 1 failed", "[long] finished", 1},
+		{"LEAKING=race .ci/run", "failed: race", ranPages, 1},
+		{".ci/run web-pages", ranPages, "[build]", 0},
+		{".ci/run pages", "unknown stage pages", "[build]", 2},
+		{".ci/run --nightly", "[web-pages] finished with long,nightly", leftOut, 0},
+		{"touch web/new.css && .ci/run", ranPages, leftOut, 0},
+		{commit + ".ci/run", ranPages, leftOut, 0},
+		{commit + ".ci/run", leftOut, ranPages, 0},
+		{"BASE=HEAD~2 .ci/run", ranPages, leftOut, 0},
+		{"git update-ref refs/remotes/origin/main HEAD~2 && .ci/run", ranPages, leftOut, 0},
+		{"git update-ref refs/remotes/origin/main HEAD && git rm -q cmd/pages.go && .ci/run", ranPages, leftOut, 0},
+		{"BASE=missing .ci/run", "BASE must name a revision", "[build]", 2},
 	} {
 		shell := exec.Command("sh", "-c", step.script)
 		shell.Dir = checkout
 		shell.Env = environment
-		output, err := shell.CombinedOutput()
-		text := string(output)
-		if passed := strings.HasSuffix(text, " 0 failed\n"); passed != (err == nil) {
-			t.Fatalf("%s: the error %v contradicts the output:\n%s", step.script, err, text)
+		output, _ := shell.CombinedOutput()
+		text, status := string(output), shell.ProcessState.ExitCode()
+		if status != step.status || !strings.Contains(text, step.want) || strings.Contains(text, step.absent) {
+			t.Fatalf("%s: got status %d, want %d with %q and without %q:\n%s", step.script, status, step.status, step.want, step.absent, text)
 		}
-		if strings.Contains(text, step.absent) {
-			t.Fatalf("%s: want no %q in:\n%s", step.script, step.absent, text)
-		}
-		rest := text
-		for _, want := range step.want {
-			var found bool
-			if _, rest, found = strings.Cut(rest, want); !found {
-				t.Fatalf("%s: want %q in this order, but %q is missing:\n%s", step.script, step.want, want, text)
-			}
+	}
+}
+
+func TestIntegrationContainersNeedDockerInCI(t *testing.T) {
+	programs := t.TempDir()
+	if err := os.WriteFile(filepath.Join(programs, "docker"), []byte("#!/bin/sh\nexit 1\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for ci, want := range map[string]int{"": 0, "true": 1} {
+		script := exec.Command(filepath.Join(root, ".ci", "cluster"))
+		script.Env = []string{"PATH=" + programs + ":" + os.Getenv("PATH"), "CI=" + ci}
+		out, _ := script.CombinedOutput()
+		if got := script.ProcessState.ExitCode(); got != want {
+			t.Errorf("CI=%s: got status %d, want %d:\n%s", ci, got, want, out)
 		}
 	}
 }

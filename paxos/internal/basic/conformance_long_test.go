@@ -4,10 +4,13 @@ package basic
 
 import (
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongBasicConformance runs the suite with its default numbers of random schedules.
 func TestLongBasicConformance(t *testing.T) {
-	t.Log("to replay a failure, add -tags long to the command shown")
+	nightly.Only(t)
+	t.Log("to replay a failure, add -tags long,nightly to the command shown")
 	TestBasicConformance(t)
 }

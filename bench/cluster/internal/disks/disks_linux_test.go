@@ -172,7 +172,7 @@ func (n *testNode) wantLog(want string) {
 	}
 }
 
-func TestIntegrationStallHoldsEverySync(t *testing.T) {
+func TestRaceStallHoldsEverySync(t *testing.T) {
 	n := newTestNode(t, nil)
 	n.start(n.dir)
 	for _, sync := range []string{"fsync", "fdatasync", "msync", "sync_file_range", "WAIT_BEFORE"} {
@@ -199,7 +199,7 @@ func TestIntegrationSyncsAreDelayed(t *testing.T) {
 	}
 }
 
-func TestIntegrationPowerLossKeepsWhatWasSynced(t *testing.T) {
+func TestRacePowerLossKeepsWhatWasSynced(t *testing.T) {
 	n := newTestNode(t, nil)
 	n.start(n.dir)
 	n.do("a", "fsync", "b")

@@ -59,7 +59,7 @@ func TestIntegrationEachExitStatusCounts(t *testing.T) {
 	}
 }
 
-func TestIntegrationSupervisorShutsDownFirst(t *testing.T) {
+func TestRaceSupervisorShutsDownFirst(t *testing.T) {
 	if !HasReaper() {
 		t.Skip("only a reaper knows orphans")
 	}

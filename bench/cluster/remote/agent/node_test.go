@@ -152,9 +152,9 @@ func get(t *testing.T, s *agent.Server, path string) string {
 	return string(body)
 }
 
-// TestIntegrationRuns runs two protocols in turn on the same nodes and load generators, with TLS, logs
+// TestRaceRuns runs two protocols in turn on the same nodes and load generators, with TLS, logs
 // on disk and a leader crash. It checks the results and the metrics of the nodes.
-func TestIntegrationRuns(t *testing.T) {
+func TestRaceRuns(t *testing.T) {
 	dir := t.TempDir()
 	if _, err := certs.Issue(dir, nil, 1); err != nil {
 		t.Fatal(err)
@@ -300,8 +300,8 @@ func TestIntegrationNodeEnds(t *testing.T) {
 	}
 }
 
-// TestIntegrationBusy checks that a node rejects a second run and names the process of the first.
-func TestIntegrationBusy(t *testing.T) {
+// TestRaceBusy checks that a node rejects a second run and names the process of the first.
+func TestRaceBusy(t *testing.T) {
 	t.Parallel() // It waits for a timeout of the node.
 	c, _, _ := three(t, agent.Options{}, io.Discard)
 	first := c

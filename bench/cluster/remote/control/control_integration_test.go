@@ -13,9 +13,9 @@ import (
 	"time"
 )
 
-// TestIntegrationHost checks that a host starts a process, relays messages in both directions, kills
+// TestRaceHost checks that a host starts a process, relays messages in both directions, kills
 // and restarts the process, and stops it by closing its input.
-func TestIntegrationHost(t *testing.T) {
+func TestRaceHost(t *testing.T) {
 	heard := make(chan string, 1)
 	c := Local(host("echoes"), func(k Kind, body []byte) error {
 		heard <- string(body)
@@ -80,8 +80,8 @@ func TestIntegrationNoMessages(t *testing.T) {
 	}
 }
 
-// TestIntegrationHanging checks that a hung process can be killed even if its request queue is full.
-func TestIntegrationHanging(t *testing.T) {
+// TestRaceHanging checks that a hung process can be killed even if its request queue is full.
+func TestRaceHanging(t *testing.T) {
 	c := Local(host("hangs"), ignore)
 	defer c.Close()
 	first := c.Ask(Start, nil)
@@ -148,9 +148,9 @@ func serve(t *testing.T, s *Server) string {
 	return l.Addr().String()
 }
 
-// TestIntegrationServer checks that a server serves consecutive runs over TCP, and rejects other
+// TestRaceServer checks that a server serves consecutive runs over TCP, and rejects other
 // versions, purposes and protocols with a reason.
-func TestIntegrationServer(t *testing.T) {
+func TestRaceServer(t *testing.T) {
 	refused := make(chan error, 10)
 	h := host("echoes")
 	addr := serve(t, &Server{

@@ -153,7 +153,7 @@ func seeded(t *testing.T, file *result.File) string {
 	return text.String()
 }
 
-func TestIntegrationSameResultAsInProcess(t *testing.T) {
+func TestRaceSameResultAsInProcess(t *testing.T) {
 	out := new(output)
 	pool, o := newPool(t, out), bench.Options{Heap: true}
 	for _, names := range [][]string{{"raft", "twin"}, {"refuses", "raft"}, {"refuses", "refuses2"}, {"unknown"}} {

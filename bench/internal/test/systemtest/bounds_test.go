@@ -102,7 +102,7 @@ var pinnedSeeds = map[string][]uint64{
 }
 
 // eachSeed runs test for each protocol, with a sample of seeds and with the pinned ones. The sample has n seeds in
-// make long, and one in make test. Its misses of the tight bound must not significantly exceed 1%.
+// CI, and one in make test. Its misses of the tight bound must not significantly exceed 1%.
 func eachSeed(t *testing.T, of []smr.Protocol, n int, test func(c *flowCase, seed uint64)) {
 	sampled := sample.Seeds(sample.Size(1, n))
 	for _, p := range of {

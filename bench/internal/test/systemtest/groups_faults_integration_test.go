@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestIntegrationGroupsLive runs several worker loops, one of which has a single group.
-func TestIntegrationGroupsLive(t *testing.T) {
+// TestRaceGroupsLive runs several worker loops, one of which has a single group.
+func TestRaceGroupsLive(t *testing.T) {
 	for _, flags := range [][]string{
 		{"network", "inproc"},
 		{"network", "tcp", "sleep", "true", "active-groups", "1"},

@@ -93,9 +93,9 @@ func TestIntegrationASlowLinkDrops(t *testing.T) {
 	}
 }
 
-// TestIntegrationFiles: live logs are files in a directory that is gone after the run, unless it
+// TestRaceFiles: live logs are files in a directory that is gone after the run, unless it
 // is kept.
-func TestIntegrationFiles(t *testing.T) {
+func TestRaceFiles(t *testing.T) {
 	for _, network := range []string{"inproc", "tcp"} {
 		for _, keep := range []bool{false, true} {
 			c := virtual("raft")
@@ -141,9 +141,9 @@ func TestIntegrationRegionsOnLiveNetworks(t *testing.T) {
 	}
 }
 
-// TestIntegrationLibrary: a replicated log that has goroutines of its own is measured like any other,
+// TestRaceLibrary: a replicated log that has goroutines of its own is measured like any other,
 // loses its leader, and passes every check of the verdict.
-func TestIntegrationLibrary(t *testing.T) {
+func TestRaceLibrary(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	file, err := bench.Run(context.Background(), libraryRun(), []smr.Protocol{library()}, nil)
 	if err != nil {

@@ -2,10 +2,15 @@
 
 package systemtest
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
+)
 
 // TestLongSamples runs the randomized tests of make test, which have more seeds in this build.
 func TestLongSamples(t *testing.T) {
+	nightly.Only(t)
 	t.Run("TestBottleneckByIntervention", TestBottleneckByIntervention)
 	t.Run("TestClosedFormsByRegion", TestClosedFormsByRegion)
 	t.Run("TestFlowLoss", TestFlowLoss)

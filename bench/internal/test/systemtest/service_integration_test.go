@@ -30,9 +30,9 @@ func TestIntegrationServiceReadsOfAll(t *testing.T) {
 	}
 }
 
-// TestIntegrationServiceFaults: commands of the user strike the server that leads, and undo it. The probe sees how
+// TestRaceServiceFaults: commands of the user strike the server that leads, and undo it. The probe sees how
 // long nobody led, though all clients wait.
-func TestIntegrationServiceFaults(t *testing.T) {
+func TestRaceServiceFaults(t *testing.T) {
 	dir := t.TempDir()
 	isDown := func(name string) bool {
 		_, err := os.Stat(filepath.Join(dir, name))
@@ -180,8 +180,8 @@ func TestIntegrationAlarmInWarmup(t *testing.T) {
 	}
 }
 
-// TestIntegrationReadBack checks that lost and changed data makes a run INCORRECT.
-func TestIntegrationReadBack(t *testing.T) {
+// TestRaceReadBack checks that lost and changed data makes a run INCORRECT.
+func TestRaceReadBack(t *testing.T) {
 	type keys = map[string]*smr.Item
 	// some applies f to the first n keys whose names contain part.
 	some := func(n int, part string, f func(keys, string)) func(keys) error {

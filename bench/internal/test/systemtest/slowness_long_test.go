@@ -21,6 +21,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // The tests in this file check the bounds in the section "Slow replicas" of docs/contributing/bounds.md.
@@ -182,6 +183,7 @@ func (c *slownessCase) checkClosedForm() {
 
 // TestLongSlownessOneReplica compares the latency with a slow replica to that with a crashed one.
 func TestLongSlownessOneReplica(t *testing.T) {
+	nightly.Only(t)
 	// The timeout limits the length of a run. After it, the replica must fetch everything that it
 	// has missed within the time that a cluster gets to settle, or the verdict is UNDECIDED.
 	eachSlownessCase(t, protocols, 0.5, 200*time.Millisecond, func(c *slownessCase) {

@@ -1,0 +1,5 @@
+//go:build nightly
+
+package nightly
+
+const enabled = true
