@@ -34,7 +34,7 @@ func TestFsyncAlwaysSeparatesClientsOnARealDisk(t *testing.T) {
 func TestBusyInterfaceFillsEntries(t *testing.T) {
 	const note, flags = "as they do from a busy link", "--storage disk --sync-latency 2ms --interface 100Mbit/s -d 500ms"
 	runLine(t, 0, "run --fsync always "+flags, note)
-	runLine(t, 0, "compare raft:fsync=batch raft:fsync=always --pairs 2 "+flags, note)
+	runLine(t, 0, "compare raft:fsync=batch raft:fsync=always --pairs 2 --clients 64 "+flags, note)
 	lacks(t, runLine(t, 0, "run --fsync always --batch 1 "+flags), note)
 	lacks(t, runLine(t, 0, "run -d 500ms "+syncEachEntry), note)
 }
