@@ -28,14 +28,14 @@ func TestGateOnGitHub(t *testing.T) {
 	fresh := save(t, data)
 	gate := filepath.Join(t.TempDir(), "gate.json")
 	t.Setenv("GITHUB_ACTIONS", "")
-	status, want, errs := gateOn(t, again(fresh), "--baseline", baseline)
+	status, want, errs := gateOn(t, again(fresh), "--changes=fail", "--baseline", baseline)
 	if status != exitGate || errs != "" {
 		t.Fatalf("status %d\n%s%s", status, want, errs)
 	}
 	summary := filepath.Join(t.TempDir(), "summary.md")
 	t.Setenv("GITHUB_ACTIONS", "true")
 	t.Setenv("GITHUB_STEP_SUMMARY", summary)
-	status, out, errs := gateOn(t, again(fresh), "--baseline", baseline, "-o", gate)
+	status, out, errs := gateOn(t, again(fresh), "--changes=fail", "--baseline", baseline, "-o", gate)
 	if status != exitGate || out != want {
 		t.Errorf("status %d, stdout\n%s\nwant\n%s", status, out, want)
 	}
@@ -52,7 +52,7 @@ func TestGateOnGitHub(t *testing.T) {
 		t.Errorf("%v: %s", err, text)
 	}
 	t.Setenv("GITHUB_STEP_SUMMARY", filepath.Join(summary, "x"))
-	if status, out, errs = gateOn(t, again(fresh), "--baseline", baseline); status != exitGate || out != want || !strings.Contains(errs, "consbench: GITHUB_STEP_SUMMARY: ") {
+	if status, out, errs = gateOn(t, again(fresh), "--changes=fail", "--baseline", baseline); status != exitGate || out != want || !strings.Contains(errs, "consbench: GITHUB_STEP_SUMMARY: ") {
 		t.Errorf("a summary that cannot be written: status %d, stderr %q", status, errs)
 	}
 

@@ -43,7 +43,7 @@ type gating struct {
 }
 
 func (p program) gateCommand() command {
-	k, out := &gating{inconclusive: "fail", changes: "fail", options: gate.Options{Budget: gate.DefaultBudget, Pairs: livePairs}}, &output{saves: "the verdict"}
+	k, out := &gating{inconclusive: "fail", changes: "warn", options: gate.Options{Budget: gate.DefaultBudget, Pairs: livePairs}}, &output{saves: "the verdict"}
 	return command{
 		use:   "gate OLD NEW | --save DIR | --baseline DIR | --against REV",
 		short: "check for regressions against a result, a baseline or a revision",
@@ -205,9 +205,9 @@ func (k *gating) settings() config.Settings {
 		switchSetting(&k.options.Update, "update", "rerun the baselines, show the changes and overwrite the files that changed"),
 		{
 			Name: "changes",
-			Help: "how to treat a simulated workload that changed but is not worse: 'fail' exits with status 99, and 'warn' " +
-				"exits with status 0, or with 4 if the seeds cannot decide",
-			Kind: "fail|warn", Example: "warn", Default: "fail", Choices: []string{"fail", "warn"},
+			Help: "how to treat a simulated workload that changed but is not worse: 'warn' exits with status 0, or with 4 " +
+				"if the seeds cannot decide, and 'fail' exits with status 99",
+			Kind: "fail|warn", Example: "fail", Default: "warn", Choices: []string{"fail", "warn"},
 			Var: &k.changes,
 		},
 		{
@@ -349,7 +349,7 @@ func (k *gating) saveSuite(ctx context.Context, ex *execution) (*outcome, error)
 	if saved == 0 {
 		_, err = fmt.Fprintf(k.stdout, "Nothing changed, so no baseline in %s was written.\n", k.save)
 	} else {
-		_, err = fmt.Fprintf(k.stdout, "Saved %s in %s. Commit them, and check a change with:\n  %s --changes warn\n",
+		_, err = fmt.Fprintf(k.stdout, "Saved %s in %s. Commit them, and check a change with:\n  %s\n",
 			doc.Plural(saved, "baseline"), k.save, strings.Join(k.baselineCommand(k.save), " "))
 	}
 	return nil, err

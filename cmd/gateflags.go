@@ -278,15 +278,14 @@ follows its scenario: an edit is judged like a change to the code, the
 expectations apply, and a missing file is an error.
 
 --baseline repeats the simulated runs in a result file or directory, with their
-own settings. --protocol selects some of them, unless --against is set. Most simulated metrics depend only on the code and
-the seed, and each of these must stay within 0.1% of the baseline. Allocations
-and retained memory vary slightly, and have wider limits for an increase.
-Use --update to accept a change. Outside a source tree, there is nothing to
-build, so the gate checks the running binary against the baseline.
+own settings. --protocol selects some of them, unless --against is set. Outside
+a source tree, there is nothing to build, so the gate checks the running binary.
 
-A workload that differs is compared on further seeds, and is then worse, better,
-equal within a margin, or inconclusive. With --changes warn, it passes if it is
-better or equal.
+Most simulated metrics depend only on the code and the seed. A workload in which
+one differs by more than 0.1% is compared on further seeds, and is then worse,
+better, equal within a margin, or inconclusive. It passes if it is better or
+equal. With --changes fail, any such difference fails the gate. Allocations and
+retained memory vary slightly, and have wider limits for an increase.
 
 For a protocol in Go, --against and a saved suite also run the first cases of
 consbench check. A violation is INCORRECT, and the gate saves the shrunk case.
@@ -333,7 +332,7 @@ The other flags of consbench run apply only to --against and --self-test.`
 
 const gateExamples = `  consbench gate old.json new.json
   consbench gate --save baselines
-  consbench gate --baseline baselines --changes warn
+  consbench gate --baseline baselines
   consbench gate --baseline baselines --update
   consbench gate --against main
   consbench gate --against main leader-crash -p raft --network tcp

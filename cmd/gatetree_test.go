@@ -155,7 +155,7 @@ func TestIntegrationGateJudgesTheTree(t *testing.T) {
 	}
 	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -ldflags=-w") // The build info does not record this flag.
 	m := newUserModule(t)
-	const baseline, against = "--baseline baseline.json", "--against HEAD --network sim --duration 300ms --warmup 100ms --seeds 6 --cases 0"
+	const baseline, against = "--baseline baseline.json --changes fail", "--against HEAD --network sim --duration 300ms --warmup 100ms --seeds 6 --cases 0"
 	m.must(m.binary, "run", "-p", "raft,multipaxos", "--clients", "64", "-d", "1s", "--fault", "crash leader at 200ms for 100ms", "-o", "baseline.json")
 
 	g, report, stderr := m.gate(m.dir, 0, baseline)

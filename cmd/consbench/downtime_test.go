@@ -248,7 +248,7 @@ func TestBaselineWithTheFormerOutageLimitStillPasses(t *testing.T) {
 	runLine(t, 0, "gate --baseline saved.json")
 	lacks(t, runLine(t, 0, "report saved.json", "9.00ms"), "DOWNTIME")
 	saveWith(measure.Definitions)
-	runLine(t, 99, "gate --baseline saved.json")
+	runLine(t, 99, "gate --baseline saved.json --changes fail")
 }
 
 // The first release stored neither gaps nor states.

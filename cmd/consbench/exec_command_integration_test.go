@@ -97,7 +97,7 @@ func TestIntegrationGateBuildsEachCheckout(t *testing.T) {
 	t.Chdir("it's here")
 	gate := func(status int, build, command, want string) {
 		t.Helper()
-		expectOutput(t, status, append(words("gate --against HEAD --seeds 1"+briefSimulation), "--build", build, "--exec", command), want)
+		expectOutput(t, status, append(words("gate --against HEAD --seeds 1 --changes fail"+briefSimulation), "--build", build, "--exec", command), want)
 	}
 	const build, node = "cp raft.py built.py", "python3 built.py"
 	gate(0, build, "cd . && LEVEL=info "+node, "built.py on sim")

@@ -63,7 +63,7 @@ func TestOlderScenarioBaselineKeepsSimultaneousClients(t *testing.T) {
 	write("")
 	runLine(t, 0, "gate --save base own.yaml -p raft -d 1s --think-time 0s --seeds 6")
 	saveAsBefore(t, filepath.Join("base", "own.json"), "--think-time 0s")
-	runLine(t, 0, "gate --baseline base", "keeps the --think-time 0s")
+	runLine(t, 0, "gate --baseline base --changes fail", "keeps the --think-time 0s")
 	write(", think-time: 0s-10us")
-	runLine(t, 99, "gate --baseline base")
+	runLine(t, 99, "gate --baseline base --changes fail")
 }

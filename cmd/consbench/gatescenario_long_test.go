@@ -11,7 +11,7 @@ func TestLongBaselineFollowsItsScenario(t *testing.T) {
 	t.Chdir(t.TempDir())
 	writeMine(t)
 	runLine(t, 0, "gate --save base mine.yaml --nodes 5 --seeds 12")
-	const check = "--baseline base --changes warn"
+	const check = "--baseline base"
 	lacks(t, runLine(t, 0, "gate "+check), "has changed")
 
 	writeMine(t, "150ms-300ms", "400ms-500ms")

@@ -52,7 +52,7 @@ jobs:
           go-version-file: go.mod
       - run: go build -trimpath -o "$RUNNER_TEMP/consbench" ./cmd/consbench # your main package
       - name: Gate
-        run: '"$RUNNER_TEMP/consbench" gate --baseline results/baseline --protocol "$GATE_PROTOCOLS" --changes warn --deadline 15m -o gate.json' # your baselines
+        run: '"$RUNNER_TEMP/consbench" gate --baseline results/baseline --protocol "$GATE_PROTOCOLS" --deadline 15m -o gate.json' # your baselines
       - name: Export
         if: always()
         run: |
@@ -85,10 +85,10 @@ jobs:
         run: command -v valgrind || { sudo apt-get update -q && sudo apt-get install -qy valgrind; }
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 20m -o gate.json
+          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --accept results/baseline --deadline 20m -o gate.json
       - name: Gate on disk # The step before has run the cases.
         run: |
-          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --storage disk --cases 0 --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 20m -o gate.disk.json
+          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --protocol "$GATE_PROTOCOLS" --storage disk --cases 0 --budget "$GATE_BUDGET" --inconclusive warn --accept results/baseline --deadline 20m -o gate.disk.json
       - name: Export
         if: always()
         run: |

@@ -30,7 +30,7 @@
 consbench-exact:
   extends: .consbench
   script:
-    - bin/consbench gate --baseline results/baseline --protocol "$GATE_PROTOCOLS" --changes warn --deadline 15m -o gate.json # your baselines
+    - bin/consbench gate --baseline results/baseline --protocol "$GATE_PROTOCOLS" --deadline 15m -o gate.json # your baselines
 
 .consbench-against:
   extends: .consbench
@@ -59,7 +59,7 @@ consbench-live:
         git fetch --quiet origin "$CI_DEFAULT_BRANCH"
         base=$(git merge-base FETCH_HEAD HEAD)
       fi
-    - bin/consbench gate --against "$base" --protocol "$GATE_PROTOCOLS" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 45m -o gate.json
+    - bin/consbench gate --against "$base" --protocol "$GATE_PROTOCOLS" --network tcp --budget "$GATE_BUDGET" --inconclusive warn --accept results/baseline --deadline 45m -o gate.json
     - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi
 
 consbench-disk:
@@ -67,5 +67,5 @@ consbench-disk:
   script:
     - *valgrind
     - *base
-    - bin/consbench gate --against "$base" --protocol "$GATE_PROTOCOLS" --storage disk --cases 0 --budget "$GATE_BUDGET" --inconclusive warn --changes warn --accept results/baseline --deadline 45m -o gate.json
+    - bin/consbench gate --against "$base" --protocol "$GATE_PROTOCOLS" --storage disk --cases 0 --budget "$GATE_BUDGET" --inconclusive warn --accept results/baseline --deadline 45m -o gate.json
     - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi

@@ -85,7 +85,7 @@ func page(t testing.TB, name string) string {
 		faster(t, file)
 		baseline := file
 		file = filepath.Join(made.dir, "verdict.json")
-		consbench(t, 99, "gate", "--baseline", baseline, "-o", file, "--quiet")
+		consbench(t, 99, "gate", "--changes=fail", "--baseline", baseline, "-o", file, "--quiet")
 	}
 	consbench(t, 0, "report", file, "--html", html, "--quiet")
 	return html

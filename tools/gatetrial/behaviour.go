@@ -56,7 +56,7 @@ func pythonTimeout(expression string) string {
 	return replace(pythonNode, "self.random.randint(*self.timeouts)", expression)
 }
 
-// behaviourChanges alter simulated figures. They test whether --changes warn tells worse from different.
+// behaviourChanges alter simulated figures. They test whether the gate tells worse from different.
 var behaviourChanges = []change{
 	{
 		name: "sleepers-late", area: raftArea, kind: failover, harm: longerOutage,

@@ -153,7 +153,7 @@ func TestTemplatesKeepResults(t *testing.T) {
 		for _, found := range gateCommand.FindAllStringSubmatch(text, -1) {
 			command, file := found[0], found[1]
 			isLive, excusesNoise := strings.Contains(command, "--against"), strings.Contains(command, "--inconclusive warn")
-			if !strings.HasPrefix(file, "gate.") || isLive != excusesNoise || !strings.Contains(command, "--changes warn") {
+			if !strings.HasPrefix(file, "gate.") || isLive != excusesNoise {
 				t.Errorf("%s runs %s", name, command)
 			}
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/support/child"
 )
 
-// judge checks each change with --changes warn against the baselines of its area. It keeps the baselines in dir,
+// judge checks each change against the baselines of its area. It keeps the baselines in dir,
 // and uses those that are already there.
 func (o *options) judge(ctx context.Context, dir string, out, log io.Writer) error {
 	var unexpected []string
@@ -81,7 +81,7 @@ func (o *options) gateOf(ctx context.Context, dir string, c *change) (gateResult
 	if err := o.install(ctx, dir, c); err != nil {
 		return gateResult{}, fmt.Errorf("%s: %w", c.name, err)
 	}
-	args := []string{"gate", "--quiet", "--baseline", c.area, "--changes", "warn", "-o", c.name + ".json"}
+	args := []string{"gate", "--quiet", "--baseline", c.area, "-o", c.name + ".json"}
 	if c.area == pythonArea {
 		args = append(args, "--exec", pythonCommand)
 	}

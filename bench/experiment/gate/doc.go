@@ -13,8 +13,9 @@
 //
 // A run whose outcome depends on chance is unchanged only if a few further seeds are too.
 // A changed run is compared on further seeds, which a baseline stores and a revision runs. Each of its main
-// metrics is then worse, better, equal within a margin, or inconclusive. By default, any change fails the gate. With
-// [Options.WarnOfChanges], only a worse one does. In a result of consbench elections, the trials take the place of seeds.
+// metrics is then worse, better, equal within a margin, or inconclusive. With [Options.WarnOfChanges], which is the
+// default of the command, only a worse one fails the gate. Otherwise any change does. In a result of consbench
+// elections, the trials take the place of seeds.
 //
 // A pass names the largest harm to clients that its runs have not ruled out; see [result.Gate.PossibleHarm].
 //

@@ -70,7 +70,7 @@ func TestLongChangesAreJudgedOnSeveralSeeds(t *testing.T) {
 		strict := now.options()
 		strict.WarnOfChanges = false
 		if g := checkFile(t, strict, path); g.Failed == 0 || !strings.Contains(gatereport.Harm(g), c.says) {
-			t.Errorf("%s without --changes warn: %s: %s", name, g.Verdict, gatereport.Harm(g))
+			t.Errorf("%s with --changes fail: %s: %s", name, g.Verdict, gatereport.Harm(g))
 		}
 	}
 

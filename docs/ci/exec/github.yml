@@ -86,7 +86,7 @@ jobs:
           rm -rf "$work"
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --deadline 12m -o gate.json
+          "$RUNNER_TEMP/consbench" gate --baseline baselines --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --deadline 12m -o gate.json
       - &export
         name: Export
         if: always()
@@ -116,6 +116,6 @@ jobs:
       - *install
       - name: Gate
         run: |
-          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn --deadline 35m -o gate.json
+          "$RUNNER_TEMP/consbench" gate --against "${QUEUE_BASE:-HEAD^1}" --baseline baselines --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn --deadline 35m -o gate.json
       - *export
       - *upload

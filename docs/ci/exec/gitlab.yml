@@ -67,7 +67,7 @@ consbench-install:
 consbench-exact:
   extends: .consbench-gate
   script:
-    - ./consbench gate --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --deadline 12m -o gate.json
+    - ./consbench gate --baseline baselines --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --deadline 12m -o gate.json
 
 consbench-live:
   extends: .consbench-gate
@@ -83,5 +83,5 @@ consbench-live:
         git fetch --quiet origin "$CI_DEFAULT_BRANCH"
         base=$(git merge-base FETCH_HEAD HEAD)
       fi
-    - ./consbench gate --against "$base" --baseline baselines --changes warn --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn --deadline 35m -o gate.json
+    - ./consbench gate --against "$base" --baseline baselines --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --budget "$GATE_BUDGET" --inconclusive warn --deadline 35m -o gate.json
     - if grep -q '"verdict":.*"inconclusive"' gate.json; then exit 75; fi

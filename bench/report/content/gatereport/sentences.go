@@ -309,7 +309,7 @@ func (g *report) advice() doc.Block {
 	case g.comparesFiles():
 		return g.filesAdvice()
 	case g.Verdict == result.GateFail && g.found.NotWorse:
-		return doc.Note("any change fails the gate; " + doc.Keep("--changes warn") + " lets this one pass")
+		return doc.Note("with " + doc.Keep("--changes fail") + ", any change fails the gate, even if it is not worse")
 	case len(g.Renew) > 0 && g.missedLimits() > 0:
 		return doc.Note("--update does not accept a missed expectation or absolute threshold; fix the cause, or change the limit")
 	case g.Verdict != result.GateInconclusive || g.Exit == 0:
