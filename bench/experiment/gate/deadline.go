@@ -5,20 +5,28 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-var errDeadline = errors.New("--deadline expired")
+// errDeadline wraps [context.Canceled], because a run that ends for any other cause counts as failed.
+var errDeadline error = classified{errors.New("--deadline expired"), context.Canceled}
 
-// withDeadline returns a context that ends when the time of --deadline is up. The stages take that for an interruption.
-func withDeadline(ctx context.Context, o *Options) (context.Context, context.CancelFunc) {
+// withDeadline returns a context that is canceled when the time of --deadline is up. The stages take that for an
+// interruption. The context has no deadline of its own, which a client would mistake for the timeout of its request.
+func withDeadline(parent context.Context, o *Options) (context.Context, context.CancelFunc) {
 	if o.Deadline == 0 || o.Update || o.SelfTest { // An environment variable may set it for every command.
-		return context.WithCancel(ctx)
+		return context.WithCancel(parent)
 	}
-	return context.WithTimeoutCause(ctx, o.Deadline, errDeadline)
+	ctx, cancel := context.WithCancelCause(parent)
+	timer := time.AfterFunc(o.Deadline, func() { cancel(errDeadline) })
+	return ctx, func() {
+		timer.Stop()
+		cancel(nil)
+	}
 }
 
 // expire turns the interruption of g by its deadline into a verdict that is not a pass, and names what has no judgement.

@@ -48,3 +48,17 @@ func TestDeadline(t *testing.T) {
 		})
 	}
 }
+
+// A real run ends with the cause of its context, unlike the fake one above.
+func TestDeadlineBlamesNoRun(t *testing.T) {
+	o := new(fakeBuild).options()
+	o.Deadline = time.Nanosecond
+	o.Run = func(ctx context.Context, cfg bench.Config, known []smr.Protocol, _ bench.Progress) (*result.File, error) {
+		<-ctx.Done()
+		return bench.Run(ctx, cfg, known, nil)
+	}
+	g := checkFile(t, o, new(fakeBuild).baseline(t, crashRun))
+	if g.Verdict != result.GateInconclusive || !g.Expired || g.FailedRuns != nil {
+		t.Errorf("got the verdict %s and the failed runs %v; expired: %t", g.Verdict, g.FailedRuns, g.Expired)
+	}
+}
