@@ -36,9 +36,13 @@ func (x *exactLayer) expire(ctx context.Context, g *ledger, errs []error) []erro
 	if g.Verdict == result.GateInterrupted {
 		g.Verdict, g.Why = result.GateInconclusive, errDeadline.Error()
 	}
-	for _, c := range slices.Concat(x.changed, x.unchanged) {
-		if slices.Contains(x.changed, c) || x.seedsToConfirm(c) > 1 {
-			g.Unjudged = append(g.Unjudged, strings.TrimSpace(c.first.Protocol+" "+c.source.workloadName()))
+	unconfirmed := lists.Filter(x.unchanged, func(c *changedRun) bool { return x.seedsToConfirm(c) > 1 })
+	for _, c := range lists.Unique(slices.Concat(x.changed, unconfirmed, x.limited)) {
+		g.Unjudged = append(g.Unjudged, strings.TrimSpace(c.first.Protocol+" "+c.source.workloadName()))
+	}
+	for _, k := range lists.FlatMap(x.limited, func(c *changedRun) []*check { return c.limited }) {
+		if k.limit.threshold.Relative && k.seeds == 0 && k.failed() {
+			k.setUndecided("only the first seed has run")
 		}
 	}
 	if x.Against != "" {

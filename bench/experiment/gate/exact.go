@@ -191,6 +191,7 @@ type exactLayer struct {
 	*Options
 	// The runs that [exactLayer.judgeChanges] has yet to see. Those in unchanged have the old figures in their first seed.
 	changed, unchanged []*changedRun
+	limited            []*changedRun // those whose thresholds have seen only the first seed
 
 	compared       []*comparedRun
 	comparedTrials []comparedTrials
@@ -227,7 +228,7 @@ func (x *exactLayer) compareRuns(
 }
 
 // compare checks the simulated runs of fresh against those of s. A threshold replaces the default
-// tolerance of its metric. A metric of a single region is checked only if a threshold names it.
+// tolerance of its metric.
 //
 // A metric is skipped if it was introduced after the baseline was recorded, if it differs but was redefined since
 // then, or if both values are the same lower bound.
@@ -252,7 +253,7 @@ func (s *Source) checks(fresh *result.File, thresholds []stat.Threshold) (checks
 			checks = append(checks, &check{run: run, metric: missingRun, outcome: outcomeFail, note: note})
 			continue
 		}
-		for _, m := range checked(thresholds) {
+		for _, m := range checked(old, thresholds) {
 			if !m.Exact && !counted(m.Name) {
 				continue
 			}
@@ -290,10 +291,11 @@ func (s *Source) runID(r *result.Run) runID {
 	}
 }
 
-// checked returns the metrics of the registry, followed by any others that thresholds name.
-func checked(thresholds []stat.Threshold) []measure.Metric {
+// checked returns the metrics of the registry, followed by the judged ones of the regions of r, and any others that
+// thresholds name.
+func checked(r *result.Run, thresholds []stat.Threshold) []measure.Metric {
 	limited := lists.Map(thresholds, func(t stat.Threshold) measure.Metric { return t.Metric })
-	return lists.Unique(append(measure.Metrics(), limited...))
+	return lists.Unique(slices.Concat(measure.Metrics(), inRegionsOf(r, regionalMean), limited))
 }
 
 // changes returns the checks for --update. They leave out the expectations, because an update cannot accept a missed one.

@@ -60,18 +60,12 @@ func (o *FileOptions) isReplaced(m measure.Metric) bool {
 
 // inEachRegion returns m for each region that has clients in both files, because a gain in most regions can hide a harm
 // in one. It returns nil if there is only one region, or if a threshold has replaced the limit of m.
-func (p *filePair) inEachRegion(m measure.Metric) (all []measure.Metric) {
-	before, now := p.runs[0][0].Regions, p.runs[1][0].Regions
-	if len(before) < 2 || p.isReplaced(m) {
+func (p *filePair) inEachRegion(m measure.Metric) []measure.Metric {
+	if p.isReplaced(m) {
 		return nil
 	}
-	for _, region := range before {
-		isInBoth := slices.ContainsFunc(now, func(other result.Region) bool { return other.Name == region.Name })
-		if regional, err := measure.Find(measure.InRegion(m.Name, region.Name)); err == nil && isInBoth {
-			all = append(all, regional)
-		}
-	}
-	return all
+	before, now := inRegionsOf(p.runs[0][0], m), inRegionsOf(p.runs[1][0], m)
+	return lists.Filter(before, func(regional measure.Metric) bool { return slices.Contains(now, regional) })
 }
 
 // judge adds the checks of all protocols to g.

@@ -31,13 +31,12 @@ func (p *filePair) reference() *reference {
 
 // mainMetrics returns the metrics that have a default limit in simulations.
 func (p *filePair) mainMetrics() []measure.Metric {
-	return slices.Concat(judgedMetrics, p.inEachRegion(measure.Lookup("response.mean")))
+	return slices.Concat(judgedMetrics, p.inEachRegion(regionalMean))
 }
 
 // samples returns the main metrics of the runs of a side.
 func (p *filePair) samples(side int) []sample {
-	metrics := p.mainMetrics()
-	return lists.Map(p.runs[side], func(r *result.Run) sample { return sampleWith(metrics, r) })
+	return lists.Map(p.runs[side], func(r *result.Run) sample { return sampleOf(r) })
 }
 
 // judgeSimulated judges the main metrics as those of a changed baseline. A threshold replaces the default limit

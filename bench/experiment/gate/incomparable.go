@@ -16,6 +16,7 @@ const (
 	bothAreBounds  = "not compared, because both values are only lower bounds: a command or a failover did not finish"
 	otherRevisions = "not compared, because the two revisions define the metric differently"
 	notYetMeasured = "not compared, because the baseline or revision did not measure it"
+	notYetStored   = "not judged, because the baseline has only its first seed; --update adds the others"
 )
 
 // renew says that the baseline in a file has an older definition of a metric, and how to renew it.

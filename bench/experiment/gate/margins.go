@@ -19,7 +19,7 @@ var judgedDetails = []string{
 	"goodput", "response.mean", "response.max", "stale_reads", "staleness.mean", "fast_path", "needless_elections",
 	"heartbeats/commit", "operation.catch_up", "operation.catch_up_bytes", "recovery.bytes",
 	"groups.recovery.median", "groups.recovery.last", "groups.idle_messages", "groups.idle_bytes",
-	"lag.max", "at_risk",
+	"lag.max", "at_risk", "downtime", "availability",
 }
 
 // timedByHeartbeats are the metrics that depend on when the next heartbeat is due.
@@ -31,6 +31,26 @@ var judgedMetrics = lists.Filter(measure.Metrics(), func(m measure.Metric) bool 
 	repeatable := m.Exact || isAllocs(m.Name) || isHeap(m.Name)
 	return repeatable && (m.Concern != measure.Detail || slices.Contains(judgedDetails, m.Name))
 })
+
+// regionalMean is also judged for the clients of each region, because a gain in most regions can hide a harm in one.
+var regionalMean = measure.Lookup("response.mean")
+
+// judgedMetricsOf returns the metrics that decide whether a run like r is worse.
+func judgedMetricsOf(r *result.Run) []measure.Metric {
+	return slices.Concat(judgedMetrics, inRegionsOf(r, regionalMean))
+}
+
+// inRegionsOf returns m for the clients in each region of r, or nil if there is only one.
+func inRegionsOf(r *result.Run, m measure.Metric) []measure.Metric {
+	if len(r.Regions) < 2 {
+		return nil
+	}
+	return lists.Map(r.Regions, func(region result.Region) measure.Metric {
+		regional := m
+		regional.Name = measure.InRegion(m.Name, region.Name)
+		return regional
+	})
+}
 
 const (
 	// faultTolerance replaces [stat.DefaultTolerance] in a workload with faults or loss. There, a gain in one
@@ -95,6 +115,10 @@ func (r *reference) tolerance(m measure.Metric) float64 {
 		least = heapSlack(r.run.Heap, m.Name)
 	case m.Name == "heartbeats/commit" || m.Name == "catch_up/commit": // Both are rare, so their ratios mean little.
 		least = share * mean(r.samples, "messages/commit")
+	case m.Name == "availability": // What matters is the change in the share of commands that are not served.
+		return max(failedTolerance, share*(1-mean(r.samples, m.Name)))
+	case m.Name == "downtime": // It jumps when a gap becomes an outage, so its margin is the shortest outage.
+		least = max(gapTolerance, float64(r.run.OrdinaryGap)/marginTolerances)
 	case m.Kind == measure.FailureCount:
 		least = failedTolerance * float64(r.run.Commands.Offered)
 	case slices.Contains(timedByHeartbeats, m.Name):
@@ -191,7 +215,7 @@ func (r *reference) enough() bool {
 	if (losesMessages(r.config) || hasFailover) && len(r.samples) < DefaultSeeds {
 		return false
 	}
-	return !slices.ContainsFunc(judgedMetrics, func(m measure.Metric) bool {
+	return !slices.ContainsFunc(judgedMetricsOf(r.run), func(m measure.Metric) bool {
 		standardError := stat.Deviation(known(r.samples, m.Name)) * math.Sqrt(2/float64(len(r.samples)))
 		return r.judges(m) && sufficientErrors*standardError > r.leastMargin(m)
 	})

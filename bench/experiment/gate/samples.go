@@ -11,6 +11,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -19,13 +20,10 @@ import (
 // sample holds the judged figures of one seed, by metric. It is empty if the run did not complete.
 type sample map[string]values.Figure
 
-// sampleOf returns the figures of a run, rounded as a baseline stores them.
-func sampleOf(r *result.Run) sample { return sampleWith(judgedMetrics, r) }
-
-// sampleWith is like [sampleOf] for the given metrics.
-func sampleWith(metrics []measure.Metric, r *result.Run) sample {
+// sampleOf returns the judged figures of a run and those of the extra metrics, rounded as a baseline stores them.
+func sampleOf(r *result.Run, extra ...measure.Metric) sample {
 	s := sample{}
-	for _, m := range metrics {
+	for _, m := range slices.Concat(judgedMetricsOf(r), extra) {
 		if f, known := values.Of(r, m.Name); known {
 			s[m.Name], _ = parseFigure(formatFigure(f))
 		}
@@ -34,10 +32,10 @@ func sampleWith(metrics []measure.Metric, r *result.Run) sample {
 }
 
 // samplesOf returns the samples of a protocol's simulated runs.
-func samplesOf(file *result.File, protocol string) (all []sample) {
+func samplesOf(file *result.File, protocol string, extra ...measure.Metric) (all []sample) {
 	for _, r := range lists.Pointers(file.Runs) {
 		if r.Protocol == protocol && r.Network == bench.NetworkSim {
-			all = append(all, sampleOf(r))
+			all = append(all, sampleOf(r, extra...))
 		}
 	}
 	return all
@@ -62,13 +60,29 @@ type sampler struct {
 	samples []sample
 	// tolerates reports whether the error of seed i only leaves its sample empty.
 	tolerates func(i int, err error) bool
+
+	// These fields serve the user's thresholds.
+	extra         []measure.Metric // the samples also have these metrics
+	limits        []stat.Threshold // the absolute ones
+	ignoresDoubts bool             // the workload has its warnings by design
+	unmet         []*check         // of the limits, in the seeds that the sampler has run
+}
+
+// seedOutcome is what a sampler keeps of one run.
+type seedOutcome struct {
+	sample sample
+	unmet  []*check
 }
 
 // extend runs further seeds until there are n samples.
 func (s *sampler) extend(ctx context.Context, n int) error {
 	first := len(s.samples)
-	await, stop := ahead(ctx, s.jobs, max(n-first, 0), func(ctx context.Context, i int) (sample, error) {
-		return s.runSeed(ctx, first+i)
+	await, stop := ahead(ctx, s.jobs, max(n-first, 0), func(ctx context.Context, i int) (seedOutcome, error) {
+		run, err := s.runSeed(ctx, first+i)
+		if err != nil {
+			return seedOutcome{sample: sample{}}, err
+		}
+		return seedOutcome{sampleOf(run, s.extra...), s.unmetLimits(first+i, run)}, nil
 	})
 	defer stop()
 	for i := first; i < n; i++ {
@@ -76,13 +90,13 @@ func (s *sampler) extend(ctx context.Context, n int) error {
 		if err != nil && !s.tolerates(i, err) {
 			return err
 		}
-		s.samples = append(s.samples, next)
+		s.samples, s.unmet = append(s.samples, next.sample), append(s.unmet, next.unmet...)
 	}
 	return nil
 }
 
-// runSeed returns the sample of seed i, which is empty after an error.
-func (s *sampler) runSeed(ctx context.Context, i int) (sample, error) {
+// runSeed returns the run of seed i.
+func (s *sampler) runSeed(ctx context.Context, i int) (*result.Run, error) {
 	c := s.config
 	c.Repeat = 0
 	c.Seed += uint64(i)
@@ -90,12 +104,12 @@ func (s *sampler) runSeed(ctx context.Context, i int) (sample, error) {
 	name := fmt.Sprintf("%s, seed %d", s.name, c.Seed)
 	file, err := s.run(ctx, c)
 	if err != nil {
-		return sample{}, brokenRun(name, err)
+		return nil, brokenRun(name, err)
 	}
 	if err := checkRuns(name, file); err != nil {
-		return sample{}, err
+		return nil, err
 	}
-	return sampleOf(&file.Runs[0]), nil
+	return &file.Runs[0], nil
 }
 
 // The marks in the lists of [result.SeedFigures].
@@ -121,12 +135,13 @@ func parseFigure(text string) (f values.Figure, valid bool) {
 // encodeSamples returns the samples of a protocol in the form of a baseline.
 func encodeSamples(protocol string, samples []sample) result.SeedFigures {
 	stored := result.SeedFigures{Protocol: protocol, Count: len(samples), Metrics: map[string]string{}}
-	for _, m := range judgedMetrics {
-		if known(samples, m.Name) == nil {
-			continue
-		}
-		stored.Metrics[m.Name] = strings.Join(lists.Map(samples, func(s sample) string {
-			if f, ok := s[m.Name]; ok {
+	all := sample{}
+	for _, s := range samples {
+		maps.Copy(all, s)
+	}
+	for metric := range all {
+		stored.Metrics[metric] = strings.Join(lists.Map(samples, func(s sample) string {
+			if f, ok := s[metric]; ok {
 				return formatFigure(f)
 			}
 			return noFigure
@@ -156,8 +171,8 @@ func decodeSamples(stored *result.SeedFigures) (samples []sample, _ error) {
 	return samples, nil
 }
 
-// samples returns the figures of all seeds that s has for a protocol.
-func (s *Source) samples(protocol string) []sample {
+// samples returns the figures of all seeds that s has for a protocol. Stored seeds lack the extra metrics.
+func (s *Source) samples(protocol string, extra ...measure.Metric) []sample {
 	for _, stored := range lists.Pointers(s.File.Seeds) {
 		if stored.Protocol != protocol {
 			continue
@@ -166,7 +181,20 @@ func (s *Source) samples(protocol string) []sample {
 			return samples
 		}
 	}
-	return samplesOf(s.File, protocol)
+	return samplesOf(s.File, protocol, extra...)
+}
+
+// unstoredMetrics returns the judged metrics that the first run of a protocol has, but its stored seeds lack. An older
+// version of the gate did not judge them.
+func (s *Source) unstoredMetrics(protocol string) []measure.Metric {
+	first, stored := firstRun(s.File, protocol), s.samples(protocol)
+	if first == nil || len(stored) == 0 {
+		return nil
+	}
+	return lists.Filter(judgedMetricsOf(first), func(m measure.Metric) bool {
+		_, inRun := values.Of(first, m.Name)
+		return inRun && known(stored, m.Name) == nil
+	})
 }
 
 // checkSamples returns an error if the figures of further seeds cannot be read.

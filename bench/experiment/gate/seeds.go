@@ -26,6 +26,7 @@ type changedRun struct {
 	source   *Source
 	first    *result.Run // the old side's run of the first seed
 	checks   []*check
+	limited  []*check         // those of the checks that have a threshold of the user
 	accepted []measure.Metric // the metrics that a baseline of --accept records
 	old, now sampler
 
@@ -41,10 +42,16 @@ func (x *exactLayer) noteChanges(g *ledger, checks []*check, s *Source, fresh *r
 		s.changed = s.changed || slices.ContainsFunc(c.checks, (*check).differs)
 		config := s.Config.Only(x.Protocols, protocol)
 		c.accepted = x.accept(g, c.checks, config, fresh)
-		c.old = sampler{name: s.Name, config: config, run: s.runOld, samples: s.samples(protocol)}
+		c.old = sampler{name: s.Name, config: config, run: s.runOld}
 		c.old.tolerates = func(_ int, err error) bool { return !errors.Is(err, bench.ErrInterrupted) }
-		c.now = sampler{name: s.Name, config: config, run: x.programFor(c.metrics()), jobs: x.jobs()}
-		c.now.samples = (&Source{File: fresh}).samples(protocol)
+		c.now = sampler{name: s.Name, config: config, jobs: x.jobs()}
+		c.limitBy(x.Thresholds)
+		c.old.samples = s.samples(protocol, c.old.extra...)
+		c.now.samples = (&Source{File: fresh}).samples(protocol, c.now.extra...)
+		c.now.run = x.programFor(slices.Concat(c.metrics(), c.now.extra))
+		if len(c.limited) > 0 {
+			x.limited = append(x.limited, c)
+		}
 		if s.revision {
 			c.now.name = workingTreeName(s.workload)
 			c.now.run = s.runNew
@@ -73,6 +80,9 @@ func (x *exactLayer) programFor(metrics []measure.Metric) Program {
 // One message more or less shifts all later random numbers, so a single seed cannot tell worse from different.
 func (x *exactLayer) judgeChanges(ctx context.Context, g *ledger) error {
 	if err := x.confirmUnchanged(ctx, g); err != nil {
+		return err
+	}
+	if err := x.judgeThresholds(ctx, g); err != nil {
 		return err
 	}
 	all := x.changed
@@ -161,10 +171,17 @@ func (x *exactLayer) warnOfOneSeed(g *ledger) {
 func (c *changedRun) metrics() []measure.Metric {
 	old := reference{config: &c.old.config}
 	recordedIn := &c.source.File.Environment
-	return lists.Filter(judgedMetrics, func(m measure.Metric) bool {
-		own := lists.Filter(c.checks, func(k *check) bool { return k.metric == m })
-		hasThreshold := own != nil && !slices.ContainsFunc(own, (*check).hasDefaultLimit)
-		withinLimit := counted(m.Name) && !slices.ContainsFunc(own, (*check).awaitsJudgement)
+	checksOf := func(m measure.Metric) []*check {
+		return lists.Filter(c.checks, func(k *check) bool { return k.metric == m })
+	}
+	isReplaced := func(m measure.Metric) bool {
+		own := checksOf(m)
+		return own != nil && !slices.ContainsFunc(own, (*check).hasDefaultLimit)
+	}
+	return lists.Filter(judgedMetricsOf(c.first), func(m measure.Metric) bool {
+		ofAllRegions := measure.Lookup(m.Name)
+		hasThreshold := isReplaced(m) || isReplaced(ofAllRegions)
+		withinLimit := counted(m.Name) && !slices.ContainsFunc(checksOf(m), (*check).awaitsJudgement)
 		redefined := values.Redefined(c.first, recordedIn.Definitions, m.Name)
 		tooNew := predates(recordedIn, m.Name, ifKnown(values.Of(c.first, m.Name)))
 		return old.judges(m) && !hasThreshold && !withinLimit && !redefined && !tooNew && !slices.Contains(c.accepted, m)
@@ -226,6 +243,12 @@ func (c *changedRun) extend(ctx context.Context, n int) error {
 func (x *exactLayer) record(g *ledger, c *changedRun, judgements []*judgement) {
 	if judgements == nil { // too few seeds completed
 		x.markRest(c.checks, result.JudgedInconclusive)
+	}
+	for _, m := range c.source.unstoredMetrics(c.first.Protocol) {
+		if !x.Update && slices.Contains(c.metrics(), m) {
+			unjudged := check{run: c.source.runID(c.first), metric: m}
+			g.Skipped = append(g.Skipped, unjudged.skip(result.SkipNewMetric, notYetStored))
+		}
 	}
 	for _, j := range judgements {
 		overSeeds := check{run: c.source.runID(c.first), metric: j.metric, limit: unchanged, ordinaryGap: c.first.OrdinaryGap}

@@ -75,6 +75,8 @@ func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renew
 			p.reason = "with old metric definitions"
 		case slices.ContainsFunc(changes, (*check).outdatesSeeds):
 			p.reason = "with changed figures"
+		case len(s.unstoredMetrics(protocol)) > 0:
+			p.reason = "whose saved seeds lack a metric"
 		case len(stored) > 1 && first != nil && dependsOnChance(&s.Config, first):
 			p.doubtful, p.likely, p.reason = stored, max(p.likely, len(stored)), "whose saved seeds may be outdated"
 		default:
@@ -112,7 +114,11 @@ func (c *check) outdatesSeeds() bool {
 // hasRedefinedSeeds reports whether any stored seed of a protocol may have a figure with an old definition.
 func (s *Source) hasRedefinedSeeds(protocol string) bool {
 	first, definitions := firstRun(s.File, protocol), s.File.Environment.Definitions
+	stored := s.samples(protocol)
 	return definitions > measure.Definitions || slices.ContainsFunc(judgedMetrics, func(m measure.Metric) bool {
+		if known(stored, m.Name) == nil {
+			return false
+		}
 		// Redefined has exceptions that hold only for the seed of its run.
 		return values.RedefinedInGeneral(definitions, m.Name) || first == nil || values.Redefined(first, definitions, m.Name)
 	})
@@ -289,7 +295,7 @@ func (w recorder) recheck(ctx context.Context, r *renewal, p *seedPlan) error {
 	}
 	sameFigures := func(stored, now sample) bool {
 		differs := func(m measure.Metric) bool { return !counted(m.Name) && stored[m.Name] != now[m.Name] }
-		return !slices.ContainsFunc(judgedMetrics, differs)
+		return !slices.ContainsFunc(judgedMetricsOf(firstRun(r.next, p.protocol)), differs)
 	}
 	p.valid = p.doubtful
 	if !slices.EqualFunc(p.doubtful, side.samples, sameFigures) {

@@ -55,6 +55,7 @@ var phrases = map[string]struct{ words, less string }{
 // percentage does not say how long users wait.
 var waits = map[string]string{
 	"unavailable":               "longest outage",
+	"downtime":                  "total downtime",
 	"read.unavailable":          "longest read outage",
 	"write.unavailable":         "longest write outage",
 	"election.first_commit":     "median failover time",
