@@ -314,9 +314,10 @@ the command starts in each checkout, after --build. The runs are live unless you
 add --network sim. By default they have --rate 200/s --delay 25ms --pairs 10, and
 further runs crash or isolate the leader. The gate drops the delay if it cannot
 carry the traffic of the nodes, and gives slow nodes longer runs and more time.
-The same applies to --server. The live limits cover the response time, messages,
-CPU time, memory, lag and the outage (see docs/experiments/gate.md). A --fault of your own
-replaces the gate's, and --fault none leaves them out. The gate always fails if
+The same applies to --server. The live limits cover the median, mean and p99 of
+the response time, messages, CPU time, memory, lag and the outage (see
+docs/experiments/gate.md). A --fault of your own replaces the gate's, and
+--fault none leaves them out. The gate always fails if
 significantly more commands fail than an outage explains. If --baseline or
 --accept names a saved suite, that suite judges the outages, and the live faults
 are skipped. --allow relaxes one live limit.

@@ -97,7 +97,7 @@ func (p *filePair) exceedsLeastMargin(metric string) bool {
 // lack a metric that has a floor.
 func (p *filePair) breaksLimit(l stat.Threshold) bool {
 	f := p.figures(l.Metric)
-	floor := float64(liveFloors[l.Metric.Name])
+	floor := float64(floorsOf(p.configs[0])[l.Metric.Name])
 	if !f.bothKnown() {
 		return f.old != nil && floor == 0
 	}

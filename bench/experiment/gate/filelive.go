@@ -18,10 +18,6 @@ import (
 // Programs keep their limits, which are wide already.
 var buildDriftLimits = []string{"throughput>=-25%", "response.p50<=+25%", "response.p99<=+100%"}
 
-// noTailLimit says how to check the tail latency of a program.
-const noTailLimit = "the tail latency of a program or server has no default limit; " +
-	"to check it, add --threshold 'p99<=+100%'"
-
 // disturbances are the warnings of a run that has lost processor time.
 var disturbances = []result.WarningCode{result.WarnDisturbed, result.WarnThrottled, result.WarnSuspended}
 
@@ -49,6 +45,8 @@ func (p *filePair) driftLimits() []stat.Threshold {
 	}
 	if len(c.Faults) > 0 || p.hasFailoversByHand() {
 		limits = append(limits, mustParse(outageLimitOf(c))...)
+	} else if c.RunsProgram() {
+		limits = append(limits, mustParse(tailLimits...)...)
 	}
 	return limits
 }
@@ -62,18 +60,21 @@ func (p *filePair) liveLayer() liveLayer {
 func (p *filePair) judgeLive(g *ledger) {
 	layer := p.liveLayer()
 	defaults := layer.defaultLimits(g, p.driftLimits())
-	known := p.measured(defaults)
 	limits := chooseLimits(p.Thresholds, defaults, p.KeepDefaults)
-	limits.defaults = layer.knownLimits(g, limits.defaults, known)
-	trial := Trial{Config: *p.configs[0], limits: limits, floors: liveFloors, disturbed: p.wasDisturbed()}
-	tail := measure.Lookup("response.p99")
-	if p.configs[0].RunsProgram() && !limitsMetric(p.Thresholds, tail) {
-		g.Skipped = append(g.Skipped, p.newCheck(tail).skip("", noTailLimit))
+	trial := Trial{Config: *p.configs[0], limits: limits, floors: floorsOf(p.configs[0]), pools: true, disturbed: p.wasDisturbed()}
+	known := p.measured(defaults)
+	for _, l := range lists.Filter(defaults, trial.mayPool) {
+		known[l.Metric.Name] = &series{}
 	}
+	limits.defaults = layer.knownLimits(g, limits.defaults, known)
 	for _, l := range limits.applied() {
-		switch c := p.judgeLimit(&trial, l); {
-		case c.old == nil && c.new == nil:
+		c := p.judgeLimit(&trial, l)
+		isDefaultMean := limits.isDefault(l) && l.Metric.Statistic == measure.Mean
+		switch {
+		case c.old == nil && c.new == nil && !p.series(&trial, l).tooShort:
 			g.Skipped = append(g.Skipped, c.skip("", inNeitherFile))
+		case isDefaultMean && c.oldIsBound() && c.outcome == outcomeInconclusive: // No number of runs would decide it.
+			g.Skipped = append(g.Skipped, c.skip("", "not compared, because the old runs have unanswered commands"))
 		case c.redefined && limits.isDefault(l):
 			g.Skipped = append(g.Skipped, c.skip(result.SkipRedefined, otherFiles))
 		default:
@@ -103,6 +104,15 @@ func (p *filePair) judgeLimit(t *Trial, l stat.Threshold) *check {
 	if limitsLoss(l) {
 		return p.thresholdCheck(l)
 	}
+	s := p.series(t, l)
+	if s.tooShort {
+		c := t.judge(p.id.protocol, l, s, stat.DefaultConfidence)
+		c.run = p.id
+		if !c.bothKnown() {
+			c.setUndecided(c.note)
+		}
+		return &c
+	}
 	floor := t.floor(l)
 	if p.staysBelow(l.Metric, floor) && l.Relative {
 		c := p.newCheck(l.Metric)
@@ -110,7 +120,6 @@ func (p *filePair) judgeLimit(t *Trial, l stat.Threshold) *check {
 		c.belowFloor = true
 		return c
 	}
-	s := p.series(l.Metric, floor)
 	missing := p.missingValues(l.Metric, true)
 	if len(s.new) < stat.MinPairs {
 		c := p.newCheck(l.Metric)
@@ -136,13 +145,13 @@ func (p *filePair) staysBelow(m measure.Metric, floor time.Duration) bool {
 	return floor > 0 && old != nil && now != nil && !slices.ContainsFunc(slices.Concat(old, now), reachesFloor)
 }
 
-// series returns the values of a metric in the pairs of runs that both have it.
-func (p *filePair) series(m measure.Metric, floor time.Duration) (s series) {
+// series returns the values for a limit in the pairs of runs that both have them.
+func (p *filePair) series(t *Trial, l stat.Threshold) (s series) {
 	for i := range p.pairs() {
-		if pair := seriesOfPair(p.runs[0][i], p.runs[1][i], m.Name, floor); pair != nil {
+		if pair := t.seriesOf(l, p.runs[0][i], p.runs[1][i]); pair != nil {
 			s.add(pair)
 		}
 	}
-	s.redefined = p.isRedefined(m)
+	s.redefined = p.isRedefined(l.Metric)
 	return s
 }

@@ -138,10 +138,7 @@ func TestFilesOfProgramsWithSampledLag(t *testing.T) {
 		return s
 	}
 	old := withLag("old", 1, time.Millisecond)
-	g := expectVerdict(t, "a short lag", gate.FileOptions{Old: old, New: withLag("new", 3, 2*time.Millisecond)}, result.GatePass)
-	if !slices.ContainsFunc(g.Skipped, func(s result.GateSkip) bool { return s.Metric == "response.p99" }) {
-		t.Errorf("the tail latency is not listed as skipped: %+v", g.Skipped)
-	}
+	expectVerdict(t, "a short lag", gate.FileOptions{Old: old, New: withLag("new", 3, 2*time.Millisecond)}, result.GatePass)
 	expectVerdict(t, "a rare long lag", gate.FileOptions{Old: old, New: withLag("new", 3, time.Second)}, result.GateInconclusive)
 	expectVerdict(t, "a long lag", gate.FileOptions{Old: old, New: withLag("new", 1, time.Second)}, result.GateFail)
 }

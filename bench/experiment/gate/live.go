@@ -82,7 +82,7 @@ func (l liveLayer) allowing(g *ledger, defaults []stat.Threshold) []stat.Thresho
 func LiveMetrics(program bool) []string {
 	limits := Defaults()
 	if program {
-		limits = mustParse(slices.Concat(programLimits, []string{outageLimit, writeOutageLimit})...)
+		limits = mustParse(slices.Concat(programLimits, tailLimits, []string{outageLimit, writeOutageLimit})...)
 	}
 	names := lists.Map(limits, func(t stat.Threshold) string { return t.Metric.Name })
 	return append(names, "read.p50", "write.p50")

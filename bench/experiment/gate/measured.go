@@ -74,6 +74,8 @@ type Trial struct {
 	// bounds, so an interval that includes its limit decides nothing.
 	disturbed bool
 
+	pools bool // see [Trial.mayPool]
+
 	mayLengthen bool   // the duration may grow until the percentiles of Thresholds have enough samples
 	amortizes   bool   // with mayLengthen, the duration also grows if the nodes take long to start and stop
 	responses   uint64 // the fewest that a run of the latest pair had
@@ -98,7 +100,14 @@ type series struct {
 	ordinaryGap            int64   // the highest [result.Run.OrdinaryGap] of the runs
 
 	doubts map[stat.Threshold]runDoubts // of the absolute thresholds on the metric, in the new runs
+
+	// These fields belong to a percentile that may be pooled.
+	responses [][2]result.Latency // of the old and the new run of each pair
+	tooShort  bool                // a run has too few commands for the percentile, so old and new lack its pair
 }
+
+// pairs returns the number of pairs in s.
+func (s *series) pairs() int { return max(len(s.new), len(s.responses)) }
 
 // add appends the values of more.
 func (s *series) add(more *series) {
@@ -106,6 +115,7 @@ func (s *series) add(more *series) {
 	s.oldAtLeast, s.newAtLeast = s.oldAtLeast || more.oldAtLeast, s.newAtLeast || more.newAtLeast
 	s.redefined, s.precision = s.redefined || more.redefined, more.precision
 	s.ordinaryGap = max(s.ordinaryGap, more.ordinaryGap)
+	s.responses, s.tooShort = append(s.responses, more.responses...), s.tooShort || more.tooShort
 }
 
 // Measured runs both programs in pairs, alternating their order, and checks the new one against
@@ -186,7 +196,7 @@ func (t *Trial) pair(ctx context.Context, i int, seed uint64, protocol string, i
 	t.responses = min(files[0].Runs[0].Latency.Response.Count, files[1].Runs[0].Latency.Response.Count)
 	for k, l := range t.Thresholds {
 		name := l.Metric.Name
-		pair := seriesOfPair(&files[0].Runs[0], &files[1].Runs[0], name, t.floor(l))
+		pair := t.seriesOf(l, &files[0].Runs[0], &files[1].Runs[0])
 		added := limitsMetric(t.Thresholds[:k], l.Metric)
 		if pair == nil || added {
 			continue
@@ -275,6 +285,9 @@ func (t *Trial) runID(protocol string) runID {
 
 // judge checks one metric of one protocol against a limit at the given confidence level.
 func (t *Trial) judge(protocol string, l stat.Threshold, s series, confidence float64) check {
+	if s.tooShort {
+		return t.judgePooled(protocol, l, s, confidence)
+	}
 	floor := t.floor(l)
 	if floor == 0 || !l.Relative || slices.Min(slices.Concat(s.old, s.new)) >= float64(floor) {
 		return t.judgeValues(protocol, l, s, confidence)
@@ -380,7 +393,7 @@ func relative(ratio float64) *float64 {
 // batch does not fail, the pooled pairs can pass or be inconclusive.
 // stopped says that another failure ended the trial.
 func (t *Trial) confirm(h, second *check, s *stream, stopped bool) {
-	if second.outcome == outcomePending || len(s.values[h.metric.Name].new) < stat.MinPairs {
+	if second.outcome == outcomePending || s.values[h.metric.Name].pairs() < stat.MinPairs {
 		h.outcome, h.note = outcomeInconclusive, "failed in the first batch of pairs, but --budget left no time for a second"
 		if stopped {
 			h.note = "failed in the first batch of pairs; the gate confirmed another failure and stopped before the second"

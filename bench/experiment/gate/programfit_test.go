@@ -33,6 +33,9 @@ func nodeWith(traits ...trait) Program {
 		if !measure.Enough(r.Latency.Response.Count, 0.5) {
 			r.Latency.Response.P50 = nil
 		}
+		if !measure.Enough(r.Latency.Response.Count, 0.99) {
+			r.Latency.Response.P99 = nil
+		}
 		for _, change := range traits {
 			if err := change(&c, r); err != nil {
 				return nil, err

@@ -10,14 +10,17 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// The default limits for live runs of a program. Its throughput and tail latency have none, because they
-// depend too much on pipes and process scheduling.
+// The default limits for live runs of a program. Its throughput has none, because it depends too much on pipes and
+// process scheduling.
 var (
 	// programLimits apply to every run without the gate's own faults. The response time shows added round trips.
 	programLimits = []string{
 		"response.p50<=+20%", "messages/commit<=+20%", "wire_bytes/commit<=+20%",
 		"node_cpu/op<=+40%", "node_peak_rss<=+25%", "lag.max<=+50%",
 	}
+	// tailLimits show slow commands that are too few to move the median. They apply only without faults, because an
+	// outage decides both figures.
+	tailLimits = []string{"response.mean<=+50%", "response.p99<=+100%"}
 	// outageLimit applies to runs with a fault. The outage is known even if the nodes do not report their elections.
 	// The limit is wide because election timeouts are random.
 	outageLimit = "unavailable<=+50%"
@@ -32,6 +35,8 @@ var whyUnknown = map[string]string{
 	"node_cpu/op":       unreportedUsage,
 	"node_peak_rss":     unreportedUsage,
 	"lag.max":           "the nodes of both sides must report how far they have applied their logs",
+	"response.mean":     "no command was answered",
+	"response.p99":      "no command was answered",
 	"read.p50":          "a run has too few reads; use a longer --duration",
 	"write.p50":         "a run has too few writes; use a longer --duration",
 	"unavailable":       "no command was offered",
@@ -48,8 +53,18 @@ const lagFloor = 200 * time.Millisecond
 // memory, and their time then shows mostly the pipes and the scheduling of processes.
 const readFloor = 2 * time.Millisecond
 
-// liveFloors has the floors of the default limits, by metric.
-var liveFloors = map[string]time.Duration{"lag.max": lagFloor, "read.p50": readFloor}
+// tailFloor is the p99 of a program below which the default limit ignores changes. The operating system often delays
+// one of its processes by a few milliseconds.
+const tailFloor = 10 * time.Millisecond
+
+// floorsOf returns the floors of the default limits of c, by metric.
+func floorsOf(c *bench.Config) map[string]time.Duration {
+	floors := map[string]time.Duration{"lag.max": lagFloor, "read.p50": readFloor}
+	if c.RunsProgram() {
+		floors["response.p99"] = tailFloor
+	}
+	return floors
+}
 
 // outageLimitOf returns the default limit on the outage of a run.
 func outageLimitOf(c *bench.Config) string {
@@ -63,9 +78,9 @@ func outageLimitOf(c *bench.Config) string {
 func steadyLimits(c *bench.Config) []stat.Threshold {
 	limits := mustParse(programLimits...)
 	if len(c.Faults) > 0 {
-		limits = append(limits, mustParse(outageLimitOf(c))...)
+		return append(limits, mustParse(outageLimitOf(c))...)
 	}
-	return limits
+	return append(limits, mustParse(tailLimits...)...)
 }
 
 // isRedundant reports whether a default limit is not needed for runs with the given values. Bytes are limited only in

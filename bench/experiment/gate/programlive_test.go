@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -21,10 +22,17 @@ type fakeNode struct {
 	failed      uint64
 }
 
+// evenTimes is the histogram of commands that all take 50ms.
+var evenTimes = func() string {
+	h := measure.NewHistogram()
+	h.RecordN(smr.Time(50*time.Millisecond), 1000)
+	return h.Encode()
+}()
+
 func (n fakeNode) run(ctx context.Context, c bench.Config) (*result.File, error) {
 	file, err := failing(n.failed, 0)(ctx, c)
 	r := &file.Runs[0]
-	r.Latency.Response = result.Latency{Count: 1000, P50: new(int64(50e6))}
+	r.Latency.Response = result.Latency{Count: 1000, P50: new(int64(50e6)), P99: new(int64(50e6)), Mean: new(50e6), HDR: evenTimes}
 	r.Latency.Read = &result.Latency{Count: 375, P50: new(int64(400e3))}
 	r.Latency.Write = &result.Latency{Count: 625, P50: new(int64(51e6))}
 	r.WriteOutage = new(result.WriteOutage)

@@ -75,7 +75,8 @@ func (t *Trial) amortize(round time.Duration) time.Duration {
 func (t *Trial) neededDuration() time.Duration {
 	var enough float64
 	for _, l := range t.Thresholds {
-		if isResponsePercentile(l.Metric) {
+		isPooledInstead := t.limits.isDefault(l) && t.mayPool(l)
+		if isResponsePercentile(l.Metric) && !isPooledInstead {
 			least := float64(measure.SamplesFor(l.Metric.Quantile))
 			enough = max(enough, least+3*math.Sqrt(least)) // The number of random arrivals varies by its square root.
 		}
