@@ -284,6 +284,10 @@ type SeedFigures struct {
 // Progress is the metric of a row without values, whose simulated run is stuck although the old side completed it.
 const Progress = "progress"
 
+// Unexercised is the metric of a row without values, whose note names a setting in which two files differ, but whose
+// effect their runs cannot show.
+const Unexercised = "settings"
+
 // The guarantees that the gate of two files compares. Each is the metric of a row without values, whose note says how
 // it became weaker. --allow takes the same names.
 const (

@@ -79,9 +79,13 @@ func failsOver(_ *bench.Config, r *result.Run) bool {
 }
 
 // catchesUpFromLog reports whether a replica returned within the measured period and needed no snapshot.
-func catchesUpFromLog(_ *bench.Config, r *result.Run) bool {
-	returned := slices.ContainsFunc(outages(r), func(f result.Fault) bool { return f.Until != nil })
-	return returned && r.Totals.Installs == 0
+func catchesUpFromLog(c *bench.Config, r *result.Run) bool {
+	return hasReturningReplica(c, r) && r.Totals.Installs == 0
+}
+
+// hasReturningReplica reports whether a replica was out of service, and returned within the measured period.
+func hasReturningReplica(_ *bench.Config, r *result.Run) bool {
+	return slices.ContainsFunc(outages(r), func(f result.Fault) bool { return f.Until != nil })
 }
 
 // overloaded reports whether the load, and not a fault, has overloaded the cluster.

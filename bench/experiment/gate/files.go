@@ -193,6 +193,7 @@ func (p *filePair) judge(g *ledger) error {
 	}
 	p.countWarnings(g)
 	g.add(p.missedExpectations()...)
+	g.add(p.unexercisedSettings()...)
 	p.judgeGuarantees(g)
 	p.judgeLosses(g)
 	g.AdvisedRepeat = max(g.AdvisedRepeat, p.advisedRepeat())

@@ -242,3 +242,27 @@ func TestFilesWithSeveralProtocols(t *testing.T) {
 		t.Errorf("the new protocol is not listed as skipped: %+v", g.Skipped)
 	}
 }
+
+func TestFilesMustExerciseTheSettingThatDiffers(t *testing.T) {
+	slowElections := func(c *bench.Config) { c.ElectionMin, c.ElectionMax = 4*c.ElectionMin, 4*c.ElectionMax }
+	failover := func(c *bench.Config) {
+		c.Rate, c.Duration, c.Faults = 100, 2*time.Second, []string{"crash leader at 100ms"}
+	}
+	isUnexercised := func(r result.GateRow) bool { return r.Metric == result.Unexercised }
+	old := simulatedFile(t)
+	for name, o := range map[string]gate.FileOptions{
+		"timers":      {Old: old, New: simulatedFile(t, slowElections)},
+		"a threshold": {Old: old, New: simulatedFile(t, slowElections), Thresholds: parse(t, "p50<=+10%")},
+		"live runs":   {Old: liveFile(old, "old", 1), New: liveFile(simulatedFile(t, slowElections), "current", 1)},
+		"--retain":    {Old: old, New: simulatedFile(t, func(c *bench.Config) { c.Retain *= 2 })},
+	} {
+		g := expectVerdict(t, name, o, result.GateInconclusive)
+		if !slices.ContainsFunc(g.Rows, isUnexercised) || !g.HasUndecidedChange() {
+			t.Errorf("%s: no row is about the setting, or --inconclusive warn would excuse it", name)
+		}
+	}
+	o := gate.FileOptions{Old: simulatedFile(t, failover, sixSeeds), New: simulatedFile(t, failover, sixSeeds, slowElections)}
+	if g := expectVerdict(t, "a failover", o, result.GateFail); slices.ContainsFunc(g.Rows, isUnexercised) {
+		t.Error("a failover does not exercise the election timeout")
+	}
+}

@@ -24,7 +24,10 @@ func (g *report) undecided() string {
 	open := lists.Filter(g.found.Decisive, func(r *result.GateRow) bool { return r.Outcome == stat.Inconclusive.String() })
 	outage := slices.IndexFunc(open, func(r *result.GateRow) bool { return r.Note == result.NoteFewFailovers })
 	doubted := slices.IndexFunc(open, func(r *result.GateRow) bool { return r.Doubted })
+	unexercised := slices.IndexFunc(open, func(r *result.GateRow) bool { return r.Metric == result.Unexercised })
 	switch {
+	case unexercised >= 0:
+		return "Undecided: " + open[unexercised].Note + "."
 	case doubted >= 0:
 		r := open[doubted]
 		return "Undecided: the runs of " + RunName(r) + " cannot show that " + r.Metric + r.Limit + " holds: " + r.Note + "."

@@ -1,0 +1,56 @@
+package gate
+
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench"
+	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
+)
+
+// rareEvent is something that a healthy run lacks, with the settings whose cost shows only when it happens.
+type rareEvent struct {
+	name     string
+	fault    string // causes the event
+	settings []string
+	occursIn func(*bench.Config, *result.Run) bool
+}
+
+var rareEvents = []rareEvent{
+	{
+		name: "failover", fault: "crash leader at 1s", occursIn: failsOver,
+		settings: []string{"election-timeout", "pre-vote", "check-quorum", "single-vote-request", "q1"},
+	},
+	{
+		name: "replica that returns", fault: "crash follower at 1s for 1s", occursIn: hasReturningReplica,
+		settings: []string{"retain", "advance-first-timeout", "hold-during-cuts"},
+	},
+	{
+		name: "membership change", fault: "replace node 2 at 1s", occursIn: schedules(fault.Verb.ChangesMembers),
+		settings: []string{"alpha"},
+	},
+}
+
+// unexercisedSettings returns an inconclusive check for each event that the runs lack, if the files differ in one of its
+// settings. Equal figures then say nothing about the change.
+func (p *filePair) unexercisedSettings() (checks []*check) {
+	configs := []bench.Config{*p.configs[0], *p.configs[1]}
+	differs := func(setting string) bool { return finding.ChosenSettingDiffers(configs, setting) }
+	for _, event := range rareEvents {
+		settings := lists.Filter(event.settings, differs)
+		occurs := slices.ContainsFunc(p.runs[1], func(r *result.Run) bool { return event.occursIn(p.configs[1], r) })
+		if len(settings) == 0 || occurs || p.hasFailoversByHand() {
+			continue
+		}
+		flags := doc.And(lists.Map(settings, func(setting string) string { return "--" + setting }))
+		c := &check{run: p.id, metric: measure.Metric{Name: result.Unexercised}}
+		c.setUndecided("the files differ in " + flags + ", but their runs have no " + event.name +
+			"; save both with a fault such as --fault '" + event.fault + "'")
+		checks = append(checks, c)
+	}
+	return checks
+}
