@@ -67,8 +67,12 @@ func (x *exactLayer) limitEachSeed(ctx context.Context, c *changedRun, k *check)
 		if later.limit != k.limit || !isWorse {
 			continue
 		}
+		f := figures{old: c.figuresIn(later.laterSeed, k.metric.Name).old, new: later.new, redefined: k.redefined}
+		if f.equal() { // The old figure is rounded, which must not look like a change.
+			f.old = f.new
+		}
 		k.change = nil
-		k.setFigures(figures{old: c.figuresIn(later.laterSeed, k.metric.Name).old, new: later.new, redefined: k.redefined})
+		k.setFigures(f)
 		k.outcome, k.meaning, k.doubted, k.laterSeed = later.outcome, later.meaning, later.doubted, later.laterSeed
 		k.note = fmt.Sprintf("with seed %d", c.now.config.Seed+uint64(later.laterSeed))
 		if later.doubted {
