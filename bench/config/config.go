@@ -6,6 +6,7 @@
 //	uses.go           lets a setting declare the commands that cannot use it
 //	resolve.go        turns those values and the defaults into a [Config] or a list of errors
 //	validate.go       checks a configuration, wherever it came from
+//	stored.go         applies those checks to a configuration in a file
 //	needs.go          checks what its settings and faults need against the table in package capability
 //	needs_input.go    adapts the variants of a command to their protocols, and finds settings without an effect
 //	members.go        derives the replicas of a run from the membership changes in its schedule

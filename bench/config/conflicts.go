@@ -55,7 +55,7 @@ func (c *Config) validateConflicts(v *validation) {
 		return
 	}
 	share := *c.Conflicts
-	v.refuse(!(share >= 0 && share <= 1), "conflicts", "%v is out of range: use 0%% to 100%%", percent(share))
+	v.refuseRange(!(share >= 0 && share <= 1), "conflicts", "%v is out of range: use 0%% to 100%%", percent(share))
 	v.refuse(c.Operations().Writes == workload.Insert,
 		"conflicts", "cannot be combined with --mix %s, whose inserts choose their own keys; use --mix ycsb-b, which has the same share of reads", c.Mix)
 	v.refuse(c.KeyDistribution == workload.Zipfian || c.KeyDistribution == workload.Latest,

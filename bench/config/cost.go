@@ -66,6 +66,6 @@ func (c *Config) validateCost(v *validation) {
 		}
 	}
 	c.validateInterface(v)
-	v.refuse(c.Cores < 0 || c.Cores > maxCores, "cores", "%d is out of range: use 0 (one CPU per replica) to %d", c.Cores, maxCores)
+	v.refuseRange(c.Cores < 0 || c.Cores > maxCores, "cores", "%d is out of range: use 0 (one CPU per replica) to %d", c.Cores, maxCores)
 	v.refuse(c.Cores != 0 && c.Cost == "", "cores", "shared CPUs need a cost model; add --cost, such as --cost %s", cost.Recommended)
 }

@@ -93,9 +93,9 @@ func withoutGroups(c *Config) string {
 // With one group, the other settings only cause a warning, so that a sweep can start there.
 func (c *Config) validateGroups(v *validation) {
 	const outOfRange = "%d is out of range: use 1 to %d"
-	v.refuse(c.Groups < 0 || c.Groups > command.MaxGroups, "groups", outOfRange, c.Groups, command.MaxGroups)
-	v.refuse(c.ActiveGroups < 0 || c.ActiveGroups > command.MaxGroups, "active-groups", outOfRange, c.ActiveGroups, command.MaxGroups)
-	v.refuse(c.Loops < 0 || c.Loops > maxLoops, "loops", outOfRange, c.Loops, maxLoops)
+	v.refuseRange(c.Groups < 0 || c.Groups > command.MaxGroups, "groups", outOfRange, c.Groups, command.MaxGroups)
+	v.refuseRange(c.ActiveGroups < 0 || c.ActiveGroups > command.MaxGroups, "active-groups", outOfRange, c.ActiveGroups, command.MaxGroups)
+	v.refuseRange(c.Loops < 0 || c.Loops > maxLoops, "loops", outOfRange, c.Loops, maxLoops)
 	v.refuse(c.GroupLog != "" && c.GroupLog != GroupLogShared && c.GroupLog != GroupLogSeparate, "group-log", "%q is not shared or separate", c.GroupLog)
 	if c.Groups <= 1 {
 		return

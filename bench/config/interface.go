@@ -28,7 +28,7 @@ func (c *Config) InterfaceRate() int64 {
 
 func (c *Config) validateInterface(v *validation) {
 	if rate := c.Interface; rate != nil {
-		v.refuse(*rate != 0 && *rate < leastInterface,
+		v.refuseRange(*rate != 0 && *rate < leastInterface,
 			"interface", "%d bytes per second is out of range: use at least 1kB/s, or 0 for no limit", *rate)
 	}
 }

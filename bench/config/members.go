@@ -84,7 +84,7 @@ func (c *Config) validateAlpha(v *validation) {
 	switch {
 	case c.Alpha == 0:
 	case c.Alpha < 0 || c.Alpha > maxAlpha:
-		v.refuse(true, "alpha", "%d is out of range: use 1 to %d", c.Alpha, maxAlpha)
+		v.refuseRange(true, "alpha", "%d is out of range: use 1 to %d", c.Alpha, maxAlpha)
 	case !c.Layout().Changes:
 		*v = append(*v, &FieldError{Flag: "alpha", Msg: "has no effect without a membership change; add one, such as --fault 'replace node 2 at 2s'", After: []string{"fault"}})
 	}

@@ -15,7 +15,8 @@ type FieldError struct {
 	Msg   string   // what is wrong and how to fix it
 	After []string // flags whose errors can cause this one; it is suppressed if one of them is invalid
 
-	unread bool // the value could not be parsed
+	unread     bool // the value could not be parsed
+	outOfRange bool // no other setting could make the number valid
 }
 
 // afterLoad returns flags and those that decide whether the load is a closed loop, for [FieldError.After].

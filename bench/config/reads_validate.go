@@ -26,12 +26,12 @@ func (c *Config) validateKeyValue(v *validation, known []smr.Protocol) {
 	_, knownMix := workload.NamedMix(c.Mix)
 	knownMix = knownMix || c.Mix == ""
 	v.refuse(!knownMix, "mix", "%q is not one of %s", c.Mix, strings.Join(workload.MixNames(), ", "))
-	v.refuse(!(c.ReadRatio >= 0 && c.ReadRatio <= 1), "read-ratio", "%v is out of range: use 0%% to 100%%", percent(c.ReadRatio))
+	v.refuseRange(!(c.ReadRatio >= 0 && c.ReadRatio <= 1), "read-ratio", "%v is out of range: use 0%% to 100%%", percent(c.ReadRatio))
 	v.refuse(c.KeyDistribution != "" && !slices.Contains(workload.KeyDistributions(), c.KeyDistribution),
 		"key-distribution", "%q is not one of %s", c.KeyDistribution, strings.Join(words(workload.KeyDistributions()), ", "))
-	v.refuse(c.ApplyLatency < 0 || c.ApplyLatency > time.Minute,
+	v.refuseRange(c.ApplyLatency < 0 || c.ApplyLatency > time.Minute,
 		"apply-latency", "%v is out of range: use 0s to 1m", workload.FormatDuration(c.ApplyLatency))
-	v.refuse(!(c.MaxClockDrift >= 0 && c.MaxClockDrift <= maxClockDrift),
+	v.refuseRange(!(c.MaxClockDrift >= 0 && c.MaxClockDrift <= maxClockDrift),
 		"max-clock-drift", "%v is out of range: use 0%% to %v", percent(c.MaxClockDrift), percent(maxClockDrift))
 	if c.ReadMode != "" && !slices.Contains(smr.ReadModes(), c.ReadMode) {
 		v.refuse(true, "read-mode", "%q is not one of %s", c.ReadMode, strings.Join(words(smr.ReadModes()), ", "))

@@ -219,17 +219,17 @@ func (c *Config) CheckLike() error {
 
 func (c *Config) validateServer(v *validation) {
 	*v = append(*v, Flatten(c.CheckLike())...)
-	v.refuse(c.DatabaseSync != 0 && (c.DatabaseSync < time.Millisecond || c.DatabaseSync > time.Hour),
+	v.refuseRange(c.DatabaseSync != 0 && (c.DatabaseSync < time.Millisecond || c.DatabaseSync > time.Hour),
 		"db-sync-interval", "%v is out of range: use 1ms to 1h, or 0s for no database", workload.FormatDuration(c.DatabaseSync))
 	v.refuse(c.DatabaseSync > 0 && c.OutOfOrder, "out-of-order",
 		"cannot be combined with a database, because early responses would not wait for its commits; use --db-sync-interval 0s")
-	v.refuse(c.DiskBandwidth != 0 && c.DiskBandwidth < leastDiskBandwidth,
+	v.refuseRange(c.DiskBandwidth != 0 && c.DiskBandwidth < leastDiskBandwidth,
 		"disk-bandwidth", "%d bytes per second is out of range: use at least 1kB/s, or 0 for no limit", c.DiskBandwidth)
 	v.refuse(c.DiskBandwidth > 0 && c.Storage == StorageMemory, "disk-bandwidth", "applies only to logs on disk; use --storage disk")
 	v.refuse(c.DiskBandwidth > 0 && !c.Durable(),
 		"disk-bandwidth", "cannot be combined with --fsync off, because nothing would wait for the disk; remove one of them")
 	if d := c.ClientDelay; d != nil {
-		v.refuse(*d < 0 || *d > time.Minute, "client-delay", "%v is out of range: use 0s to 1m", workload.FormatDuration(*d))
+		v.refuseRange(*d < 0 || *d > time.Minute, "client-delay", "%v is out of range: use 0s to 1m", workload.FormatDuration(*d))
 	}
 }
 

@@ -48,7 +48,7 @@ func (c *Config) MeanSize() float64 { return c.SizeMix().MeanOr(c.Size) }
 
 // validateSize checks the limits of the sizes, and that the two fields agree.
 func (c *Config) validateSize(v *validation) {
-	v.refuse(c.Size < 0 || c.Size > maxPayload, "size", "%v is out of range: use 0B to 1MiB", workload.Size(c.Size))
+	v.refuseRange(c.Size < 0 || c.Size > maxPayload, "size", "%v is out of range: use 0B to 1MiB", workload.Size(c.Size))
 	if c.Sizes == "" {
 		return
 	}

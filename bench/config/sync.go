@@ -98,7 +98,7 @@ func (c *Config) StallNote() string {
 
 func (c *Config) validateSyncs(v *validation) {
 	longest := c.Syncs().Longest()
-	v.refuse(longest < 0 || longest > time.Minute,
+	v.refuseRange(longest < 0 || longest > time.Minute,
 		"sync-latency", "%v is out of range: use 0s to 1m", workload.FormatDuration(longest))
 	if d := c.SyncDistribution; d != nil {
 		v.refuse(c.SyncLatency != d.Mean(),

@@ -116,6 +116,6 @@ func shareThinkTime(variants []*Input, stored *Config) {
 }
 
 func (c *Config) validateThinkTime(v *validation) {
-	v.refuse(c.ThinkMin < 0 || c.ThinkMin > c.ThinkMax || c.ThinkMax > time.Minute,
+	v.refuseRange(c.ThinkMin < 0 || c.ThinkMin > c.ThinkMax || c.ThinkMax > time.Minute,
 		"think-time", "%s is out of range: use 0s to 1m", workload.FormatRange(c.ThinkMin, c.ThinkMax))
 }

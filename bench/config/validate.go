@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -20,6 +21,13 @@ type validation []error
 func (v *validation) refuse(bad bool, flag, format string, args ...any) {
 	if bad {
 		*v = append(*v, wrong(flag, format, args...))
+	}
+}
+
+// refuseRange is like refuse for a number outside its range, which is invalid in a stored configuration too.
+func (v *validation) refuseRange(bad bool, flag, format string, args ...any) {
+	if bad {
+		*v = append(*v, &FieldError{Flag: flag, Msg: fmt.Sprintf(format, args...), outOfRange: true})
 	}
 }
 
@@ -60,7 +68,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	v = append(v, c.ValidateRegions()...)
 	v = append(v, c.validatePhases()...)
 	v = append(v, c.validateProposals()...)
-	v.refuse(c.Repeat < 0 || c.Repeat > MaxRepeat, "repeat", "%d is out of range: use 1 to %d", c.Repeat, MaxRepeat)
+	c.validateRepeat(&v)
 	v.refuse(c.Proposers != "one" && c.Proposers != "all", "proposers", "%q is not valid: use one or all", c.Proposers)
 	c.validateStorage(&v)
 	c.validateCost(&v)
@@ -69,6 +77,10 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	c.validateThinkTime(&v)
 	v.refuse(c.GOGC < 1, "gogc", "%d is not a positive percentage", c.GOGC)
 	return errors.Join(v...)
+}
+
+func (c *Config) validateRepeat(v *validation) {
+	v.refuseRange(c.Repeat < 0 || c.Repeat > MaxRepeat, "repeat", "%d is out of range: use 1 to %d", c.Repeat, MaxRepeat)
 }
 
 func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
@@ -91,7 +103,7 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 func (c *Config) validateCluster(v *validation) {
 	v.refuse(c.Network != NetworkSim && c.Network != NetworkInproc && c.Network != NetworkTCP,
 		"network", "%q is not one of sim, inproc, tcp", c.Network)
-	v.refuse(c.Nodes < 1 || c.Nodes > smr.MaxNodes, "nodes", "%d is out of range: use 1 to %d nodes", c.Nodes, smr.MaxNodes)
+	v.refuseRange(c.Nodes < 1 || c.Nodes > smr.MaxNodes, "nodes", "%d is out of range: use 1 to %d nodes", c.Nodes, smr.MaxNodes)
 }
 
 // Workload limits. The load generator keeps state for every command in flight, and a run with keys
@@ -111,19 +123,19 @@ var arrivalProcesses = []string{workload.ArrivalPoisson, workload.ArrivalConstan
 func (c *Config) validateWorkload(v *validation) {
 	duration := workload.FormatDuration
 	noLoad := c.Clients == 0 && len(c.Propose) == 0
-	v.refuse(noLoad || c.Clients < 0 || c.Clients > maxClients, "clients", "%d is out of range: use 1 to %d", c.Clients, maxClients)
-	v.refuse(c.Rate < 0 || c.Rate > 1e9, "rate", "%g/s is out of range: use 1/s to 1000M/s", c.Rate)
+	v.refuseRange(noLoad || c.Clients < 0 || c.Clients > maxClients, "clients", "%d is out of range: use 1 to %d", c.Clients, maxClients)
+	v.refuseRange(c.Rate < 0 || c.Rate > 1e9, "rate", "%g/s is out of range: use 1/s to 1000M/s", c.Rate)
 	v.refuse(!slices.Contains(arrivalProcesses, c.Arrival), "arrival", "%q is not poisson, constant or recorded", c.Arrival)
 	v.refuse(c.Arrival == workload.ArrivalRecorded && c.RateTrace == nil,
 		"arrival", "recorded needs --rate-file; otherwise use poisson or constant")
-	v.refuse(c.Inflight < 1 || c.Inflight > maxInflight, "inflight", "%d is out of range: use 1 to %d", c.Inflight, maxInflight)
+	v.refuseRange(c.Inflight < 1 || c.Inflight > maxInflight, "inflight", "%d is out of range: use 1 to %d", c.Inflight, maxInflight)
 	v.refuse(c.Inflight >= 1 && c.Clients > maxOpenCommands/c.Inflight,
 		"inflight", "%d clients with %d commands in flight each exceed the limit of %d commands", c.Clients, c.Inflight, maxOpenCommands)
 	v.refuse(c.Check != "" && c.Check != CheckLinearizable,
 		"check", "%q is not %s; logs, sessions and replicas are always checked", c.Check, CheckLinearizable)
 	v.refuse(c.Check == CheckLinearizable && c.Keys == 0,
 		"check", "%s needs at least one key, but --keys is 0; use --keys 100, for example", CheckLinearizable)
-	v.refuse(c.Keys < 0 || c.Keys > maxKeys, "keys", "%d is out of range: use 0 to %d", c.Keys, maxKeys)
+	v.refuseRange(c.Keys < 0 || c.Keys > maxKeys, "keys", "%d is out of range: use 0 to %d", c.Keys, maxKeys)
 	v.refuse(c.Keys > 0 && c.Clients > maxKeyedClients,
 		"keys", "a run with keys supports at most %d clients, because it keeps the latest results of each one", maxKeyedClients)
 	c.validateSize(v)
@@ -132,23 +144,23 @@ func (c *Config) validateWorkload(v *validation) {
 		"%v is too small for --payload name; use at least %v", workload.Size(c.SmallestSize()), workload.Size(workload.NamedSize))
 	v.refuse(c.Cold && c.Warmup != 0, "warmup", "%s cannot be combined with --cold-start, which measures from the start of the cluster", duration(c.Warmup))
 	tooLong := c.Duration > 24*time.Hour && c.RateTrace == nil // A trace has its own limit.
-	v.refuse(c.Duration <= 0 || tooLong, "duration", "%s is out of range: use 1ns to 24h", duration(c.Duration))
-	v.refuse(c.Warmup < 0 || c.Warmup > time.Hour, "warmup", "%v is out of range: use 0s to 1h", duration(c.Warmup))
-	v.refuse(c.Timeout <= 0, "timeout", "%v is not a valid deadline; it must be positive", duration(c.Timeout))
-	v.refuse(c.OutageLimit != 0 && c.OutageLimit < time.Millisecond, "outage-limit",
+	v.refuseRange(c.Duration <= 0 || tooLong, "duration", "%s is out of range: use 1ns to 24h", duration(c.Duration))
+	v.refuseRange(c.Warmup < 0 || c.Warmup > time.Hour, "warmup", "%v is out of range: use 0s to 1h", duration(c.Warmup))
+	v.refuseRange(c.Timeout <= 0, "timeout", "%v is not a valid deadline; it must be positive", duration(c.Timeout))
+	v.refuseRange(c.OutageLimit != 0 && c.OutageLimit < time.Millisecond, "outage-limit",
 		"%v is too short; use at least 1ms, or omit it to derive the limit from the response times", duration(c.OutageLimit))
-	v.refuse(c.Batch < 1 || c.Batch > maxBatchCommands, "batch", "%d is out of range: use 1 (no batching) to %d commands", c.Batch, maxBatchCommands)
-	v.refuse(c.Retain < 0 || int64(c.Retain) > 8<<30, "retain", "%v is out of range: use 0B to 8GiB", workload.Size(c.Retain))
+	v.refuseRange(c.Batch < 1 || c.Batch > maxBatchCommands, "batch", "%d is out of range: use 1 (no batching) to %d commands", c.Batch, maxBatchCommands)
+	v.refuseRange(c.Retain < 0 || int64(c.Retain) > 8<<30, "retain", "%v is out of range: use 0B to 8GiB", workload.Size(c.Retain))
 }
 
 func (c *Config) validateLinks(v *validation) {
 	duration := workload.FormatDuration
-	v.refuse(c.Delay < 0 || c.Delay > time.Minute, "delay", "%v is out of range: use 0s to 1m", duration(c.Delay))
-	v.refuse(c.Jitter < 0 || c.Jitter > time.Minute, "jitter", "%v is out of range: use 0s to 1m", duration(c.Jitter))
+	v.refuseRange(c.Delay < 0 || c.Delay > time.Minute, "delay", "%v is out of range: use 0s to 1m", duration(c.Delay))
+	v.refuseRange(c.Jitter < 0 || c.Jitter > time.Minute, "jitter", "%v is out of range: use 0s to 1m", duration(c.Jitter))
 	v.refuse(c.Jitter > c.Delay && c.Topology == "",
 		"jitter", "%v is more than the delay of %v: a message cannot arrive before it is sent", duration(c.Jitter), duration(c.Delay))
-	v.refuse(!(c.Loss >= 0 && c.Loss < 1), "loss", "%g%% is out of range: use at least 0%% and less than 100%%", 100*c.Loss)
-	v.refuse(c.Bandwidth < 0, "bandwidth", "%d bytes per second is negative; use 0 for no limit", c.Bandwidth)
+	v.refuseRange(!(c.Loss >= 0 && c.Loss < 1), "loss", "%g%% is out of range: use at least 0%% and less than 100%%", 100*c.Loss)
+	v.refuseRange(c.Bandwidth < 0, "bandwidth", "%d bytes per second is negative; use 0 for no limit", c.Bandwidth)
 	v.refuse(c.crossing() > maxCrossing, "bandwidth", "at %v, a command of %v would take %v to send, and links drop messages that take more than %v",
 		workload.Bandwidth(c.Bandwidth), workload.Size(c.Size), duration(c.crossing().Round(time.Millisecond)), duration(maxCrossing))
 }
@@ -166,17 +178,17 @@ func (c *Config) crossing() time.Duration {
 
 func (c *Config) validateTimers(v *validation) {
 	duration := workload.FormatDuration
-	v.refuse(c.ElectionMin <= 0 || c.ElectionMax < c.ElectionMin,
+	v.refuseRange(c.ElectionMin <= 0 || c.ElectionMax < c.ElectionMin,
 		"election-timeout", "%v-%v is not a valid range; use positive times, lower end first", duration(c.ElectionMin), duration(c.ElectionMax))
-	v.refuse(c.Heartbeat <= 0, "heartbeat", "%v is not positive", duration(c.Heartbeat))
+	v.refuseRange(c.Heartbeat <= 0, "heartbeat", "%v is not positive", duration(c.Heartbeat))
 	v.refuse(c.Heartbeat >= c.ElectionMin && c.ElectionMin > 0,
 		"heartbeat", "%v must be less than the shortest election timeout, %v, or followers would replace every leader", duration(c.Heartbeat), duration(c.ElectionMin))
 }
 
 // Quorums returns the effective election and replication quorum sizes.
 func (c *Config) Quorums() (q1, q2 int) {
-	s := smr.Config{Peers: make([]smr.NodeID, max(c.Nodes, 0)), Q1: c.Q1, Q2: c.Q2}
-	return s.Quorums()
+	majority := max(c.Nodes, 0)/2 + 1
+	return cmp.Or(c.Q1, majority), cmp.Or(c.Q2, majority)
 }
 
 // ValidateQuorums checks that the quorum sizes suit the number of nodes.

@@ -34,6 +34,6 @@ func (c *Config) validateWindow(v *validation) {
 		Flag: "window",
 		Msg: fmt.Sprintf("%v is out of range: use %dKiB to %v, because the window must hold at least one full message",
 			workload.Size(c.Window), (c.MaxMessage()+kib-1)/kib, workload.Size(maxWindow)),
-		After: []string{"size"},
+		After: []string{"size"}, outOfRange: c.Window < 0 || c.Window > maxWindow, // Older releases allowed smaller ones.
 	})
 }

@@ -36,14 +36,17 @@ func load[T any](path string, parse func([]byte) (*T, error)) (*T, error) {
 
 // LoadLeniently reads a result file that another version may have written, typically in order to
 // replace it. The file must be JSON with the right schema name, but fields may be missing or
-// unknown and values are not validated.
+// unknown, and only [ValidateConfigs] checks values.
 func LoadLeniently(path string) (*File, error) {
 	return load(path, func(data []byte) (*File, error) {
 		if err := checkSchema(data, Schema); err != nil {
 			return nil, err
 		}
 		file := new(File)
-		return file, json.Unmarshal(data, file)
+		if err := json.Unmarshal(data, file); err != nil {
+			return nil, err
+		}
+		return file, ValidateConfigs(file)
 	})
 }
 

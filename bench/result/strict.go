@@ -10,10 +10,13 @@ import (
 type FormatError = strictjson.FormatError
 
 // Unmarshal is a strict version of json.Unmarshal. It rejects unknown and duplicate fields, and
-// missing fields that are not tagged omitempty. Errors are of type [FormatError]. It completes
-// an older file with [Upgrade].
+// missing fields that are not tagged omitempty. It checks the stored configurations. Errors are of type
+// [FormatError]. It completes an older file with [Upgrade].
 func Unmarshal(data []byte, v any) error {
 	if err := strictjson.Unmarshal(data, v); err != nil {
+		return err
+	}
+	if err := ValidateConfigs(v); err != nil {
 		return err
 	}
 	Upgrade(v)

@@ -62,7 +62,7 @@ func parseResult(name string, text []byte) (*Scenario, error) {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	cfg, err := config.Read(file.Config)
-	if err != nil {
+	if err := cmp.Or(err, config.ValidateStored(file.Config)); err != nil {
 		return nil, fmt.Errorf("%s: config: %w", name, err)
 	}
 	if len(cfg.Protocols) == 0 {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -157,6 +158,9 @@ func parse(data []byte) (Entry, error) {
 	started, err := time.Parse(time.RFC3339, f.Started)
 	if err != nil {
 		return Entry{}, fmt.Errorf("started: %q is not a time such as 2006-01-02T15:04:05Z", f.Started)
+	}
+	if err := config.ValidateStored(f.Config); err != nil {
+		return Entry{}, fmt.Errorf("config: %w", err)
 	}
 	sum := sha256.Sum256(data)
 	e := Entry{

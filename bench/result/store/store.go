@@ -186,6 +186,9 @@ func (s *Store) Load(e *Entry, v any) error {
 	if err := json.Unmarshal(result.Redact(data), v); err != nil {
 		return fmt.Errorf("%s: %w", name, decodeError(data, err))
 	}
+	if err := result.ValidateConfigs(v); err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
 	return nil
 }
 
