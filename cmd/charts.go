@@ -142,6 +142,7 @@ var notInFileName = regexp.MustCompile(`[^a-z0-9]+`)
 
 // writeAll writes each chart to a file in the directory that is named after its title.
 func (t *chartTarget) writeAll(charts []web.Chart) error {
+	var errs []error
 	taken := map[string]bool{}
 	for _, chart := range charts {
 		stem := strings.Trim(notInFileName.ReplaceAllString(strings.ToLower(chart.Name), "-"), "-")
@@ -151,15 +152,10 @@ func (t *chartTarget) writeAll(charts []web.Chart) error {
 			name = stem + "-" + strconv.Itoa(n)
 		}
 		taken[name] = true
-		file, err := openOutput("svg", filepath.Join(t.path, name+".svg"), "chart.svg")
-		if err != nil {
-			return err
-		}
-		if err := deliver(file, nil, contentOf(chart.SVG)); err != nil {
-			return err
-		}
+		file := targetAt("svg", filepath.Join(t.path, name+".svg"))
+		errs = append(errs, deliver(file, nil, contentOf(chart.SVG)))
 	}
-	return nil
+	return errors.Join(errs...)
 }
 
 // saveCharts writes the charts of an outcome to the destination of --svg.

@@ -107,17 +107,14 @@ func (k *checking) one(ctx context.Context, p smr.Protocol, c *swarm.Case, again
 
 // runCase runs a case and writes its transcript if --transcript is set.
 func (k *checking) runCase(ctx context.Context, p smr.Protocol, c *swarm.Case) (out *swarm.Outcome, err error) {
-	switch k.transcript {
-	case "":
-		return k.runner.Run(ctx, p, c)
-	case "-":
-		return k.runner.Transcribe(ctx, k.stdout, p, c)
-	}
-	err = writeFile(k.transcript, func(w io.Writer) (err error) {
-		out, err = k.runner.Transcribe(ctx, w, p, c)
-		return err
+	unwritten := withTranscript(k.transcript, k.stdout, func(w io.Writer) {
+		if w == nil {
+			out, err = k.runner.Run(ctx, p, c)
+		} else {
+			out, err = k.runner.Transcribe(ctx, w, p, c)
+		}
 	})
-	return out, err
+	return out, errors.Join(err, unwritten)
 }
 
 // shrinkLimit is the time limit for shrinking a case.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -47,7 +48,10 @@ func fakeMain(args []string, stdout, stderr io.Writer) int {
 	return Main(protocols, args, stdout, stderr)
 }
 
-var interruptOnce sync.Once
+var (
+	interruptOnce sync.Once
+	fakeRuns      atomic.Int32
+)
 
 // kill sends the command a signal. A worker of the gate ignores signals, so it sends them to its parent.
 func kill(s os.Signal) error {
@@ -89,6 +93,18 @@ func fakeRun(what string) func(context.Context, bench.Config, []smr.Protocol, be
 		case "baseline": // with what a gate asks of one
 			for i := range file.Runs {
 				file.Runs[i].Fingerprint, file.Runs[i].Totals.Commits = cfg.Fingerprint(file.Runs[i].Protocol), 12345
+			}
+		case "vanish": // The directory out stops being writable during the run.
+			for i := range file.Runs {
+				file.Runs[i].Fingerprint, file.Runs[i].Totals.Commits = cfg.Fingerprint(file.Runs[i].Protocol), 12345
+			}
+			if err := errors.Join(os.RemoveAll("out"), os.WriteFile("out", nil, 0o666)); err != nil {
+				return nil, err
+			}
+		case "killed": // by SIGKILL, in the sixth run
+			if fakeRuns.Add(1) == 6 {
+				_ = kill(os.Kill)
+				select {}
 			}
 		case "steady": // a time series that shows no overload
 			for i := range int64(5) {

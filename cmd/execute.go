@@ -13,11 +13,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
+	"github.com/consbench/consbench/bench/support/fallback"
 )
 
 // action performs a command. It returns a nil outcome if it has already printed its output.
@@ -29,6 +31,8 @@ type outcome struct {
 	document *doc.Document // the report
 	status   int           // the exit status
 	messages []error       // why it is not 0
+
+	unwritten error // why an output that the action itself writes has failed, or nil
 }
 
 // execution provides an action with progress reporting, signal handling, profiling and the
@@ -45,12 +49,13 @@ type execution struct {
 	stderr       io.Writer
 	refusals     refusals
 	loops        defaultLoops
+	lastInterim  time.Time // of an experiment, or else when the command began
 }
 
 // begin opens the outputs before the action starts, so that a result that cannot be written is
 // reported at once. The first signal cancels the context. The caller must defer stop.
 func (o *output) begin(parent context.Context, stderr io.Writer) (context.Context, *execution, error) {
-	ex := &execution{stderr: stderr}
+	ex := &execution{stderr: stderr, lastInterim: time.Now()}
 	var err error
 	if ex.target, err = openOutput("output", o.path, "result.json"); err != nil {
 		return nil, nil, err
@@ -91,13 +96,17 @@ func (p program) execute(parent context.Context, do action, out *output) error {
 	if o == nil || err != nil {
 		return err
 	}
-	unsaved := ex.saveResult(o)
-	unkept, unshown := ex.keep(o.file), p.show(o, out)
+	unsaved := o.save(ex.target, o.writeResult)
+	unkept, unshown := ex.keep(o), p.show(o, out)
 	isUnread := errors.Is(unshown, errClosedPipe)
 	if isUnread {
 		unshown = nil
 	}
-	unwritten := errors.Join(unsaved, unkept, unshown, ex.savePage(o, out), ex.saveCharts(o, out), p.saveExports(o, out))
+	if hasFile := ex.target != nil || ex.store != nil; !hasFile {
+		unshown = fallback.Save(unshown, resultName, o.writeResult)
+	}
+	unwritten := errors.Join(
+		unsaved, unkept, unshown, o.unwritten, ex.savePage(o, out), ex.saveCharts(o, out), p.saveExports(o, out))
 	if hint := formatHint(out.path, o.file); hint != "" && unsaved == nil {
 		say(p.stderr, hint)
 	}
@@ -151,37 +160,10 @@ func (o *outcome) save(t *target, content func(io.Writer) error) error {
 	return deliver(t, nil, content)
 }
 
-// saveResult writes an outcome to the file of --output. If that fails, it keeps the result in a temporary directory,
-// because it may be impossible to repeat the run.
-func (ex *execution) saveResult(o *outcome) error {
-	content := func(w io.Writer) error { return result.Write(w, o.file) }
-	unsaved := o.save(ex.target, content)
-	if unsaved == nil || measuredNothing(o.file) {
-		return unsaved
-	}
-	dir, err := os.MkdirTemp("", "consbench-result-")
-	if err != nil {
-		return unsaved
-	}
-	path := filepath.Join(dir, "result.json")
-	if writeFile(path, content) != nil {
-		_ = os.Remove(dir) // It is empty.
-		return unsaved
-	}
-	return errors.Join(unsaved, fmt.Errorf("the result was saved in %s instead", path))
-}
+// resultName is the name of a result in the fallback, if the user has given it none.
+const resultName = "result.json"
 
-// interimSaver returns the function for [bench.Options.Interim], or nil unless the result goes to a file that can be
-// replaced. complete adds what the command knows about the result.
-func (ex *execution) interimSaver(complete func(*result.File)) func(*result.File) {
-	if ex.target == nil || ex.target.direct {
-		return nil
-	}
-	return func(file *result.File) {
-		complete(file)
-		_ = ex.target.replace(func(w io.Writer) error { return result.Write(w, file) }) // The final save reports an error.
-	}
-}
+func (o *outcome) writeResult(w io.Writer) error { return result.Write(w, o.file) }
 
 // savePage writes the HTML report of an outcome to the file of --html.
 func (ex *execution) savePage(o *outcome, out *output) error {
@@ -192,15 +174,18 @@ func (ex *execution) savePage(o *outcome, out *output) error {
 	return err
 }
 
-// keep adds a result to the store.
-func (ex *execution) keep(file any) error {
+// keep adds an outcome to the store, or else keeps it in the fallback.
+func (ex *execution) keep(o *outcome) error {
 	if ex.store == nil {
 		return nil
 	}
 	var data bytes.Buffer
-	err := result.Write(&data, file)
-	if err == nil {
-		err = addTo(ex.store, data.Bytes(), ex.stderr)
+	if err := o.writeResult(&data); err != nil {
+		return flagged("store", err)
+	}
+	err := addTo(ex.store, data.Bytes(), ex.stderr)
+	if !measuredNothing(o.file) {
+		err = fallback.Save(err, resultName, contentOf(data.Bytes()))
 	}
 	return flagged("store", err)
 }

@@ -63,9 +63,8 @@ func (p program) saveExports(o *outcome, out *output) error {
 
 // saveExport writes one export, by showing the outcome in its format on a copy of p and out.
 func (p program) saveExport(o *outcome, out output, f *exportFile) error {
-	file, err := openOutput(f.flag(), f.path, f.example)
-	if file == nil || err != nil {
-		return err
+	if f.path == "" {
+		return nil
 	}
 	var content bytes.Buffer
 	p.stdout = &content
@@ -73,5 +72,5 @@ func (p program) saveExport(o *outcome, out output, f *exportFile) error {
 	if err := p.show(o, &out); err != nil {
 		return flagged(f.flag(), err)
 	}
-	return o.save(file, contentOf(content.Bytes()))
+	return o.save(targetAt(f.flag(), f.path), contentOf(content.Bytes()))
 }

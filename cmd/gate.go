@@ -434,8 +434,8 @@ func trialsCommand(c result.ElectionConfig) []string {
 
 // openBaseline implements [gate.Options.Open].
 func openBaseline(path string) (save func(file any) error, err error) {
-	t, err := openTarget(path)
-	return func(file any) error { return t.replace(func(w io.Writer) error { return gate.WriteBaseline(w, file) }) }, err
+	_, err = openTarget(path)
+	return func(file any) error { return writeFile(path, func(w io.Writer) error { return gate.WriteBaseline(w, file) }) }, err
 }
 
 // stage shows what a gate has begun, and keeps that in front of the updates of its runs.

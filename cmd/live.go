@@ -3,6 +3,7 @@
 package cmd
 
 import (
+	"io/fs"
 	"errors"
 	"io"
 	"net"
@@ -13,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/live"
+	"github.com/consbench/consbench/bench/support/fallback"
 	"github.com/consbench/consbench/bench/support/fserr"
 )
 
@@ -121,5 +123,24 @@ func (o *liveOutput) open() (io.WriteCloser, error) {
 	if err != nil {
 		return nil, fserr.Cause(err)
 	}
-	return file, nil
+	info, err := file.Stat()
+	if err != nil || info.Mode().Type() == fs.ModeNamedPipe { // Its reader may leave once it has seen enough.
+		return file, nil
+	}
+	var partial string
+	if info.Mode().IsRegular() {
+		partial = o.path
+	}
+	return liveFile{fallback.NewStream(o.path, file, partial), file}, nil
+}
+
+// liveFile is the file of --live with its fallback.
+type liveFile struct {
+	*fallback.Stream
+	file *os.File
+}
+
+func (f liveFile) Close() error {
+	defer f.file.Close()
+	return f.Finish(f.file.Close)
 }

@@ -3,7 +3,6 @@
 package cmd
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -195,7 +194,7 @@ func (in *invocation) executeRun(
 	var file *result.File
 	var runErr error
 	var needed time.Duration // 0 unless the first duration was too short
-	err := withTranscript(transcript, in.stdout, func(w io.Writer) {
+	unwritten := withTranscript(transcript, in.stdout, func(w io.Writer) {
 		cfg.Transcript = w
 		o := bench.Options{
 			Heap: true, KeepPartial: true, Notify: ex.progress.notice, Events: ex.progress.events(), Follower: ex.follower,
@@ -215,13 +214,10 @@ func (in *invocation) executeRun(
 			file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
 		}
 	})
-	if err != nil && runErr == nil {
-		runErr = fmt.Errorf("--transcript: %w", err)
-	}
 	interrupted := errors.Is(runErr, bench.ErrInterrupted)
 	switch {
 	case runErr != nil && !interrupted:
-		return nil, failed(runErr)
+		return nil, failed(errors.Join(runErr, unwritten))
 	case file == nil:
 		return nil, failed(errors.New("the run produced no result"))
 	}
@@ -250,11 +246,12 @@ func (in *invocation) executeRun(
 	}
 	ex.loops.add(&cfg)
 	file.Rerun = ex.loops.appendFlag(file.Rerun)
-	o := &outcome{file: file}
+	o := &outcome{file: file, unwritten: unwritten}
 	report := runreport.Brief
 	if verbose {
 		report = runreport.Run
 	}
+	var err error
 	if o.document, err = report(file, file.Rerun); err != nil {
 		return nil, failed(err)
 	}
@@ -268,23 +265,6 @@ func (in *invocation) executeRun(
 		o.messages = append(o.messages, in.explainBuiltinLimits(file))
 	}
 	return o, nil
-}
-
-// withTranscript calls run with the writer for the transcript, or with nil if path is empty.
-func withTranscript(path string, stdout io.Writer, run func(io.Writer)) error {
-	follow := func(w io.Writer) error {
-		b := bufio.NewWriter(w)
-		run(b)
-		return b.Flush()
-	}
-	switch path {
-	case "":
-		run(nil)
-		return nil
-	case "-":
-		return follow(untilClosed{stdout})
-	}
-	return writeFile(path, follow)
 }
 
 // unexpectedArgument rejects a positional argument and suggests what the user probably meant.

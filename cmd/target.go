@@ -3,6 +3,8 @@
 package cmd
 
 import (
+	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -14,14 +16,24 @@ import (
 
 	"github.com/consbench/consbench/bench/live"
 	"github.com/consbench/consbench/bench/support/atomicfile"
+	"github.com/consbench/consbench/bench/support/fallback"
 	"github.com/consbench/consbench/bench/support/fserr"
 )
 
-// target is an output file. A regular file is replaced atomically.
+// target is an output file. A regular file is replaced atomically. What cannot be written goes to package fallback.
 type target struct {
 	path   string
 	direct bool   // a device or pipe, which is written in place
 	flag   string // the flag that names the file, if it comes from [openOutput]
+}
+
+// targetAt returns the target of a path without checking that it is writable. flag may be empty.
+func targetAt(flag, path string) *target {
+	if real, err := filepath.EvalSymlinks(path); err == nil {
+		path = real // replace the file, not the link to it
+	}
+	info, err := os.Stat(path)
+	return &target{path: path, flag: flag, direct: err == nil && !info.Mode().IsRegular()}
 }
 
 // openTarget checks that path is writable without changing anything, so that a bad path is
@@ -30,18 +42,15 @@ func openTarget(path string) (*target, error) { return openTargetLike(path, "") 
 
 // openTargetLike is like openTarget. example is a file name to suggest if path is a directory.
 func openTargetLike(path, example string) (*target, error) {
-	if real, err := filepath.EvalSymlinks(path); err == nil {
-		path = real // replace the file, not the link to it
-	}
-	t := &target{path: path}
+	t := targetAt("", path)
+	path = t.path
 	info, err := os.Stat(path)
 	switch {
 	case err == nil && info.IsDir() && example != "":
 		return nil, fmt.Errorf("%s is a directory: give a file name, such as %s", path, filepath.Join(path, example))
 	case err == nil && info.IsDir():
 		return nil, fmt.Errorf("%s is a directory: give a file name", path)
-	case err == nil && !info.Mode().IsRegular():
-		t.direct = true
+	case t.direct:
 		return t, nil
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return nil, fserr.Cause(err)
@@ -65,7 +74,7 @@ func openOutput(flag, path, example string) (*target, error) {
 		return nil, failedFlag(flag, err)
 	}
 	t.flag = flag
-	return t, t.checkPage()
+	return t, failedFlag(flag, t.checkPage())
 }
 
 // protectedFormats has, by flag, the only kind of file that the flag may replace, and how such a file starts.
@@ -90,7 +99,7 @@ func (t *target) checkPage() error {
 	if text != "" && !slices.ContainsFunc(format.starts, startsWith) {
 		err = fmt.Errorf("%s exists and is not %s; choose another name or remove the file", t.path, format.name)
 	}
-	return failedFlag(t.flag, err)
+	return err
 }
 
 // headOf returns the first few bytes of a file, without surrounding white space.
@@ -120,16 +129,26 @@ func (t *target) hasContent() bool {
 	return err == nil && !t.direct && info.Size() > 0
 }
 
-// writeFile replaces the file at path with the output of content.
+// writeFile is [target.save] for a path.
 func writeFile(path string, content func(io.Writer) error) error {
-	t, err := openTarget(path)
-	if err != nil {
-		return err
-	}
-	return t.replace(content)
+	return targetAt("", path).save(content)
 }
 
-// replace replaces the target with the output of content.
+// save replaces the target with the output of content, or else keeps that output in the fallback.
+func (t *target) save(content func(io.Writer) error) error {
+	var output bytes.Buffer
+	if err := content(&output); err != nil {
+		return err
+	}
+	content = contentOf(output.Bytes())
+	err := t.checkPage() // The file may have appeared since it was opened.
+	if err == nil {
+		err = t.replace(content)
+	}
+	return fallback.Save(t.explain(err), t.path, content)
+}
+
+// replace replaces the target with the output of content. It has no fallback.
 func (t *target) replace(content func(io.Writer) error) error {
 	if t.direct {
 		f, err := os.OpenFile(t.path, os.O_WRONLY, 0)
@@ -141,15 +160,67 @@ func (t *target) replace(content func(io.Writer) error) error {
 	return atomicfile.Replace(t.path, content)
 }
 
-// deliver writes content to a target from [openOutput], or to stdout if that is nil.
+// explain makes an error name the target instead of its hidden temporary file. err may be nil.
+func (t *target) explain(err error) error {
+	if e, ok := errors.AsType[*fs.PathError](err); ok {
+		e.Path = t.path
+	}
+	return err
+}
+
+// stream is like [target.save] for an output that a run produces while it lasts. The run gets no write errors.
+func (t *target) stream(run func(io.Writer)) error {
+	var file *os.File
+	var err error
+	if t.direct {
+		file, err = os.OpenFile(t.path, os.O_WRONLY, 0)
+	} else {
+		file, err = atomicfile.Create(t.path)
+	}
+	if err != nil {
+		return streamTo(fallback.NewStream(t.path, failingWriter{err}, ""), run, func() error { return err })
+	}
+	defer file.Close()
+	if t.direct {
+		return streamTo(fallback.NewStream(t.path, file, ""), run, file.Close)
+	}
+	defer os.Remove(file.Name())
+	commit := func() error { return atomicfile.Commit(file, t.path) }
+	return t.explain(streamTo(fallback.NewStream(t.path, file, file.Name()), run, commit))
+}
+
+// streamTo calls run with a buffer for s, and finishes s.
+func streamTo(s *fallback.Stream, run func(io.Writer), commit func() error) error {
+	buffer := bufio.NewWriter(s)
+	run(buffer)
+	_ = buffer.Flush() // A stream reports its errors at the end.
+	return s.Finish(commit)
+}
+
+// failingWriter stands for a file that could not be opened.
+type failingWriter struct{ err error }
+
+func (w failingWriter) Write([]byte) (int, error) { return 0, w.err }
+
+// withTranscript calls run with the writer for the value of --transcript, or with nil if that is empty.
+func withTranscript(path string, stdout io.Writer, run func(io.Writer)) error {
+	switch path {
+	case "":
+		run(nil)
+		return nil
+	case "-":
+		s := fallback.NewStream("transcript.txt", untilClosed{stdout}, "")
+		return failedFlag("transcript", streamTo(s, run, func() error { return nil }))
+	}
+	return failedFlag("transcript", targetAt("", path).stream(run))
+}
+
+// deliver writes content to a target of a flag, or to stdout if that is nil.
 func deliver(t *target, stdout io.Writer, content func(io.Writer) error) error {
 	if t == nil {
 		return wrote(content(stdout))
 	}
-	if err := t.checkPage(); err != nil { // the file may have appeared since it was opened
-		return err
-	}
-	return failedFlag(t.flag, t.replace(content))
+	return failedFlag(t.flag, t.save(content))
 }
 
 // contentOf returns a function that writes data, for [target.replace].

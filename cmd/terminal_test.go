@@ -242,6 +242,7 @@ func (brokenWriter) Write([]byte) (int, error) { return 0, errors.New("no space 
 
 // TestBrokenOutput checks that a report that cannot be written is a failure.
 func TestBrokenOutput(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir()) // The result goes there.
 	before := runBench
 	defer func() { runBench = before }()
 	runBench = func(bench.Options) benchFunc { return fakeRun("") }
@@ -249,7 +250,7 @@ func TestBrokenOutput(t *testing.T) {
 	if status := Main(protocols, []string{"run"}, brokenWriter{}, &stderr); status != exitFailed {
 		t.Errorf("status %d", status)
 	}
-	if got, want := stderr.String(), "consbench: standard output: no space left on device\n"; got != want {
+	if got, want := stderr.String(), "consbench: standard output: no space left on device\n"; !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

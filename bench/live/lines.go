@@ -153,10 +153,10 @@ func (l *Lines) Close() error {
 		before := len(l.unwritten())
 		select {
 		case err := <-l.ended:
-			if err != nil {
-				return fmt.Errorf("the last %d lines were not written: %w", len(l.unwritten()), err)
+			if missing := len(l.unwritten()); err != nil && missing > 0 {
+				return fmt.Errorf("the last %d lines were not written: %w", missing, err)
 			}
-			return nil
+			return err
 		case <-time.After(patience):
 		}
 		if missing := len(l.unwritten()); missing == before {

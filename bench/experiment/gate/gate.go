@@ -66,7 +66,8 @@ type Options struct {
 	SaveCase func(_ context.Context, _ smr.Protocol, _ *swarm.Case, v *result.GateViolation) error
 
 	Update bool
-	// Open checks that a baseline file is writable and returns a function that replaces it.
+	// Open checks that a baseline file is writable. Even with an error, it returns a function that replaces the file, or
+	// else keeps its content elsewhere.
 	Open func(path string) (save func(file any) error, err error)
 
 	Against  string

@@ -189,18 +189,19 @@ func (x *exactLayer) renew(ctx context.Context, g *ledger, flag string, all []*r
 	if stopped != nil && (!errors.Is(stopped, bench.ErrInterrupted) || finished == 0) {
 		return errors.Join(stopped, fmt.Errorf("%s: %w", flag, errNotReplaced))
 	}
+	var unsaved []error
 	for _, r := range all[:finished] {
 		if !r.outdated {
 			g.Unchanged = append(g.Unchanged, r.path)
 			continue
 		}
-		save, err := x.Open(r.path)
-		if err == nil {
-			err = save(r.content)
+		save, _ := x.Open(r.path) // If the file is not writable, save says why, and keeps the measurement elsewhere.
+		if err := save(r.content); err != nil {
+			unsaved = append(unsaved, fmt.Errorf("%s: %w", flag, err))
 		}
-		if err != nil {
-			return errors.Join(ErrReplace, fmt.Errorf("%s: %w", flag, err))
-		}
+	}
+	if unsaved != nil {
+		return errors.Join(ErrReplace, errors.Join(unsaved...))
 	}
 	if stopped != nil {
 		return fmt.Errorf("%w after %d of %d baselines, which are saved; another run with --update records the rest",

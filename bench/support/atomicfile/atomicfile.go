@@ -33,16 +33,19 @@ func Replace(path string, content func(io.Writer) error) (err error) {
 			os.Remove(f.Name())
 		}
 	}()
-	if info, err := os.Stat(path); err == nil {
-		if err := f.Chmod(info.Mode().Perm()); err != nil {
-			return err
-		}
-	}
 	w := bufio.NewWriter(f)
 	if err := content(w); err != nil {
 		return err
 	}
-	if err := cmp.Or(w.Flush(), f.Sync(), f.Close()); err != nil {
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	return Commit(f, path)
+}
+
+// Commit makes a file from [Create] durable, closes it and renames it to path.
+func Commit(f *os.File, path string) error {
+	if err := cmp.Or(f.Sync(), f.Close()); err != nil {
 		return err
 	}
 	if err := os.Rename(f.Name(), path); err != nil {
@@ -51,7 +54,8 @@ func Replace(path string, content func(io.Writer) error) (err error) {
 	return SyncDir(filepath.Dir(path))
 }
 
-// Create creates a hidden temporary file next to path, which the caller renames to path.
+// Create creates a hidden temporary file next to path, which the caller renames to path. If path is an existing
+// file, the new one gets its permissions.
 func Create(path string) (*os.File, error) {
 	for try := 0; ; try++ {
 		name := "." + filepath.Base(path) + "." + strconv.FormatUint(uint64(rand.Uint32()), 36) + ".tmp"
@@ -61,6 +65,11 @@ func Create(path string) (*os.File, error) {
 			continue
 		case err != nil:
 			return nil, fmt.Errorf("cannot write to directory %s: %w", filepath.Dir(path), fserr.Cause(err))
+		}
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+			if err := f.Chmod(info.Mode().Perm()); err != nil {
+				return nil, errors.Join(err, f.Close(), os.Remove(f.Name()))
+			}
 		}
 		return f, nil
 	}

@@ -12,15 +12,28 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/atomicfile"
+	"github.com/consbench/consbench/bench/support/fallback"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // Save writes a file that explains a failed verdict. The file goes into the folder or next to the result, or
-// becomes a temporary file if no result is written. No partial file is left behind.
+// becomes a temporary file if no result is written. If that fails, it goes to package fallback. No partial file is
+// left behind.
 func (r *Recorder) Save(kind string, content func(io.Writer) error) (path string, err error) {
 	if r.folder != nil {
 		return r.saveInFolder(kind, content)
 	}
+	if path, err = r.saveAlone(kind, content); err == nil {
+		return path, nil
+	}
+	if path, lost := fallback.Write(r.fallbackName(kind), content); lost == nil {
+		return path, nil
+	}
+	return "", err
+}
+
+// saveAlone writes a file of a run that has no folder.
+func (r *Recorder) saveAlone(kind string, content func(io.Writer) error) (path string, err error) {
 	if r.cfg.Evidence != "" {
 		path = r.besideResult(kind)
 		return path, atomicfile.Replace(path, content)
@@ -39,6 +52,10 @@ func (r *Recorder) Save(kind string, content func(io.Writer) error) (path string
 
 func (r *Recorder) besideResult(kind string) string {
 	return fmt.Sprintf("%s.%s-%d.%s", r.cfg.Evidence, r.protocol.Name, r.cfg.Seed, kind)
+}
+
+func (r *Recorder) fallbackName(kind string) string {
+	return fmt.Sprintf("%s-%d.%s", r.protocol.Name, r.cfg.Seed, kind)
 }
 
 func (r *Recorder) temporaryName(kind string) (pattern string) {

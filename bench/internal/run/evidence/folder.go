@@ -15,10 +15,12 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/atomicfile"
+	"github.com/consbench/consbench/bench/support/fallback"
 )
 
 // folder is the evidence folder of a run.
 type folder struct {
+	moved    bool   // a write has failed, so path may be in the fallback
 	path     string // empty until it is created, if it is a temporary directory
 	created  bool
 	timeline timeline
@@ -43,7 +45,26 @@ func (r *Recorder) UseFolder(path string) {
 // UsesFolder reports whether UseFolder has been called. r may be nil.
 func (r *Recorder) UsesFolder() bool { return r != nil && r.folder != nil }
 
+// saveInFolder writes a file in the folder. After the first failure, the folder continues as a copy in package fallback.
 func (r *Recorder) saveInFolder(name string, content func(io.Writer) error) (path string, err error) {
+	f := r.folder
+	if path, err = r.writeInFolder(name, content); err == nil || f.moved {
+		return path, err
+	}
+	var written string
+	if f.created {
+		written = f.path
+	}
+	f.moved = true
+	copied, lost := fallback.CopyDir(written, r.fallbackName("evidence"))
+	if lost != nil {
+		return path, err
+	}
+	f.path, f.created = copied, true
+	return r.writeInFolder(name, content)
+}
+
+func (r *Recorder) writeInFolder(name string, content func(io.Writer) error) (path string, err error) {
 	if !r.folder.created {
 		if err := r.createFolder(); err != nil {
 			return "", err
