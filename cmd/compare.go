@@ -270,19 +270,27 @@ func (k *comparing) run(ctx context.Context, ex *execution, c *invocation, sides
 	if err != nil {
 		return nil, err
 	}
+	options.Interim = experimentSaver(ex, sides[0].Config.Network, func(file *result.Comparison) any {
+		k.annotate(ex, c, sides, file)
+		return file
+	})
 	file, err := compare.Run(ctx, sides, options)
 	if file == nil {
 		return nil, failed(err)
 	}
+	k.annotate(ex, c, sides, file)
 	if reason, setting := whyRepeatAtCapacity(file, sides); reason != "" && k.anyLoad && !file.Interrupted {
 		c.AssignFlag("clients", "max")
 		if sides, err = k.sides(c); err != nil {
 			return nil, noCapacityFor(setting)
 		}
 		ex.progress.notice(reason)
-		return k.run(ctx, ex, c, sides)
+		repeated, err := k.run(ctx, ex, c, sides)
+		if hasRuns := repeated != nil && !measuredNothing(repeated.file); hasRuns || ctx.Err() == nil {
+			return repeated, err
+		}
+		file.Interrupted = true
 	}
-	k.annotate(ex, c, sides, file)
 	return k.judgedOutcome(file, file.Rerun, ex.status()), nil
 }
 
@@ -362,7 +370,8 @@ func judgeComparison(c *result.Comparison, signalled int) (int, []error) {
 	case c.Interrupted && len(c.Scenarios) > 0 && slices.ContainsFunc(c.PerScenario(), wasCutShort):
 		p.add(result.OutcomeInterrupted, "interrupted while adding seeds to the undecided scenarios")
 	case c.Interrupted && len(c.Scenarios) > 0:
-		p.add(result.OutcomeInterrupted, "interrupted after %d of %d scenarios", len(c.PerScenario()), len(c.Scenarios))
+		finished := lists.Count(c.PerScenario(), func(row *result.Comparison) bool { return !row.Interrupted })
+		p.add(result.OutcomeInterrupted, "interrupted after %d of %d scenarios", finished, len(c.Scenarios))
 	case c.Interrupted:
 		p.add(result.OutcomeInterrupted, "interrupted after %d of %d pairs", c.Against[0].Pairs, c.Pairs)
 	case len(c.PerScenario()) == 0:

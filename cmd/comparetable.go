@@ -17,11 +17,12 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// runTable runs the rows, and builds the report. An interruption keeps the rows that have finished.
+// runTable runs the rows, and builds the report. An interruption keeps the runs that have finished.
 func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, sides []compare.Side, rows []*plannedRow) (*outcome, error) {
 	started := time.Now()
 	stopped := "" // why no further row runs
 	var sequential []*compare.Row
+	rerun := c.commandLine("compare", c.RunFlags(), c.CommandFlags())
 	for i, row := range rows {
 		if stopped != "" {
 			row.skip(stopped)
@@ -33,7 +34,12 @@ func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, 
 			continue
 		}
 		ex.progress.prefix = fmt.Sprintf("scenario %d of %d, ", i+1, len(rows))
-		begun, err := row.begin(ctx, ex)
+		interim := experimentSaver(ex, row.sides[0].Config.Network, func(soFar *result.Comparison) any {
+			table := compare.Table(sides, interimRows(rows, row, soFar), started)
+			table.Interrupted, table.Rerun = true, rerun
+			return table
+		})
+		begun, err := row.begin(ctx, ex, interim)
 		if err != nil && ctx.Err() != nil { // The search of --clients max was interrupted.
 			stopped = interruptedRow
 			row.skip(stopped)
@@ -50,7 +56,7 @@ func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, 
 			stopped = "an earlier run left the cluster unhealthy"
 		case file.Interrupted:
 			stopped = interruptedRow
-			if !slices.ContainsFunc(file.Sides, func(s result.Side) bool { return s.Incorrect > 0 }) {
+			if measuredNothing(file) {
 				row.Comparison = nil
 				row.skip(stopped)
 			}
@@ -68,17 +74,38 @@ func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, 
 	}
 	table := compare.Table(sides, lists.Map(rows, func(r *plannedRow) result.ScenarioRow { return r.ScenarioRow }), started)
 	table.Interrupted = stopped == interruptedRow
-	return k.judgedOutcome(table, c.commandLine("compare", c.RunFlags(), c.CommandFlags()), ex.status()), nil
+	return k.judgedOutcome(table, rerun, ex.status()), nil
+}
+
+// interimRows returns copies of the rows of an unfinished table, in which the current row has the comparison soFar.
+func interimRows(rows []*plannedRow, current *plannedRow, soFar *result.Comparison) []result.ScenarioRow {
+	return lists.Map(rows, func(row *plannedRow) result.ScenarioRow {
+		copied := plannedRow{ScenarioRow: row.ScenarioRow}
+		copied.Unable = slices.Clone(row.Unable)
+		switch {
+		case row == current:
+			copied.Comparison = soFar
+		case row.Comparison != nil:
+			copied.Comparison = new(*row.Comparison)
+			compare.Judge(copied.Comparison) // The table changes the verdicts, so the copy needs its own.
+		default:
+			copied.skip(interruptedRow)
+		}
+		return copied.ScenarioRow
+	})
 }
 
 // begin sets the comparison of a row. If the table chooses the number of its seeds, only the first ones have run, and
 // the result is not nil.
-func (row *plannedRow) begin(ctx context.Context, ex *execution) (begun *compare.Row, _ error) {
+func (row *plannedRow) begin(
+	ctx context.Context, ex *execution, interim func(func() *result.Comparison),
+) (begun *compare.Row, _ error) {
 	k, c := &row.options, &row.call
 	options, err := k.start(ctx, ex, c, row.sides)
 	if err != nil {
 		return nil, err
 	}
+	options.Interim = interim
 	// A scenario's repeat count is a number of seeds that the user has chosen.
 	if options.ChooseSeeds && k.repeat <= 1 && row.sides[0].Config.Network == bench.NetworkSim {
 		options.ShortenRuns = compare.IsAboutFailovers(row.Outcome) && !setsDuration(c, c.args)

@@ -23,7 +23,7 @@ import (
 // and with the values of FAKE_RUN that send signals.
 var (
 	scriptsWithProcesses = []string{"environment", "gate", "load", "node", "processes"}
-	runsWithSignals      = []string{"early", "interrupt", "stubborn", "terminate"}
+	runsWithSignals      = []string{"early", "interrupt", "killed", "stubborn", "terminate"}
 )
 
 // notFound matches the messages of Unix, Windows and Wine for a missing file. Scripts have it as $NOT_FOUND.

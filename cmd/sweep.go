@@ -224,12 +224,34 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 	bench.Floors(o.Base.Dir) // measure the hardware before parallel runs start
 	o.Progress = ex.progress.sweep
 	o.Run = ex.runner(k.protocols)
+	rerun := k.rerun(&o)
+	annotate := func(file *result.Sweep) any {
+		file.Metrics = lists.Map(o.Metrics, func(m measure.Metric) string { return m.Name })
+		file.Rerun = rerun
+		return file
+	}
+	o.Interim = experimentSaver(ex, o.Base.Network, annotate)
 	file, err := sweep.Run(ctx, o)
 	if file == nil {
 		return nil, failed(err)
 	}
-	out := &outcome{file: file}
-	file.Metrics = lists.Map(o.Metrics, func(m measure.Metric) string { return m.Name })
+	out := &outcome{file: annotate(file)}
+	file.Rerun = keepSweepDefaults(file, file.Rerun)
+	file.Rerun = ex.loops.appendFlag(file.Rerun)
+	file.Notes = append(file.Notes, ex.loops.notes()...)
+	if out.document, err = sweepreport.Sweep(file, o.Metrics, k.verbose, file.Rerun); err != nil {
+		return nil, failed(err)
+	}
+	out.status, out.messages = judgeSweep(file, ex.status())
+	if k.failOnError {
+		out.requireValidRuns(finding.FailedRunsOfSweep(file))
+	}
+	file.Exit = out.status
+	return out, nil
+}
+
+// rerun returns the command of a sweep, without the flags that depend on its result.
+func (k *sweeping) rerun(o *sweep.Options) []string {
 	flags := config.RerunFlags(o.Base)
 	// A search chooses the duration and the warm-up unless a flag sets them, even to their defaults.
 	loses := func(name string) bool {
@@ -243,18 +265,7 @@ func (k *sweeping) run(ctx context.Context, ex *execution, o sweep.Options) (*ou
 	if k.scenario != nil {
 		flags = k.RunFlags()
 	}
-	file.Rerun = keepSweepDefaults(file, k.commandLine("sweep", k.CommandFlags(), flags))
-	file.Rerun = ex.loops.appendFlag(file.Rerun)
-	file.Notes = append(file.Notes, ex.loops.notes()...)
-	if out.document, err = sweepreport.Sweep(file, o.Metrics, k.verbose, file.Rerun); err != nil {
-		return nil, failed(err)
-	}
-	out.status, out.messages = judgeSweep(file, ex.status())
-	if k.failOnError {
-		out.requireValidRuns(finding.FailedRunsOfSweep(file))
-	}
-	file.Exit = out.status
-	return out, nil
+	return k.commandLine("sweep", k.CommandFlags(), flags)
 }
 
 // judgeSweep returns the exit status of a sweep and the errors that explain it. A search expects

@@ -63,6 +63,7 @@ func (r *runner) inTurn(jobs []*job, label string) error {
 		if !r.unhealthy {
 			r.execute(j, label, r.o.Progress)
 			r.record(j)
+			r.offerInterim()
 		}
 		if err := r.interrupted(j); err != nil {
 			return err
@@ -88,6 +89,7 @@ func (r *runner) simulate() error {
 		}
 	}
 	done, runs := 1, len(first)
+	pilots, pilotDuration := first, r.sides[0].Config.Duration
 	if r.o.ChooseDuration && p.runs == len(r.sides) && r.lengthen(&p) { // a run that is not good is never discarded
 		done, first = 0, nil
 	}
@@ -104,7 +106,23 @@ func (r *runner) simulate() error {
 	if err := r.interrupted(first...); err != nil {
 		return err
 	}
-	return r.addSeeds(done)
+	err := r.addSeeds(done)
+	if isUnreplaced := done == 0 && !slices.ContainsFunc(r.c.Sides, hasFinishedRun); err != nil && isUnreplaced {
+		r.restore(pilots, pilotDuration)
+	}
+	return err
+}
+
+func hasFinishedRun(s result.Side) bool { return len(s.Samples) > s.Interrupted }
+
+// restore records the pilot of a comparison that was interrupted before any of its longer runs had finished.
+func (r *runner) restore(pilots []*job, duration time.Duration) {
+	r.setDuration(duration)
+	for _, j := range pilots {
+		side := &r.c.Sides[j.side]
+		side.Samples, side.Interrupted = nil, 0
+		r.record(j)
+	}
 }
 
 // addSeeds runs the planned seeds after those that are done.
@@ -130,6 +148,7 @@ func (r *runner) addSeeds(done int) error {
 		for _, j := range jobs {
 			r.record(j)
 		}
+		r.offerInterim()
 		if err := r.interrupted(jobs...); err != nil {
 			return err
 		}

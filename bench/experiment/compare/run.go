@@ -66,6 +66,9 @@ type Options struct {
 	// Run executes one run, as [bench.Run] does.
 	Run      func(context.Context, bench.Config, bench.Progress) (*result.File, error)
 	Progress bench.Progress
+	// Interim, if it is not nil, is called when further runs have finished. soFar returns the comparison as if it had been
+	// interrupted now. Both are valid only during the call.
+	Interim  func(soFar func() *result.Comparison)
 	Estimate func(string) // is told how long the live pairs will take, if that is long; may be nil
 }
 
@@ -143,6 +146,20 @@ func (r *runner) finish() {
 		r.c.Notes = r.notes()
 	}
 	r.c.RunWarnings = r.c.CountWarnings()
+}
+
+// offerInterim calls [Options.Interim].
+func (r *runner) offerInterim() {
+	if r.o.Interim == nil {
+		return
+	}
+	r.o.Interim(func() *result.Comparison {
+		copied := *r
+		copied.c = new(*r.c)
+		copied.c.Sides, copied.c.Interrupted = slices.Clone(r.c.Sides), true
+		copied.finish()
+		return copied.c
+	})
 }
 
 type runner struct {

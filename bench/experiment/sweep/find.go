@@ -94,7 +94,7 @@ func (r *runner) search(ctx context.Context) error {
 		}
 		switch {
 		case ctx.Err() != nil:
-			c.Found.Unfinished = "it was interrupted"
+			c.Found.Unfinished = wasInterrupted
 		case isIncorrect(err):
 			c.Found.Unfinished = "a run was INCORRECT"
 		case err != nil:

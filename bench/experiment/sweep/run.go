@@ -58,6 +58,9 @@ type Options struct {
 	// Run executes one run, as [bench.Run] does.
 	Run      func(context.Context, bench.Config, bench.Progress) (*result.File, error)
 	Progress func(Progress)
+	// Interim, if set, is called after each run, and never concurrently. soFar returns the sweep as if it had been
+	// interrupted now. Both are valid only during the call.
+	Interim func(soFar func() *result.Sweep)
 	// Repeated, if set, receives each long run that repeats an answer of a search, with its configuration.
 	Repeated func(*result.Run, *bench.Config)
 }
@@ -75,7 +78,7 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 		Schema: result.SweepSchema, Started: time.Now().UTC().Format(time.RFC3339), Config: o.Base.JSON(),
 		Exact: o.Base.Network == bench.NetworkSim, Repeat: o.Repeat, Curves: []result.SweepCurve{}, Notes: []string{},
 	}}
-	r.pilots = map[result.SweepPlace]*pilot{}
+	r.pilots, r.lengthened = map[result.SweepPlace]*pilot{}, map[result.SweepPlace]bool{}
 	r.work = map[string]float64{}
 	r.planners, r.shortest = make([]planner, len(o.Curves)), make([]time.Duration, len(o.Curves))
 	r.probed, r.sustained = map[string]probeResult{}, map[string]bool{}
@@ -100,22 +103,46 @@ func Run(ctx context.Context, o Options) (*result.Sweep, error) {
 		err = r.search(ctx)
 	} else {
 		err = r.sweep(ctx)
-		for _, c := range lists.Pointers(r.file.Curves) {
-			c.Knee = knee(c.Points, o.Over[0].Setting)
-		}
 	}
 	if ctx.Err() != nil {
 		r.file.Interrupted, err = true, bench.ErrInterrupted
 	}
-	if r.file.Environment.Go == "" {
-		r.file.Environment = bench.Describe(&o.Base)
-	}
-	judge(r.file, o.Metrics)
-	r.file.RunWarnings = r.file.CountWarnings(false)
-	r.file.Notes = append(r.file.Notes, notes(&o)...)
+	complete(r.file, &o)
 	r.file.Notes = append(r.file.Notes, r.searchNotes()...)
 	return r.file, err
 }
+
+// complete adds to a sweep what follows from its samples.
+func complete(file *result.Sweep, o *Options) {
+	if len(o.Objective) == 0 {
+		for _, c := range lists.Pointers(file.Curves) {
+			c.Knee = knee(c.Points, o.Over[0].Setting)
+		}
+	}
+	if file.Environment.Go == "" {
+		file.Environment = bench.Describe(&o.Base)
+	}
+	judge(file, o.Metrics)
+	file.RunWarnings = file.CountWarnings(false)
+	file.Notes = append(slices.Clip(file.Notes), notes(o)...)
+}
+
+// soFar is the argument of [Options.Interim]. The caller holds r.mu.
+func (r *runner) soFar() *result.Sweep {
+	file := *r.file
+	file.Interrupted, file.Curves = true, slices.Clone(file.Curves)
+	for _, c := range lists.Pointers(file.Curves) {
+		c.Points = slices.Clone(c.Points)
+		if len(r.o.Objective) > 0 && c.Found == nil {
+			c.Found = &result.SweepFound{Tries: len(c.Points), Unfinished: wasInterrupted}
+		}
+	}
+	complete(&file, &r.o)
+	return &file
+}
+
+// wasInterrupted is the reason why an interrupted search is unfinished.
+const wasInterrupted = "it was interrupted"
 
 // notes returns the caveats that are printed with the curves.
 func notes(o *Options) (out []string) {
@@ -151,6 +178,8 @@ type runner struct {
 	of   int
 
 	pilots map[result.SweepPlace]*pilot
+	// lengthened has the points that keep their pilot only until a longer run has finished, in case of an interruption.
+	lengthened map[result.SweepPlace]bool
 
 	// The work of the first run of each point, and what its probe found, by the name of the point.
 	work   map[string]float64
@@ -212,10 +241,11 @@ func (r *runner) sweep(ctx context.Context) error {
 	for _, b := range r.plan() {
 		r.file.Repeat = max(r.file.Repeat, b.seeds)
 		for _, at := range b.points {
+			kept := len(r.file.Point(at).Samples)
 			if b.duration > 0 {
-				*r.file.Point(at) = newPoint(r.o.Over[0].Values[at.Point])
+				kept, r.lengthened[at] = 0, true
 			}
-			for rep := len(r.file.Point(at).Samples); rep < b.seeds; rep++ {
+			for rep := kept; rep < b.seeds; rep++ {
 				jobs = append(jobs, job{at, rep, b.duration, false})
 			}
 		}
@@ -315,8 +345,9 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		}
 		s, run, err = sample(ctx, subject{name, &r.planners[curve]}, &cfg, j)
 	}
+	hasFinished := err == nil && (s.Status == result.Good || s.Status == result.Incorrect)
 	switch {
-	case errors.Is(err, bench.ErrInterrupted) || ctx.Err() != nil:
+	case errors.Is(err, bench.ErrInterrupted) || ctx.Err() != nil && !hasFinished:
 		return nil, bench.ErrInterrupted
 	case err != nil:
 		s.Sample = result.Sample{Pair: rep, Seed: cfg.Seed, Status: result.Failed, Detail: err.Error()}
@@ -338,6 +369,10 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 		s.SetState(result.StateSteady, "")
 	}
 	p := point()
+	if r.lengthened[j.SweepPlace] {
+		*p = newPoint(v)
+		delete(r.lengthened, j.SweepPlace)
+	}
 	if p.Short { // The short run stayed until now, so that an interrupted search can report it.
 		p.Config, p.Samples = nil, nil
 	}
@@ -360,6 +395,9 @@ func (r *runner) one(ctx context.Context, j job, v Value, point func() *result.S
 	p.Capacity = capacity.After(p.Limit())
 	summarize(p, &cfg)
 	r.done++
+	if r.o.Interim != nil {
+		r.o.Interim(r.soFar)
+	}
 	r.mu.Unlock()
 	r.report(name)
 	return run, nil

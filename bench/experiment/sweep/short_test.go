@@ -25,6 +25,9 @@ func searchModel(ctx context.Context, t *testing.T, limit func(*bench.Config) fl
 		if cfg.Rate > limit(&cfg) {
 			p99 = 11 * time.Millisecond
 		}
+		if ctx.Err() != nil {
+			return nil, bench.ErrInterrupted
+		}
 		f.Runs[0].Latency.Response.P99 = new(int64(p99))
 		return f, nil
 	}
