@@ -37,3 +37,26 @@ func ExampleRun() {
 	// raft: 100 commands per second, median 10ms
 	// multipaxos: 100 commands per second, median 10ms
 }
+
+// A closed loop stops sending during an outage, so its p99 does not show the crash, and the limit is inconclusive.
+func ExampleJudge() {
+	cfg := bench.Defaults()
+	cfg.Clients, cfg.Duration = 4, 2*time.Second
+	cfg.Protocols = []string{"raft"}
+	cfg.Faults = []string{"crash leader at 1s for 500ms"}
+	file, err := bench.Run(context.Background(), cfg, []smr.Protocol{raft.Protocol}, nil)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, limit := range []string{"p99<=10ms", "max<=10ms", "max<=1s"} {
+		runs, err := bench.Judge(file, limit)
+		if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Printf("%s: met %v, inconclusive %v\n", limit, runs[0].Met, runs[0].IsInconclusive())
+	}
+	// Output:
+	// p99<=10ms: met false, inconclusive true
+	// max<=10ms: met false, inconclusive false
+	// max<=1s: met true, inconclusive false
+}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
-	"github.com/consbench/consbench/bench/experiment/gate"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/content/electionreport"
 	"github.com/consbench/consbench/bench/report/content/runreport"
@@ -53,21 +53,29 @@ func (in *invocation) expected(thresholds []stat.Threshold) []scenario.Expected 
 	return slices.Concat(in.scenario.Expect, own)
 }
 
+// oneLeader is the limit that a run with several leaders at its end misses, unless the user has given another maximum.
+var oneLeader = stat.Threshold{Metric: measure.Lookup("end.leaders"), Limit: 1}
+
 // evaluate checks expectations against every completed run that they apply to. Each
 // repetition must meet them, and a run that is not correct meets none.
 func evaluate(expected []scenario.Expected, file *result.File) (out []result.Expectation) {
+	cfg, _ := config.Read(file.Config) // A damaged one only hides some findings.
+	completed := lists.Filter(lists.Pointers(file.Runs), isComplete)
 	for _, e := range expected {
-		for i := range file.Runs {
-			r := &file.Runs[i]
-			if !appliesTo(e, r.Protocol) || !isComplete(r) {
-				continue
+		for _, r := range completed {
+			if appliesTo(e, r.Protocol) {
+				out = append(out, finding.Judge(&cfg, r, e.Threshold))
 			}
-			x := gate.Expect(r, e.Threshold)
-			x.Met = x.Met && r.Verdict.Correct
-			out = append(out, x)
 		}
 	}
-	finding.WithholdDoubted(file, out)
+	for _, r := range completed {
+		hasOwnLimit := slices.ContainsFunc(expected, func(e scenario.Expected) bool {
+			return e.Threshold.Metric == oneLeader.Metric && !e.Threshold.AtLeast && appliesTo(e, r.Protocol)
+		})
+		if r.Warned(result.WarnTwoLeaders) && !hasOwnLimit {
+			out = append(out, finding.Judge(&cfg, r, oneLeader))
+		}
+	}
 	return out
 }
 
@@ -121,7 +129,8 @@ func (in *invocation) explainBuiltinLimits(file *result.File) error {
 		return nil
 	}
 	unmet := lists.Filter(evaluate(in.scenario.Expect, file), func(x result.Expectation) bool {
-		return !x.Met && x.Metric != "operation.not_done" // An operation should finish with any settings.
+		holdsWithAnySettings := x.Metric == "operation.not_done" || x.Metric == oneLeader.Metric.Name
+		return !x.Met && !holdsWithAnySettings
 	})
 	if len(unmet) == 0 {
 		return nil

@@ -81,10 +81,11 @@ func explainCode(e result.Explanation, room int) string {
 
 // kindOfCode returns the name of the kind of a code, and sentences on how reports and verdicts treat that kind.
 func kindOfCode(e result.Explanation) (kind, role string) {
-	const (
-		ofFinding = "A finding changes neither the verdict on correctness nor the exit status."
-		ofWarning = "A warning does not make a run incorrect."
-	)
+	ofFinding, ofWarning := "A finding does not make a run incorrect.", "A warning does not make a run incorrect."
+	if limits := finding.DoubtedLimits(e); limits != "" {
+		effect := " It can make " + limits + " inconclusive."
+		ofFinding, ofWarning = ofFinding+effect, ofWarning+effect
+	}
 	isMinor := e.Severity == result.SeverityMinor
 	switch {
 	case e.Code.IsFinding() && isMinor:

@@ -29,7 +29,7 @@ func mayBeLuck(cfg *config.Config, file *result.File, x *result.Expectation) boo
 		return false
 	}
 	m := limit.Metric
-	limitsOutage := m.Kind == measure.LongestGap || m.Name == "downtime" || m.IsLatency() && m.Statistic == measure.Maximum
+	limitsOutage := m.Has(measure.OfOutages) || m.IsLatency() && m.Statistic == measure.Maximum
 	faults := len(file.RunOf(x).Faults)
 	hasFewFaults := faults > 0 && faults < confirmingRuns && cfg.MayStopService()
 	withFurtherRound := values.Figure{Value: *x.Value + float64(cfg.ElectionMax)}

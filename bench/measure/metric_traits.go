@@ -42,3 +42,19 @@ const (
 
 // Subjects is the set of all subjects.
 const Subjects = Sampled<<1 - 1
+
+// subjectNames are the words for the subjects in the help and in the manual, in the order of their constants.
+var subjectNames = []string{
+	"latency", "throughput", "the offered load", "failed commands", "outages", "elections", "lag", "staleness",
+	"lost writes", "operations", "the end state", "costs", "the percentiles and means of a closed loop",
+}
+
+// SubjectNames returns the words for the subjects among t.
+func (t Traits) SubjectNames() (names []string) {
+	for i, name := range subjectNames {
+		if t&(1<<i) != 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}

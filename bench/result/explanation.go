@@ -1,6 +1,10 @@
 package result
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/consbench/consbench/bench/measure"
+)
 
 // Explanation describes the warnings or the findings with one code. It is the source of consbench help CODE, and of the
 // tables that make reference writes in docs/reports/sections-and-warnings.md.
@@ -13,6 +17,15 @@ type Explanation struct {
 	Severity Severity
 	Meaning  string // its first sentence is the summary in consbench help warnings
 	Advice   string // what the user can do about it
+
+	// CannotFlatter are the subjects whose metrics this cannot make look better than they are. A met limit on any other
+	// metric is inconclusive. If the row names none, every met limit is.
+	CannotFlatter measure.Traits
+	// Doubt is the reason that such a limit gets, as a clause that can follow "but". It may be empty.
+	Doubt string
+	Roles Roles
+	// OpensBefore moves a warning to the opening of a report, where it precedes the finding with this code.
+	OpensBefore WarningCode
 }
 
 // Category is the heading under which the manual and the help list a code. Its wording may change between releases.

@@ -83,9 +83,6 @@ type Warning struct {
 // WithCode returns the text of w as reports show it, followed by the code that consbench help explains.
 func (w Warning) WithCode() string { return w.Text + " [" + string(w.Code) + "]" }
 
-// SteadyStateWarnings say that a run was not in a steady state, which no run with an outage is.
-var SteadyStateWarnings = []WarningCode{WarnLittlesLaw, WarnFirstRound}
-
 // Warn adds a warning with the given code for each text that is not empty.
 func (r *Run) Warn(code WarningCode, texts ...string) {
 	for _, text := range texts {

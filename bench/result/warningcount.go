@@ -69,7 +69,7 @@ func (c *WarningCounter) AddSide(source string, side Side, expected ...WarningCo
 		}
 		minor := expected
 		if s.LongestOutage > 0 {
-			minor = slices.Concat(expected, SteadyStateWarnings)
+			minor = slices.Concat(expected, CodesWith(AboutSteadyState))
 		}
 		c.Add(source, WithFindings(s.Findings, s.CodedWarnings()), minor...)
 	}

@@ -114,7 +114,7 @@ func checkWarnings(t *testing.T, c *result.Comparison, reports ...string) (serio
 		}
 		for _, w := range lists.FlatMap(lists.Pointers(file.Runs), (*result.Run).CodedWarnings) {
 			want := 0
-			if slices.Contains(result.SteadyStateWarnings, w.Code) && slices.ContainsFunc(c.Sides, hadOutage) {
+			if w.Code.Has(result.AboutSteadyState) && slices.ContainsFunc(c.Sides, hadOutage) {
 				continue // Only the runs without an outage count.
 			}
 			if w.Code.Severity() != result.SeverityMinor {

@@ -118,7 +118,7 @@ func TestIntegrationDrillWithASplitCluster(t *testing.T) {
 func doubtsLosses(r *result.Run) bool {
 	cfg := config.Defaults()
 	limit := stat.Threshold{Metric: measure.Lookup("lost.writes")}
-	return len(finding.MetLimit{Threshold: limit, Config: &cfg, Run: r}.Doubts()) > 0
+	return len(finding.Judge(&cfg, r, limit).Doubts) > 0
 }
 
 func TestIntegrationDrillWithoutAFailover(t *testing.T) {

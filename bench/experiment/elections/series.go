@@ -119,13 +119,6 @@ func runSeries(ctx context.Context, c Config, p smr.Protocol, progress func(done
 	return s, nil
 }
 
-// seriesWarnings are the warnings of a run that also concern the times of its failovers.
-var seriesWarnings = []result.WarningCode{
-	result.WarnSuspended, result.WarnDisturbed, result.WarnSaturated, result.WarnThrottled,
-	result.WarnExternalCluster, result.WarnEnvironment, result.WarnTermFell, result.WarnOther,
-	result.WarnGuessedLeader, result.WarnUnreplicated,
-}
-
 // needsPromotion is the warning about an unfinished trial of servers that have no quorum.
 var needsPromotion = result.Warning{
 	Code: result.WarnOther,
@@ -143,7 +136,7 @@ func (s *series) add(run *result.Run, count int, giveUp time.Duration) error {
 	if outcome != result.OutcomeCorrect && outcome != result.OutcomeInterrupted {
 		s.warnings = append(s.warnings, result.Warning{Code: result.WarnOther, Text: problem})
 	}
-	matters := func(w result.Warning) bool { return slices.Contains(seriesWarnings, w.Code) }
+	matters := func(w result.Warning) bool { return w.Code.Has(result.AffectsTrials) }
 	s.warnings = append(s.warnings, lists.Filter(run.CodedWarnings(), matters)...)
 	s.OwnTimers = run.Hidden.Has(result.AspectTimers) // Only the nodes of --exec list what they hide.
 	s.Setup = run.Setup

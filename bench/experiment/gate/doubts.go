@@ -6,17 +6,16 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // doubtsOf returns the reasons why a run that meets an absolute threshold does not show that it holds. A relative
 // threshold has none, because both sides have run alike.
 func doubtsOf(c *bench.Config, r *result.Run, t stat.Threshold) []string {
-	if f, known := values.Of(r, t.Metric.Name); t.Relative || !known || !f.Meets(t) {
+	if t.Relative {
 		return nil
 	}
-	return finding.MetLimit{Threshold: t, Config: c, Run: r}.Doubts()
+	return finding.Judge(c, r, t).Doubts
 }
 
 // withholdIfDoubted makes a check that has passed inconclusive if there are reasons to doubt it.

@@ -9,16 +9,6 @@ import (
 	"github.com/consbench/consbench/bench/result/values"
 )
 
-// Expect checks one of a scenario's expectations against a run. The expectation is not met if the
-// run has no value for the metric, or if it has an upper limit and the value is only a lower bound.
-func Expect(r *result.Run, t stat.Threshold) result.Expectation {
-	x := result.Expectation{Protocol: r.Protocol, Seed: r.Seed, Metric: t.Metric.Name, Threshold: t.String()}
-	if f, known := values.Of(r, t.Metric.Name); known {
-		x.Value, x.AtLeast, x.Met = &f.Value, f.AtLeast, f.Meets(t)
-	}
-	return x
-}
-
 // expectationChecks returns a check for each expectation of s and each run of fresh to which it applies.
 func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
 	for _, x := range s.evaluate(fresh) {
@@ -76,9 +66,8 @@ func (s *Source) evaluate(fresh *result.File) (list []result.Expectation) {
 	for _, x := range s.File.Expectations {
 		t, err := stat.ParseLimit(x.Threshold) // Usable reports the error.
 		if run := fresh.RunOf(&x); err == nil && run != nil {
-			list = append(list, Expect(run, t))
+			list = append(list, finding.Judge(&s.Config, run, t))
 		}
 	}
-	finding.WithholdDoubted(fresh, list)
 	return list
 }

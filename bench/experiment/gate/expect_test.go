@@ -4,8 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 )
 
@@ -17,9 +19,10 @@ func TestExpectations(t *testing.T) {
 		t.Fatal(err)
 	}
 	run := func(throughput float64) *result.Run {
-		return &result.Run{Protocol: "raft", Network: "sim", Nodes: 3, Seed: 7, Throughput: throughput, Totals: result.Totals{Commits: 1}}
+		return &result.Run{Protocol: "raft", Network: "sim", Nodes: 3, Seed: 7, Throughput: throughput, Totals: result.Totals{Commits: 1},
+			Commands: result.Commands{Offered: 1, Acknowledged: 1}, Verdict: result.Verdict{Correct: true}}
 	}
-	old := result.File{Scenario: "mine", Runs: []result.Run{*run(2000)}, Expectations: []result.Expectation{gate.Expect(run(2000), limit)}}
+	old := result.File{Scenario: "mine", Runs: []result.Run{*run(2000)}, Expectations: []result.Expectation{finding.Judge(new(config.Config), run(2000), limit)}}
 	s := &gate.Source{Name: "baseline", File: &old}
 	for throughput, outcome := range map[float64]stat.Outcome{2000: stat.Pass, 500: stat.Fail} {
 		fresh := result.File{Runs: []result.Run{*run(throughput)}}

@@ -75,7 +75,8 @@ func (p *filePair) checkLossRise(old, now []values.Figure) *check {
 // or its user called for. It keeps the failure of a loss that exceeds the limit even so.
 func (p *filePair) requireTakeovers(c *check, t stat.Threshold) {
 	if slices.ContainsFunc(p.runs[1], (*result.Run).LacksFailover) {
-		c.withholdIfDoubted([]string{finding.UnseenFailover})
+		row, _ := result.FindingNoFailover.Explain()
+		c.withholdIfDoubted([]string{row.Doubt})
 	}
 	lacking := lists.Count(p.runs[1], func(r *result.Run) bool { return r.FaultWithoutTakeover() != nil })
 	if lacking == 0 {

@@ -11,20 +11,12 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// suiteWarnings follow from the design of the standard workloads, which users cannot change.
-var suiteWarnings = []result.WarningCode{
-	result.WarnNoConflicts, result.WarnLinkOrder, result.WarnImprecise, result.WarnTooShort, result.WarnSaturated,
-	result.WarnFirstRound, result.WarnSocketBuffer, result.FindingOverloaded, result.FindingFellBehind, result.FindingDegraded,
-}
-
-// liveSuiteWarnings follow from the default load and duration of live runs.
-var liveSuiteWarnings = []result.WarningCode{result.WarnNoConflicts, result.WarnImprecise, result.WarnFirstRound}
-
-// failoverWarnings follow from the gate's own live faults, whose runs end soon after the outage. A check of its own
-// judges the commands that fail in them.
-var failoverWarnings = []result.WarningCode{
-	result.WarnUnanswered, result.WarnNodeErrors, result.WarnLittlesLaw, result.FindingSlowRecovery,
-}
+// The warnings that the gate's own workloads have by design.
+var (
+	suiteWarnings     = result.CodesWith(result.InSuite)
+	liveSuiteWarnings = result.CodesWith(result.InLiveSuite)
+	failoverWarnings  = result.CodesWith(result.InLiveFailover)
+)
 
 // expectedWarnings returns the warnings that a run of s has by design. It returns nil unless s is a standard workload.
 func expectedWarnings(s *Source, run *result.Run) []result.WarningCode {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/textfile"
@@ -109,7 +108,6 @@ func (d *Document) parse(data []byte) (err error) {
 	case result.Schema, "":
 		if d.Result, err = result.Parse(data); err == nil {
 			overload.Upgrade(d.Result)
-			finding.WithholdDoubted(d.Result, d.Result.Expectations) // An older file has stored those as met.
 		}
 	case result.ComparisonSchema:
 		d.Comparison, err = decode(data, checkComparison)

@@ -43,16 +43,6 @@ type Evidence struct {
 	Detail  string // a phrase with further evidence, or with the remedy
 }
 
-// aboutEndState are the findings that describe or explain the state in which a run has left described servers.
-var aboutEndState = []result.WarningCode{
-	result.WarnTwoLeaders, result.FindingSecondLeader, result.WarnNoLeader, result.WarnNotRejoined, result.WarnCommandOutput,
-}
-
-// aboutDrill are the findings that a drill asks for.
-var aboutDrill = []result.WarningCode{
-	result.FindingOutage, result.FindingLostWrites, result.FindingUntestedLoss, result.FindingNoFailover, result.FindingNoLostWrites,
-}
-
 // Assess returns the findings of a run of c in the order of their harm to users, followed by the run's warnings.
 // The figures of a run that is not valid show nothing, so it has only its warnings, its end state and its failed
 // commands.
@@ -60,7 +50,7 @@ func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 	add := func(code result.WarningCode, f Finding) {
 		f.Code, f.Severity = code, code.Severity()
 		f.Until = cmp.Or(f.Until, r.Measured)
-		f.AnswersDrill = (r.Running != nil || r.LostWrites != nil) && slices.Contains(aboutDrill, code)
+		f.AnswersDrill = (r.Running != nil || r.LostWrites != nil) && code.Has(result.AnswersDrill)
 		findings = append(findings, f)
 	}
 	isValid := r.Error == "" && r.Verdict.Correct
@@ -68,7 +58,7 @@ func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 		return o.Command != "" && o.Status == result.OperationFailed
 	})
 	for _, k := range kinds {
-		mayExplainEnd := slices.Contains(aboutEndState, k.code) || k.code == result.WarnOperation && hasFailedCommand
+		mayExplainEnd := k.code.Has(result.AboutEndState) || k.code == result.WarnOperation && hasFailedCommand
 		if !isValid && !mayExplainEnd {
 			continue
 		}
@@ -79,7 +69,7 @@ func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 	for _, w := range r.CodedWarnings() {
 		isStated := slices.ContainsFunc(findings, func(f Finding) bool { return f.Detail == w.WithCode() })
 		doubtsThroughput := w.Code == result.WarnImprecise && r.ThroughputError > 0 && w.Text != c.SyncNote()
-		isMoot := r.LongestOutage > 0 && (doubtsThroughput || slices.Contains(result.SteadyStateWarnings, w.Code))
+		isMoot := r.LongestOutage > 0 && (doubtsThroughput || w.Code.Has(result.AboutSteadyState))
 		add(w.Code, Finding{Evidence: Evidence{Detail: w.Text}, Stored: true, Redundant: isStated || isMoot})
 	}
 	return findings
@@ -104,7 +94,7 @@ func Warnings(c *config.Config, r *result.Run) []result.Warning {
 func (f Finding) Serious() bool { return f.Severity != result.SeverityMinor }
 
 // IsAboutEndState reports whether f describes or explains the state in which a run has left described servers.
-func (f Finding) IsAboutEndState() bool { return slices.Contains(aboutEndState, f.Code) }
+func (f Finding) IsAboutEndState() bool { return f.Code.Has(result.AboutEndState) }
 
 // Rank is the position of f in the order of [Assess]. It orders the findings of different runs.
 func (f Finding) Rank() int {

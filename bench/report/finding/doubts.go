@@ -3,147 +3,143 @@ package finding
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// MetLimit is an absolute limit that the figure of a run meets.
-type MetLimit struct {
-	stat.Threshold
-	Config *config.Config
-	Run    *result.Run
+// Judge decides whether a run of c meets an absolute limit. Every command and bench.Judge use it.
+//
+// The limit is missed if the run is not correct, or if its figure is unknown or not within the limit. Otherwise each
+// finding and warning of the run makes it inconclusive, unless its row says that it cannot make this figure look better
+// than it is; see [result.Explanation.CannotFlatter]. The caller has ruled out those with one of the settled roles.
+func Judge(c *config.Config, r *result.Run, t stat.Threshold, settled ...result.Roles) result.Expectation {
+	x := result.Expectation{Protocol: r.Protocol, Seed: r.Seed, Metric: t.Metric.Name, Threshold: t.String()}
+	f, known := values.Of(r, t.Metric.Name)
+	if !known {
+		return x
+	}
+	x.Value, x.AtLeast = &f.Value, f.AtLeast
+	if f.Meets(t) && r.Verdict.Correct {
+		x.Doubts = metLimit{t, c, r, f.Value}.doubts(settled)
+		x.Met = len(x.Doubts) == 0
+	}
+	return x
 }
 
-// WithholdDoubted makes each of the expectations inconclusive that is met by a figure which its run in file cannot
-// support.
-func WithholdDoubted(file *result.File, expectations []result.Expectation) {
-	c, _ := config.Read(file.Config) // A damaged one only hides some findings.
-	for _, x := range lists.Pointers(expectations) {
-		t, err := stat.ParseLimit(x.Threshold)
-		if r := file.RunOf(x); x.Met && err == nil && r != nil {
-			x.Doubts = MetLimit{t, &c, r}.Doubts()
-			x.Met = len(x.Doubts) == 0
+// metLimit is an absolute limit that the figure of a run meets.
+type metLimit struct {
+	stat.Threshold
+	Config   *config.Config
+	Run      *result.Run
+	observed float64
+}
+
+// doubts returns the reasons why the run does not show that the limit holds. Each is a clause that can follow "but".
+func (l metLimit) doubts(settled []result.Roles) (reasons []string) {
+	isSettled := func(row result.Explanation) bool {
+		return slices.ContainsFunc(settled, func(roles result.Roles) bool { return row.Roles&roles != 0 })
+	}
+	for _, f := range Assess(l.Config, l.Run) {
+		row, _ := f.Code.Explain() // A code from a newer release has an empty row.
+		if !isSettled(row) && l.mayBeFlatteredBy(row) && !l.holdsDespite(f) {
+			reasons = append(reasons, cmp.Or(row.Doubt, "the figure is uncertain; see consbench help "+string(f.Code)))
 		}
 	}
-}
-
-// Doubts returns the reasons why the run does not show that the limit holds. Each is a clause that can follow "but".
-func (l MetLimit) Doubts() (reasons []string) {
-	for _, f := range Assess(l.Config, l.Run) {
-		if reason := f.Doubts(l); reason != "" {
+	if len(reasons) > 0 {
+		return lists.Unique(reasons)
+	}
+	for _, spot := range blindSpots {
+		row := result.Explanation{CannotFlatter: measure.Subjects &^ spot.flatters, Roles: spot.roles}
+		if isSettled(row) || !l.mayBeFlatteredBy(row) {
+			continue
+		}
+		if reason := spot.reason(l); reason != "" {
 			reasons = append(reasons, reason)
 		}
 	}
-	if reason := cmp.Or(l.hiddenOutage(), l.hiddenStaleness()); reason != "" {
-		reasons = append(reasons, reason)
-	}
-	if reason := l.unsettledQueue(); reason != "" && len(reasons) == 0 && l.suffersFromBacklog() {
-		reasons = append(reasons, reason)
-	}
-	return lists.Unique(reasons)
+	return reasons
 }
 
-// suffersFromBacklog reports whether a longer queue of commands brings the figure closer to the limit.
-func (l MetLimit) suffersFromBacklog() bool {
-	name, _ := measure.SplitRegion(l.Metric.Name)
-	if l.AtLeast {
-		return name == "availability" || strings.HasSuffix(name, "goodput")
-	}
-	return measure.Lookup(name).Kind == measure.ClientLatency
-}
-
-// Doubts returns the reason why f leaves a limit undecided, or "" if f gives none. An error that is too small to reach
-// the limit is no such reason, and neither is one that leads away from it.
-func (f Finding) Doubts(l MetLimit) string {
-	name, scope := measure.SplitRegion(l.Metric.Name)
-	m := measure.Lookup(name)
-	isMaximum := !l.AtLeast
-	isRate := m.Kind == measure.CommandRate
-	isElapsedTime := m.Unit == measure.Nanoseconds && !m.IsCost()
-	dependsOnDisk := isRate || isElapsedTime || m.Kind == measure.FailureCount
-	dependsOnFaults := m.Better != measure.Neither && !m.IsCost() && scope != measure.Before
-	dependsOnOutages := m.Kind == measure.LongestGap || m.Name == "downtime" || m.Name == "availability"
-	suffersFromBacklog := l.suffersFromBacklog()
-	isMeanResponse := m.Kind == measure.ClientLatency && m.Statistic == measure.Mean
+// mayBeFlatteredBy reports whether the limit may be met only because of what a row describes.
+func (l metLimit) mayBeFlatteredBy(row result.Explanation) bool {
+	_, scope := measure.SplitRegion(l.Metric.Name)
 	switch {
-	case f.Code == result.FindingNoCommands:
-		return nothingSent
-	case f.Code == result.FindingUntestedFault && dependsOnFaults && (dependsOnOutages || m.Kind == measure.ClientLatency):
-		return nothingSent + " during a fault"
-	case f.Code == result.FindingSkippedFault && dependsOnFaults:
-		return "a scheduled fault was skipped"
-	case f.Code == result.WarnFirstHost && (dependsOnOutages || m.Name == "connect.unavailable"):
-		return "a driver with this connection string would end at a standby"
-	case f.Code == result.FindingNoFailover && slices.Contains(lossMetrics, m.Name):
-		return UnseenFailover
-	case f.Code == result.FindingOverCapacity && (suffersFromBacklog || isRate && !l.holdsAtCapacity(f.Value)):
-		return "the requested rate exceeds the capacity"
-	case f.Code == result.FindingOverloaded && suffersFromBacklog:
-		return "the backlog grows with the length of the run"
-	case f.Code == result.FindingLaggingReplica && strings.HasPrefix(m.Name, "lag.") && isMaximum:
-		return "the lag grows with the length of the run"
-	case f.Code == result.WarnDiskMeasurement && dependsOnDisk:
-		return unreliableDisk
-	case f.Code == result.WarnTooShort && dependsOnDisk && !l.holdsDespiteStalls():
-		return missesStalls
-	case f.Code == result.WarnImprecise && f.Detail == l.Config.SyncNote():
-		return l.doubtOfFasterDisk(dependsOnDisk)
-	case (f.Code == result.WarnImprecise || f.Code == result.WarnLittlesLaw) && isRate && !l.holdsDespiteImprecision():
-		return "the error of the throughput may reach the limit"
-	case f.Code == result.WarnFirstRound && isMeanResponse && isMaximum && !l.holdsInSteadyState():
-		return "the mean response time is too low in so short a run"
+	case scope == measure.Before && row.Roles&result.FollowsFaults != 0:
+		return false
+	case row.CannotFlatter == 0:
+		return true
+	case l.demandsBadFigure():
+		return row.Roles&result.Noise != 0
 	}
-	return ""
+	subjects := l.Metric.Traits & measure.Subjects
+	excludesOutages := scope == measure.Before || scope == measure.After
+	if !isClosedLoop(*l.Config) || excludesOutages {
+		subjects &^= measure.Sampled
+	}
+	return subjects&^row.CannotFlatter != 0
+}
+
+// demandsBadFigure reports whether a better figure would miss the limit, as with unavailable>=9s.
+func (l metLimit) demandsBadFigure() bool {
+	return l.Metric.Better != measure.Neither && l.AtLeast == (l.Metric.Better == measure.Lower)
 }
 
 // holdsAt reports whether the limit would hold if the figure had another value.
-func (l MetLimit) holdsAt(value float64) bool { return values.Figure{Value: value}.Meets(l.Threshold) }
-
-// observed returns the figure that meets the limit.
-func (l MetLimit) observed() float64 {
-	value, _ := values.OfRun(l.Run, l.Metric.Name)
-	return value
-}
-
-// holdsAtCapacity reports whether the limit is on the throughput, and holds when that has settled at the capacity.
-func (l MetLimit) holdsAtCapacity(capacity values.Figure) bool {
-	return l.Metric.Name == "throughput" && l.holdsAt(capacity.Value)
-}
-
-// holdsDespiteImprecision reports whether a limit on a rate holds at both ends of a known error.
-func (l MetLimit) holdsDespiteImprecision() bool {
-	share := l.Run.ThroughputError
-	return share > 0 && l.holdsAt(l.observed()*(1-share)) && l.holdsAt(l.observed()*(1+share))
-}
-
-// holdsInSteadyState reports whether a limit on a mean response time holds after a known correction.
-func (l MetLimit) holdsInSteadyState() bool {
-	share := l.Run.MeanShortfall
-	return share > 0 && l.holdsAt(l.observed()/(1-share))
-}
+func (l metLimit) holdsAt(value float64) bool { return values.Figure{Value: value}.Meets(l.Threshold) }
 
 // stallsPerWait is the number of the longest stalls of a disk that one wait is assumed to include at most. A command
 // waits for up to two syncs on each of two replicas, and a long stall can also cause an election.
 const stallsPerWait = 10
 
-// holdsDespiteStalls reports whether the limit is a maximum for one wait, and too high for a stall of the disk to reach it.
-func (l MetLimit) holdsDespiteStalls() bool {
-	isOneWait := l.Metric.IsLatency() || l.Metric.Kind == measure.LongestGap
-	return isOneWait && !l.AtLeast && l.holdsAt(l.observed()+stallsPerWait*float64(l.Config.Syncs().Longest()))
+// holdsDespite reports whether the error that f stands for is known, and too small to reach the limit.
+func (l metLimit) holdsDespite(f Finding) bool {
+	switch f.Code {
+	case result.WarnImprecise, result.WarnLittlesLaw:
+		if f.Detail == l.Config.SyncNote() { // The disk may be faster than simulated.
+			return !l.demandsBadFigure()
+		}
+		share := l.Run.ThroughputError
+		return !l.Metric.Has(measure.OfRate) || share > 0 && l.holdsAt(l.observed*(1-share)) && l.holdsAt(l.observed*(1+share))
+	case result.WarnFirstRound:
+		share := l.Run.MeanShortfall
+		return share > 0 && l.holdsAt(l.observed/(1-share))
+	case result.FindingOverCapacity:
+		return l.Metric.Name == "throughput" && l.holdsAt(f.Value.Value)
+	case result.WarnTooShort:
+		isOneWait := l.Metric.IsLatency() || l.Metric.Kind == measure.LongestGap
+		return isOneWait && !l.AtLeast && l.holdsAt(l.observed+stallsPerWait*float64(l.Config.Syncs().Longest()))
+	case result.WarnNewConnections:
+		wait, known := values.Of(l.Run, "connect.unavailable")
+		return known && wait.Meets(l.Threshold)
+	case result.FindingUntestedLoss: // In this case and the next ones, the user has asked for it.
+		hitsAllNodes := func(f result.Fault) bool { return wasInjected(f) && len(f.Nodes) >= l.Run.Nodes }
+		return l.Run.LostWrites.Takeovers == 0 && slices.ContainsFunc(l.Run.Faults, hitsAllNodes)
+	case result.WarnNotDurable:
+		return !l.Config.Durable()
+	case result.WarnUnreplicated:
+		return l.Run.LostWrites != nil
+	}
+	return false
 }
 
-// doubtOfFasterDisk is [Finding.Doubts] for a disk that may be faster than simulated. That matters only to a limit which
-// demands a bad figure.
-func (l MetLimit) doubtOfFasterDisk(dependsOnDisk bool) string {
-	demandsBadFigure := l.AtLeast == (l.Metric.Better == measure.Lower)
-	if dependsOnDisk && demandsBadFigure {
-		return "the disk may be much faster than simulated"
+// DoubtedLimits names the met limits that a warning or a finding can make inconclusive, as in "limits on lag". It
+// returns "" if there are none.
+func DoubtedLimits(row result.Explanation) string {
+	flattered := (measure.Subjects &^ row.CannotFlatter).SubjectNames()
+	spared := row.CannotFlatter.SubjectNames()
+	switch {
+	case len(flattered) == 0:
+		return ""
+	case len(spared) == 0:
+		return "all limits"
+	case len(spared) < len(flattered):
+		return "all limits except those on " + doc.And(spared)
 	}
-	return ""
+	return "limits on " + doc.And(flattered)
 }

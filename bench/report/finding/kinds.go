@@ -28,27 +28,15 @@ const (
 )
 
 // kinds lists the findings in the order of their harm to users. A cause follows its effect.
-var kinds = []kind{
-	{result.WarnTwoLeaders, promoted(result.WarnTwoLeaders), detail},
+var kinds = withPromoted([]kind{
 	{result.FindingLostWrites, lostWrites, detail},
 	{result.FindingUntestedLoss, untestedLoss, detail},
 	{result.FindingNoFailover, noFailover, detail},
 	{result.FindingSecondLeader, secondLeader, detail},
 	{result.FindingNoCommands, noCommands, func(f Finding) string { return nothingSent + ", because " + f.Detail }},
-	{result.WarnSameVersion, promoted(result.WarnSameVersion), detail},
-	{result.WarnUnreplicated, promoted(result.WarnUnreplicated), detail},
-	{result.WarnGuessedLeader, promoted(result.WarnGuessedLeader), detail},
-	{result.WarnConnections, promoted(result.WarnConnections), detail},
-	{result.WarnHeldReads, promoted(result.WarnHeldReads), detail},
-	{result.WarnHiddenBursts, promoted(result.WarnHiddenBursts), detail},
 	{result.FindingSmallPart, smallPart, detail},
 	{result.FindingErrors, errorAnswers, detail},
 	{result.FindingUnrecovered, unrecovered, func(f Finding) string { return cmp.Or(f.Event, notRecovered+f.Detail) }},
-	{result.WarnFirstHost, promoted(result.WarnFirstHost), detail},
-	{result.WarnNewConnections, promoted(result.WarnNewConnections), detail},
-	{result.WarnNoLeader, promoted(result.WarnNoLeader), detail},
-	{result.WarnNotRejoined, promoted(result.WarnNotRejoined), detail},
-	{result.WarnCommandOutput, promoted(result.WarnCommandOutput), detail},
 	{result.FindingLivelock, livelock, func(f Finding) string {
 		return "the elections were in a livelock for " + timeText(f.Value)
 	}},
@@ -103,6 +91,20 @@ var kinds = []kind{
 	{result.FindingInstantRestart, instantRestart, func(f Finding) string {
 		return "the simulated shutdown and start took no time, unlike those of a real server; to keep a node down, use " + f.Detail
 	}},
+})
+
+// withPromoted returns the kinds of findings, each preceded by the warnings whose rows ask for that place.
+func withPromoted(findings []kind) (all []kind) {
+	rows := result.Explanations()
+	for _, k := range findings {
+		for _, row := range rows {
+			if row.OpensBefore == k.code {
+				all = append(all, kind{row.Code, promoted(row.Code), detail})
+			}
+		}
+		all = append(all, k)
+	}
+	return all
 }
 
 // PromotedWarnings returns the codes of the warnings that a report also states in its opening sentences.

@@ -19,7 +19,7 @@ const (
 )
 
 // unsettledQueue returns the reason why the run is too short for a load close to the capacity, or "".
-func (l MetLimit) unsettledQueue() string {
+func (l metLimit) unsettledQueue() string {
 	c, r := l.Config, l.Run
 	hasRandomLoad := overload.Stationary(c) && c.Arrival == workload.ArrivalPoisson
 	if !hasRandomLoad || r.State != result.StateSteady || r.Throughput == 0 || !l.queuesEachCommand() {
@@ -41,7 +41,7 @@ func (l MetLimit) unsettledQueue() string {
 
 // queuesEachCommand reports whether larger batches would not relieve the busiest resource of the run. Otherwise its
 // utilization does not show how much room is left.
-func (l MetLimit) queuesEachCommand() bool {
+func (l metLimit) queuesEachCommand() bool {
 	const largeCommand = 1000 // bytes, beside which the headers of messages hardly count
 	c, limit := l.Config, l.Run.Limit
 	if limit == nil {

@@ -18,9 +18,6 @@ var lossMetrics = []string{"lost.writes", "lost.window"}
 // NoTakeover is the reason why the lost writes of a run with a [result.Run.FaultWithoutTakeover] meet no limit.
 const NoTakeover = "a fault hit the leader and no other node took over"
 
-// UnseenFailover is the reason why a limit on the lost writes of a run that [result.Run.LacksFailover] is inconclusive.
-const UnseenFailover = "no failover was seen"
-
 // LostWrites returns the number of acknowledged writes that are known to be lost.
 func LostWrites(r *result.Run) uint64 {
 	if !r.LostWrites.Counted() {
@@ -121,7 +118,7 @@ func noFailover(_ *config.Config, r *result.Run) []Finding {
 	if !r.LacksFailover() || !r.LostWrites.Complete() {
 		return nil
 	}
-	text := UnseenFailover + ", so the run does not show what one loses; if you expected none, add --fault none"
+	text := "no failover was seen, so the run does not show what one loses; if you expected none, add --fault none"
 	if r.LostWrites.Worst().Lost == 0 {
 		text = noneLost(r.LostWrites) + ", but " + text
 	}

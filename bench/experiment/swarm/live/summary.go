@@ -22,13 +22,6 @@ func (s *session) count(a *attempt) {
 	s.countWork(a)
 }
 
-// searchWarnings are the warnings of a run that matter to a search, besides those about its environment. The others
-// concern the figures.
-var searchWarnings = []result.WarningCode{
-	result.WarnTermFell, result.WarnReadsRefused, result.WarnSameVersion, result.WarnTwoLeaders, result.WarnNotRejoined,
-	result.WarnNoLeader,
-}
-
 // countWork adds what an attempt exercised, and its warnings, to the summary.
 func (s *session) countWork(a *attempt) {
 	t := &s.summary
@@ -62,7 +55,7 @@ func (s *session) countWork(a *attempt) {
 	for _, w := range a.run.CodedWarnings() {
 		if w.Code == result.WarnEnvironment { // It has several causes, whose texts are the same in every case.
 			s.warn(w.Text, a.c.Seed, w.Text)
-		} else if slices.Contains(searchWarnings, w.Code) {
+		} else if w.Code.Has(result.AffectsCheck) {
 			s.warn(string(w.Code), a.c.Seed, w.Text)
 		}
 	}

@@ -17,7 +17,6 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/compare"
-	"github.com/consbench/consbench/bench/experiment/gate"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -374,7 +373,8 @@ func (c *checker) meetsUpperLimit(metric string) bool {
 	if err != nil {
 		panic(err)
 	}
-	return gate.Expect(c.run, limit).Met
+	f, known := values.Of(c.run, limit.Metric.Name)
+	return known && f.Meets(limit)
 }
 
 // arguments turns names and values into command-line arguments.

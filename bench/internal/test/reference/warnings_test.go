@@ -14,6 +14,7 @@ func TestFindingsAndWarnings(t *testing.T) {
 	promoted := columns.Wrap(codeList(finding.PromotedWarnings())+".", 120)
 	parts := map[string]string{
 		"warnings that are stated first": strings.Join(promoted, "\n") + "\n\n",
+		"inconclusive limits":            doubtTable(),
 		"severities":                     severityTable(),
 	}
 	for _, group := range lists.GroupBy(result.Explanations(), tableOfCode) {
@@ -55,6 +56,18 @@ func severityTable() string {
 		row(result.SeverityMinor, warningsWith(result.SeverityMinor)),
 		row(result.SeverityQualifies, "All others"),
 	})
+}
+
+// doubtTable lists the codes by the limits that they can make inconclusive.
+func doubtTable() string {
+	var rows [][]string
+	for _, group := range lists.GroupBy(result.Explanations(), finding.DoubtedLimits) {
+		if group.Key != "" {
+			codes := lists.Map(group.Values, func(e result.Explanation) result.WarningCode { return e.Code })
+			rows = append(rows, []string{codeList(codes), group.Key})
+		}
+	}
+	return table([]string{"Finding or warning", "Can make inconclusive"}, rows)
 }
 
 func codeList(codes []result.WarningCode) string {

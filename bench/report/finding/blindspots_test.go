@@ -6,6 +6,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/values"
 )
 
 func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
@@ -41,7 +42,8 @@ func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if reason := (MetLimit{limit, &cfg, &test.run}).hiddenOutage(); (reason != "") != test.doubted {
+		observed, _ := values.OfRun(&test.run, limit.Metric.Name)
+		if reason := (metLimit{limit, &cfg, &test.run, observed}).hiddenOutage(); (reason != "") != test.doubted {
 			t.Errorf("%s: the doubt is %q", name, reason)
 		}
 	}

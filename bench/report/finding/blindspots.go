@@ -1,0 +1,93 @@
+package finding
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
+	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/workload"
+)
+
+// blindSpots are the ways in which a run can be too short or too lightly loaded for a limit, although nothing is wrong
+// with its figures. They matter only to limits, so no report lists them as findings.
+var blindSpots = []struct {
+	flatters measure.Traits
+	roles    result.Roles
+	reason   func(metLimit) string // returns "" if the run has no such spot, or if the limit has room for it
+}{
+	{measure.OfOutages, 0, metLimit.hiddenOutage},
+	{measure.OfStaleness, 0, metLimit.hiddenStaleness},
+	{measure.OfElections | measure.OfOutages, 0, metLimit.rareElections},
+	{measure.OfLatency | measure.OfFailures, result.AboutCapacity, metLimit.unsettledQueue},
+}
+
+// Random loss and stalls cause an election now and then. A run that is shorter than timeoutsForElections minimum
+// election timeouts is assumed to have missed up to unseenElections, which is the 95% bound for a count of 0.
+const (
+	timeoutsForElections = 1000
+	unseenElections      = 3
+)
+
+// rareElections returns the reason why a limit may be met only because no election happened to occur, or "".
+func (l metLimit) rareElections() string {
+	c := l.Config
+	needed := timeoutsForElections * c.ElectionMin
+	stallsLeader := c.Syncs().Stalls() && c.Syncs().Longest() >= c.ElectionMin/2
+	hasRandomCause := c.HasRandomLoss() || stallsLeader
+	if !hasRandomCause || c.Nodes == 1 || time.Duration(l.Run.Measured) >= needed {
+		return ""
+	}
+	perElection := 1.0
+	switch {
+	case l.Metric.Unit == measure.Nanoseconds:
+		perElection = float64(c.ElectionMax)
+	case l.Metric.Name == "needless_elections":
+		perElection = float64(time.Hour) / float64(l.Run.Measured)
+	}
+	if l.holdsAt(l.observed + unseenElections*perElection) {
+		return ""
+	}
+	return fmt.Sprintf("random loss or stalls cause rare elections, which the run is too short to show; use -d %.0fs",
+		needed.Seconds())
+}
+
+// hiddenOutage returns the reason why a limit on outages may be met only because of the load, or "".
+func (l metLimit) hiddenOutage() string {
+	ofWrites, hasWrites := values.Of(l.Run, "write.unavailable")
+	switch {
+	case l.Run.Running != nil && l.Metric.Name == "unavailable" && hasWrites && !ofWrites.Meets(l.Threshold):
+		return "only the reads were served, and write.unavailable exceeds the limit"
+	case l.Run.Running != nil && !l.holdsAt(l.observed+float64(l.Run.Running.SilentHostWait)):
+		return "a host was silent, and a driver also waits for its connect_timeout there; lower that in the connection string"
+	case l.Metric.Name == "downtime" && l.Run.Latency.Commit.Count > 0 && !l.holdsAt(float64(longestCutOff(l.Run))):
+		return "some clients were cut off for longer, and sent too few commands to show it; raise the load of their region"
+	case l.Run.Commands.Errors > 0 && l.pauseEndedOutage():
+		return "commands still failed when the load paused, so the end of that outage was not observed"
+	}
+	return ""
+}
+
+// hiddenStaleness returns the reason why a limit on staleness may be met only because of the load or the duration, or "".
+func (l metLimit) hiddenStaleness() string {
+	r := l.Run
+	oldest, _ := values.Of(r, "staleness.max")
+	lagsAtEnd := r.Lag != nil && r.Lag.End != nil && *r.Lag.End > r.Lag.Allowance
+	if lagsAtEnd && oldest.Value > float64(*r.Lag.End)/2 { // The reads came from the replica that lags.
+		return "a replica that serves reads had not caught up when the run ended; end the fault earlier, or lower the load"
+	}
+	return ""
+}
+
+// pauseEndedOutage reports whether an outage began before a pause of the load, and ended during it.
+func (l metLimit) pauseEndedOutage() bool {
+	outages := outage.Of(l.Run)
+	return slices.ContainsFunc(workload.Pauses(l.Config.Arrivals()), func(p workload.Interval) bool {
+		return slices.ContainsFunc(outages, func(g result.Gap) bool {
+			return g.From < int64(p.From) && int64(p.From) <= g.Until && g.Until < int64(p.To)
+		})
+	})
+}
