@@ -29,7 +29,8 @@ func mayBeLuck(cfg *config.Config, file *result.File, x *result.Expectation) boo
 		return false
 	}
 	m := limit.Metric
-	limitsOutage := m.Has(measure.OfOutages) || m.IsLatency() && m.Statistic == measure.Maximum
+	isWaitOfClients := m.Kind == measure.LongestGap || m.IsTotal() || m.Concern == measure.FailoverTime
+	limitsOutage := m.Has(measure.OfOutages) && isWaitOfClients || m.IsLatency() && m.Statistic == measure.Maximum
 	faults := len(file.RunOf(x).Faults)
 	hasFewFaults := faults > 0 && faults < confirmingRuns && cfg.MayStopService()
 	withFurtherRound := values.Figure{Value: *x.Value + float64(cfg.ElectionMax)}

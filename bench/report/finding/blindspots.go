@@ -38,17 +38,19 @@ func (l metLimit) rareElections() string {
 	needed := timeoutsForElections * c.ElectionMin
 	stallsLeader := c.Syncs().Stalls() && c.Syncs().Longest() >= c.ElectionMin/2
 	hasRandomCause := c.HasRandomLoss() || stallsLeader
-	if !hasRandomCause || c.Nodes == 1 || time.Duration(l.Run.Measured) >= needed {
+	if !hasRandomCause || c.Nodes == 1 || !l.Run.Routing().HasLeader() || time.Duration(l.Run.Measured) >= needed {
 		return ""
 	}
-	perElection := 1.0
-	switch {
+	worst := l.observed + unseenElections
+	switch outages := unseenElections * float64(c.ElectionMax); {
+	case l.Metric.Name == "needless_elections": // It counts them per hour.
+		worst = l.observed + unseenElections*float64(time.Hour)/float64(l.Run.Measured)
+	case l.Metric.IsTotal():
+		worst = l.observed + outages
 	case l.Metric.Unit == measure.Nanoseconds:
-		perElection = float64(c.ElectionMax)
-	case l.Metric.Name == "needless_elections":
-		perElection = float64(time.Hour) / float64(l.Run.Measured)
+		worst = max(l.observed, outages)
 	}
-	if l.holdsAt(l.observed + unseenElections*perElection) {
+	if l.holdsAt(worst) {
 		return ""
 	}
 	return fmt.Sprintf("random loss or stalls cause rare elections, which the run is too short to show; use -d %.0fs",

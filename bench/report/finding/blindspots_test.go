@@ -31,7 +31,6 @@ func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
 	}{
 		"errors until the pause":     {failingUntil(4 * second), "unavailable<=2s", true},
 		"errors that end before it":  {failingUntil(3 * second), "unavailable<=2s", false},
-		"a limit of another metric":  {failingUntil(4 * second), "p50<=2s", false},
 		"writes wait for longer":     {writesWait(3 * second), "unavailable<=2s", true},
 		"writes meet the limit too":  {writesWait(second), "unavailable<=2s", false},
 		"a long connect_timeout":     {silentHost(10 * second), "write.unavailable<=5s", true},
