@@ -30,7 +30,7 @@ func (r *runner) saveEvidence(run *result.Run, last stopped) {
 	if run.Outcome() == result.OutcomeIncorrect {
 		dir, err := r.keepData()
 		if err != nil {
-			run.Warn(result.WarnOther, err.Error())
+			run.Warn(result.WarnRemark, err.Error())
 		}
 		if dir != "" {
 			run.DataDir, findings = dir, append(findings, dataLocation(dir))
@@ -39,7 +39,7 @@ func (r *runner) saveEvidence(run *result.Run, last stopped) {
 	var err error
 	run.Verdict.Evidence, run.Verdict.Stderr, err = r.saveFolder(last.outcome, findings)
 	if err != nil {
-		run.Warn(result.WarnOther, err.Error())
+		run.Warn(result.WarnRemark, err.Error())
 	}
 }
 

@@ -37,13 +37,13 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 	run := r.recorded(p, end, last).Result(v)
 	run.Heap = r.heap.Result()
 	r.catchUps.Store(run.Totals.Recoveries, p.from)
-	run.Warn(result.WarnOther, warnings...)
+	run.Warn(result.WarnRemark, warnings...)
 	if f := r.clients.Frozen(); f != nil {
 		run.Warn(result.WarnSuspended, "a process froze, and the figures may include the time in which it was silent: "+f.Error())
 	}
 	r.saveEvidence(run, last)
 	if err := r.evidence.SaveTrace(&run.Verdict, p.from, p.to, last.faults); err != nil {
-		run.Warn(result.WarnOther, err.Error())
+		run.Warn(result.WarnRemark, err.Error())
 	}
 	if err := r.evidence.Close(); err != nil {
 		return nil, err

@@ -142,7 +142,7 @@ func (r *runner) close(run *result.Run) {
 		_ = r.journal.Close()
 	}
 	if err := r.logs.Close(); err != nil && run != nil {
-		run.Warn(result.WarnOther, "could not remove the log files: "+err.Error())
+		run.Warn(result.WarnRemark, "could not remove the log files: "+err.Error())
 	}
 }
 

@@ -65,7 +65,7 @@ type comparing struct {
 }
 
 func (p program) compareCommand() command {
-	k, out := &comparing{}, &output{saves: "the comparison and all samples", hasCharts: true}
+	k, out := &comparing{failOnError: true}, &output{saves: "the comparison and all samples", hasCharts: true}
 	return command{
 		use: "compare A B [C ...] [flags]", short: "compare protocols, settings, scenarios or saved results",
 		about: compareAbout, examples: compareExamples, ending: compareEnding,
@@ -222,10 +222,10 @@ If the only argument is a scenario or a file, each of its protocols is a side.
 `
 
 const compareEnding = `
-Exit status: 0 success, 1 a run was UNDECIDED or all runs of a side failed,
-2 usage error, 3 a run was INCORRECT, 130 interrupted (the completed pairs are
-still compared). A run is UNDECIDED if a correctness check could not be
-completed. With --fail-on-error, a single failed run makes the status 1.
+Exit status: 0 success, 1 a run failed or was UNDECIDED, 2 usage error, 3 a run
+was INCORRECT, 130 interrupted (the completed pairs are still compared). A run
+is UNDECIDED if a correctness check could not be completed. With
+--fail-on-error=false, the status is 0 if each side has a run that succeeded.
 With an external cluster: 1 a run was ABORTED to protect the cluster, 5 a run
 left the cluster UNHEALTHY.
 `

@@ -157,6 +157,20 @@ func unmatched(sc *scenario.Scenario, protocols []smr.Protocol) (errs []error) {
 	return errs
 }
 
+// checkSomeLimitApplies returns an error if the scenario has expectations, but the command would check nothing.
+func (in *invocation) checkSomeLimitApplies(protocols []string, thresholds []stat.Threshold) error {
+	expected := in.expected(thresholds)
+	applies := func(e scenario.Expected) bool {
+		return slices.ContainsFunc(protocols, func(protocol string) bool { return appliesTo(e, protocol) })
+	}
+	if len(expected) == 0 || slices.ContainsFunc(expected, applies) {
+		return nil
+	}
+	named := lists.Unique(lists.FlatMap(expected, func(e scenario.Expected) []string { return e.Protocols }))
+	return fmt.Errorf("%s has expectations only for %s, so none applies to %s; change --protocol, or add --threshold or --no-expect",
+		in.scenario.Name, doc.And(named), doc.And(protocols))
+}
+
 // checkExpectedRegions returns an error for each expectation that names a region for which the run
 // will have no value.
 func (in *invocation) checkExpectedRegions() error {

@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/sweepreport"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -91,10 +92,11 @@ deterministic and run in parallel, and a search starts its likely next runs on
 idle CPUs. Live runs execute one at a time.
 
 Exit status: 0 success, 1 failure, 2 usage error, 3 a run was INCORRECT,
-130 interrupted (completed runs are kept). A sweep fails if all runs of a curve
-fail, or if no value meets the objective. Without an objective, it also fails if
-a run is UNDECIDED, which means that a correctness check could not be completed.
-With --fail-on-error, it fails if any run fails or is UNDECIDED.
+4 the runs cannot show that the objective holds, 130 interrupted (completed runs
+are kept). A sweep fails if all runs of a curve fail, or if no value meets the
+objective. Without an objective, it also fails if a run is UNDECIDED, which
+means that a correctness check could not be completed. With --fail-on-error, it
+fails if any run fails or is UNDECIDED.
 With an external cluster: 1 a run was ABORTED to protect the cluster, 5 a run
 left the cluster UNHEALTHY.
 `
@@ -273,7 +275,7 @@ func (k *sweeping) rerun(o *sweep.Options) []string {
 func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 	runs := 0
 	count, first := map[string]int{}, map[string]string{} // by status
-	var none []error
+	var none, inconclusive []error
 	p := problems{}
 	base, _ := config.Read(s.Config) // Without one, each protocol keeps its own name.
 	for _, c := range s.Curves {
@@ -286,6 +288,10 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 					first[sample.Status] = fmt.Sprintf("%s, %s %s, seed %d: %s", name, s.Over[0].Setting, point.Value, sample.Seed, sample.Detail)
 				}
 			}
+		}
+		if doubts := c.Doubts(); len(doubts) > 0 {
+			inconclusive = append(inconclusive, fmt.Errorf("%s: the objective is inconclusive at %s %s, because %s",
+				name, s.Over[0].Setting, c.Found.Value, doc.And(doubts)))
 		}
 		if c.Found != nil && c.Found.Value == "" && c.Found.Missed() != "" && c.Found.Unfinished == "" {
 			none = append(none, fmt.Errorf("%s: no tested value of %s meets the objective", name, s.Over[0].Setting))
@@ -306,7 +312,11 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 	default:
 		p[result.OutcomeFailed] = none
 	}
-	return p.exit(signalled)
+	status, messages := p.exit(signalled)
+	if status == exitGood && len(inconclusive) > 0 {
+		return exitInconclusive, inconclusive
+	}
+	return status, messages
 }
 
 // whyAllFailed returns the error of the first run of a curve if all its runs have failed, and otherwise "".

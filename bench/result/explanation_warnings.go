@@ -89,10 +89,18 @@ var warningRows = []Explanation{
 		Advice:  "Read the lag and AT RISK as lower bounds.",
 	},
 	{
-		Code: WarnOther, Category: CategoryFigures, Severity: SeverityQualifies,
+		Code: WarnRemark, Category: CategoryFigures, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AffectsTrials,
-		Meaning: "The problem has no code of its own. For example, a file could not be removed.",
-		Advice:  "Read the text of the warning.",
+		Meaning: "Something happened that cannot make a figure look better than it is. For example, the clients gave " +
+			"up some requests, or a file could not be removed.",
+		Advice: "Read the text of the warning.",
+	},
+	{
+		Code: WarnOther, Category: CategoryFigures, Severity: SeverityQualifies,
+		Doubt: "a warning may affect the figure; read it in the report", Roles: AffectsTrials,
+		Meaning: "The problem has no code of its own, and may affect any figure. For example, the nodes bypassed the " +
+			"delays that consbench adds.",
+		Advice: "Read the text of the warning.",
 	},
 	{
 		Code: WarnNotDurable, Category: CategorySettings, Severity: SeverityQualifies,
@@ -258,6 +266,13 @@ var warningRows = []Explanation{
 		Advice: "Leave more time between faults, or use an idle machine.",
 	},
 	{
+		Code: WarnUnverifiedFault, Category: CategoryFaults, Severity: SeverityQualifies,
+		CannotFlatter: unrelatedToFaults | measure.OfEndState, Doubt: "a fault may have had no effect in the measured period",
+		Roles:   FollowsFaults | AffectsTrials,
+		Meaning: "consbench could not verify that a fault on an external cluster had an effect in the measured period.",
+		Advice:  "Follow the advice in the warning.",
+	},
+	{
 		Code: WarnStalledDisks, Category: CategoryFaults, Severity: SeverityQualifies,
 		CannotFlatter: anything,
 		Meaning:       "So many disks were stalled that no quorum could write. No protocol can commit in that state.",
@@ -305,6 +320,12 @@ var warningRows = []Explanation{
 		CannotFlatter: anything, Roles: AboutFigures | InLiveFailover,
 		Meaning: "The nodes of `--exec` or `--server` answered requests with errors.",
 		Advice:  "A few errors are normal in a failover. Otherwise, find their cause.",
+	},
+	{
+		Code: WarnEmptyReads, Category: CategoryOwnSystem, Severity: SeverityQualifies,
+		CannotFlatter: anything &^ (measure.OfLatency | measure.OfRate), Doubt: "most reads found no value",
+		Meaning: "Most reads found no value, and such a read can be much faster than another.",
+		Advice:  "Use fewer `--keys`, or a longer `--warmup` with a load that has writes.",
 	},
 	{
 		Code: WarnUnreplicated, Category: CategoryOwnSystem, Severity: SeverityQualifies,
@@ -420,7 +441,7 @@ var warningRows = []Explanation{
 	{
 		Code: WarnExternalCluster, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AffectsTrials,
-		Meaning: "There was a problem with an external cluster. For example, a fault could not be verified, or keys " +
+		Meaning: "There was a problem with an external cluster. For example, a member never responded, or keys " +
 			"may remain.",
 		Advice: "Read the text of the warning.",
 	},

@@ -112,6 +112,22 @@ type SweepSample struct {
 	Warnings []string `json:"warnings,omitempty"`
 
 	WarningCodes []WarningCode `json:"warning_codes,omitempty"` // the code of each warning
+
+	Doubts []string `json:"doubts,omitempty"` // about the objective of a search, as in [Expectation]
+}
+
+// Doubts returns the reasons why the runs at the result of a search do not show that it meets the objective. It
+// returns nil unless at least half of them have some, because the objective limits an average.
+func (c *SweepCurve) Doubts() []string {
+	if c.Found == nil || c.PointAt(c.Found.Value) == nil {
+		return nil
+	}
+	samples := c.PointAt(c.Found.Value).Samples
+	doubted := lists.Filter(samples, func(s SweepSample) bool { return len(s.Doubts) > 0 })
+	if 2*len(doubted) < len(samples) {
+		return nil
+	}
+	return lists.Unique(lists.FlatMap(doubted, func(s SweepSample) []string { return s.Doubts }))
 }
 
 // SetState is like [Sample.SetState].

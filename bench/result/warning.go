@@ -70,6 +70,9 @@ const (
 	WarnPacing          WarningCode = "pacing"
 	WarnLeadersMoved    WarningCode = "leaders_moved"
 	WarnWrongLeader     WarningCode = "wrong_leader"
+	WarnUnverifiedFault WarningCode = "unverified_fault"
+	WarnEmptyReads      WarningCode = "empty_reads"
+	WarnRemark          WarningCode = "remark"
 	WarnOther           WarningCode = "other"
 )
 

@@ -154,5 +154,5 @@ func (l *Ledger) NoteUnhealed(id smr.NodeID, problem string) {
 func (l *Ledger) Report(o *cluster.Outcome) {
 	unhealed := lists.Map(l.Unhealed, func(m result.MemberHealth) string { return m.Name + ": " + m.Problem })
 	o.Faults = &cluster.FaultEffects{Ineffective: l.ineffective, Unhealed: unhealed}
-	o.Warn(result.WarnExternalCluster, lists.Unique(l.unverified)...)
+	o.Warn(result.WarnUnverifiedFault, lists.Unique(l.unverified)...)
 }

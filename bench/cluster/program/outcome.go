@@ -54,7 +54,7 @@ func (c *common) keepAcknowledged(o *cluster.Outcome) {
 		err = errors.Join(c.WriteAcknowledged(file), file.Close())
 	}
 	if err != nil {
-		o.Warn(result.WarnOther, "the acknowledged keys were not saved: "+err.Error())
+		o.Warn(result.WarnRemark, "the acknowledged keys were not saved: "+err.Error())
 		return
 	}
 	o.LostWrites.File = path

@@ -215,7 +215,7 @@ func (c *Cluster) describeKeyValue(o *cluster.Outcome) {
 		o.Setup = append(o.Setup, reads)
 	}
 	if served, elsewhere := kv.served.Load(), kv.elsewhere.Load(); elsewhere > served/100 {
-		o.Warn(result.WarnExternalCluster, fmt.Sprintf(
+		o.Warn(result.WarnOther, fmt.Sprintf(
 			"%d of %d reads may have been follower reads, because no working endpoint was known to be the leader's; --read-mode index needs every member in --endpoints", elsewhere, served))
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/internal/parallel"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -485,6 +486,9 @@ func (r *runner) sample(ctx context.Context, of subject, cfg *bench.Config, j jo
 	}
 	s := sampleOf(run, cfg, j.rep)
 	addRegional(&s.Sample, run, &r.o)
+	for _, t := range r.o.Objective { // The search itself tests whether the cluster can sustain a load.
+		s.Doubts = append(s.Doubts, finding.Judge(cfg, run, t, result.AboutCapacity).Doubts...)
+	}
 	if s.Status == result.Good && r.needsProbe(run, cfg, j.rep) {
 		err = r.probeOverload(ctx, of, &s, run, cfg)
 	}

@@ -84,7 +84,7 @@ func (s *Set) reportLosses(o *cluster.Outcome, run *result.Run) {
 	if omission, has := omissionOf(losses); has {
 		run.Verdict.Omissions = append(run.Verdict.Omissions, omission)
 		if omission.Extent == result.OmissionSkipped { // A brief report does not give the reasons of omissions.
-			o.Warn(result.WarnOther, omission.Reason)
+			o.Warn(result.WarnRemark, omission.Reason)
 		}
 	}
 }

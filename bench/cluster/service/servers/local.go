@@ -157,7 +157,8 @@ func (l *Local) Disks() *disks.Set { return l.disks }
 
 // Report adds the warnings about the servers to o.
 func (l *Local) Report(o *cluster.Outcome) {
-	o.Warn(result.WarnOther, l.diskWarning, l.shutdownWarning)
+	o.Warn(result.WarnOther, l.diskWarning)
+	o.Warn(result.WarnRemark, l.shutdownWarning)
 	processes.ReportFallback(o)
 	if _, removed := child.Environment(os.Environ(), l.all[0].Unset); len(removed) > 0 {
 		o.Warn(result.WarnEnvironment, "the started servers did not get "+strings.Join(removed, ", ")+

@@ -112,16 +112,6 @@ type Contents struct {
 	Redact   func(string) string       // removes secrets from a text
 }
 
-// aboutFigures are the warnings that only qualify the figures of a run. They cannot explain a violation.
-var aboutFigures = []result.WarningCode{
-	result.WarnFewSamples, result.WarnTooShort, result.WarnDiskMeasurement, result.WarnRouter, result.WarnUnanswered,
-	result.WarnUnsent, result.WarnImprecise, result.WarnLittlesLaw, result.WarnNoConflicts, result.WarnTimers,
-	result.WarnTopology, result.WarnLinkOrder, result.WarnQueueFull, result.WarnSaturated, result.WarnThrottled,
-	result.WarnSocketBuffer, result.WarnTCPBackoff, result.WarnFirstRound, result.WarnHeldReads,
-	result.WarnDisturbed, result.WarnLoadGenerator, result.WarnLateFault, result.WarnProbeLoad, result.WarnPacing,
-	result.WarnNodeErrors, result.WarnWrongLeader,
-}
-
 // Findings returns the verdict of a run, the checks that it did not pass, an excerpt of its history if there is one,
 // its warnings and what was not checked. A slow machine can explain an UNDECIDED run, so that keeps all its warnings.
 func Findings(run *result.Run, excerpt string) []string {
@@ -135,7 +125,7 @@ func Findings(run *result.Run, excerpt string) []string {
 		all = append(all, excerpt)
 	}
 	for _, w := range run.CodedWarnings() {
-		if run.Outcome() != result.OutcomeIncorrect || !slices.Contains(aboutFigures, w.Code) {
+		if run.Outcome() != result.OutcomeIncorrect || !w.Code.Has(result.AboutFigures) {
 			all = append(all, "Warning: "+w.Text)
 		}
 	}

@@ -177,6 +177,10 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 	if f.IsUnconfirmed() {
 		color = doc.Doubt
 	}
+	if doubts := c.Doubts(); len(doubts) > 0 {
+		color = doc.Doubt
+		parts = append(parts, "the result is INCONCLUSIVE, because "+doc.And(doubts))
+	}
 	if f.Fresh != nil && !f.Fresh.Holds {
 		parts = append(parts, "runs with fresh seeds did not confirm this; increase --repeat or --duration")
 	}

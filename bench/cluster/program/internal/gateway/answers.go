@@ -244,7 +244,7 @@ func (n *Node) notify(notice command.Answer) {
 // ReportLateWrites warns of the writes that [Gateway.countIfTooLate] has counted.
 func (c *Gateway) ReportLateWrites(o *cluster.Outcome) {
 	if c.tooLate > 0 {
-		o.Warn(result.WarnOther, fmt.Sprintf("the servers answered %s of the writes only after the clients had given up on them, "+
+		o.Warn(result.WarnRemark, fmt.Sprintf("the servers answered %s of the writes only after the clients had given up on them, "+
 			"because the leader had changed or --timeout had passed: those writes count as never acknowledged",
 			workload.Count(c.tooLate)))
 	}

@@ -28,4 +28,6 @@ func (r *clientReads) warning() string {
 }
 
 // ReportEmptyReads warns if most reads of the clients found no value.
-func (c *Gateway) ReportEmptyReads(o *cluster.Outcome) { o.Warn(result.WarnOther, c.reads.warning()) }
+func (c *Gateway) ReportEmptyReads(o *cluster.Outcome) {
+	o.Warn(result.WarnEmptyReads, c.reads.warning())
+}

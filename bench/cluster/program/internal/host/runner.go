@@ -118,7 +118,7 @@ func (r *Runner) logTime() smr.Time {
 // reportRestarts adds the new version and a failed shutdown to o.
 func (c *Host) reportRestarts(o *cluster.Outcome) {
 	if c.failedShutdown != "" {
-		o.Warn(result.WarnOther, c.failedShutdown)
+		o.Warn(result.WarnRemark, c.failedShutdown)
 	}
 	switch {
 	case len(c.Unchanged) > 0:

@@ -123,7 +123,7 @@ func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	o.SecondLeader = c.claims.secondLeader()
 	if !c.description.FindsLeader && len(c.DataNodes()) > 1 {
 		o.PresumedLeader = true
-		o.Warn(result.WarnOther, "the clients used the first server that answered, which may forward their requests; "+
+		o.Warn(result.WarnRemark, "the clients used the first server that answered, which may forward their requests; "+
 			c.leaderAdvice()+" in "+c.description.Path)
 	}
 }

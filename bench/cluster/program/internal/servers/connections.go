@@ -105,7 +105,7 @@ func (s *connectionCounts) report(o *cluster.Outcome, d *described.Description, 
 			"are overloaded; %s", queued, d.Connections, fix))
 	}
 	if d.UsesSQL && s.openings.count > 0 { // The other protocols need no login.
-		o.Warn(result.WarnOther, fmt.Sprintf("the response times and outages include up to %s for opening an SQL connection, "+
+		o.Warn(result.WarnRemark, fmt.Sprintf("the response times and outages include up to %s for opening an SQL connection, "+
 			"which %s of the requests needed first",
 			workload.FormatDuration(s.openings.longest.Round(100*time.Microsecond)), workload.Count(s.openings.count)))
 	}

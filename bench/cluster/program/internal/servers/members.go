@@ -210,7 +210,7 @@ func (c *Started) reportEntries(o *cluster.Outcome) {
 	for _, n := range c.started {
 		if n.firstExit != "" {
 			const format = "%v %s before it had joined, so its catch-up includes the wait for a further start"
-			o.Warn(result.WarnOther, fmt.Sprintf(format, n.ID, n.firstExit))
+			o.Warn(result.WarnRemark, fmt.Sprintf(format, n.ID, n.firstExit))
 		}
 	}
 }

@@ -30,7 +30,7 @@ func (c *Cluster) Report(o *cluster.Outcome) {
 		o.Warn(result.WarnNotDurable, "--storage disk had no effect, because the nodes do not use their data directories")
 	}
 	c.reportLeaders(o)
-	o.Warn(result.WarnOther, c.PartialExtensions())
+	o.Warn(result.WarnRemark, c.PartialExtensions())
 	if c.Opts.Maelstrom {
 		o.Setup = append(o.Setup, "the nodes count from n0, so n1 in this report has the node_id n0")
 	}
@@ -49,7 +49,7 @@ func (c *Cluster) reportLeaders(o *cluster.Outcome) {
 	case c.Inferred:
 		o.Setup = append(o.Setup, "the leader was inferred from the traffic")
 	case len(c.nodes) > 1:
-		o.Warn(result.WarnOther, "the traffic showed no leader, so clients and faults took the first node that answered for it; "+advice)
+		o.Warn(result.WarnRemark, "the traffic showed no leader, so clients and faults took the first node that answered for it; "+advice)
 	}
 }
 
