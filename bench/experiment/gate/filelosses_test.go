@@ -19,7 +19,7 @@ func TestFilesWithLostWrites(t *testing.T) {
 		s.Config.Repeat, s.File.Runs = runs, s.File.Runs[:runs]
 		for i := range s.File.Runs {
 			r := &s.File.Runs[i]
-			r.Protocol, r.LostWrites = smr.ExecName, &result.LostWrites{Acknowledged: 100, Leaders: []result.LostAt{{Node: 2}}}
+			r.Protocol, r.LostWrites = smr.ExecName, &result.LostWrites{Acknowledged: 100, Isolated: 1, Leaders: []result.LostAt{{Node: 2}}}
 		}
 		s.File.Runs[runs-1].LostWrites.Leaders[0].Lost = lost
 		return s
