@@ -12,7 +12,7 @@ func TestSweepsNameFailedRunsFirst(t *testing.T) {
 	prints(t, 0, "sweep --over delay=1ms,5ms,100ms -o a.json"+briefLoad, failed, `worst change in the valid runs`)
 	prints(t, 0, "report a.json", failed)
 	prints(t, 0, "export --to markdown a.json", `^###.*\n\nAll 6 runs of raft at delay 100ms failed\.`)
-	prints(t, 0, "compare a.json a.json", `\AAll 12 runs of raft in sweep A at delay 100ms and`)
+	prints(t, 1, "compare a.json a.json", `\AAll 12 runs of raft in sweep A at delay 100ms and`)
 }
 
 func TestSweepOfProtocolsNamesFailedRunsFirst(t *testing.T) {
