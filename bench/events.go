@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/internal/run/launch"
 	"github.com/consbench/consbench/bench/measure"
@@ -82,7 +81,7 @@ func (r *runner) note(at smr.Time, format string, args ...any) {
 
 // event returns an event of this run. at counts from the start of the measured period.
 func (r *runner) event(kind EventKind, at smr.Time, text string) Event {
-	if launch.HasNetworks && r.backend.Has(capability.Authentication) { // The error of a driver may repeat a secret.
+	if launch.HasNetworks && mayRepeatSecrets(r.cfg.Config, &r.protocol) {
 		secrets := r.cfg.Secrets(os.Environ())
 		text = secrets.Redact(text)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
@@ -104,11 +103,7 @@ func (o Options) runAll(
 		complete.Description = smr.Exec(protocol.Command).Description // The caller may have set only Command.
 		// label completes a run, which may be nil, and removes the secrets from it and from its error.
 		label := func(run *result.Run, err error) error {
-			if launch.HasNetworks && cfg.SystemOf(protocol).Has(capability.Authentication) { // drivers and fault commands may repeat a secret in any text
-				secrets := cfg.Secrets(os.Environ())
-				secrets.RedactFields(run)
-				err = secrets.Error(err)
-			}
+			err = redact(&cfg, protocol, run, err)
 			if run != nil {
 				run.Rep = rep
 				run.Fingerprint = fingerprint

@@ -18,6 +18,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/bench/support/columns"
+	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/textfile"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -107,7 +108,7 @@ func (k *checking) one(ctx context.Context, p smr.Protocol, c *swarm.Case, again
 
 // runCase runs a case and writes its transcript if --transcript is set.
 func (k *checking) runCase(ctx context.Context, p smr.Protocol, c *swarm.Case) (out *swarm.Outcome, err error) {
-	unwritten := withTranscript(k.transcript, k.stdout, func(w io.Writer) {
+	unwritten := withTranscript(k.transcript, k.stdout, p.Command, func(w io.Writer) {
 		if w == nil {
 			out, err = k.runner.Run(ctx, p, c)
 		} else {
@@ -139,7 +140,7 @@ func (k *checking) reportViolation(ctx context.Context, v *invariant.Violation, 
 	k.printLabelled("VIOLATION", v.Error())
 	class := v.Invariant.Class()
 	k.printLabelled("CLASS", fmt.Sprintf("%s: %s", class, class.Explanation()))
-	fmt.Fprintf(k.stdout, "REPLAY      %s\n", saver.Replay)
+	k.printReplay(saver.Replay)
 	if saver.ShrinkFor == 0 && k.save != "" {
 		say(k.stderr, "--save: nothing was saved because the case was not shrunk")
 	}
@@ -154,11 +155,20 @@ func (k *checking) reportViolation(ctx context.Context, v *invariant.Violation, 
 	p := saver.Protocol
 	if k.transcript != "-" {
 		fmt.Fprintf(k.stdout, "TRANSCRIPT  %s --transcript -\n            ends with\n", saved.Replay)
-		if err := k.runner.TranscribeEnd(ctx, k.stdout, p, saved.Case, lastLines); err != nil {
+		withoutSecrets(k.stdout, p.Command, func(w io.Writer) { err = k.runner.TranscribeEnd(ctx, w, p, saved.Case, lastLines) })
+		if err != nil {
 			return failed(err)
 		}
 	}
 	return &failure{exitIncorrect, fmt.Errorf("%s: INCORRECT: %s; replay: %s", nameOf(p), v.Invariant, saver.Replay)}
+}
+
+// printReplay prints the command that repeats a case.
+func (k *checking) printReplay(command string) {
+	fmt.Fprintf(k.stdout, "REPLAY      %s\n", command)
+	if config.NeedsSecrets(command) {
+		k.printLabelled("", config.MaskNote)
+	}
 }
 
 // printSaved prints the result of shrinking and the paths of the files.
@@ -184,6 +194,9 @@ func (k *checking) printSaved(saved *counterexample.Saved) {
 
 // printLabelled prints text after a label of up to 11 columns. It wraps only the first line.
 func (k *checking) printLabelled(label, text string) {
+	if k.exec != "" { // The text may quote a node.
+		text = secret.OfPrograms(k.exec).Redact(text)
+	}
 	first, stack, _ := strings.Cut(text, "\n")
 	k.summary.Add(doc.Labeled(strings.ToLower(label), first))
 	for _, line := range columns.Wrap(first, 68) {

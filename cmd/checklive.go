@@ -226,12 +226,12 @@ func (k *checking) reportLiveFailure(s *live.Search, f *result.LiveFailure) erro
 			command += " --start " + s.Base.Start
 		}
 		if s.Base.UpgradeTo != "" && f.Seed != 0 { // The cases that precede the search have no restart.
-			command += " --upgrade-to " + config.Quote(s.Base.UpgradeTo)
+			command += " --upgrade-to " + config.QuoteProgram(s.Base.UpgradeTo)
 		}
 		if s.Base.Maelstrom {
 			command += " --maelstrom"
 		}
-		fmt.Fprintf(k.stdout, "REPLAY      %s\n", command)
+		k.printReplay(command)
 	}
 	verdict := strings.ToUpper(string(f.Outcome))
 	return &failure{f.Outcome.ExitStatus(), fmt.Errorf("%s: %s in seed %d", s.Name(), verdict, f.Seed)}

@@ -41,6 +41,9 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 			return &config.FieldError{Flag: "upgrade-to", Msg: "needs the command or the description of the new version"}
 		}
 	}
+	if err := errors.Join(config.CheckUnmasked("exec", command), config.CheckUnmasked("upgrade-to", program.Upgrade)); err != nil {
+		return err
+	}
 	if err := checkEndpointSource(settings, &given); err != nil {
 		return err
 	}
@@ -208,7 +211,7 @@ func (in *invocation) withExecAdvice(args []string, err error) error {
 	if isDescribed(execCommand(in.Input)) {
 		return err
 	}
-	whole := config.Quote(execCommand(in.Input) + " " + strings.Join(lists.Map(args, config.Quote), " "))
+	whole := config.QuoteProgram(execCommand(in.Input) + " " + strings.Join(lists.Map(args, config.Quote), " "))
 	if mayBeProgram(args[0]) {
 		return fmt.Errorf("unexpected argument %q: put the whole command in quotes: --exec %s", args[0], whole)
 	}

@@ -350,7 +350,7 @@ func (k *gating) saveSuite(ctx context.Context, ex *execution) (*outcome, error)
 		_, err = fmt.Fprintf(k.stdout, "Nothing changed, so no baseline in %s was written.\n", k.save)
 	} else {
 		_, err = fmt.Fprintf(k.stdout, "Saved %s in %s. Commit them, and check a change with:\n  %s\n",
-			doc.Plural(saved, "baseline"), k.save, strings.Join(k.baselineCommand(k.save), " "))
+			doc.Plural(saved, "baseline"), k.save, strings.Join(doc.ExplainMasks(k.baselineCommand(k.save)), " "))
 	}
 	return nil, err
 }
@@ -362,7 +362,7 @@ func (k *gating) baselineCommand(paths ...string) []string {
 		command = append(command, "--baseline "+config.Quote(path))
 	}
 	if k.options.Build != "" {
-		command = append(command, "--build "+config.Quote(k.options.Build))
+		command = append(command, "--build "+config.QuoteProgram(k.options.Build))
 	}
 	if k.options.Exec != "" {
 		command = append(command, config.ExecFlag(k.options.Exec))
@@ -435,7 +435,9 @@ func trialsCommand(c result.ElectionConfig) []string {
 // openBaseline implements [gate.Options.Open].
 func openBaseline(path string) (save func(file any) error, err error) {
 	_, err = openTarget(path)
-	return func(file any) error { return writeFile(path, func(w io.Writer) error { return gate.WriteBaseline(w, file) }) }, err
+	return func(file any) error {
+		return writeFile(path, func(w io.Writer) error { return gate.WriteBaseline(w, file) })
+	}, err
 }
 
 // stage shows what a gate has begun, and keeps that in front of the updates of its runs.

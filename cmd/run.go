@@ -194,7 +194,7 @@ func (in *invocation) executeRun(
 	var file *result.File
 	var runErr error
 	var needed time.Duration // 0 unless the first duration was too short
-	unwritten := withTranscript(transcript, in.stdout, func(w io.Writer) {
+	unwritten := withTranscript(transcript, in.stdout, cfg.Exec, func(w io.Writer) {
 		cfg.Transcript = w
 		o := bench.Options{
 			Heap: true, KeepPartial: true, Notify: ex.progress.notice, Events: ex.progress.events(), Follower: ex.follower,

@@ -202,19 +202,6 @@ type failingWriter struct{ err error }
 
 func (w failingWriter) Write([]byte) (int, error) { return 0, w.err }
 
-// withTranscript calls run with the writer for the value of --transcript, or with nil if that is empty.
-func withTranscript(path string, stdout io.Writer, run func(io.Writer)) error {
-	switch path {
-	case "":
-		run(nil)
-		return nil
-	case "-":
-		s := fallback.NewStream("transcript.txt", untilClosed{stdout}, "")
-		return failedFlag("transcript", streamTo(s, run, func() error { return nil }))
-	}
-	return failedFlag("transcript", targetAt("", path).stream(run))
-}
-
 // deliver writes content to a target of a flag, or to stdout if that is nil.
 func deliver(t *target, stdout io.Writer, content func(io.Writer) error) error {
 	if t == nil {

@@ -35,12 +35,12 @@ func DescriptionOf(exec string) (path string, ok bool) {
 // IsDescribed reports whether [Config.Exec] names a description instead of a command.
 func (c *Config) IsDescribed() bool { return strings.HasPrefix(c.Exec, describedPrefix) }
 
-// ExecFlag returns the flag that gives [Config.Exec] a value, quoted for a shell.
+// ExecFlag returns the flag that gives [Config.Exec] a value, quoted for a shell and without secrets.
 func ExecFlag(exec string) string {
 	if path, ok := DescriptionOf(exec); ok {
 		return describedPrefix + Quote(path)
 	}
-	return "--exec " + Quote(exec)
+	return "--exec " + QuoteProgram(exec)
 }
 
 // NamesTwoPrograms reports whether both --exec and --server were given.

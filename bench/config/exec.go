@@ -46,6 +46,14 @@ var maelstromSetting = Setting{
 // ErrNoProgram reports that the protocol "exec" was requested without a command to start.
 var ErrNoProgram = errors.New("exec needs --exec COMMAND on the command line, or --server FILE; consbench never starts a program that only a file names")
 
+// noProgram returns the text of [ErrNoProgram] for a stored configuration.
+func (c *Config) noProgram() string {
+	if flag := ExecFlag(c.Exec); NeedsSecrets(flag) {
+		return ErrNoProgram.Error() + "; this one has " + flag + ", so " + MaskNote
+	}
+	return ErrNoProgram.Error()
+}
+
 // execSize is the size in bytes of a value in the node protocol, which is an integer.
 const execSize = 8
 

@@ -50,7 +50,7 @@ func UnusableKeys(raw json.RawMessage) []string {
 // the default is not zero. Adding an optional setting therefore changes neither the files nor the
 // fingerprints of runs that do not use it.
 //
-// The endpoints are encoded without their user information.
+// The endpoints are encoded without their user information, and the commands of programs without their secrets.
 func (c Config) MarshalJSON() ([]byte, error) {
 	c.CutsClients = c.CutsRegions()
 	return c.encode()
@@ -61,6 +61,7 @@ func (c Config) encode() ([]byte, error) {
 	for i, e := range c.Endpoints {
 		c.Endpoints[i] = secret.Endpoint(e)
 	}
+	c.Exec, c.UpgradeTo = secret.Program(c.Exec), secret.Program(c.UpgradeTo)
 	return marshal(reflect.ValueOf(c), reflect.ValueOf(cachedDefaults()))
 }
 

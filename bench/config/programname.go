@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 // launcher matches the words of a command that only start the program which follows them.
@@ -26,10 +27,10 @@ func NameOfProgram(exec string) string {
 	if description, ok := DescriptionOf(exec); ok {
 		return fileName(description)
 	}
-	commands := strings.Split(exec, "&&")
+	commands := strings.Split(secret.Program(exec), "&&")
 	for word := range strings.FieldsSeq(commands[len(commands)-1]) {
 		name := fileName(word)
-		isOption := strings.HasPrefix(word, "-") || strings.Contains(word, "=")
+		isOption := strings.HasPrefix(word, "-") || strings.Contains(word, "=") || strings.Contains(word, secret.Mask)
 		isLauncher := launcher.MatchString(name) && (name == word || path.IsAbs(word)) // ./node is the user's own.
 		if !isOption && !isLauncher && strings.Trim(name, "./") != "" {
 			return name

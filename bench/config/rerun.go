@@ -18,7 +18,7 @@ type Flag struct {
 func (f Flag) String() string {
 	switch {
 	case f.Setting.Name == execSetting.Name:
-		return RedactPart(ExecFlag(f.Value))
+		return ExecFlag(f.Value)
 	case !f.Setting.IsSwitch():
 		return RedactPart("--" + f.Setting.Name + " " + Quote(f.Value))
 	case f.Value == "true":

@@ -17,6 +17,32 @@ import (
 // secret, so a command is never shown.
 var commandSettings = []string{"kill", "restart", "pause", "resume", "disconnect", "reconnect"}
 
+// programSettings are the settings whose values start or build the user's program. They are shown without their secrets.
+var programSettings = []string{"exec", "upgrade-to", "build"}
+
+// QuoteProgram is like [Quote] for the value of one of those settings, and removes its secrets.
+func QuoteProgram(command string) string { return Quote(secret.Program(command)) }
+
+// MaskNote explains a command line for which [NeedsSecrets] is true.
+const MaskNote = "replace " + secret.Mask + " with the secrets, which were not saved"
+
+// NeedsSecrets reports whether a part of a command line has a program whose secrets have been removed.
+func NeedsSecrets(part string) bool {
+	before, _, hasMask := strings.CutLast(part, secret.Mask)
+	return hasMask && slices.ContainsFunc(programSettings, func(name string) bool {
+		return strings.Contains(before, "--"+name+" ") || strings.Contains(before, name+"=")
+	})
+}
+
+// CheckUnmasked returns an error if the command of a program was copied from a result without its secrets.
+func CheckUnmasked(name, command string) error {
+	if !secret.IsMasked(command) {
+		return nil
+	}
+	return wrong(name, "%s stands for a secret that was not saved; replace it with the secret, or with a variable as in TOKEN=$TOKEN",
+		secret.Mask)
+}
+
 // Redact returns the value of the named setting in a form that may be printed and saved.
 func Redact(name, value string) string {
 	switch {
@@ -24,25 +50,31 @@ func Redact(name, value string) string {
 		return ""
 	case name == "user" || slices.Contains(commandSettings, name):
 		return secret.Mask
+	case slices.Contains(programSettings, name):
+		return secret.Program(value)
 	case name == "endpoints":
 		return strings.Join(lists.Map(strings.Split(value, ","), secret.Endpoint), ",")
 	}
 	return value
 }
 
-// RedactSide applies [Redact] to the settings in an argument of the form NAME:SETTING=VALUE,...
+// RedactSide applies [Redact] to the settings in an argument of the form NAME:SETTING=VALUE,... or exec=COMMAND,...
 func RedactSide(arg string) string {
-	name, rest, ok := strings.Cut(arg, ":")
-	if !ok {
-		return arg
+	var name string
+	if !strings.HasPrefix(arg, "exec=") && !strings.HasPrefix(arg, "server=") {
+		end := strings.Index(arg, ":") + 1
+		if end == 0 {
+			return arg
+		}
+		name, arg = arg[:end], arg[end:]
 	}
-	settings := SplitSettings(rest)
+	settings := SplitSettings(arg)
 	for i, s := range settings {
 		if key, value, ok := strings.Cut(s, "="); ok {
 			settings[i] = key + "=" + Redact(bareName(key), value)
 		}
 	}
-	return name + ":" + strings.Join(settings, ",")
+	return name + strings.Join(settings, ",")
 }
 
 // RedactPart removes the secrets from one part of a command line from [Command].
@@ -90,6 +122,8 @@ func AddSecrets(set *secret.Set, name, value string) {
 		}
 	case slices.Contains(commandSettings, name):
 		set.AddCommand(value)
+	case slices.Contains(programSettings, name):
+		set.AddProgram(value)
 	}
 }
 
@@ -116,13 +150,15 @@ var passwordOption = sync.OnceValue(func() *regexp.Regexp {
 const maxKeyFile = 1 << 20
 
 // Secrets returns the secrets of a run: those in its settings, in its key and credentials files,
-// and in environ, which its fault commands inherit.
+// and in environ, which its programs and its fault commands inherit.
 func (c *Config) Secrets(environ []string) *secret.Set {
 	set := new(secret.Set)
 	for i := range serviceSettings {
 		s := &serviceSettings[i]
 		AddSecrets(set, s.Name, s.Value(c).String())
 	}
+	set.AddProgram(c.Exec)
+	set.AddProgram(c.UpgradeTo)
 	for _, path := range []string{c.Service.Key, c.Service.Credentials} {
 		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
 			contents, _ := textfile.Read(path, maxKeyFile, "a key") // the driver reports errors
@@ -133,10 +169,21 @@ func (c *Config) Secrets(environ []string) *secret.Set {
 	return set
 }
 
+// namesProgram reports whether an argument may be one of [programSettings], as a flag or in a side of a comparison.
+func namesProgram(arg string) bool {
+	return slices.ContainsFunc(programSettings, func(name string) bool {
+		return arg == "--"+name || strings.Contains(arg, name+"=")
+	})
+}
+
 // SecretsIn returns the secrets in a command line, which need not be valid, and in the environment
 // variables of settings.
 func SecretsIn(args, environ []string) *secret.Set {
 	set := new(secret.Set)
+	if slices.ContainsFunc(args, namesProgram) { // The command may lack its quotes, so any argument may be a part of it.
+		set.AddProgram(strings.Join(args, " "))
+		set.AddEnvironment(environ)
+	}
 	for i, arg := range args {
 		for _, s := range serviceSettings {
 			if arg == "--"+s.Name && i+1 < len(args) {

@@ -88,7 +88,7 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 	for _, name := range c.Protocols {
 		p := c.Protocol(known, name)
 		if p == nil && name == smr.ExecName {
-			v.refuse(true, "protocol", "%v", ErrNoProgram)
+			v.refuse(true, "protocol", "%s", c.noProgram())
 			continue
 		}
 		if p == nil {

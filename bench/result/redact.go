@@ -10,6 +10,7 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/support/secret"
+	"github.com/consbench/consbench/bench/support/shellword"
 )
 
 var (
@@ -45,7 +46,7 @@ func Redact(data []byte) []byte {
 
 // mayHaveSecrets is a quick test that spares most files from being decoded twice.
 func mayHaveSecrets(data []byte) bool {
-	signs := []string{`"endpoints"`, `"--kill `, `"--pause `, `"--disconnect `, `"user"`, "user="}
+	signs := []string{`"endpoints"`, `"--kill `, `"--pause `, `"--disconnect `, `"user"`, "user=", `"exec"`, `"--build `}
 	return slices.ContainsFunc(signs, func(sign string) bool { return bytes.Contains(data, []byte(sign)) })
 }
 
@@ -74,7 +75,10 @@ func (r *redaction) collect(key string, value any) {
 	case string:
 		clean := config.Redact(key, v)
 		switch key {
-		case "rerun":
+		case "upgrade_to":
+			key = "upgrade-to"
+			clean = config.Redact(key, v)
+		case "rerun", "renew", "matched":
 			clean = config.RedactPart(v)
 			r.collectCommand(v, clean)
 		case "name":
@@ -87,13 +91,16 @@ func (r *redaction) collect(key string, value any) {
 	}
 }
 
-// collectCommand adds the text of a fault command in a part of the rerun command. Errors quoted it
-// with its placeholders replaced, so each piece between them is added separately.
+// collectCommand adds the secrets of a program, or the text of a fault command, in a part of the rerun command. Errors
+// quoted the latter with its placeholders replaced, so each piece between them is added separately.
 func (r *redaction) collectCommand(part, clean string) {
+	_, command, _ := strings.Cut(part, " ")
+	if part != clean && config.NeedsSecrets(clean) {
+		r.secrets.AddProgram(shellword.Unquote(command))
+	}
 	if part == clean || !strings.HasSuffix(clean, `_COMMAND"`) {
 		return
 	}
-	_, command, _ := strings.Cut(part, " ")
 	r.secrets.AddCommand(" " + strings.Trim(command, "'"))
 	for _, piece := range placeholder().Split(command, -1) {
 		r.secrets.Add(strings.Trim(piece, "' "))

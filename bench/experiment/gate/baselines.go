@@ -132,7 +132,7 @@ func ReadBaselines(o *Options, names []string) (all []Baseline, _ error) {
 	}
 	switch {
 	case o.Exec != "" && !hasProgram:
-		return nil, fmt.Errorf("--exec: no baseline has a simulated run of a program; create one with consbench run --exec %s --network sim -o FILE", config.Quote(o.Exec))
+		return nil, fmt.Errorf("--exec: no baseline has a simulated run of a program; create one with consbench run --exec %s --network sim -o FILE", config.QuoteProgram(o.Exec))
 	case slices.ContainsFunc(all, func(b Baseline) bool { return b.simulated > 0 }):
 	case len(sources) == 0:
 		return nil, fmt.Errorf("%s: the file has no simulated trials, and live trials cannot be repeated exactly; create a baseline with consbench elections --network sim -o FILE", paths[0])

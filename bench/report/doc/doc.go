@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -127,6 +128,14 @@ func Command(label string, words []string) Facts {
 		return nil
 	}
 	return Facts{{Label: label, Items: words, Command: true}}
+}
+
+// ExplainMasks returns the words of a command, followed by a comment if it needs secrets that were removed.
+func ExplainMasks(words []string) []string {
+	if !slices.ContainsFunc(words, config.NeedsSecrets) {
+		return words
+	}
+	return append(slices.Clip(words), "# "+config.MaskNote)
 }
 
 // Add appends a fact with the items, unless they have no text.

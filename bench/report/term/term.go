@@ -124,7 +124,7 @@ func (p *printer) fact(f *doc.Fact) {
 	room := p.Width - margin
 	var lines []string
 	if f.Command {
-		lines = command(f.Items, room)
+		lines = command(doc.ExplainMasks(f.Items), room)
 	} else {
 		items := lists.Map(f.Items, p.text)
 		if f.Path {

@@ -117,7 +117,7 @@ func facts(a *article, list doc.Facts) (out []fact) {
 		case f.Alarm:
 			a.Alarms = append(a.Alarms, label+": "+text+".")
 		case f.Command:
-			out = append(out, fact{Label: label, Class: classes[f.Tone], Command: command(f.Items)})
+			out = append(out, fact{Label: label, Class: classes[f.Tone], Command: command(doc.ExplainMasks(f.Items))})
 		default:
 			out = append(out, fact{Label: label, Class: classes[f.Tone], Text: text})
 		}

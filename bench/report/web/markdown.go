@@ -134,7 +134,7 @@ func (m *markdown) facts(list doc.Facts) {
 				m.gap()
 				m.line("%s:\n", cmp.Or(label, "Command"))
 			}
-			m.line("    %s", strings.Join(f.Items, " "))
+			m.line("    %s", strings.Join(doc.ExplainMasks(f.Items), " "))
 			indent = ""
 		case label == "":
 			m.line("%s- %s", indent, paragraph(f.Text()))

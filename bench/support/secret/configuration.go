@@ -18,6 +18,8 @@ var commandForms = sync.OnceValue(func() []*regexp.Regexp {
 	return compile(
 		names+`\w*(?:=|: *)`+word,
 		`\s--?[\w-]*`+names+` +`+word,
+		`(?i:[_;]pwd|(?:private|encryption|signing|master|license)[_-]?key)[= ]`+word,
+		`[\w-]:([^\s/:]+)@(?:tcp|unix)\(`, // the address of MySQL's driver for Go
 		`(?:\s-u|\s--user|_USER)[ =]?['"]?[^\s:]+:`+word,
 		`\bsshpass +-p *`+word,
 		`\b(?:mysql(?:admin|dump|sh)?|mariadb(?:-admin|-dump)?)`+options+`\s-p`+word,
@@ -127,5 +129,5 @@ func (s *Set) AddConfiguration(text string) {
 	}
 }
 
-// reference matches the start of a placeholder or of a variable.
-var reference = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(?:\$?\{[\w.:]+\}|\$[A-Z_]+$)`) })
+// reference matches the start of a placeholder, of a variable or of the substitution of a command.
+var reference = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^(?:\$?\{[\w.:]+\}|\$[A-Z_][A-Z_0-9]*$|\$\()`) })

@@ -58,9 +58,12 @@ type entry struct {
 	anywhere   bool // replace it even inside a word or an identifier
 }
 
+// inDoubleQuotes escapes a text for the double quotes of a shell.
+var inDoubleQuotes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, `$`, `\$`, "`", "\\`")
+
 func (s *Set) add(text, mask string, anywhere bool) {
-	quoted := strconv.Quote(text) // errors often quote a value
-	for _, text := range []string{text, quoted[1 : len(quoted)-1]} {
+	quoted := strconv.Quote(text) // Errors often quote a value, as Go or as a shell does.
+	for _, text := range []string{text, quoted[1 : len(quoted)-1], inDoubleQuotes.Replace(text)} {
 		if e := (entry{text, mask, anywhere}); !slices.Contains(s.known, e) {
 			s.known = append(s.known, e)
 		}
@@ -124,17 +127,29 @@ func (s *Set) AddFile(contents []byte) {
 // is a whole word of a sentence. A password such as "etcd" therefore does not change an identifier
 // such as the name of a protocol.
 func (s *Set) Redact(text string) string {
+	text = s.redactValues(text)
+	for _, form := range forms() {
+		text = maskGroup(form, text)
+	}
+	return text
+}
+
+// maskGroup replaces what the first group of a form matches.
+func maskGroup(form *regexp.Regexp, text string) string {
+	for _, at := range slices.Backward(form.FindAllStringSubmatchIndex(text, -1)) {
+		text = text[:at[2]] + Mask + text[at[3]:]
+	}
+	return text
+}
+
+// redactValues is the part of [Set.Redact] that replaces the known secrets.
+func (s *Set) redactValues(text string) string {
 	isSentence := strings.ContainsAny(text, " \n")
 	for _, e := range s.known {
 		if e.anywhere {
 			text = strings.ReplaceAll(text, e.text, e.mask)
 		} else if isSentence {
 			text = replaceWord(text, e.text, e.mask)
-		}
-	}
-	for _, form := range forms() {
-		for _, at := range slices.Backward(form.FindAllStringSubmatchIndex(text, -1)) {
-			text = text[:at[2]] + Mask + text[at[3]:]
 		}
 	}
 	return text

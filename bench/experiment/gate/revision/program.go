@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/shellword"
 )
 
@@ -23,7 +24,7 @@ func BuildProgram(ctx context.Context, name, dir, command string) error {
 	}
 	// Some compilers print their errors to standard output.
 	if _, err := output(ctx, dir, "/bin/sh", "-c", "exec >&2\n"+command); err != nil {
-		return fmt.Errorf("--build: %s does not build: %w", name, err)
+		return fmt.Errorf("--build: %s does not build: %w", name, secret.OfPrograms(command).Error(err))
 	}
 	return nil
 }
@@ -32,7 +33,7 @@ func BuildProgram(ctx context.Context, name, dir, command string) error {
 type Prepared struct {
 	Command string // a shell command that starts a node in the checkout
 
-	original string // the command as the user gave it
+	original string // the command as the user gave it, without its secrets
 	revision string
 	// namesOwnFile is set if a word of the command is a relative path in the checkout, and none is an
 	// absolute path in the working tree.
@@ -65,7 +66,7 @@ func (b *Binary) PrepareProgram(ctx context.Context, build, command string) (*Pr
 	script, _ := child.ShellScript(command)
 	return &Prepared{
 		Command:  "/bin/sh -c " + shellword.QuotePOSIX("cd "+shellword.QuotePOSIX(dir)+" || exit; "+script),
-		original: command, revision: b.name, namesOwnFile: inCheckout && !inWorkingTree,
+		original: secret.Program(command), revision: b.name, namesOwnFile: inCheckout && !inWorkingTree,
 	}, nil
 }
 

@@ -35,6 +35,7 @@ func (r *Runner) ErrorOf(f Failure) error {
 	if f.Advice != "" {
 		text += "\n" + f.Advice
 	}
+	text = c.Opts.Secrets().Redact(text) // It may quote a command, or what the node has printed.
 	var failure error = &NodeError{Node: id, Text: text, ExitStatus: r.Process.Exit().ExitStatus(), Starved: f.Starved}
 	failure = cluster.NodeFailure{Err: failure}
 	if hasExited := !r.Process.WasKilled(); hasExited || f.Starved {

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program/internal/process"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/secret"
 )
 
 // Signals are what a fault or an operation can do to the process of a node that is up.
@@ -128,6 +129,6 @@ func (c *Host) reportRestarts(o *cluster.Outcome) {
 	case c.upgrading && c.Opts.UpgradeTo == c.Opts.Replica.Protocol.Command:
 		o.Warn(result.WarnSameVersion, "the upgrade may have changed nothing: --upgrade-to is the same command as --exec")
 	case c.upgrading:
-		o.Setup = append(o.Setup, "the restarts upgraded the nodes to "+c.Opts.UpgradeTo)
+		o.Setup = append(o.Setup, "the restarts upgraded the nodes to "+secret.Program(c.Opts.UpgradeTo))
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/watch"
+	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/netsim"
 )
 
@@ -87,6 +88,11 @@ type Options struct {
 
 	// Written is called when a node acknowledges a write. inherited is set if it was sent to an earlier leader.
 	Written func(by smr.NodeID, inherited bool)
+}
+
+// Secrets returns those of the commands of a program, and of the environment.
+func (o *Options) Secrets() *secret.Set {
+	return secret.OfPrograms(o.Replica.Protocol.Command, o.UpgradeTo)
 }
 
 // LoadDescriptions reads the files of --server and of o.UpgradeTo into o, and checks them against a schedule for the

@@ -13,6 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/internal/processes"
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/child"
+	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -23,7 +24,7 @@ type Process struct {
 	Lines         *bufio.Scanner // of stdout
 	Stderr        Tail           // the end of it
 	stderrPipe    *stderrPipe
-	redacting     *redactingWriter // nil unless the output may contain secrets
+	redacting     *secret.Writer // nil unless the output may contain secrets
 }
 
 // MaxLine is the longest line that a node may print, in bytes.
@@ -59,7 +60,7 @@ func startProcess(spec processes.Spec, log io.Writer, start Starter) (*Process, 
 	}
 	kept := io.MultiWriter(&p.Stderr, log)
 	if spec.Redact != nil {
-		p.redacting = &redactingWriter{to: kept, redact: spec.Redact}
+		p.redacting = secret.NewWriter(kept, spec.Redact)
 		kept = p.redacting
 	}
 	p.stderrPipe = copyStderr(logged, kept)
@@ -79,7 +80,7 @@ func (p *Process) End() {
 	p.Kill()
 	p.stderrPipe.close()
 	if p.redacting != nil {
-		p.redacting.flush()
+		p.redacting.Flush()
 	}
 	closeAll(p.Stdin, p.Stdout)
 }

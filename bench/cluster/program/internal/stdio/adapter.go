@@ -18,6 +18,9 @@ func (n *node) Launch() (err error) {
 		return err
 	}
 	spec := processes.Spec{Commands: [][]string{process.InShell("", n.command())}, Simulated: c.Opts.Simulated}
+	if secrets := c.Opts.Secrets(); !secrets.IsEmpty() {
+		spec.Redact = secrets.RedactKnown
+	}
 	if err := n.StartProcess(spec); err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-package process
+package secret
 
 import (
 	"io"
@@ -8,11 +8,11 @@ import (
 
 func TestSecretInSeveralWritesIsRedacted(t *testing.T) {
 	var kept strings.Builder
-	w := &redactingWriter{to: &kept, redact: strings.NewReplacer("hunter2", "***").Replace}
+	w := &Writer{to: &kept, redact: strings.NewReplacer("hunter2", "***").Replace}
 	for _, part := range []string{"a\nb hun", "ter2\nc hunt", "er2"} {
 		io.WriteString(w, part)
 	}
-	w.flush()
+	w.Flush()
 	if want := "a\nb ***\nc ***"; kept.String() != want {
 		t.Errorf("got %q, want %q", &kept, want)
 	}
