@@ -27,6 +27,10 @@ func (in *Input) Resolve() (Config, []error) {
 			errs = append(errs, &FieldError{Flag: a.Name, Msg: one.Error() + s.otherFlagHint(a.Value), unread: true})
 		}
 	}
+	if c.Nodes > smr.MaxNodes { // The defaults and the checks of other settings take time and memory for each node.
+		errs = append(errs, &FieldError{Flag: "nodes", Msg: fmt.Sprintf(nodesOutOfRange, c.Nodes, smr.MaxNodes), unread: true})
+		c.Nodes = smr.MaxNodes
+	}
 	if err := in.selectTrace(&c); err != nil {
 		errs = append(errs, &FieldError{Flag: "rate-file", Msg: err.Error(), unread: true})
 	}

@@ -16,6 +16,9 @@ import (
 // [fault.Plan]. The error gives the reason for each one that is impossible. [Config.Validate] checks that the
 // backend and the protocols support them.
 func (c *Config) Schedule() ([]fault.Fault, error) {
+	if c.Nodes > smr.MaxNodes {
+		return nil, wrong("nodes", nodesOutOfRange, c.Nodes, smr.MaxNodes)
+	}
 	var all []fault.Fault
 	for _, s := range c.Faults {
 		faults, err := fault.Parse(s)

@@ -57,7 +57,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 	c.validateWindow(&v)
 	c.validateLinks(&v)
 	c.validateTimers(&v)
-	if c.Nodes < 1 {
+	if c.Nodes < 1 || c.Nodes > smr.MaxNodes {
 		return errors.Join(v...)
 	}
 	c.validateQuorums(&v)
@@ -100,10 +100,12 @@ func (c *Config) validateProtocols(v *validation, known []smr.Protocol) {
 		"cannot be combined with --apply-latency, because early responses would not include that time; remove one of them")
 }
 
+const nodesOutOfRange = "%d is out of range: use 1 to %d nodes"
+
 func (c *Config) validateCluster(v *validation) {
 	v.refuse(c.Network != NetworkSim && c.Network != NetworkInproc && c.Network != NetworkTCP,
 		"network", "%q is not one of sim, inproc, tcp", c.Network)
-	v.refuseRange(c.Nodes < 1 || c.Nodes > smr.MaxNodes, "nodes", "%d is out of range: use 1 to %d nodes", c.Nodes, smr.MaxNodes)
+	v.refuseRange(c.Nodes < 1 || c.Nodes > smr.MaxNodes, "nodes", nodesOutOfRange, c.Nodes, smr.MaxNodes)
 }
 
 // Workload limits. The load generator keeps state for every command in flight, and a run with keys
