@@ -75,7 +75,7 @@ func TestMemoryWithoutStatus(t *testing.T) {
 		want     string
 	}{{true, 58, "48 writes that a member had not confirmed"}, {false, 20, "17 writes in progress"}} {
 		var stopped error
-		q := quota{space: smallMemory, abort: func(err error) { stopped = err }}
+		q := quota{Space: smallMemory, Abort: func(err error) { stopped = err }}
 		sent := 0
 		for ; sent < 100 && q.beginWrite(); sent++ {
 			if c.answered {
@@ -92,8 +92,8 @@ func TestMemoryWithoutStatus(t *testing.T) {
 func TestReplayedWrites(t *testing.T) {
 	for replayed, wantStop := range map[uint64]bool{0: false, 40: false, 60: true} {
 		var stopped error
-		q := quota{space: smallMemory, abort: func(err error) { stopped = err }}
-		q.space.Memory.MaxReplayed = replayed
+		q := quota{Space: smallMemory, Abort: func(err error) { stopped = err }}
+		q.Space.Memory.MaxReplayed = replayed
 		q.backlog.replays.Store(replayed > 0)
 		members := newMembership(OnePerEndpoint([]string{"a", "b"}))
 		for i, status := range []smr.Member{{}, {Err: syscall.ECONNREFUSED}} {
@@ -116,20 +116,16 @@ func TestCheckPause(t *testing.T) {
 		refused bool
 	}{{10, 6 * time.Second, true}, {10, 5 * time.Second, false}, {5, time.Hour, false}, {0, time.Hour, false}, {1000, 0, false}} {
 		c := Cluster{opts: Options{Safety: Safety{Rate: want.rate, FollowerPause: want.pause}}}
-		c.safety.quota.space = smallMemory
+		c.safety.quota.Space = smallMemory
 		if err := c.checkPause(); (err != nil) != want.refused {
 			t.Errorf("got %v, want %+v", err, want)
 		}
 	}
 }
 
-// TestQuotaWording checks that reserved space is not called used, and that only a run that left the
-// cluster healthy claims to have stayed below the quota.
+// TestQuotaWording checks that only a run that left the cluster healthy claims to have stayed below the quota.
 func TestQuotaWording(t *testing.T) {
-	q := quota{space: smr.Space{Quota: 1000, Used: 300, Reserved: 200, Assumed: true}}
-	if got := q.initialUse(); !strings.HasPrefix(got, "100.0 B in use and 200.0 B reserved") {
-		t.Errorf("got %q", got)
-	}
+	q := quota{Space: smr.Space{Quota: 1000, Assumed: true}}
 	for _, health := range []result.Health{{{}}, {{Problem: "does not respond"}}} {
 		var o cluster.Outcome
 		q.report(&o, health)

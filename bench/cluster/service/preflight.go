@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/internal/room"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/async"
@@ -89,7 +90,7 @@ func (c *Cluster) Preflight(ctx context.Context) error {
 	}
 	c.checkRoute()
 	c.safety.passed = true
-	if _, ok := c.opts.Service.(smr.Limited); ok && c.safety.quota.limited() {
+	if _, ok := c.opts.Service.(smr.Limited); ok && c.safety.quota.IsLimited() {
 		c.running.Go(c.watchSpace)
 	}
 	if c.kv != nil {
@@ -239,7 +240,7 @@ func (c *Cluster) checkPermissions(ctx context.Context) error {
 			}
 			if _, small := s.Create(ctx, prefix+"preflight", value[:1]); change(small) == nil {
 				if failures++; failures == sizeFailures {
-					return permanentError{fmt.Errorf("the cluster accepts a small value, but not one of %s, so lower --size: %w", bytesText(uint64(size)), err)}
+					return permanentError{fmt.Errorf("the cluster accepts a small value, but not one of %s, so lower --size: %w", room.Bytes(uint64(size)), err)}
 				}
 			}
 			return err

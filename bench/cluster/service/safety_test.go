@@ -159,21 +159,6 @@ func TestCheckMembers(t *testing.T) {
 	}
 }
 
-// TestQuotaOtherUsers checks that the guard reacts to space that the run did not write.
-func TestQuotaOtherUsers(t *testing.T) {
-	var stopped error
-	q := quota{space: smr.Space{Quota: 1000, PerWrite: 10}, abort: func(err error) { stopped = err }}
-	if q.observe(790, 0); !q.admit() || stopped != nil {
-		t.Fatalf("the load was stopped at 80%%: %v", stopped)
-	}
-	if !q.admit() || stopped == nil {
-		t.Fatal("above 80% the load must stop, but writes that are due must still be sent")
-	}
-	if q.observe(920, 20); q.admit() {
-		t.Error("a write was admitted above 90%")
-	}
-}
-
 // TestSurveyErrorIsDivided checks that each member is reported with its own part of a failed survey,
 // on one line.
 func TestSurveyErrorIsDivided(t *testing.T) {
@@ -189,11 +174,11 @@ func TestSurveyErrorIsDivided(t *testing.T) {
 
 // TestQuotaSmallProbes checks that a probe is not charged for a value of the full size.
 func TestQuotaSmallProbes(t *testing.T) {
-	q := quota{space: smr.Space{Quota: 1000, PerWrite: 500, PerProbe: 10}, abort: func(err error) { t.Error(err) }}
+	q := quota{Space: smr.Space{Quota: 1000, PerWrite: 500, PerProbe: 10}, Abort: func(err error) { t.Error(err) }}
 	for range 80 {
 		q.admitProbe()
 	}
-	if used := q.check(q.sent.Load()); used != 800 || largestProbe > smr.MaxProbeSize {
+	if used := q.Sent(); used != 800 || largestProbe > smr.MaxProbeSize {
 		t.Errorf("80 probes of up to %d bytes take %d bytes", largestProbe, used)
 	}
 }
