@@ -101,7 +101,7 @@ func (r *runner) awaitProgress(ctx context.Context, poll func() (succeeded int, 
 // withGracePeriod returns a context that ends shortly after ctx. A user who interrupts a run still
 // wants its verdict, but does not want to wait long. A live run gets more time, because its
 // elections take real time. A drill gets all its checks, because an interruption is the usual end of a run that
-// waits for a failover by hand. Only [ErrTerminated] limits those.
+// waits for a failover by hand. Only a termination limits those.
 func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.CancelFunc) {
 	grace := time.Second
 	if r.cfg.Network != NetworkSim {

@@ -18,6 +18,16 @@ import (
 // after SIGTERM. The final checks are then cut short in favour of the cleanup. It wraps [context.Canceled].
 var ErrTerminated = fmt.Errorf("terminated: %w", context.Canceled)
 
+// Interruption is the cause with which a caller cancels the context of a run if it may later learn that the program
+// is about to be killed. GitHub Actions sends SIGINT, then SIGTERM, and SIGKILL 2.5 s after that. It wraps [context.Canceled].
+type Interruption struct {
+	// Terminated is closed in that case. The final checks then end at once, in favour of the cleanup.
+	Terminated chan struct{}
+}
+
+func (Interruption) Error() string { return context.Canceled.Error() }
+func (Interruption) Unwrap() error { return context.Canceled }
+
 const (
 	// terminationGrace is how long the final checks may continue after [ErrTerminated]. The cleanup may wait another
 	// second for late writes, and must begin within five.
@@ -29,13 +39,20 @@ const (
 
 func isTerminated(ctx context.Context) bool { return errors.Is(context.Cause(ctx), ErrTerminated) }
 
-// untilCleanup returns the context of the final checks. It ends only if ctx has ended with [ErrTerminated].
+// untilCleanup returns the context of the final checks. It ends only if ctx has ended with [ErrTerminated], or with an
+// [Interruption] that has become a termination.
 func untilCleanup(ctx context.Context) (context.Context, context.CancelFunc) {
 	checks, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
 		if isTerminated(ctx) {
 			async.Sleep(checks, terminationGrace)
 			cancel()
+		} else if interruption, ok := errors.AsType[Interruption](context.Cause(ctx)); ok {
+			select {
+			case <-interruption.Terminated:
+				cancel()
+			case <-checks.Done():
+			}
 		}
 	})
 	return checks, func() { stop(); cancel() }

@@ -27,7 +27,8 @@ type interruption struct {
 }
 
 // interruptible returns a context that ends at the first SIGINT, SIGTERM or, unless
-// nohup has it ignored, SIGHUP. A later one kills the program, as it does by default.
+// nohup has it ignored, SIGHUP. A later one kills the program, as it does by default. The exception is the first
+// SIGTERM after another signal, which only cuts the final checks short.
 func interruptible(parent context.Context) (context.Context, *interruption) {
 	ctx, cancel := context.WithCancelCause(parent)
 	i := &interruption{signals: make(chan os.Signal, 1), ended: make(chan struct{}), cancel: cancel}
@@ -39,25 +40,38 @@ func interruptible(parent context.Context) (context.Context, *interruption) {
 		defer signal.Stop(i.signals)
 		select {
 		case s := <-i.signals:
-			if n, ok := s.(syscall.Signal); ok {
-				i.got.Store(int32(n))
-			}
-			rest := time.After(together)
-			cancel(causeOf(s))
-			<-rest
+			i.handle(s)
 		case <-i.ended:
 		}
 	}()
 	return ctx, i
 }
 
-// causeOf returns the cause with which a signal cancels a context, or nil for the usual one. Supervisors such as Docker
-// and systemd send SIGKILL some seconds after SIGTERM.
-func causeOf(s os.Signal) error {
-	if s == syscall.SIGTERM {
-		return bench.ErrTerminated
+// handle takes the first signal, and returns when any further one may kill the program. Supervisors such as Docker and
+// systemd send SIGKILL some seconds after SIGTERM.
+func (i *interruption) handle(first os.Signal) {
+	if n, ok := first.(syscall.Signal); ok {
+		i.got.Store(int32(n))
 	}
-	return nil
+	rest := time.After(together)
+	if first == syscall.SIGTERM {
+		i.cancel(bench.ErrTerminated)
+		<-rest
+		return
+	}
+	terminations := make(chan os.Signal, 1)
+	signal.Notify(terminations, syscall.SIGTERM)
+	defer signal.Stop(terminations)
+	cause := bench.Interruption{Terminated: make(chan struct{})}
+	i.cancel(cause)
+	<-rest
+	signal.Stop(i.signals)
+	select {
+	case <-terminations:
+		close(cause.Terminated)
+		time.Sleep(together)
+	case <-i.ended:
+	}
 }
 
 // stop cancels the context. Signals that follow the first within the together period are still
