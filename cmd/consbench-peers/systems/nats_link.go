@@ -197,12 +197,13 @@ func (l *natsLink) maintain(ctx context.Context, o nats.Options) {
 	}
 }
 
-// natsRejected reports whether an attempt to connect failed because of credentials, permissions or
-// certificates.
+// natsRejected reports whether an attempt to connect failed because of credentials, permissions,
+// certificates or a reply that is too long.
 func natsRejected(err error) bool {
 	var certificate *tls.CertificateVerificationError
 	return errors.Is(err, nats.ErrAuthorization) || errors.Is(err, nats.ErrAuthExpired) || errors.Is(err, nats.ErrAuthRevoked) ||
-		errors.Is(err, nats.ErrPermissionViolation) || errors.Is(err, nats.ErrSecureConnWanted) || errors.As(err, &certificate)
+		errors.Is(err, nats.ErrPermissionViolation) || errors.Is(err, nats.ErrSecureConnWanted) || errors.As(err, &certificate) ||
+		errors.Is(err, errNATSLongReply)
 }
 
 // ping returns nil if the server responds before ctx ends.
@@ -270,7 +271,7 @@ func (r *natsRequest) finish(msg *nats.Msg, err error) {
 func dialNATS(ctx context.Context, o nats.Options, host string) (*natsConn, error) {
 	c := &natsConn{inbox: nats.NewInbox() + ".", queue: make(chan *natsRequest, natsQueue), pending: map[string]*natsRequest{}}
 	c.ctx, c.end = context.WithCancelCause(ctx)
-	dialer := &natsDialer{ctx: c.ctx}
+	dialer := &natsDialer{ctx: c.ctx, end: c.end, options: &o}
 	o.CustomDialer, o.SkipHostLookup = dialer, true
 	o.ClosedCB = func(*nats.Conn) { c.end(errNATSConnectionLost) }
 	o.AsyncErrorCB = func(_ *nats.Conn, _ *nats.Subscription, err error) { c.denied(err) }
@@ -295,6 +296,9 @@ func dialNATS(ctx context.Context, o nats.Options, host string) (*natsConn, erro
 		if dialer.err != nil { // the library reports only that no server is available
 			err = dialer.err
 		}
+		if cause := context.Cause(c.ctx); errors.Is(cause, errNATSLongReply) {
+			err = cause
+		}
 		return nil, err
 	}
 	c.notePeers(c.nc)
@@ -309,13 +313,29 @@ func (c *natsConn) notePeers(nc *nats.Conn) {
 
 // natsDialer opens sockets that are closed when ctx ends, even if the library is blocked on them.
 type natsDialer struct {
-	ctx  context.Context
-	err  error
-	open net.Conn // if set, the next call of Dial returns it
+	ctx     context.Context
+	end     context.CancelCauseFunc
+	options *nats.Options
+	err     error
+	open    net.Conn // if set, the next call of Dial uses it
+
+	limited  *natsSocket // the result of Dial; nil for a WebSocket, whose frames the library limits
+	host     string      // of that socket
+	wasAsked bool        // see [natsDialer.SkipTLSHandshake]
 }
 
 // Dial implements [nats.CustomDialer].
 func (d *natsDialer) Dial(network, address string) (net.Conn, error) {
+	socket, err := d.dial(network, address)
+	if err != nil || strings.HasPrefix(d.options.Url, "ws") {
+		return socket, err
+	}
+	d.limited = &natsSocket{Conn: socket, fail: d.end}
+	d.host, _, _ = net.SplitHostPort(address)
+	return d.limited, nil
+}
+
+func (d *natsDialer) dial(network, address string) (net.Conn, error) {
 	if open := d.open; open != nil {
 		d.open = nil
 		return open, nil

@@ -42,7 +42,7 @@ func (l *natsLink) dial(ctx context.Context, o nats.Options, detect bool) (*nats
 // awaitGreeting opens the socket for the next call of Dial, and reports whether the server stays
 // silent on it.
 func (d *natsDialer) awaitGreeting(host string) (silent bool, err error) {
-	socket, err := d.Dial("tcp", host)
+	socket, err := d.dial("tcp", host)
 	if err != nil {
 		return false, err
 	}
