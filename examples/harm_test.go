@@ -61,12 +61,19 @@ func testChangeCapture(t *testing.T, u *ordinaryUser) {
 	}
 }
 
-// The account root may write despite read_only.
-func testReadOnlyMariaDB(t *testing.T, u *ordinaryUser) {
-	const ready, position = mariadb + " -e 'SELECT 1'", "SELECT @@gtid_binlog_pos"
-	primary, replica := u.newServer(t).start(startLoggingMariaDB, ready), u.newServer(t).start(startLoggingMariaDB, ready)
+// startMariaDBPair returns a primary and its read-only replica.
+func startMariaDBPair(t *testing.T, u *ordinaryUser) (primary, replica *ownServer) {
+	const ready = mariadb + " -e 'SELECT 1'"
+	primary, replica = u.newServer(t).start(startLoggingMariaDB, ready), u.newServer(t).start(startLoggingMariaDB, ready)
 	replica.mariadb("SET GLOBAL read_only = 1; CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_USER = 'root', " +
 		"MASTER_USE_GTID = slave_pos, MASTER_PORT = " + portOf(primary.address) + "; START SLAVE")
+	return primary, replica
+}
+
+// The account root may write despite read_only.
+func testReadOnlyMariaDB(t *testing.T, u *ordinaryUser) {
+	const position = "SELECT @@gtid_binlog_pos"
+	primary, replica := startMariaDBPair(t, u)
 	flags := func(s *ownServer) []string {
 		return []string{"--server=mysql", "--endpoints=" + s.address + "/test", "--user=root", "-d=10m"}
 	}
@@ -115,6 +122,7 @@ func TestIntegrationRunsDoNoHarm(t *testing.T) {
 		"a locked table":             testLockedTable,
 		"closed pipes":               testClosedPipes,
 		"SIGTERM":                    testTermination,
+		"SIGTERM after SIGINT":       testTerminationAfterInterrupt,
 		"SIGKILL in the checks":      testKillDuringChecks,
 		"an output that has gone":    testVanishedOutput,
 		"long replies":               testLongReplies,

@@ -121,6 +121,19 @@ func testTermination(t *testing.T, u *ordinaryUser) {
 	}
 }
 
+// GitHub Actions cancels a job like this.
+func testTerminationAfterInterrupt(t *testing.T, u *ordinaryUser) {
+	run, s, path := launchLongReadBack(t, u)
+	_ = run.cmd.Process.Signal(os.Interrupt)
+	s.await("test -e " + path + " && sleep 1")
+	_ = run.cmd.Process.Signal(syscall.SIGTERM)
+	run.wait(130)
+	wantNoKeys(t, s)
+	if r := loadRun(t, path); r.Running.Leftover != "" || r.LostWrites.Complete() {
+		t.Errorf("the run has left %q, and has the losses %+v", r.Running.Leftover, r.LostWrites)
+	}
+}
+
 func testKillDuringChecks(t *testing.T, u *ordinaryUser) {
 	run, _, path := launchLongReadBack(t, u)
 	_ = run.cmd.Process.Signal(os.Interrupt)

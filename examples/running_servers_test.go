@@ -34,6 +34,8 @@ type ownServer struct {
 	ended   sync.Once
 }
 
+var ownServers atomic.Int32
+
 // newServer chooses the directory and the ports of a server, which its scripts get as $DIR, $PORT and $PORT2.
 func (u *ordinaryUser) newServer(t *testing.T) *ownServer {
 	ports, err := cluster.ReserveAddresses(2)
@@ -42,7 +44,7 @@ func (u *ordinaryUser) newServer(t *testing.T) *ownServer {
 	}
 	t.Cleanup(ports.Release)
 	s := &ownServer{t: t, user: u, address: ports.Addresses[0]}
-	s.dir = filepath.Join(u.dir, portOf(s.address))
+	s.dir = filepath.Join(u.dir, "server"+strconv.Itoa(int(ownServers.Add(1)))) // A later server may get the same port.
 	s.env = []string{u.env[0], "HOME=" + s.dir, "DIR=" + s.dir, "PORT=" + portOf(s.address), "PORT2=" + portOf(ports.Addresses[1])}
 	s.mustRun("mkdir $DIR")
 	return s
@@ -100,6 +102,21 @@ func (s *ownServer) mustRun(script string) string {
 		s.t.Fatalf("%s: %v\n%s", script, err, out)
 	}
 	return string(out)
+}
+
+// keepRunning runs a script until end is called, or until the test ends.
+func (s *ownServer) keepRunning(script string) (end func()) {
+	s.t.Helper()
+	cmd := s.shell(script)
+	if err := cmd.Start(); err != nil {
+		s.t.Fatal(err)
+	}
+	end = sync.OnceFunc(func() {
+		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+		_ = cmd.Wait()
+	})
+	s.t.Cleanup(end)
+	return end
 }
 
 // eventually waits until a condition holds.
@@ -171,6 +188,13 @@ func (b *background) result(status int) *result.Run {
 		b.t.Fatal(err)
 	}
 	return &file.Runs[0]
+}
+
+// whilePaused keeps the run from seeing a change before it is complete.
+func (b *background) whilePaused(change func()) {
+	_ = b.cmd.Process.Signal(syscall.SIGSTOP)
+	change()
+	_ = b.cmd.Process.Signal(syscall.SIGCONT)
 }
 
 // interrupt is like a user's Ctrl-C.

@@ -14,7 +14,7 @@ func (d *Description) isBuiltin() bool {
 var builtinPrivileges = map[string]string{
 	"postgres": "create a table in the database of the address, and call pg_logical_emit_message",
 	"mysql":    "create, use and drop a table in the database of the address",
-	"redis":    "run HSET, HGET, HDEL, EVAL and UNLINK on consbench:*, and with several addresses ROLE",
+	"redis":    "run HSET, HGET, HDEL, EVAL and UNLINK on consbench:*, INFO, and with several addresses ROLE",
 	"etcd":     "read and write the prefix consbench/; with several addresses, versions 3.6.0 to 3.6.11 also need the role root",
 }
 

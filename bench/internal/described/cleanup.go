@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -19,6 +20,9 @@ const (
 
 	// lateWrites is how long the cleanup waits after a write that has got no reply, and so may still arrive.
 	lateWrites = time.Second
+
+	// replicationLimit is how long a follower may take to apply the cleanup before it is reported.
+	replicationLimit = 2 * time.Second
 )
 
 // CleanupRequests returns the requests of the section cleanup as a person could send them, one in each line and
@@ -61,10 +65,41 @@ func (v *Visit) CleanUp(ctx context.Context, servers []*Server) *Failure {
 		steps = append(steps, lists.Map(keys, func(key string) cleanupStep { return cleanupStep{i, key} })...)
 	}
 	servers[0].toClean.Store(uint64(len(steps)))
-	if f := v.cleanPatiently(ctx, servers, steps); f != nil || kept == nil {
+	if f := v.cleanPatiently(ctx, servers, steps); f != nil {
 		return f
 	}
-	return v.cleanFormer(ctx, servers[0], kept, steps)
+	if kept != nil {
+		return v.cleanFormer(ctx, servers[0], kept, steps)
+	}
+	v.findKeepers(ctx, servers)
+	return nil
+}
+
+// findKeepers sets [Visit.Keepers]. A former primary that is read-only, but follows nobody, never gets the cleanup.
+// Sending it there would make that server diverge further.
+func (v *Visit) findKeepers(ctx context.Context, servers []*Server) {
+	if v.firstKey == "" || len(servers) == 1 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, replicationLimit)
+	defer cancel()
+	hasData := make([]bool, len(servers))
+	async.Each(servers, func(i int, s *Server) {
+		for {
+			a := s.Do(ctx, command.Get, Operands{Key: v.firstKey})
+			if ctx.Err() == nil && !isTimeout(a.err) {
+				hasData[i] = a.Outcome == Done
+			}
+			if !hasData[i] || !async.Sleep(ctx, replicationLimit/20) {
+				return
+			}
+		}
+	})
+	for i, s := range servers {
+		if hasData[i] {
+			v.Keepers = append(v.Keepers, s.ID)
+		}
+	}
 }
 
 // CleanupProgress returns how many requests of [Visit.CleanUp] have succeeded at the server that is furthest, and how many

@@ -31,7 +31,7 @@ var (
 		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql", "witnesses", "commands",
 		"quorum", staleRead, readMany,
-		"preflight", "cleanup", "connections", "tls",
+		"preflight", roomSection, "cleanup", "connections", "tls",
 	}, lists.Map(withLoginSection(), keyOf)...)
 	listKeys    = []string{"each", "of", "separator"}
 	requestKeys = append(protocolKeys(), "port", "ok")
@@ -49,12 +49,13 @@ var (
 		"step":    {"command", "user", "password", "database"},
 
 		readMany:         {"item", "each", "entry-key", "entry-value", "decode"},
-		preflightSection: {"command", "user", "password", "database", "forbidden", "message"},
+		preflightSection: {"command", "user", "password", "database", "forbidden", "message", "repeat"},
+		roomSection:      roomKeys,
 	}
 )
 
 // textKeys are the further keys of a request that are not selectors.
-var textKeys = append([]string{shell.Key, "decode", "message", "item"}, loginKeys...)
+var textKeys = append([]string{shell.Key, "decode", "message", "item", "repeat", "setting", "in-place", "repair"}, loginKeys...)
 
 // staleRead is the key of the request that replaces read for the clients with --read-mode stale.
 const staleRead = "stale-read"

@@ -29,12 +29,16 @@
 //	patience.go     repeating a step of the start
 //	setup.go        finding the server that accepts a request of the section setup
 //	trial.go        waiting for the cluster, and trying each request before the load
+//	valuesize.go    finding out whether the largest value is too large
 //	survival.go     asking a server that should be down
 //	endpoints.go    the addresses of a cluster that is already running
 //	connectionstring.go their logins and options
 //	running.go      the descriptions of such clusters
 //	builtin.go      those that are part of the program
 //	preflight.go    the requests that show whether a run would harm such a cluster
+//	room.go         asking it how much more it can take
+//	sessions.go     finding out when the sessions that a run has given up there have ended
+//	logingate.go    not repeating a login that it rejects
 //	visit.go        what one run has written to such a cluster
 //	batch.go        reading many of its keys back with one request
 //	cleanup.go      removing that

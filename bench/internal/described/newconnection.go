@@ -17,8 +17,8 @@ const (
 func (s *Server) HasConnections() bool { return s.read.pool != nil }
 
 // TryNewConnection connects, logs in, reads a key that has no value, and closes the connection in good order. Unless that
-// succeeds, it also returns the reply.
-func (s *Server) TryNewConnection(ctx context.Context) (_ Admission, reply string) {
+// succeeds, it also returns the reply, and any [Answer.SessionEnded].
+func (s *Server) TryNewConnection(ctx context.Context) (_ Admission, reply string, sessionEnded <-chan struct{}) {
 	read := s.read.alone()
 	read.pool.connectLimit = s.read.pool.connectLimit
 	ctx, cancel := context.WithTimeout(ctx, read.pool.connectLimit+connectLimit) // The read gets some time too.
@@ -27,11 +27,11 @@ func (s *Server) TryNewConnection(ctx context.Context) (_ Admission, reply strin
 	a := s.ask(ctx, read, trialOperands(0))
 	switch cause := a.cause(); {
 	case a.Outcome == Done || a.Outcome == Absent:
-		return Admitted, ""
+		return Admitted, "", nil
 	case cause.WrongLogin || cause.WrongCertificate || cause.TooManyConnections:
-		return LoginRejected, a.Text()
+		return LoginRejected, a.Text(), a.SessionEnded
 	case isTimeout(a.err) || ctx.Err() != nil:
-		return AdmissionTimedOut, a.Text()
+		return AdmissionTimedOut, a.Text(), a.SessionEnded
 	}
-	return NotAdmitted, a.Text()
+	return NotAdmitted, a.Text(), a.SessionEnded
 }

@@ -20,6 +20,9 @@ type Patience struct {
 	// NotStarting says that the servers have been running for long, so that no failure is taken for a part of their start.
 	NotStarting bool
 
+	// LargestValue is the size of the largest value of the run in bytes, which the trial writes once.
+	LargestValue int
+
 	// Waiting, unless it is nil, gets each further failure of a step that has failed in that way for [MistakeLimit],
 	// and nil when a step succeeds. It may be called from another goroutine.
 	Waiting func(*Failure)

@@ -16,6 +16,7 @@ type pool struct {
 	address      string
 	login        protocol.Login
 	abandoned    abandonedSessions
+	logins       *loginGate    // nil unless the server is already running
 	connectLimit time.Duration // for opening a connection; 0 if only its request limits that
 	opened       atomic.Int32  // the connections that are idle or in use
 	freed        chan struct{} // wakes a request that waits for a connection
@@ -130,6 +131,9 @@ func (p *pool) open(ctx context.Context) (*protocol.Conn, error) {
 	if p.isSealed {
 		return nil, errSealed
 	}
+	if err := p.logins.admit(); err != nil {
+		return nil, err
+	}
 	if p.connectLimit > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, p.connectLimit)
@@ -139,7 +143,9 @@ func (p *pool) open(ctx context.Context) (*protocol.Conn, error) {
 	number := p.dials
 	p.dials++
 	p.mu.Unlock()
+	began := time.Now()
 	conn, err := p.connect(ctx)
+	p.logins.note(began, err)
 	if err == nil {
 		p.opened.Add(1)
 		p.mu.Lock()

@@ -14,6 +14,7 @@ const preflightSection = "preflight"
 type precondition struct {
 	*request
 	message string // what is wrong with the node, as a predicate, and what to do instead
+	repeats bool   // it must also hold during the run
 }
 
 // decodePreflight reads the section preflight. n is nil if it is missing.
@@ -23,11 +24,13 @@ func (d *decoder) decodePreflight(n *yaml.Node) {
 		if d.Err() != nil {
 			return
 		}
-		message := d.scalar(d.fields(n, path, requestKeysOf(preflightSection))["message"], path+".message")
+		keys := d.fields(n, path, requestKeysOf(preflightSection))
+		message := d.scalar(keys["message"], path+".message")
+		repeats := d.choice(keys["repeat"], path+".repeat", "true", "false") == "true"
 		if r.finds["forbidden"] == nil || message == "" {
 			d.At(n, path, "needs the keys forbidden and message, which recognize the reply that stops the run and say why")
 		}
-		d.server.preflight = append(d.server.preflight, precondition{r, strings.TrimSpace(message)})
+		d.server.preflight = append(d.server.preflight, precondition{r, strings.TrimSpace(message), repeats})
 	})
 }
 
@@ -44,9 +47,26 @@ func (t *trial) checkPreconditions(ctx context.Context, p Patience) error {
 	return nil
 }
 
+// RecheckPreconditions sends the requests of the section preflight that are to be repeated. It returns the message of
+// the first whose reply is forbidden, or "". A server may be failing over, so a request that fails is no objection.
+func (s *Server) RecheckPreconditions(ctx context.Context) (message string) {
+	for _, c := range s.preflight {
+		if !c.repeats {
+			continue
+		}
+		if a := s.askBriefly(ctx, c.request); a.Outcome == Done && c.finds["forbidden"].match(a.reply) {
+			return c.message
+		}
+	}
+	return ""
+}
+
 // check returns a failure unless the server shows that it meets a precondition.
 func (s *Server) check(ctx context.Context, c precondition) error {
 	a := s.ask(ctx, c.request, Operands{})
+	if a.isMoved() && len(s.visit.Endpoints) > 1 { // A replica of a Redis Cluster replies like this. The trial shows any other cause.
+		return nil
+	}
 	if a.err != nil || !c.finds["forbidden"].match(a.reply) {
 		return s.expect(a, Done, "did not answer a request that shows whether the run is safe; correct that request")
 	}

@@ -15,6 +15,7 @@ import (
 // Reconnect makes all later requests use new connections. With one address, it keeps the oldest connection of the clients
 // for [Visit.CleanUp].
 func (s *Server) Reconnect() {
+	s.logins.allowAnother()
 	for _, p := range s.pools {
 		p.retire(p == s.write.pool && len(s.visit.Endpoints) == 1)
 	}

@@ -34,10 +34,16 @@ type request struct {
 func (r *request) isCommand() bool { return r.protocol == shell }
 func (r *request) isSQL() bool     { return r.protocol != nil && r.protocol.IsSQL }
 
+// isOfClients reports whether the request reads or writes keys.
+func (r *request) isOfClients() bool {
+	return r.section == "write" || r.section == "read" || r.section == "cas" || r.section == readMany
+}
+
 // alone returns a copy of the request that opens connections of its own. The caller closes its pool.
 func (r *request) alone() *request {
 	copied := *r
 	copied.pool = newPool(r.protocol, r.pool.address, r.pool.login)
+	copied.pool.logins = r.pool.logins
 	return &copied
 }
 
@@ -71,6 +77,7 @@ func (r *request) send(c *protocol.Call) Answer {
 			a.FoundClosed = true
 			continue
 		}
+		a.lostConnection = !reusable
 		if a.err = err; err == nil {
 			a.reply = &c.Reply
 			r.review(c)

@@ -97,6 +97,8 @@ func TestRulesOfRunningDescriptions(t *testing.T) {
 		{valid + "read-many: {redis: 'X {run_id} {key.list}'}", "needs the keys each, entry-key and entry-value"},
 		{valid + "files: {a: b}", "files: applies only to servers that consbench starts"},
 		{valid + "preflight: {redis: INFO, forbidden: x}", "preflight: needs the keys forbidden and message"},
+		{valid + "room: {redis: INFO, used: x}", "room: the keys used and limit need each other"},
+		{valid + "room: {redis: INFO}", "room: needs one of the keys"},
 		{valid + "connections: 0", "connections: "},
 		{valid + "start: x", "cleanup: applies only to running servers"},
 		{write + read + "start: x", "only for running servers"},

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -29,6 +30,11 @@ type Server struct {
 	staleRead             *request   // nil if read takes its place
 	batch                 *batchRead // nil if keys are read one at a time
 	preflight             []precondition
+	gauges                []gauge
+	room                  roomMemory
+	lingering             *lingering // nil unless it is a running database
+	logins                loginGate
+	watching              sync.Mutex // see [Server.askBriefly]
 	cleanup               []*request
 	visit                 *Visit // nil unless it was already running
 	refused               selectors
@@ -52,6 +58,9 @@ type poolKey struct {
 	// The status keeps a connection of its own, because a server whose requests block may accept no new one.
 	ofStatus bool
 
+	// So do the requests that protect a running server during the load.
+	ofWatch bool
+
 	user, password, database string
 	isEncrypted              bool
 
@@ -62,9 +71,10 @@ type poolKey struct {
 // poolFor returns the pool of a request to the given address.
 func (s *Server) poolFor(r *request, address string, login protocol.Login) *pool {
 	key := poolKey{protocol: r.protocol, address: address, ofStatus: r.section == "status"}
+	key.ofWatch = r.section == roomSection || r.section == preflightSection
 	key.user, key.password, key.database, key.isEncrypted = login.User, login.Password, login.Database, login.TLS != nil
 	if r.isSQL() {
-		key.ofClients = r.section == "write" || r.section == "read" || r.section == "cas" || r.section == readMany
+		key.ofClients = r.isOfClients()
 	}
 	if s.pools[key] == nil {
 		s.pools[key] = newPool(r.protocol, address, login)
@@ -101,11 +111,16 @@ type Answer struct {
 	FoundClosed bool          // the server had closed an idle connection, so the request used another one
 	Opening     time.Duration // how long it took to open a connection first; 0 if an idle one was used
 
-	limit    error // see [Answer.ConnectionLimit]
-	request  *request
-	operands Operands
-	reply    *protocol.Reply // nil if err is set
-	err      error
+	// SessionEnded is nil unless a running database may still execute the statement, although its connection is closed.
+	// [Server.WatchSessions] closes it. Until then, the session counts against the connections of the run.
+	SessionEnded <-chan struct{}
+
+	lostConnection bool  // the exchange has left its connection unusable
+	limit          error // see [Answer.ConnectionLimit]
+	request        *request
+	operands       Operands
+	reply          *protocol.Reply // nil if err is set
+	err            error
 }
 
 // Text returns the reply, or the reason why there is none, without the secrets that [Server.Redact] removes.
@@ -167,7 +182,10 @@ func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
 func (s *Server) answer(r *request, c *protocol.Call) Answer {
 	a := s.sendAndClassify(r, c)
 	if s.visit != nil {
-		s.visit.note(a)
+		s.visit.note(s, a)
+	}
+	if s.lingering != nil && a.lostConnection && r.isSQL() && r.isOfClients() {
+		a.SessionEnded = s.lingering.add(c.Ended() == nil)
 	}
 	return a
 }

@@ -98,7 +98,7 @@ type Findings struct {
 }
 
 // Try waits until servers that listen have formed one cluster, and tries each request. Unless ctx has ended, an error
-// is a [*Failure].
+// is a [*Failure], or comes from [Visit.CheckRoom].
 func (d *Description) Try(ctx context.Context, servers []*Server, p Patience) (Findings, error) {
 	t := &trial{Description: d, servers: servers}
 	starting := p // A server that is still starting may reply with anything.
@@ -132,6 +132,9 @@ func (d *Description) Try(ctx context.Context, servers []*Server, p Patience) (F
 	if err := p.repeatEach(ctx, steps...); err != nil {
 		return Findings{}, err
 	}
+	if err := t.tryLargestValue(ctx, p); err != nil {
+		return Findings{}, err
+	}
 	limited, cancel := context.WithTimeout(ctx, p.Request)
 	defer cancel()
 	async.Each(servers, func(_ int, s *Server) { s.openConnections(limited) })
@@ -159,8 +162,11 @@ func (t *trial) awaitFirstWrite(ctx context.Context, p Patience) error {
 		return err
 	}
 	setup := t.servers[0].setup
-	if t.Running && setup != nil {
-		if err := t.findNoData(ctx, p, true); err != nil {
+	if t.Running {
+		if err := t.findNoData(ctx, p, setup != nil); err != nil {
+			return err
+		}
+		if err := t.checkRoom(ctx, p); err != nil {
 			return err
 		}
 	}
@@ -169,7 +175,7 @@ func (t *trial) awaitFirstWrite(ctx context.Context, p Patience) error {
 			return err
 		}
 	}
-	if t.Running {
+	if t.Running && setup != nil {
 		if err := t.findNoData(ctx, p, false); err != nil {
 			return err
 		}

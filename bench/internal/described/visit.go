@@ -22,8 +22,14 @@ type Visit struct {
 	Endpoints []Endpoint
 	interval  time.Duration // between two paced requests
 
+	// CheckRoom, unless it is nil, is called for each server before the first write. An error ends the start.
+	CheckRoom func(context.Context, *Server) error
+
 	// FoundFormer is set by [Visit.CleanUp] if a connection of the clients led to another server than their address did.
 	FoundFormer bool
+
+	// Keepers is set by [Visit.CleanUp] to the nodes that do not lead, and that still have data of the run.
+	Keepers []smr.NodeID
 
 	restoring sync.Mutex // is held during [Server.RestoreTable]
 
@@ -69,7 +75,9 @@ func (v *Visit) admit(s *Server) {
 	if len(v.Endpoints) == 1 {
 		s.status, s.joined = nil, nil
 	}
+	s.trackSessions()
 	for _, p := range s.pools {
+		p.logins = &s.logins
 		p.connectLimit = cmp.Or(v.Endpoints[0].connection.ConnectTimeout, connectLimit)
 		p.login.MayBePooled = true
 	}
@@ -82,10 +90,10 @@ func (v *Visit) admit(s *Server) {
 
 func (r *request) usesKey() bool { return r.uses(operandNames[0]) }
 
-// note takes the answer to any request of the visit.
-func (v *Visit) note(a Answer) {
+// note takes the answer of a server to any request of the visit.
+func (v *Visit) note(s *Server, a Answer) {
 	r := a.request
-	if r.section == "status" || r.section == "joined" || r.section == preflightSection {
+	if r.section == "status" || r.section == "joined" || r.section == preflightSection || r.section == roomSection {
 		return
 	}
 	// The address may lead to another server by now, while the open connections stay with a demoted primary.
@@ -93,6 +101,7 @@ func (v *Visit) note(a Answer) {
 	isAtFollower := len(v.Endpoints) > 1 && a.isRefusal()
 	if hasFailed := a.Outcome == Refused || a.Outcome == Unknown; hasFailed && !isAtFollower && r.pool != nil {
 		r.pool.close()
+		s.closeWatch()
 	}
 	isWrite := r.section == "write" || r.section == "cas"
 	isRejected := a.Outcome == Refused || a.err == nil && a.reply.Failed && r.section == "setup"
@@ -116,6 +125,29 @@ func (v *Visit) note(a Answer) {
 	if v.keys != nil && !v.keys[key] {
 		v.keys[strings.Clone(key)] = true
 	}
+}
+
+// closeWatch closes the idle connections that ask for the room, so that they follow the clients to another server.
+func (s *Server) closeWatch() {
+	for key, p := range s.pools {
+		if key.ofWatch && len(s.visit.Endpoints) == 1 {
+			p.close()
+		}
+	}
+}
+
+// checkRoom calls [Visit.CheckRoom] for each server.
+func (t *trial) checkRoom(ctx context.Context, p Patience) error {
+	check := t.servers[0].visit.CheckRoom
+	if check == nil {
+		return nil
+	}
+	for _, s := range t.servers {
+		if err := p.repeatUnlimited(ctx, func() error { return check(ctx, s) }); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // keysReadFirst is the number of the clients' keys that must have no value before the first write.

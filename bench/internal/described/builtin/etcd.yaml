@@ -9,6 +9,22 @@ http:
     body: '{"name": {user:json}, "password": {password:json}}'
     token: $.token
     expired: revision of auth store is old # Any change of a user or a role invalidates a JSON Web Token.
+room:
+  - http: POST /v3/maintenance/status
+    body: "{}"
+    used: $.dbSize
+    limit: $.dbSizeQuota # since version 3.6
+    setting: --quota-backend-bytes
+    full: alarm:NOSPACE
+    repair: |
+      # Add --endpoints with all members, and the TLS and --user flags of an administrator, to each command.
+      etcdctl compact --physical "$(etcdctl get 0 -w fields | sed -n 's/^"Revision" : //p')"
+      etcdctl defrag --command-timeout=5m
+      etcdctl alarm disarm
+  - http: GET /metrics
+    used: \netcd_mvcc_db_total_size_in_bytes (\S+)
+    limit: \netcd_server_quota_backend_bytes (\d\S*)
+    setting: --quota-backend-bytes
 write:
   http: POST /v3/kv/put
   body: '{"key": "Y29uc2JlbmNoL3J1bnMv{run_id:base64}L2sv{key:base64}", "value": "{value:base64}"}'

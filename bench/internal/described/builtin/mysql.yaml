@@ -11,11 +11,32 @@ sql:
     SELECT 1 FROM DUAL
     WHERE REPLACE(CONCAT(@@global.read_only, @@global.innodb_read_only), 'OFF', '0') = '00' FOR UPDATE
 preflight:
-  mysql: SELECT @@session.binlog_format FROM DUAL WHERE @@global.log_bin
-  forbidden: ^STATEMENT
-  message: >
-    has binlog_format=STATEMENT, so its replicas would repeat the check of read_only in each write, and stop;
-    nothing was written. Set binlog_format to ROW or MIXED
+  - mysql: SELECT @@session.binlog_format FROM DUAL WHERE @@global.log_bin
+    forbidden: ^STATEMENT
+    message: >
+      has binlog_format=STATEMENT, so its replicas would repeat the check of read_only in each write, and stop;
+      nothing was written. Set binlog_format to ROW or MIXED
+  # mysqldump reads each table like this. The sessions of other users are visible only with the privilege PROCESS.
+  - mysql: SELECT id FROM information_schema.processlist WHERE info LIKE 'SELECT /*!40001 SQL_NO_CACHE */%'
+    forbidden: .
+    message: is being dumped, and the table of the run could make that dump fail; nothing was written. Wait until it has ended
+room:
+  # MySQL has its status in performance_schema, and MariaDB in information_schema.
+  - mysql: >
+      SELECT variable_value, @@global.max_connections FROM performance_schema.global_status
+      WHERE variable_name = 'Threads_connected'
+    sessions: ^\d+
+    max-sessions: \|(\d+)
+  - mysql: >
+      SELECT variable_value, @@global.max_connections FROM information_schema.global_status
+      WHERE variable_name = 'Threads_connected'
+    sessions: ^\d+
+    max-sessions: \|(\d+)
+  - mysql: >
+      SELECT count(*), @@session.max_user_connections FROM information_schema.processlist
+      WHERE user = SUBSTRING_INDEX(USER(), '@', 1)
+    sessions: ^\d+
+    max-sessions: \|(\d+)
 setup:
   mysql: CREATE TABLE IF NOT EXISTS consbench_{run_id} (k bigint PRIMARY KEY, v longblob) ENGINE=InnoDB
 write:

@@ -10,17 +10,52 @@ preflight:
       WHERE a.classid = to_regclass('pg_catalog.pg_publication_namespace') AND a.refclassid = p.tableoid
       AND a.refobjid = p.oid AND b.refclassid = n.tableoid AND n.nspname = current_schema())
     forbidden: .
+    repeat: true
     message: >
-      has a publication that would include the table of the run, which would stop its subscribers; nothing was written.
+      has a publication that includes each new table, and its subscribers stop at a table that they lack.
       Create an empty database in the same cluster, as with CREATE DATABASE drill, and put its name into --endpoints
-  # Plugins other than pgoutput send the changes of all tables, without a publication.
+  # Plugins other than pgoutput send the changes of all tables, without a publication. pgoutput sends the logical messages
+  # of the reads to a consumer that asks for them, which a user with pg_read_all_stats can see.
   - postgres: >
-      SELECT string_agg(slot_name, ', ') FROM pg_replication_slots
-      WHERE database = current_database() AND plugin <> 'pgoutput'
+      SELECT string_agg(slot_name, ', ') FROM pg_replication_slots WHERE database = current_database() AND (
+      plugin <> 'pgoutput' OR active_pid IN (SELECT pid FROM pg_stat_activity WHERE query ~* 'messages\W+(true|on|1)'))
+    forbidden: .
+    repeat: true
+    message: >
+      has a replication slot that sends the writes of a run to its consumer.
+      Create an empty database in the same cluster, as with CREATE DATABASE drill, and put its name into --endpoints
+  - postgres: >
+      SELECT string_agg(evtname, ', ') FROM pg_event_trigger WHERE evtenabled IN ('O', 'A')
+      AND evtevent IN ('ddl_command_start', 'ddl_command_end', 'sql_drop')
+      AND (evttags IS NULL OR evttags && ARRAY['CREATE TABLE', 'DROP TABLE'])
     forbidden: .
     message: >
-      has a replication slot that would send the writes of the run to its consumer; nothing was written.
+      has an event trigger that the table of the run would fire; nothing was written.
       Create an empty database in the same cluster, as with CREATE DATABASE drill, and put its name into --endpoints
+  - postgres: SELECT pid FROM pg_stat_activity WHERE application_name = 'pg_dump' AND datname = current_database()
+    forbidden: .
+    message: is being dumped, and the table of the run could make that dump fail; nothing was written. Wait until it has ended
+room:
+  # An inactive replication slot retains the log of the run, and is lost when that exceeds max_slot_wal_keep_size.
+  - postgres: >
+      SELECT coalesce(max(pg_wal_lsn_diff(pg_current_wal_lsn(), restart_lsn)), 0),
+      coalesce(max(pg_size_bytes(current_setting('max_slot_wal_keep_size', true))), 0) FROM pg_replication_slots
+      WHERE NOT active AND restart_lsn IS NOT NULL AND NOT pg_is_in_recovery() AND to_regproc('aurora_version') IS NULL
+    used: ^-?\d+
+    limit: \|(-?\d+)
+    setting: max_slot_wal_keep_size, because an inactive replication slot retains that much of the log
+  # The limits on the connections of the server, of the database and of the user.
+  - postgres: >
+      SELECT * FROM (
+      SELECT sum(numbackends), current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
+      FROM pg_stat_database
+      UNION SELECT numbackends, datconnlimit FROM pg_stat_database s JOIN pg_database d ON d.oid = s.datid
+      WHERE d.datname = current_database()
+      UNION SELECT (SELECT count(*) FROM pg_stat_activity WHERE usename = rolname), rolconnlimit FROM pg_roles
+      WHERE rolname = session_user
+      ) limits (sessions, most) WHERE most > 0 ORDER BY most - sessions LIMIT 1
+    sessions: ^\d+
+    max-sessions: \|(\d+)
 setup:
   postgres: CREATE TABLE IF NOT EXISTS consbench_{run_id} (k bigint PRIMARY KEY, v text)
 write:

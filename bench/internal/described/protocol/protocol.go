@@ -59,6 +59,10 @@ type Protocol struct {
 	// IsSQL is set if the requests are statements. The section sql then configures the sessions, Connect negotiates
 	// TLS itself, and the clients open their sessions before the load. Any other socket is already encrypted.
 	IsSQL bool
+
+	// ListSessions, which SQL requires, returns a query for the IDs of the other sessions that execute a statement with the
+	// given letters and digits in it. It must need no privilege for the sessions of its own user.
+	ListSessions func(word string) Message
 }
 
 // Message is a compiled request. All connections to a node share it, so it must not change.

@@ -48,7 +48,7 @@ func (run *Setup) startNodes(journal *program.Journal) (cluster.System, error) {
 	c := run.Plan
 	running := program.RunningOf(c.Config)
 	if running != nil {
-		running.Announce, running.Checks = run.Announce, run.Checks
+		running.Announce, running.Checks, running.Abort = run.Announce, run.Checks, run.Abort
 		nodes, err := program.FindSentinels(running, run.Protocol.Description)
 		if err != nil {
 			return nil, run.withCompleteCommands(running.Endpoints, err)

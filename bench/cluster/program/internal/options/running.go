@@ -22,8 +22,12 @@ type Running struct {
 	AwaitsNodes       bool // see [config.Service.AwaitsNodes]
 	ProbesConnections bool // see [config.Config.NoConnectProbe]
 
-	Checks   context.Context   // ends when the final checks must give way to the cleanup
-	Announce func(text string) // is told the ID of the run before the first request; may be nil
+	Writes          config.WritePlan
+	HasStorageLimit bool // the user has said how much the run may write
+
+	Abort    func(reason error) // ends the load, to protect the cluster
+	Checks   context.Context    // ends when the final checks must give way to the cleanup
+	Announce func(text string)  // is told the ID of the run before the first request; may be nil
 
 	// Nodes are the addresses other than those of the Sentinels. Both are nil until the addresses have been asked.
 	Nodes     []described.Endpoint
@@ -44,6 +48,7 @@ func RunningOf(c *config.Config) *Running {
 	}
 	s := &c.Service
 	r := &Running{Pace: c.Pace(), NoFailover: c.NoFailover, addresses: c.Endpoints, config: c}
+	r.Writes, r.HasStorageLimit = c.PlannedWrites(), s.StorageLimit > 0
 	r.ProbesConnections, r.AwaitsNodes = !c.NoConnectProbe, s.AwaitsNodes
 	r.access = described.Access{CA: s.CACert, Cert: s.Cert, Key: s.Key, SkipVerify: s.SkipVerify}
 	r.access.AllowsPlainLogin = func(address string) bool { return config.IsLocalHost(address) || c.AllowsPlainLogin() }
@@ -53,7 +58,7 @@ func RunningOf(c *config.Config) *Running {
 
 // Plan says what the run will write to the servers of a description.
 func (r *Running) Plan(d *described.Description) string {
-	plan := r.config.PlannedWrites()
+	plan := r.Writes
 	text := fmt.Sprintf("it writes up to about %s to %s keys", plan.Size(), workload.Count(plan.Keys))
 	if r.config.AllowLostWrites {
 		keysPerSecond := r.Pace * float64(d.BatchSize(r.config.Size))

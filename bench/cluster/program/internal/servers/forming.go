@@ -58,6 +58,7 @@ func (c *Cluster) form(start startFunc, explain func(*described.Failure) error) 
 	p := described.Patience{
 		Deadline: time.Now().Add(time.Duration(c.Limits().Start)), Mistake: described.MistakeLimit,
 		Attempt: described.AttemptLimit, Request: c.requestLimit(), Waiting: c.noteHoldUp, NotStarting: c.description.Running,
+		LargestValue: c.Opts.Clients.Size,
 	}
 	founders := lists.Map(c.initialNodes(), func(n *node) *described.Server { return n.server })
 	c.founders.Store(&founders)
@@ -68,6 +69,8 @@ func (c *Cluster) form(start startFunc, explain func(*described.Failure) error) 
 		} else {
 			c.Refuse("%w", explain(f))
 		}
+	} else if err != nil && c.lifetime.Err() == nil {
+		c.Refuse("%w", err)
 	}
 	if isInterrupted := err != nil && c.Err() == nil; isInterrupted {
 		c.warnOfHoldUp()

@@ -22,7 +22,7 @@ const (
 	connectInterval = smr.Time(500 * time.Millisecond)
 
 	// mostTimeouts is the number of consecutive timeouts after which the probe waits for the clients to recover. MySQL blocks
-	// a host for interrupted handshakes, and a database keeps the session of an abandoned statement.
+	// a host for interrupted handshakes.
 	mostTimeouts = 5
 
 	// clearExcess is the least time by which the figure must exceed the outage for a mention, in addition to a tenth.
@@ -182,7 +182,7 @@ func (c *Running) probeNode(t *connectTarget) (isRejected bool) {
 			continue
 		}
 		c.recovery.forget()
-		admission, reply := t.node.server.TryNewConnection(t.ctx)
+		admission, reply, sessionEnded := t.node.server.TryNewConnection(t.ctx)
 		if c.lifetime.Err() != nil {
 			return false
 		}
@@ -190,10 +190,12 @@ func (c *Running) probeNode(t *connectTarget) (isRejected bool) {
 			reply = c.quote(reply)
 		}
 		c.connects.add(began, c.Now(), admission, reply)
-		switch admission {
-		case described.LoginRejected:
+		switch {
+		case admission == described.LoginRejected:
 			return true
-		case described.AdmissionTimedOut:
+		case sessionEnded != nil:
+			c.awaitSession(t.ctx, sessionEnded)
+		case admission == described.AdmissionTimedOut:
 			timeouts++
 			c.backOff(t.ctx, timeouts)
 		default:
@@ -202,6 +204,17 @@ func (c *Running) probeNode(t *connectTarget) (isRejected bool) {
 		}
 	}
 	return false
+}
+
+// awaitSession waits until the session of an attempt has ended. Another attempt would meanwhile hang like that one, so the
+// failure lasts until then.
+func (c *Running) awaitSession(ctx context.Context, ended <-chan struct{}) {
+	select {
+	case <-ended:
+		c.connects.extendFailure(c.Now())
+		async.Sleep(ctx, failurePause)
+	case <-ctx.Done():
+	}
 }
 
 // backOff waits after some consecutive timeouts. The end of an outage of the clients ends the wait, and new connections

@@ -11,6 +11,7 @@ import (
 
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/hooks"
+	"github.com/consbench/consbench/bench/cluster/internal/room"
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/cluster/program/internal/host"
 	"github.com/consbench/consbench/bench/cluster/program/internal/options"
@@ -32,6 +33,8 @@ type Running struct {
 	options *options.Running
 	faults  *hooks.Ledger
 
+	protection protection
+
 	backlog     backlog
 	failedEarly atomic.Bool   // a request of the warm-up has failed
 	timeouts    atomic.Uint64 // the clients' requests that were sent and got no reply
@@ -46,9 +49,9 @@ type Running struct {
 
 	reconnection sync.Once // before the first request after the load
 
-	leave     sync.Once
-	leftover  string        // see [result.Running.Leftover]
-	uncleaned result.Health // empty unless the cleanup has failed
+	leave    sync.Once
+	leftover string        // see [result.Running.Leftover]
+	damage   result.Health // a cleanup that has failed, and the nodes that are full afterwards
 }
 
 // runningNode is a server without a process. It implements [nodeKind].
@@ -99,6 +102,7 @@ func NewRunning(h *host.Host) (*Running, error) {
 	o := h.Opts.Running
 	c := &Running{Cluster: shared, Visit: described.NewVisit(o.Endpoints, o.Pace), options: o}
 	c.recovery.signal = make(chan struct{}, 1)
+	c.protection.guards, c.CheckRoom = make([]atomic.Pointer[room.Guard], len(c.nodes)), c.checkRoom
 	c.faults = hooks.NewLedger(o.Commands(), c)
 	c.usualPoll, c.urgentPoll = smr.Time(100*time.Millisecond), smr.Time(25*time.Millisecond) // The servers have other users.
 	c.OnMove, c.MayMoveTo = c.clientsMoved, c.mayUse
@@ -125,6 +129,9 @@ func (c *Running) StartNodes() {
 	allowStart(c.nodes...)
 	if c.options.ProbesConnections && c.nodes[0].server.HasConnections() {
 		c.background.Go(c.probeConnections)
+	}
+	for _, n := range c.nodes {
+		c.background.Go(func() { c.protect(n) })
 	}
 	c.beginForming(c.try, func(f *described.Failure) error { return fmt.Errorf("%w%s", f, c.exchange(f)) })
 }
@@ -196,10 +203,21 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	if j.isFinal && !c.AwaitTurn(s.ctx) || !c.acquireGently(s, j) {
 		return noConnection
 	}
+	isGuarded := j.isClient && j.op != command.Read && j.op != command.Get
+	if isGuarded && !c.protection.admitWrite() {
+		<-s.connectionsFor(j)
+		return withheld
+	}
 	began := time.Now() // A request that had little time left would only be abandoned.
 	a := w.caller.Do(j.ctx, began.Add(c.runningLimit()), n.server, j.op, j.operands)
 	took := time.Since(began)
 	hasFailed := a.Outcome == described.Refused || a.Outcome == described.Unknown
+	if isGuarded && a.Outcome == described.Refused {
+		c.protection.refundWrite()
+	}
+	if hasFailed && n.server.IsLockedOut(&a) {
+		c.stopWriting(fmt.Sprintf("%v keeps rejecting the login, and further attempts could lock the account (%s)", n.ID, c.quote(a.Text())))
+	}
 	if j.isClient && (hasFailed || took > slowRequest) { // The next user of the connection must know it.
 		c.backlog.begin(time.Now())
 		c.ending.Disturb()
@@ -209,7 +227,7 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	}
 	if connections := s.connectionsFor(j); hasFailed {
 		n.server.RestoreTable(s.ctx, &a)
-		time.AfterFunc(failurePause, func() { <-connections })
+		releaseConnection(s, connections, a.SessionEnded)
 	} else {
 		<-connections
 	}
@@ -283,14 +301,16 @@ func (c *Running) Leave() result.Health {
 	return c.health()
 }
 
-// health returns the faults that could not be ended, and a cleanup that has failed.
-func (c *Running) health() result.Health { return slices.Concat(c.faults.Unhealed, c.uncleaned) }
+// health returns the faults that could not be ended, a cleanup that has failed, and the nodes that are full.
+func (c *Running) health() result.Health { return slices.Concat(c.faults.Unhealed, c.damage) }
 
 func (c *Running) cleanUp() {
 	servers := lists.Map(c.nodes, func(n *node) *described.Server { return n.server })
 	endProgress := c.announceCleanup(servers)
 	f := c.Visit.CleanUp(context.Background(), servers)
 	endProgress()
+	c.damage = c.fullNodes()
+	c.notify(c.keptData())
 	for _, s := range servers {
 		s.Disconnect()
 	}
@@ -298,9 +318,19 @@ func (c *Running) cleanUp() {
 	if f != nil {
 		problem := c.noteLeftover(fmt.Sprintf("%v %s (%s)", f.Node, f.What, c.quote(f.Reply)))
 		repair := lists.Map(strings.Split(servers[0].CleanupRequests(), "\n"), func(text string) string { return "send " + text })
-		c.uncleaned = result.Health{result.FailedCleanup(problem, repair...)}
+		c.damage = append(c.damage, result.FailedCleanup(problem, repair...))
 		c.notify(c.leftover)
 	}
+}
+
+// keptData says which nodes the cleanup has not reached through replication, or returns "".
+func (c *Running) keptData() string {
+	if len(c.Keepers) == 0 {
+		return ""
+	}
+	names := phrase.AndList(lists.Map(c.Keepers, smr.NodeID.String))
+	return fmt.Sprintf("the data of run ID %s is still on %s, because replication has not brought the cleanup there; "+
+		"let each such node follow the leader, or send it:\n%s", c.RunID, names, c.cleanupRequests())
 }
 
 // announceCleanup tells the user every few seconds how far a slow cleanup has come, until end is called.
@@ -362,7 +392,8 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 	if text := d.Unverified(); text != "" {
 		o.Warn(result.WarnExternalCluster, text)
 	}
-	if c.leftover == "" {
+	o.Warn(result.WarnExternalCluster, strings.Join(strings.Fields(c.keptData()), " "))
+	if c.leftover == "" && len(c.Keepers) == 0 {
 		o.Setup = append(o.Setup, "the data of run ID "+c.RunID+" was removed")
 	}
 	if away := lists.Filter(c.nodes, func(n *node) bool { return n.Unreachable() }); len(away) > 0 && c.leftover == "" {

@@ -27,7 +27,13 @@ var Protocol = &protocol.Protocol{
 	Compile: compile, Connect: connect,
 	Schemes:     map[string]protocol.TLSMode{"mysql": protocol.TLSPreferred, "mariadb": protocol.TLSPreferred},
 	DefaultPort: "3306", Options: options,
-	HasLogin: true, HasDatabases: true, IsSQL: true,
+	HasLogin: true, HasDatabases: true, IsSQL: true, ListSessions: listSessions,
+}
+
+func listSessions(word string) protocol.Message {
+	return &sqlclient.Statement{
+		Text: "SELECT id FROM information_schema.processlist WHERE id <> CONNECTION_ID() AND info LIKE '%" + word + "%'",
+	}
 }
 
 // options are those of MySQL's own clients, and the most common ones of JDBC and of the driver for Go.

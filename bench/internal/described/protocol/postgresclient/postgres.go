@@ -29,7 +29,13 @@ var Protocol = &protocol.Protocol{
 	PrimaryOption: "target_session_attrs=read-write",
 	Schemes:       map[string]protocol.TLSMode{"postgres": protocol.TLSPreferred, "postgresql": protocol.TLSPreferred},
 	DefaultPort:   "5432", Options: options,
-	HasLogin: true, HasDatabases: true, IsSQL: true,
+	HasLogin: true, HasDatabases: true, IsSQL: true, ListSessions: listSessions,
+}
+
+// listSessions also lists the user's sessions that wait for a standby or a lock if track_activities hides their statements.
+func listSessions(word string) protocol.Message {
+	return &sqlclient.Statement{Text: "SELECT pid FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND " +
+		"(state = 'active' AND query LIKE '%" + word + "%' OR state = 'disabled' AND wait_event_type IN ('IPC', 'Lock'))"}
 }
 
 func compile(s protocol.Source) protocol.Message {
