@@ -26,6 +26,7 @@ func TestDoubtedLimitsAreInconclusive(t *testing.T) {
 		"unreliable disk": {"--rate 50/s -d 1s --sync-latency '" + writeFewSyncs(t) + "'", "p50<=1s", "messages/commit<=100"},
 		"empty queues":    {"--clients 150 --apply-latency 10ms -d 5s", "response.mean<=1.4s", "response.mean<=1.6s"},
 		"closed loop":     {"--clients 2 -d 2s --fault 'crash leader at 1s for 500ms'", "p99<=10ms", "p99@before<=10ms"},
+		"slow start":      {"--clients 2 -d 1s --fault 'delay 10ms all at 0s for 500ms'", "p50<=10ms", "p50<=100ms"},
 		"socket buffer":   {"--delay 50ms --size 64KiB --rate 1k/s -d 1s", "p50<=1s", "messages/commit<=100"},
 		"instant restart": {"--rate 100/s -d 2s --fault 'restart follower at 1s'", "at_risk<=1s", "p50<=1s"},
 		"random loss":     {"--rate 100/s -d 2s --loss 1%", "leader_changes<=0", "leader_changes<=5"},

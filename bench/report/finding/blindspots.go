@@ -3,6 +3,7 @@ package finding
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/measure"
@@ -20,6 +21,7 @@ var blindSpots = []struct {
 	reason   func(metLimit) string // returns "" if the run has no such spot, or if the limit has room for it
 }{
 	{measure.OfOutages, 0, metLimit.hiddenOutage},
+	{measure.Sampled, 0, metLimit.hiddenSlowness},
 	{measure.OfStaleness, 0, metLimit.hiddenStaleness},
 	{measure.OfElections | measure.OfOutages, 0, metLimit.rareElections},
 	{measure.OfLatency | measure.OfFailures, result.AboutCapacity, metLimit.unsettledQueue},
@@ -71,6 +73,19 @@ func (l metLimit) hiddenOutage() string {
 		return "commands still failed when the load paused, so the end of that outage was not observed"
 	}
 	return ""
+}
+
+// hiddenSlowness returns the reason why a closed loop may have missed a slow time that no finding names, or "". The
+// stall of a disk is such a time, and so is a fault that begins with the measured period.
+func (l metLimit) hiddenSlowness() string {
+	name, scope := measure.SplitRegion(l.Metric.Name)
+	family, _, _ := strings.Cut(name, ".")
+	slowest, known := values.Of(l.Run, measure.InRegion(family+".max", scope))
+	isUnsteady := len(l.Config.Faults) > 0 || l.Config.Syncs().Stalls()
+	if !known || !isUnsteady || slowest.Meets(l.Threshold) {
+		return ""
+	}
+	return "some commands took longer, and a closed loop sends fewer while the cluster is slow; use --rate"
 }
 
 // hiddenStaleness returns the reason why a limit on staleness may be met only because of the load or the duration, or "".
