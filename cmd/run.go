@@ -99,7 +99,8 @@ func (p program) runCommand() command {
 			cfg, err := in.runConfig(in.CheckDir(), out.check(in.Input), checkTranscript(in, transcript, out), live.check(in.Input))
 			if err == nil {
 				err = errors.Join(in.checkMeasured("threshold", &cfg, limits.thresholdsValue),
-					in.checkRegions("threshold", &cfg, limits.thresholdsValue))
+					in.checkRegions("threshold", &cfg, limits.thresholdsValue),
+					in.checkSomeLimitApplies(cfg.Protocols, limits.thresholdsValue))
 			}
 			if err == nil && diagnose {
 				err = checkDiagnosis(&cfg)

@@ -76,3 +76,12 @@ func TestSearchDoubtsItsObjectiveAsRunDoes(t *testing.T) {
 	runLine(t, 4, search+"p50<=10ms", "INCONCLUSIVE")
 	runLine(t, 0, search+"max<=2s")
 }
+
+func TestScenarioNeedsAnExpectationThatApplies(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeScenario(t, "expect: [raft: p50<=1s]")
+	const run = "run s.yaml --quiet --rate 100/s -d 1s -p "
+	runLine(t, 2, run+"paxos")
+	runLine(t, 0, run+"paxos --no-expect")
+	runLine(t, 0, run+"paxos,raft")
+}
