@@ -46,7 +46,7 @@ var findingRows = []Explanation{
 	},
 	{
 		Code: FindingSmallPart, Category: CategoryFindings, Severity: SeverityQualifies,
-		Doubt: "only a small part of the recorded load was replayed",
+		CannotFlatter: measure.OfLoad, Doubt: "only a small part of the recorded load was replayed",
 		Meaning: "`-d` limits a [replay](../runs/load.md#choosing-what-to-replay) to the start of its file, which " +
 			"has less than a tenth of the file's requests.",
 		Advice: "Choose the part with `--rate-from`.",
@@ -61,11 +61,9 @@ var findingRows = []Explanation{
 	},
 	{
 		Code: FindingUnrecovered, Category: CategoryFindings, Severity: SeverityQualifies,
-		CannotFlatter: untimed | measure.OfOutages | measure.OfOperations,
-		Doubt:         "the cluster had not recovered at the end of the run",
-		Roles:         FollowsFaults,
-		Meaning:       "The run ended during a failover, or during an outage of some or all clients.",
-		Advice:        "Raise `--duration` to see whether the cluster recovers.",
+		CannotFlatter: allButSampled, Doubt: hiddenByClosedLoop, Roles: FollowsFaults,
+		Meaning: "The run ended during a failover, or during an outage of some or all clients.",
+		Advice:  "Raise `--duration` to see whether the cluster recovers.",
 	},
 	{
 		Code: FindingLivelock, Category: CategoryFindings, Severity: SeverityQualifies,
@@ -82,7 +80,7 @@ var findingRows = []Explanation{
 	},
 	{
 		Code: FindingOverloaded, Category: CategoryFindings, Severity: SeverityQualifies,
-		CannotFlatter: anything &^ (measure.OfLatency | measure.OfFailures | measure.OfLag | measure.OfStaleness),
+		CannotFlatter: anything &^ worsenedByBacklog,
 		Doubt:         "the backlog grows with the length of the run",
 		Roles:         AboutCapacity | InSuite,
 		Meaning: "The cluster [fell behind its load](../experiments/compare.md#steady-state), so its latencies grow " +
@@ -92,7 +90,7 @@ var findingRows = []Explanation{
 	},
 	{
 		Code: FindingOverCapacity, Category: CategoryFindings, Severity: SeverityQualifies,
-		CannotFlatter: untimed | measure.OfOutages | measure.OfElections | measure.OfOperations,
+		CannotFlatter: anything &^ (worsenedByBacklog | measure.OfRate),
 		Doubt:         "the requested rate exceeds the capacity",
 		Roles:         AboutCapacity,
 		Meaning: "The run was not overloaded, but a resource is too slow for the requested rate. The run kept up " +
@@ -164,7 +162,7 @@ var findingRows = []Explanation{
 	},
 	{
 		Code: FindingSkippedFault, Category: CategoryFindings, Severity: SeverityMinor,
-		CannotFlatter: unrelatedToFaults, Doubt: "a scheduled fault was skipped", Roles: FollowsFaults,
+		CannotFlatter: unrelatedToFaults, Doubt: "a scheduled fault was skipped", Roles: FollowsFaults | Noise,
 		Meaning: "A scheduled fault was not injected.",
 		Advice:  "Read the reason in the report, and correct the schedule if you need that fault.",
 	},

@@ -58,6 +58,8 @@ const (
 	allButSampled = anything &^ measure.Sampled
 	// untimed are the subjects that do not depend on the speed of the cluster.
 	untimed = measure.OfLoad | measure.OfCosts | measure.OfLoss | measure.OfEndState
+	// worsenedByBacklog are the subjects that a longer queue of commands makes worse.
+	worsenedByBacklog = measure.OfLatency | measure.OfFailures | measure.OfLag | measure.OfStaleness
 	// unrelatedToFaults are the subjects on which a limit means the same without the faults of a run.
 	unrelatedToFaults = measure.OfLoad | measure.OfCosts
 )

@@ -98,8 +98,8 @@ var warningRows = []Explanation{
 	{
 		Code: WarnOther, Category: CategoryFigures, Severity: SeverityQualifies,
 		Doubt: "a warning may affect the figure; read it in the report", Roles: AffectsTrials,
-		Meaning: "The problem has no code of its own, and may affect any figure. For example, the nodes bypassed the " +
-			"delays that consbench adds.",
+		Meaning: "The problem has no code of its own. It may affect any figure, as when the nodes bypass the delays " +
+			"that consbench adds.",
 		Advice: "Read the text of the warning.",
 	},
 	{
@@ -142,13 +142,13 @@ var warningRows = []Explanation{
 	},
 	{
 		Code: WarnRateFile, Category: CategorySettings, Severity: SeverityQualifies,
-		Doubt:   "the recorded load may have been misread",
+		CannotFlatter: measure.OfLoad, Doubt: "the recorded load may have been misread",
 		Meaning: "A [recorded load](../runs/load.md#accepted-files) may have been misread, or lacks samples.",
 		Advice:  "Compare the rates in the report with those that you expect.",
 	},
 	{
 		Code: WarnHiddenBursts, Category: CategorySettings, Severity: SeverityQualifies,
-		CannotFlatter: anything &^ (measure.OfLatency | measure.OfFailures | measure.OfLag | measure.OfStaleness),
+		CannotFlatter: anything &^ worsenedByBacklog,
 		Doubt:         "the replay smoothed out the bursts of the load",
 		OpensBefore:   FindingSmallPart,
 		Meaning: "A [log of requests](../runs/load.md#logs-of-requests) was so long that consbench replayed it in " +
@@ -157,11 +157,9 @@ var warningRows = []Explanation{
 	},
 	{
 		Code: WarnTopology, Category: CategorySettings, Severity: SeverityQualifies,
-		CannotFlatter: untimed,
-		Doubt:         "some round-trip times were inferred or look wrong",
-		Roles:         Noise | AboutFigures,
-		Meaning:       "Some round-trip times of a [topology](../runs/regions.md) were inferred, or look wrong.",
-		Advice:        "Check the topology file.",
+		CannotFlatter: anything, Roles: AboutFigures,
+		Meaning: "Some round-trip times of a [topology](../runs/regions.md) were inferred, or look wrong.",
+		Advice:  "Check the topology file.",
 	},
 	{
 		Code: WarnGroupLoad, Category: CategorySettings, Severity: SeverityQualifies,

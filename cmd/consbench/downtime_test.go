@@ -126,7 +126,10 @@ func TestOutageLimitChangesNoWarning(t *testing.T) {
 // The longest gap begins just before the load ends, when only one retry is still waiting.
 func TestEndOfTheLoadCreatesNoOutage(t *testing.T) {
 	for _, limit := range []string{"", " --outage-limit 50ms"} {
-		run, _ := runWithReport(t, "--rate 1k/s --loss 10% --packets none --seed 66 --threshold 'downtime<=0'"+limit)
+		run, _ := runWithReport(t, "--rate 1k/s --loss 10% --packets none --seed 66"+limit)
+		if downtime, known := values.OfRun(run, "downtime"); !known || downtime > 0 {
+			t.Errorf("the downtime is %vns, want 0", downtime)
+		}
 		if run.Unavailable <= run.Downtime.Limit {
 			t.Errorf("the longest gap of %dns is within the limit, so the run needs another seed", run.Unavailable)
 		}

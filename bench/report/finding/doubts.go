@@ -78,6 +78,9 @@ func (l metLimit) mayBeFlatteredBy(row result.Explanation) bool {
 		return row.Roles&result.Noise != 0
 	}
 	subjects := l.Metric.Traits & measure.Subjects
+	if l.Metric.Has(measure.OfStaleness) { // Even its maximum depends on when the clients read.
+		subjects |= measure.Sampled
+	}
 	excludesOutages := scope == measure.Before || scope == measure.After
 	if !isClosedLoop(*l.Config) || excludesOutages {
 		subjects &^= measure.Sampled
