@@ -120,11 +120,6 @@ func (p program) checkRegion(m measure.Metric, cfg *config.Config) error {
 	case !slices.Contains(regions, region):
 		return fmt.Errorf("%s: %s has no clients (see --client-regions); %s", m.Name, region, valid)
 	}
-	for _, name := range cfg.Protocols {
-		if known := config.Find(p.protocols, name); metric == "unavailable" && known != nil && known.Routing() != smr.ToNearest {
-			return fmt.Errorf("%s is measured only if clients use the nearest replica, which they do not in %s; use unavailable or response.max@%s", m.Name, name, region)
-		}
-	}
 	return nil
 }
 

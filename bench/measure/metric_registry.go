@@ -83,19 +83,19 @@ var entries = slices.Concat(
 	inTable("unavailability",
 		define("unavailable", Nanoseconds, Lower, LongestGap, Outage,
 			OfOutages|outcome|perRegion|keyWithoutReads|sideBySide,
-			"The length of the longest gap, which is a time in which no command was acknowledged, while clients were "+
-				"waiting or their commands failed one after another. A late acknowledgement also ends a gap, because "+
-				"it counts towards throughput. An "+
-				"unfinished gap makes the value a lower bound. With several groups, it is the longest gap of any one "+
-				"group. The tables of faults, reads and endpoints have it under `longest gap`."),
-		define("downtime", Nanoseconds, Lower, Other, Detail, OfOutages|total,
+			"The longest gap of [the worst-served clients](#the-worst-served-clients): all clients, the readers, the "+
+				"writers, or those of one region, group or replica. A gap is a time in which none of their commands "+
+				"was acknowledged, while they were waiting or their commands failed one after another. A late "+
+				"acknowledgement also ends a gap. An unfinished gap makes the value a lower bound. The tables of "+
+				"faults and reads have it under `longest gap`."),
+		define("downtime", Nanoseconds, Lower, Other, Detail, OfOutages|total|perRegion,
 			"The total length of the outages of [the worst-served clients](#the-worst-served-clients): all clients, "+
 				"the readers, the writers, or those of one region, group or replica. An [outage](#outages) is a gap "+
 				"above five times the typical response time of the slowest clients, which is a limit of at least 50 ms "+
 				"and normally at most `--timeout`. A shorter gap also counts if a fault had stopped the leader or "+
 				"removed the quorum. With `--outage-limit`, only the gaps above that limit count.",
 		).since(4),
-		define("availability", Fraction, Higher, Other, Detail, OfFailures,
+		define("availability", Fraction, Higher, Other, Detail, OfFailures|perRegion,
 			"The share of the offered commands that were [acknowledged within `--timeout`](#availability), as in "+
 				"`availability>=99.9%`. Commands that waited in an unfinished outage count as unanswered, which can "+
 				"make it a lower bound. It has no value in a closed loop, whose clients send nothing during an "+
@@ -422,8 +422,8 @@ func entriesOfKind(kind, only string, gapKey Traits, gapSince int) []Entry {
 	gap := inTable("unavailability",
 		define(kind+".unavailable", Nanoseconds, Lower, LongestGap, Outage,
 			OfOutages|outcome|perRegion|gapKey|sideBySide,
-			"The metric `unavailable` for "+only+": the longest time in which "+kind+"s were waiting but none was "+
-				"acknowledged.",
+			"The metric `unavailable` for "+only+": the longest time in which "+kind+"s of the worst-served "+
+				"clients were waiting but none was acknowledged.",
 		).since(gapSince),
 	)
 	return slices.Concat(counts, gap)

@@ -73,7 +73,8 @@ func (m Metric) in(region string) (Metric, error) {
 		return Metric{}, fmt.Errorf("%s is not measured per region, and %q is not a period; the periods are "+
 			"before, during, after, phase1, phase2 and so on", m.Name, region)
 	case !HasRegions(m.Name):
-		return Metric{}, fmt.Errorf("%s is not measured per region; a region can follow only response.*, service.*, read.*, write.*, offered, acknowledged and unavailable", m.Name)
+		return Metric{}, fmt.Errorf("%s is not measured per region; a region can follow only response.*, service.*, "+
+			"read.*, write.*, offered, acknowledged, unavailable, downtime and availability", m.Name)
 	case region == "":
 		return Metric{}, fmt.Errorf("the region after @ is missing: name one, as in %s@eu-west-1", m.Name)
 	}

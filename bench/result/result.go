@@ -237,7 +237,7 @@ type Run struct {
 	Preference    *Preference    `json:"preference,omitempty"` // nil unless the schedule has the operation prefer
 	Elections     []Election     `json:"elections"`
 	Distributions *Distributions `json:"distributions,omitempty"` // over the elections caused by faults
-	Unavailable   int64          `json:"unavailable_ns"`
+	Unavailable   int64          `json:"unavailable_ns"`          // the longest gap of any clients
 	WriteOutage   *WriteOutage   `json:"write_outage,omitempty"`
 	Livelocks     []Livelock     `json:"livelocks,omitempty"`
 	Gaps          []Gap          `json:"gaps,omitempty"` // those that may be outages; absent in older files
@@ -340,10 +340,17 @@ type Region struct {
 	Response     Latency `json:"response"`
 	Service      Latency `json:"service"`
 
-	// These fields are present if [Run.Nearest] is set. ToLeader is then null.
-	ToReplica          *int64 `json:"to_replica_ns,omitempty"`  // round trip to the nearest replica, excluding jitter
-	Unavailable        *int64 `json:"unavailable_ns,omitempty"` // as in [Run], for these clients; absent if they offered nothing
-	UnavailableAtLeast bool   `json:"unavailable_at_least,omitempty"`
+	// ToReplica is the round trip to the nearest replica, excluding jitter. It is present if [Run.Nearest] is set, and
+	// ToLeader is then null.
+	ToReplica *int64 `json:"to_replica_ns,omitempty"`
+
+	// These fields are as in [Run], and absent if the clients offered nothing. Older files have only Unavailable, and
+	// only with ToReplica.
+	Unavailable         *int64    `json:"unavailable_ns,omitempty"`
+	UnavailableAtLeast  bool      `json:"unavailable_at_least,omitempty"`
+	Downtime            *Downtime `json:"downtime,omitempty"`
+	Availability        *float64  `json:"availability,omitempty"`
+	AvailabilityAtLeast bool      `json:"availability_at_least,omitempty"`
 
 	// These fields are present if the fields of the same name in [Run] and [Latencies] are.
 	Read   *Latency `json:"read,omitempty"`
@@ -395,7 +402,7 @@ type Fault struct {
 	Target      string   `json:"target"`           // as resolved: n2, {n1 n3} ...
 	Role        string   `json:"role"`             // as written in the schedule: leader, follower, node 3 ...
 	Nodes       []uint32 `json:"nodes"`
-	Unavailable int64    `json:"unavailable_ns"`    // longest gap in acknowledgements between this fault and the next
+	Unavailable int64    `json:"unavailable_ns"`    // longest gap of any clients between this fault and the next
 	Skipped     string   `json:"skipped,omitempty"` // why it could not be injected
 	Stopped     []Stop   `json:"stopped,omitempty"` // replicas that stopped because the fault made their logs fail
 

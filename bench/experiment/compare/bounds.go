@@ -37,6 +37,9 @@ func Redefined(s *result.Sample, definitions int, metric string) bool {
 	if _, hasGroups := s.Values["groups.messages"]; hasGroups {
 		run.Groups = new(result.Groups) // A sample does not record the worker loops.
 	}
+	if _, hasWrites := s.Values["write.unavailable"]; hasWrites {
+		run.Writes = new(result.Kind)
+	}
 	run.Regions = make([]result.Region, len(s.Regions))
 	_, run.Nearest = s.Values["execution.mean"] // Only Mencius and EPaxos have an execution latency.
 	if _, scope := measure.SplitRegion(metric); scope == measure.After && s.Faults == 0 {

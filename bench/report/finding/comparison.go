@@ -67,8 +67,6 @@ type Side struct {
 	Skipped, Scheduled int     // the faults of those runs that were not injected, and all of them
 	Winners            Winners // zero unless its first leader is in the same region as that of the base
 
-	Unavailable Cell // the mean of the longest outages of all its clients together
-
 	// These are the highest values of the same fields of its samples; see [result.Sample].
 	LongestUncounted int64
 	LoadHidOutage    bool
@@ -202,13 +200,12 @@ func SideOf(c *result.Comparison, i int) Side {
 	s := &c.Sides[i]
 	cfg := configOf(s)
 	side := Side{
-		Name:        SideName(c, i),
-		Incorrect:   s.Incorrect > 0,
-		Guarantees:  GuaranteesOf(&cfg).observed(s.Hides(result.AspectStorage), has(s, "stale_reads")),
-		Runs:        s.Good,
-		LeaderHits:  leaderHitsOf(s),
-		Unavailable: MeanOf(s.Samples, "unavailable"),
-		gaps:        gapsOfRuns(s),
+		Name:       SideName(c, i),
+		Incorrect:  s.Incorrect > 0,
+		Guarantees: GuaranteesOf(&cfg).observed(s.Hides(result.AspectStorage), has(s, "stale_reads")),
+		Runs:       s.Good,
+		LeaderHits: leaderHitsOf(s),
+		gaps:       gapsOfRuns(s),
 	}
 	side.Skipped, side.Scheduled = s.SkippedFaults()
 	for _, sample := range s.Samples {

@@ -101,7 +101,7 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
 		f.Count, f.Subject, f.Event = 1, OperationAt(op), ""
 	}
-	if gap, cause := regionalOutage(r, faults); cause != nil && float64(gap.Length()) > f.Value.Value {
+	if gap, cause := regionalOutage(r, faults); cause != nil && float64(gap.Length()) >= f.Value.Value {
 		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
 		f.Metrics, f.Event, f.Subject = []string{"downtime"}, "", faultsAt(beganWith(cause, faults))

@@ -62,7 +62,7 @@ func furtherOutcomes(c *result.Comparison, a *result.Against) []*result.Line {
 	})
 }
 
-// hidesRegions reports whether l compares gaps that an acknowledgement in any region ends.
+// hidesRegions reports whether l compares gaps that an acknowledgement in any region ends in older files.
 func hidesRegions(l *result.Line) bool {
 	return measure.Lookup(l.Metric).Kind == measure.LongestGap || strings.HasPrefix(l.Metric, "election.unavailable")
 }

@@ -76,6 +76,11 @@ var redefinitions = []redefinition{
 
 	// While commands fail one after another, the gap lasts until the next acknowledgement.
 	{version: 12, affects: dependsOnGaps, only: mayHaveFailedInTurn},
+
+	// The longest gaps are those of the worst-served clients. The idle time of the others does not count in the pause of
+	// an operation while a region is cut off.
+	{version: 13, affects: isLongestGap, only: hasSeveralClientSets},
+	{version: 13, affects: hasPrefix("operation.pause"), only: mayHaveCutOffRegion},
 }
 
 // Redefined reports whether a metric of r, which was recorded with the given version of
@@ -122,10 +127,15 @@ func isOfFailovers(metric string) bool {
 
 // dependsOnGaps reports whether a metric is the length of gaps, or belongs to a period that an outage may end.
 func dependsOnGaps(metric string) bool {
-	isOfGaps := hasPrefix("unavailable", "read.unavailable", "write.unavailable", "election.unavailable", "downtime",
-		"operation.pause", "quorum.recovery")
-	return isOfGaps(metric) || isOfPeriod(metric)
+	return isLongestGap(metric) || hasPrefix("downtime", "operation.pause", "quorum.recovery")(metric) || isOfPeriod(metric)
 }
+
+var isLongestGap = hasPrefix("unavailable", "read.unavailable", "write.unavailable", "election.unavailable")
+
+// hasSeveralClientSets reports whether r has gaps of other sets than all clients and their groups.
+func hasSeveralClientSets(r *result.Run) bool { return hasFurtherClientSets(r) || r.Writes != nil }
+
+func mayHaveCutOffRegion(r *result.Run) bool { return len(r.Regions) > 1 && len(r.Faults) > 0 }
 
 // mayHaveFailedInTurn reports whether several commands of r may have failed. Only programs and servers fail commands, and
 // consbench cannot see inside those.

@@ -49,6 +49,7 @@ func Scope(r *result.Run, metric string) *result.Run {
 		Commands: result.Commands{Offered: g.Offered, Acknowledged: g.Acknowledged},
 		Latency:  result.Latencies{Response: g.Response, Service: g.Service, Read: g.Read, Write: g.Write},
 		Reads:    g.Reads, Writes: g.Writes,
+		Downtime: g.Downtime, Availability: g.Availability, AvailabilityAtLeast: g.AvailabilityAtLeast,
 	}
 	if g.Unavailable != nil {
 		part.Unavailable, part.UnavailableAtLeast = *g.Unavailable, g.UnavailableAtLeast

@@ -18,11 +18,14 @@ import (
 // periods may be nil.
 func (r *Run) assess(run *result.Run, l *client.Ledger, periods *divider) {
 	run.Gaps = r.storedGaps(run)
-	downtime := r.downtime()
+	downtime := r.downtimeOf(allClients)
+	if r.Config.OutageLimit == 0 {
+		downtime.LongestUncounted = int64(r.longestUncounted(smr.Time(downtime.Total)))
+	}
 	outage.Summarize(run, downtime.Limit)
 	if run.Commands.Offered > 0 {
 		run.Downtime = downtime
-		r.addAvailability(run, l)
+		run.Availability, run.AvailabilityAtLeast = r.availability(l, r.unfinished.any())
 	}
 	run.State, run.StateEvidence = overload.Judge(run, r.Config)
 
@@ -39,18 +42,18 @@ func (r *Run) assess(run *result.Run, l *client.Ledger, periods *divider) {
 	}
 }
 
-// addAvailability sets the availability of an open loop. A closed loop has none, because it sends nothing during an outage.
-func (r *Run) addAvailability(run *result.Run, l *client.Ledger) {
+// availability returns the share of the commands in l that were answered in time. A closed loop has none, because it sends
+// nothing during an outage.
+func (r *Run) availability(l *client.Ledger, unfinishedOutage bool) (share *float64, atLeast bool) {
 	if r.Config.Rate == 0 {
-		return
+		return nil, false
 	}
 	inTime, undecided := l.Acknowledged-l.Late, l.GivenUpEarly
-	if r.unfinished.any() { // The drained commands may have been answered only because the faults were healed.
+	if unfinishedOutage { // The drained commands may have been answered only because the faults were healed.
 		inTime -= l.DrainedInTime
 		undecided += l.DrainedEarly
 	}
-	run.Availability = new(float64(inTime) / float64(l.Issued))
-	run.AvailabilityAtLeast = undecided > 0
+	return new(float64(inTime) / float64(l.Issued)), undecided > 0
 }
 
 // shortestResponse returns the shortest response time, or 0 if there was no response.

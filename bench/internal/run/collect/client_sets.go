@@ -139,7 +139,7 @@ func (r *Run) describe(s clientSet) (c result.Clients) {
 	c.Replica = uint32(s.replica)
 	c.Of = [...]string{measure.OnlyReads: "reads", measure.OnlyWrites: "writes"}[s.kind]
 	if s.region != anyRegion {
-		c.Region = r.regions[s.region-1].Name
+		c.Region = r.regionOf(s)
 	}
 	return c
 }

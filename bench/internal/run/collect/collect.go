@@ -86,7 +86,6 @@ type Run struct {
 func (r *Run) Result(verdict result.Verdict) *result.Run {
 	length := r.To - r.From
 	r.gaps = r.observe()
-	outages := r.gaps[allClients]
 	r.gapLimits = r.newOutageLimits()
 	r.elections = r.findElections()
 	r.services = r.judgeGaps()
@@ -108,22 +107,21 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 		Latency: result.Latencies{
 			Response: ranked(ledger.Response, r.unfinished.any()), Service: ranked(ledger.Service, r.unfinished.any()),
 		},
-		Series:      r.intervals(length, &ledger),
-		Faults:      r.faultRecords(outages),
-		Operations:  slices.Clone(r.Operations),
-		Elections:   []result.Election{},
-		Unavailable: int64(outages.Longest()),
-		Regions:     r.regions,
-		Sizes:       r.sizes(&ledger),
-		Generators:  r.load,
-		Copying:     r.Copying,
-		Verdict:     verdict,
+		Series:     r.intervals(length, &ledger),
+		Faults:     r.faultRecords(r.gaps),
+		Operations: slices.Clone(r.Operations),
+		Elections:  []result.Election{},
+		Regions:    r.regions,
+		Sizes:      r.sizes(&ledger),
+		Generators: r.load,
+		Copying:    r.Copying,
+		Verdict:    verdict,
 	}
 	run.SetBackend(r.Backend, r.Outcome.Hidden, r.Outcome.Opaque)
 	run.PresumedLeader, run.QuorumRule = r.Outcome.PresumedLeader, r.Outcome.QuorumRule
 	run.Witnesses, run.EndState, run.SecondLeader = r.Outcome.Witnesses, r.Outcome.EndState, r.Outcome.SecondLeader
 	run.MeasuredFrom = result.FormatTime(r.FromTime)
-	run.UnavailableAtLeast = outages.Unfinished(0, smr.Never)
+	run.Unavailable, run.UnavailableAtLeast = r.longestGap(allClients)
 	if seconds := time.Duration(length).Seconds(); seconds > 0 {
 		run.Throughput = float64(ledger.Throughput) / seconds
 		run.Goodput = float64(ledger.Goodput) / seconds
@@ -143,7 +141,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	stalls := r.gaps[committing]
 	run.Livelocks = r.livelocks(stalls)
-	r.addQuorumRecoveries(run.Faults, cmp.Or(r.gaps[allWriters], outages))
+	r.addQuorumRecoveries(run.Faults, cmp.Or(r.gaps[allWriters], r.gaps[allClients]))
 	r.addElections(run)
 	responses := r.responses()
 	r.operations(run, responses)

@@ -64,12 +64,19 @@ func (r *Run) outagesOf(clients clientSet) []measure.Gap {
 	return outage.Outermost(lists.FlatMap(own, func(s service) []measure.Gap { return s.outages }))
 }
 
-// downtime returns the downtime of the worst-served clients.
-func (r *Run) downtime() *result.Downtime {
+// downtimeOf returns the downtime of the worst-served set within the given clients.
+func (r *Run) downtimeOf(whole clientSet) *result.Downtime {
+	if len(r.Clients.Records()) == 1 {
+		whole = allClients // The only region has no services of its own.
+	}
+	sets := r.setsIn(whole)
 	// A gap that only the healing of the faults has ended is unfinished even if it is still below its limit.
-	d := &result.Downtime{AtLeast: r.unfinished.any()}
+	d := &result.Downtime{AtLeast: r.endsWithFault() && slices.ContainsFunc(sets, r.endsInGap)}
 	var worst service
 	for _, s := range r.services {
+		if !slices.Contains(sets, s.clients) {
+			continue
+		}
 		d.AtLeast = d.AtLeast || s.unfinished // These clients may yet become the worst-served ones.
 		if s.downtime() > worst.downtime() {
 			worst = s
@@ -88,7 +95,6 @@ func (r *Run) downtime() *result.Downtime {
 	}
 	d.Limit, d.HighestLimit = int64(slices.Min(r.gapLimits.limits)), int64(slices.Max(r.gapLimits.limits))
 	d.BelowLimit = lists.Count(worst.outages, func(g measure.Gap) bool { return g.Length() <= r.gapLimits.of(g) })
-	d.LongestUncounted = int64(r.longestUncounted(worst.downtime()))
 	return d
 }
 

@@ -53,19 +53,18 @@ func (r *Run) operations(run *result.Run, responses *measure.Responses) {
 		}
 	}
 	if len(run.Faults) > 0 {
-		run.Faults = r.faultRecords(all.Without(m.planned))
+		unplanned := map[clientSet]*measure.Outages{}
+		for clients, o := range r.gaps {
+			unplanned[clients] = o.Without(m.planned)
+		}
+		run.Faults = r.faultRecords(unplanned)
 	}
 }
 
-// gapsOfConnected returns the gaps of every set of clients, except those in a region that is cut off at a time.
-func (r *Run) gapsOfConnected(at smr.Time) (gaps []*measure.Outages) {
+// gapsOfConnected returns the gaps of the sets that have no clients in a region that is cut off at a time.
+func (r *Run) gapsOfConnected(at smr.Time) []*measure.Outages {
 	cutOff := lists.FlatMap(r.events().inForce.At(at), r.cutOffBy)
-	for clients, o := range r.gaps {
-		if clients.region == anyRegion || !slices.Contains(cutOff, r.regionOf(clients)) {
-			gaps = append(gaps, o)
-		}
-	}
-	return gaps
+	return lists.Map(r.connectedSets(cutOff), func(s clientSet) *measure.Outages { return r.gaps[s] })
 }
 
 // arrange prepares the events of the run for searches by time.

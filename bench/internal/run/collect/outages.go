@@ -146,9 +146,9 @@ func (r *Run) injected() []*inject.Applied {
 	return slices.DeleteFunc(slices.Clone(r.Faults), func(f *inject.Applied) bool { return f.Record.Skipped != "" })
 }
 
-// faultRecords returns the faults, each with the longest gap between it and the next injected fault. Faults that were
-// scheduled for the same time share that gap, because nothing shows which of them caused it.
-func (r *Run) faultRecords(o *measure.Outages) []result.Fault {
+// faultRecords returns the faults, each with the longest gap of any clients between it and the next injected fault. Faults
+// that were scheduled for the same time share that gap, because nothing shows which of them caused it.
+func (r *Run) faultRecords(gaps map[clientSet]*measure.Outages) []result.Fault {
 	out := make([]result.Fault, len(r.Faults))
 	next := smr.Never
 	var following *result.Fault
@@ -162,8 +162,15 @@ func (r *Run) faultRecords(o *measure.Outages) []result.Fault {
 		}
 		at := smr.Time(f.At)
 		until := max(next, at+1)
-		f.Unavailable, f.UnavailableAtLeast = int64(o.During(at, until)), o.Unfinished(at, until)
-		f.Resumed, f.CutOff = r.resumed(s, o, until), r.cutOffBy(s)
+		earlier := lists.Filter(r.events().inForce.At(at), func(other *inject.Applied) bool {
+			return other.Record.Intended < f.Intended
+		})
+		for _, clients := range r.connectedSets(lists.FlatMap(earlier, r.cutOffBy)) {
+			o := gaps[clients]
+			f.Unavailable = max(f.Unavailable, int64(o.During(at, until)))
+			f.UnavailableAtLeast = f.UnavailableAtLeast || o.Unfinished(at, until) && r.endsInGap(clients)
+		}
+		f.Resumed, f.CutOff = r.resumed(s, gaps[allClients], until), r.cutOffBy(s)
 		following = f
 	}
 	return out

@@ -92,14 +92,19 @@ func (r *Run) kind(clients clientSet, unfinishedOutage bool) (*result.Kind, *res
 // clients were blocked for longer. They were then waiting for the other kind, and did not find out whether this one was
 // available. A wait of up to one heartbeat interval does not count for that.
 func (r *Run) longestGapOfKind(clients clientSet) (longest int64, atLeast bool) {
-	o := r.gaps[clients]
-	atLeast = o.Unfinished(0, smr.Never)
-	if r.Config.Rate == 0 && !r.isProbed(clients) {
-		seen := r.seenBy(clientSet{region: clients.region, kind: measure.AllCommands})
-		seen.together = true
-		atLeast = atLeast || r.outagesIn(seen).Longest() > max(o.Longest(), smr.Time(r.Config.Heartbeat))
+	longest, atLeast = r.longestGap(clients)
+	if r.Config.Rate > 0 {
+		return longest, atLeast
 	}
-	return int64(o.Longest()), atLeast
+	for _, s := range r.setsIn(clients) {
+		if s.replica != smr.None || r.isProbed(s) {
+			continue
+		}
+		seen := r.seenBy(clientSet{region: s.region, kind: measure.AllCommands})
+		seen.together = true
+		atLeast = atLeast || r.outagesIn(seen).Longest() > max(smr.Time(longest), smr.Time(r.Config.Heartbeat))
+	}
+	return longest, atLeast
 }
 
 // perOperation divides the costs of a run with reads by its acknowledged operations. It returns nil

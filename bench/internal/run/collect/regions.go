@@ -13,7 +13,8 @@ import (
 // region returns the results of one worker, whose clients are all in one region. l is its ledger.
 func (r *Run) region(worker int, l *client.Ledger) result.Region {
 	m, at, records := r.Config.World(), r.Config.ClientPlaces()[worker], r.Clients.Records()[worker:worker+1]
-	unfinished := r.findUnfinished(allClients.inRegionOf(worker)).any()
+	clients := allClients.inRegionOf(worker)
+	unfinished := r.findUnfinished(clients).any()
 	out := result.Region{
 		Name: m.Regions[at], Clients: records[0].Clients, Offered: l.Issued, Acknowledged: l.Acknowledged,
 		Response: ranked(l.Response, unfinished), Service: ranked(l.Service, unfinished),
@@ -22,12 +23,14 @@ func (r *Run) region(worker int, l *client.Ledger) result.Region {
 	if r.Leader != smr.None {
 		out.ToLeader = new(roundTrip(r.Leader))
 	}
-	if r.Protocol.Routing() != smr.ToNearest {
-		return out
+	if r.Protocol.Routing() == smr.ToNearest {
+		out.ToReplica = new(roundTrip(r.nearestReplica(worker)))
 	}
-	out.ToReplica = new(roundTrip(r.nearestReplica(worker)))
-	if o := r.gaps[allClients.inRegionOf(worker)]; l.Issued > 0 {
-		out.Unavailable, out.UnavailableAtLeast = new(int64(o.Longest())), o.Unfinished(0, smr.Never)
+	if l.Issued > 0 {
+		longest, atLeast := r.longestGap(clients)
+		out.Unavailable, out.UnavailableAtLeast = &longest, atLeast
+		out.Downtime = r.downtimeOf(clients)
+		out.Availability, out.AvailabilityAtLeast = r.availability(l, unfinished)
 	}
 	return out
 }

@@ -78,17 +78,18 @@ func (r *Run) fewBatches(run *result.Run, l *client.Ledger) imprecision {
 	if !behind || len(r.injected())+len(r.Operations) > 0 || r.Groups.Many() {
 		return imprecision{}
 	}
-	return farApart(run)
+	return r.farApart(run)
 }
 
 // farApart warns if the longest gap between responses is a noticeable part of the measured period.
-func farApart(run *result.Run) imprecision {
-	share := float64(run.Unavailable) / float64(run.Measured)
+func (r *Run) farApart(run *result.Run) imprecision {
+	longest := r.gaps[allClients].Longest()
+	share := float64(longest) / float64(run.Measured)
 	if share <= result.ThroughputTolerance {
 		return imprecision{}
 	}
 	warning := fmt.Sprintf("throughput may be off by %.0f%%, because responses arrived in batches up to %v apart: raise --duration",
-		math.Ceil(100*share), rounded(smr.Time(run.Unavailable)))
+		math.Ceil(100*share), rounded(longest))
 	return imprecision{share, warning}
 }
 
@@ -110,13 +111,13 @@ func (r *Run) fewRounds(run *result.Run, l *client.Ledger) (ofThroughput, ofMean
 		return imprecision{}, imprecision{}
 	}
 	enough := time.Duration(round/result.ThroughputTolerance).Truncate(time.Second) + time.Second
-	gapShare := float64(run.Unavailable) / float64(run.Measured)
+	gapShare := float64(r.gaps[allClients].Longest()) / float64(run.Measured)
 	hasQueue := run.Limit != nil && run.Limit.Saturated
 	if hasQueue && run.Throughput < steady && gapShare < off/2 {
 		steadyTime := smr.Time(r.inFlight / run.Throughput * float64(time.Second))
 		warning := fmt.Sprintf("the mean response time is about %.0f%% too low, because the run starts with empty queues: the throughput implies a steady mean of %v; raise --duration to %v",
 			100*off, rounded(steadyTime), enough)
-		return farApart(run), imprecision{off, warning}
+		return r.farApart(run), imprecision{off, warning}
 	}
 	rate := fmt.Sprintf("%.1f", steady)
 	if steady >= 1000 {

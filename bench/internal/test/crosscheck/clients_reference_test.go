@@ -95,7 +95,7 @@ func (r *recording) stoppedWaiting(c command) int64 { return min(c.answered, c.a
 func (r *recording) endsInOutage(kinds ...bool) bool {
 	inForce := func(f fault) bool { return f.to >= r.period || f.action == "clock jump" }
 	ofKind := func(gets bool) bool {
-		longest := r.only(gets).unavailable() // It is unknown if the run has no command of that kind.
+		longest := r.only(gets).longestGap() // It is unknown if the run has no command of that kind.
 		return r.hasReads && longest.known && longest.mustBeBound
 	}
 	ofRegion := func(v verdict) bool {
@@ -111,7 +111,7 @@ func (r *recording) endsInOutage(kinds ...bool) bool {
 		}
 		return concernsKinds && (v.unfinished || v.mayBeUnfinished && wasInterruption)
 	}
-	isUnfinished := r.unavailable().mustBeBound || slices.ContainsFunc(kinds, ofKind) || slices.ContainsFunc(r.verdicts(), ofRegion)
+	isUnfinished := r.longestGap().mustBeBound || slices.ContainsFunc(kinds, ofKind) || slices.ContainsFunc(r.verdicts(), ofRegion)
 	return slices.ContainsFunc(r.faults, inForce) && isUnfinished
 }
 
@@ -379,8 +379,8 @@ func (r *recording) gaps() (out []gap) {
 	return out
 }
 
-// unavailable returns the length of the longest gap.
-func (r *recording) unavailable() figure {
+// longestGap returns the length of the longest gap of all clients in r together.
+func (r *recording) longestGap() figure {
 	f := figure{known: len(r.offered()) > 0}
 	for _, g := range r.gaps() {
 		f.value = max(f.value, float64(g.to-g.from))
@@ -388,22 +388,4 @@ func (r *recording) unavailable() figure {
 	}
 	f.mayBeBound = f.mustBeBound
 	return f
-}
-
-// unavailableAfter returns the unavailability that is charged to fault i.
-func (r *recording) unavailableAfter(i int, gaps []gap) (longest sample) {
-	from, next := r.faults[i].from, never
-	if later := slices.IndexFunc(r.faults, func(f fault) bool { return f.from > from }); later >= 0 {
-		next = r.faults[later].from
-	}
-	for _, g := range gaps {
-		if g.from >= next || g.to <= from {
-			continue
-		}
-		if g.to > next && next-g.from < g.from-from {
-			g.to, g.unfinished = next, false
-		}
-		longest = sample{max(longest.value, g.to-g.from), longest.unfinished || g.unfinished}
-	}
-	return longest
 }

@@ -197,7 +197,7 @@ func check(t *testing.T, flags []string, withCommands bool, changes ...func(*con
 		c.compare(c.counts())
 		c.compare(c.rates())
 		c.compare(c.latencies(c.offered(), c.endsInOutage(true, false)))
-		c.compare(figures{"unavailable": c.unavailable()})
+		c.compare(figures{"unavailable": c.unavailable(everybody)})
 		c.checkDowntime()
 		c.compare(c.kindFigures())
 		c.checkSizes()
@@ -237,7 +237,7 @@ func (c *checker) compare(reference figures) {
 
 // checkDowntime checks the downtime and the availability.
 func (c *checker) checkDowntime() {
-	c.compare(figures{"availability": c.availability()})
+	c.compare(figures{"availability": c.availability(c.offered(), c.endsInOutage(true, false))})
 	got := c.run.Downtime
 	if (got != nil) != (len(c.offered()) > 0) {
 		c.errorf("the downtime is %+v, with %d offered commands", got, len(c.offered()))
@@ -245,10 +245,7 @@ func (c *checker) checkDowntime() {
 	if got == nil {
 		return
 	}
-	least, most, atLeast := c.downtime()
-	if got.Total < least || got.Total > most || got.AtLeast != atLeast {
-		c.errorf("the downtime is %+v, but the reference has %s to %s (lower bound: %v)", *got, ns(least), ns(most), atLeast)
-	}
+	least, most := c.checkDowntimeOf(everybody, got)
 	if least == most && least > 0 {
 		c.saw(exactDowntime, true)
 		c.saw(shortInterruption, got.BelowLimit > 0)
@@ -256,6 +253,16 @@ func (c *checker) checkDowntime() {
 		c.saw(downtimeOfReplica, got.Clients.Replica != 0)
 	}
 	c.saw(overloadWithoutDowntime, c.run.State == result.StateOverloaded && most == 0)
+}
+
+// checkDowntimeOf checks the downtime of an audience, and returns the range that the reference allows.
+func (c *checker) checkDowntimeOf(whole audience, got *result.Downtime) (least, most int64) {
+	least, most, mustBeBound, mayBeBound := c.downtime(whole)
+	if got.Total < least || got.Total > most || mustBeBound && !got.AtLeast || got.AtLeast && !mayBeBound {
+		c.errorf("the downtime of %+v is %+v, but the reference has %s to %s (lower bound: %v)",
+			whole, *got, ns(least), ns(most), mustBeBound)
+	}
+	return least, most
 }
 
 // isOutage reports whether a gap of the writes, or of all commands if they are of one kind, is an outage. It takes the
@@ -276,9 +283,8 @@ func (r *recording) isOutage(g gap) bool {
 
 // checkFaults checks the unavailability that is charged to each fault.
 func (c *checker) checkFaults() {
-	gaps := c.gaps()
 	for i, f := range c.faults {
-		if got, want := c.run.Faults[f.index].Unavailable, c.unavailableAfter(i, gaps).value; got != want {
+		if got, want := c.run.Faults[f.index].Unavailable, c.unavailableAfter(i).value; got != want {
 			c.errorf("the %s at %s is charged an unavailability of %s, but the reference has %s", f.action, ns(f.from), ns(got), ns(want))
 		}
 		// The reference knows neither the quorum of a commit nor when a failed disk stops its replica.

@@ -348,7 +348,7 @@ func (r *recording) verdicts() (all []verdict) {
 	}
 	j := r.newJudge()
 	for _, a := range r.audiences() {
-		ofAllGroups := r.seenBy(a).gaps()
+		ofAllGroups := r.gapsOf(a)
 		certain, possible := j.interruptions(a)
 		for group := range max(r.cfg.Groups, 1) {
 			gaps := slices.DeleteFunc(slices.Clone(ofAllGroups), func(g gap) bool { return g.group != group })
@@ -385,20 +385,24 @@ func (j *judge) verdictOn(a audience, gaps []gap, certain, possible []span) verd
 	return v
 }
 
-// downtime returns the downtime of the worst-served clients without the possible interruptions, and with them.
-func (r *recording) downtime() (least, most int64, atLeast bool) {
-	atLeast = r.endsInOutage(true, false)
+// downtime returns the downtime of the worst-served part of an audience without the possible interruptions, and with them.
+func (r *recording) downtime(whole audience) (least, most int64, mustBeBound, mayBeBound bool) {
+	endsWithFault := slices.ContainsFunc(r.faults, func(f fault) bool { return f.to >= r.period || f.action == "clock jump" })
+	parts := r.partsOf(whole)
 	for _, v := range r.verdicts() {
+		if !slices.Contains(parts, v.audience) {
+			continue
+		}
 		least, most = max(least, v.total()), max(most, v.total()+v.slack)
-		// Only the result can tell whether a possible interruption was one.
-		atLeast = atLeast || v.unfinished || v.mayBeUnfinished && r.run.Downtime.AtLeast
+		endsInGap, _ := r.endsInGap(v.audience)
+		mustBeBound = mustBeBound || v.unfinished || endsWithFault && endsInGap
+		mayBeBound = mayBeBound || mustBeBound || v.mayBeUnfinished
 	}
-	return least, most, atLeast
+	return least, most, mustBeBound, mayBeBound
 }
 
 // availability returns the share of the offered commands that were answered in time.
-func (r *recording) availability() figure {
-	offered, endsInOutage := r.offered(), r.endsInOutage(true, false)
+func (r *recording) availability(offered []command, endsInOutage bool) figure {
 	f := figure{known: r.cfg.Rate > 0 && len(offered) > 0, tolerance: 1e-9}
 	for _, c := range offered {
 		deadline := c.due + int64(r.cfg.Timeout)

@@ -410,7 +410,7 @@ var electionQuantiles = map[string]int{".p90": 9000, ".p99": 9900}
 func (r *recording) electionFigures(elections []election) figures {
 	samples := map[string][]sample{"detected": nil, "elected": nil, "announced": nil, "first_commit": nil, "unavailable": nil}
 	needless, failovers, rounds := 0, 0, 0
-	gaps, causes := r.gaps(), map[int]bool{}
+	causes := map[int]bool{}
 	for _, e := range elections {
 		if e.cause == noFault {
 			if e.elected != never && !e.initial {
@@ -435,7 +435,7 @@ func (r *recording) electionFigures(elections []election) figures {
 		}
 		if len(r.offered()) > 0 && !causes[e.cause] {
 			causes[e.cause] = true
-			samples["unavailable"] = append(samples["unavailable"], r.unavailableAfter(e.cause, gaps))
+			samples["unavailable"] = append(samples["unavailable"], r.unavailableAfter(e.cause))
 		}
 	}
 	all := figures{"needless_elections": {value: float64(needless) * 3600e9 / float64(r.period), known: true, tolerance: 1e-9}, "election.rounds": {}}

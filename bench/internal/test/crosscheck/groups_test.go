@@ -75,7 +75,7 @@ func TestGroupMeasurements(t *testing.T) {
 			c := &checker{recording: r, seen: map[string]bool{}}
 			c.compare(c.counts())
 			c.compare(c.latencies(c.offered(), c.endsInOutage(true, false)))
-			c.compare(figures{"unavailable": c.unavailable()})
+			c.compare(figures{"unavailable": c.unavailable(everybody)})
 			kinds := c.kindFigures()
 			for name, f := range kinds {
 				// The reference does not give each node's responses their own shift.
@@ -84,6 +84,7 @@ func TestGroupMeasurements(t *testing.T) {
 				}
 			}
 			c.checkDowntime()
+			c.checkRegionOutages()
 			c.checkSizes()
 			c.checkFaults()
 			c.checkPeriods()

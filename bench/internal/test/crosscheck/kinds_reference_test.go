@@ -27,9 +27,16 @@ func (r *recording) kindFigures() figures {
 	for kind, gets := range map[string]bool{"read.": true, "write.": false} {
 		part := r.only(gets)
 		own := part.rates()
-		gap := part.unavailable()
-		if r.cfg.Rate == 0 && r.asOneGroup().unavailable().value > max(gap.value, float64(r.cfg.Heartbeat)) { // all clients were blocked
-			gap.mustBeBound, gap.mayBeBound = true, true
+		ofKind := audience{worker: everyWorker, reads: gets, writes: !gets}
+		gap := r.unavailable(ofKind)
+		for _, a := range r.partsOf(ofKind) {
+			if r.cfg.Rate > 0 || a.replica != 0 {
+				continue
+			}
+			allBlocked := r.seenBy(audience{worker: a.worker, reads: true, writes: true}).asOneGroup().longestGap()
+			if allBlocked.value > max(gap.value, float64(r.cfg.Heartbeat)) {
+				gap.mustBeBound, gap.mayBeBound = true, true
+			}
 		}
 		own["unavailable"] = gap
 		for name, f := range part.latencies(part.offered(), r.endsInOutage(gets)) {

@@ -162,20 +162,20 @@ func (c *checker) checkProposals() {
 	}
 }
 
-// checkRegionOutages checks the unavailability of each region, which is measured as if its clients were
-// alone in the run.
+// checkRegionOutages checks the longest gap, the downtime and the availability of each region.
 func (c *checker) checkRegionOutages() {
 	for worker, g := range c.run.Regions {
-		want := c.ofWorker(worker).unavailable()
-		if !c.run.Nearest || !want.known {
-			if g.Unavailable != nil {
-				c.errorf("%s has an outage, but the reference has none", g.Name)
-			}
-			continue
-		}
-		c.saw(regionalOutage, want.value > c.unavailable().value && len(c.faults) > 0)
-		if got := orNever(g.Unavailable); float64(got) != want.value || g.UnavailableAtLeast != want.mustBeBound {
-			c.errorf("the outage of %s is %s (lower bound: %v), but the reference has %s (%v)", g.Name, ns(got), g.UnavailableAtLeast, ns(int64(want.value)), want.mustBeBound)
+		clients := audience{worker: worker, reads: true, writes: true}
+		longest := c.unavailable(clients)
+		// The ranks of its response times show whether the region ended in an outage.
+		endsInOutage := g.Response.RankedLast > g.Response.Unanswered
+		c.compare(figures{
+			"unavailable@" + g.Name:  longest,
+			"availability@" + g.Name: c.availability(c.ofWorker(worker).offered(), endsInOutage),
+		})
+		if longest.known {
+			c.checkDowntimeOf(clients, g.Downtime)
+			c.saw(regionalOutage, longest.value > c.longestGap().value && len(c.faults) > 0)
 		}
 	}
 }

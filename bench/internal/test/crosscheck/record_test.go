@@ -110,7 +110,8 @@ type recording struct {
 	// allReplicas is set if this recording has only the clients of one replica, and is the one with the others too.
 	allReplicas *recording
 
-	judged []verdict // see [recording.verdicts]
+	judged         []verdict          // see [recording.verdicts]
+	gapsByAudience map[audience][]gap // see [recording.gapsOf]
 
 	log     proposalLog // with times since the cluster started
 	work    workLog     // likewise

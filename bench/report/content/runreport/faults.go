@@ -128,7 +128,7 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 	if !known || f.Value == 0 && len(values.Changes(r)) == 0 {
 		return nil
 	}
-	text := wording.Time(f) + ": the longest wait for any acknowledgement" + inOneGroup(r)
+	text := wording.Time(f) + ": the longest wait" + whoseWait(r) + " for any acknowledgement" + inOneGroup(r)
 	d := r.Downtime
 	switch {
 	case f.AtLeast:
@@ -146,6 +146,20 @@ func unavailable(c *config.Config, r *result.Run) doc.Facts {
 		facts.Add("No writes", wording.Time(writes)+": the longest wait for any acknowledged write"+inOneGroup(r))
 	}
 	return append(facts, downtime(c, r)...)
+}
+
+// whoseWait returns a phrase that names the clients with the longest gap, or "" if the others waited about as long.
+func whoseWait(r *result.Run) string {
+	outages := outage.Of(r)
+	if len(outages) == 0 {
+		return ""
+	}
+	longest := outage.Longest(outages)
+	isLeftOut := longest.Length() > r.Unavailable // An older file has the longest gap of all clients together.
+	if isLeftOut || longest.Clients() == (result.Clients{}) {
+		return ""
+	}
+	return " of " + longest.Clients().String()
 }
 
 // hadNoOutage reports whether all gaps of a run were ordinary waits. A failover is none, even if it is shorter than the limit.
@@ -228,7 +242,8 @@ func gapsAbove(c *config.Config, d *result.Downtime) string {
 	return text
 }
 
-// longerWriteOutage returns the outage of the writes, and whether answered reads hide it in the overall figure.
+// longerWriteOutage returns the outage of the writes, and whether answered reads hide it in the overall figure. They
+// do so only in files with metric definitions before version 13.
 func longerWriteOutage(r *result.Run) (writes values.Figure, longer bool) {
 	writes, known := values.Of(r, "write.unavailable")
 	return writes, known && outage.Outlasts(int64(writes.Value), r.Unavailable, r.OrdinaryGap)

@@ -64,7 +64,8 @@ func outagesOfKinds(r *result.Run) string {
 	}
 	text := "The longest wait for any acknowledgement" + inOneGroup(r) + " was " + doc.And(parts) + finding.CauseOfOutage(r, 0, r.Measured) + "."
 	for _, k := range kindsOfRun(r) {
-		if k.UnavailableAtLeast && k.Unavailable < r.Unavailable {
+		isClosedLoop := r.Availability == nil
+		if isClosedLoop && k.UnavailableAtLeast && k.Unavailable < r.Unavailable {
 			text = wording.Sentences(text, "All clients were blocked during the outage and sent no more "+k.name+"s; use --rate to keep sending.")
 		}
 	}

@@ -132,11 +132,7 @@ func (l *connectLog) report(o *cluster.Outcome, run *result.Run, start smr.Time)
 	figures := l.withPresentFailure(true)
 	figures.From = max(figures.From-int64(start), 0)
 	run.Running.NewConnections = &figures
-	outage := run.Unavailable
-	if run.Writes != nil { // Stale reads go on at other nodes.
-		outage = max(outage, run.Writes.Unavailable)
-	}
-	if figures.Unavailable < outage+outage/10+clearExcess {
+	if figures.Unavailable < run.Unavailable+run.Unavailable/10+clearExcess {
 		return
 	}
 	length := workload.FormatDuration(time.Duration(figures.Unavailable).Round(100 * time.Millisecond))

@@ -41,13 +41,8 @@ func understatedDowntimes(f *finding.Comparison) doc.Facts {
 
 // whoseDowntime keeps a reader from taking the outage of some clients for one of all. It returns "" if they all had the same.
 func whoseDowntime(f *finding.Comparison) string {
-	sides := lists.Filter(f.Sides, func(s finding.Side) bool { return s.Unavailable.Known })
-	if !f.RegionalOutage || len(sides) == 0 {
+	if !f.RegionalOutage {
 		return ""
 	}
-	times := lists.Map(sides, func(s finding.Side) string {
-		return doc.Bound(doc.Duration(s.Unavailable.Value), s.Unavailable.AtLeast) + " with " + s.Name
-	})
-	return "The downtime is that of the worst-served clients, and others may have had none. On average, the longest wait " +
-		"for any acknowledgement was " + doc.And(times) + "."
+	return "The downtime is that of the worst-served clients, and others may have had none."
 }
