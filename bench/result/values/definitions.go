@@ -81,6 +81,9 @@ var redefinitions = []redefinition{
 	// an operation while a region is cut off.
 	{version: 13, affects: isLongestGap, only: hasSeveralClientSets},
 	{version: 13, affects: hasPrefix("operation.pause"), only: mayHaveCutOffRegion},
+	// The stall at the start of a fault is judged by the earlier limit of an outage.
+	{version: 13, affects: inFamily("downtime"), only: mayHaveRaisedLimit},
+	{version: 13, affects: isOfPeriod, only: mayHaveRaisedLimit},
 }
 
 // Redefined reports whether a metric of r, which was recorded with the given version of
@@ -136,6 +139,12 @@ var isLongestGap = hasPrefix("unavailable", "read.unavailable", "write.unavailab
 func hasSeveralClientSets(r *result.Run) bool { return hasFurtherClientSets(r) || r.Writes != nil }
 
 func mayHaveCutOffRegion(r *result.Run) bool { return len(r.Regions) > 1 && len(r.Faults) > 0 }
+
+// mayHaveRaisedLimit reports whether a fault of r may have raised the limit of an outage.
+func mayHaveRaisedLimit(r *result.Run) bool {
+	hadOneLimit := r.Downtime != nil && r.Downtime.Limit == r.Downtime.HighestLimit
+	return len(r.Faults) > 0 && !hadOneLimit
+}
 
 // mayHaveFailedInTurn reports whether several commands of r may have failed. Only programs and servers fail commands, and
 // consbench cannot see inside those.

@@ -20,6 +20,7 @@ type service struct {
 	group      int
 	outages    []measure.Gap // sorted and disjoint
 	unfinished bool          // the last outage had not ended
+	belowLimit int           // the outages that count only because of an interruption
 }
 
 func (s *service) downtime() smr.Time { return totalLength(s.outages) }
@@ -37,17 +38,20 @@ func (r *Run) judgeGaps() (all []service) {
 		for _, group := range slices.Sorted(maps.Keys(byGroup)) {
 			gaps := outage.Joined(slices.Clone(byGroup[group])) // Those of separate processes can overlap.
 			certain := longestIn(interrupted.of(clients, group), gaps)
+			stalls := r.stalls(gaps)
 			s := service{clients: clients, group: group}
 			for _, g := range gaps {
-				// After the load has ended, no new command can show that the cluster still works.
-				underLoad := min(g.To, r.To-r.From) - g.From
-				hadStopped := certain[g] || underLoad > r.gapLimits.of(g)
+				underLoad := r.underLoad(g)
+				hadStopped := certain[g] || stalls[g] || underLoad > r.gapLimits.of(g)
 				isOutage := hadStopped
 				if fixed := smr.Time(r.Config.OutageLimit); fixed > 0 {
 					isOutage = underLoad > fixed || hadStopped && g.Length() > fixed
 				}
 				if isOutage {
 					s.outages = append(s.outages, g)
+				}
+				if isOutage && !stalls[g] && g.Length() <= r.gapLimits.of(g) {
+					s.belowLimit++
 				}
 				// A high --outage-limit must not hide that the end of the run has cut a gap short.
 				s.unfinished = s.unfinished || o.IsUnfinished(g) && (isOutage || hadStopped)
@@ -93,8 +97,8 @@ func (r *Run) downtimeOf(whole clientSet) *result.Downtime {
 		d.Limit, d.HighestLimit = fixed, fixed
 		return d
 	}
-	d.Limit, d.HighestLimit = int64(slices.Min(r.gapLimits.limits)), int64(slices.Max(r.gapLimits.limits))
-	d.BelowLimit = lists.Count(worst.outages, func(g measure.Gap) bool { return g.Length() <= r.gapLimits.of(g) })
+	d.Limit, d.HighestLimit = int64(slices.Min(r.gapLimits.limits)), int64(r.gapLimits.highest)
+	d.BelowLimit = worst.belowLimit
 	return d
 }
 

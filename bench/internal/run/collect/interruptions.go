@@ -196,12 +196,8 @@ func (in *interruptions) stoppedReplicaInUse(clients clientSet, preferred smr.No
 func longestIn(times, gaps []measure.Gap) map[measure.Gap]bool {
 	found := map[measure.Gap]bool{}
 	for _, t := range times {
-		first, _ := slices.BinarySearchFunc(gaps, t.From+1, func(g measure.Gap, from smr.Time) int { return cmp.Compare(g.To, from) })
 		var longest measure.Gap
-		for _, g := range gaps[first:] {
-			if g.From >= t.To {
-				break
-			}
+		for _, g := range overlapping(gaps, t) {
 			if g.Length() > longest.Length() {
 				longest = g
 			}
@@ -209,4 +205,11 @@ func longestIn(times, gaps []measure.Gap) map[measure.Gap]bool {
 		found[longest] = true
 	}
 	return found
+}
+
+// overlapping returns the gaps that overlap a time. The gaps must be sorted by both ends.
+func overlapping(gaps []measure.Gap, t measure.Gap) []measure.Gap {
+	end := sort.Search(len(gaps), func(i int) bool { return gaps[i].From >= t.To })
+	first := sort.Search(end, func(i int) bool { return gaps[i].To > t.From })
+	return gaps[first:end]
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/smr"
@@ -59,8 +60,11 @@ func (r *Run) responseHistories() (all []responseHistory) {
 
 // outageLimits holds the measured limit of each stretch, which is the time between two scheduled events.
 type outageLimits struct {
-	starts []smr.Time // ascending; the first is 0
-	limits []smr.Time
+	starts  []smr.Time // ascending; the first is 0
+	limits  []smr.Time
+	highest smr.Time
+
+	faults []smr.Time // the starts of the injected faults
 }
 
 func (r *Run) newOutageLimits() *outageLimits {
@@ -80,7 +84,9 @@ func (r *Run) newOutageLimits() *outageLimits {
 		highest = smr.Never
 	}
 	limitFor := func(t smr.Time) smr.Time { return max(min(outage.Responses*t, highest), smr.Time(outage.LeastLimit)) }
-	return &outageLimits{starts, lists.Map(typical, limitFor)}
+	limits := lists.Map(typical, limitFor)
+	faults := lists.Map(r.injected(), func(f *inject.Applied) smr.Time { return smr.Time(f.Record.At) })
+	return &outageLimits{starts: starts, limits: limits, highest: slices.Max(limits), faults: faults}
 }
 
 // slowestFirstResponse stands in for the typical response time if an undisturbed run ended before some workers got their
@@ -114,3 +120,22 @@ func (l *outageLimits) of(g measure.Gap) smr.Time {
 	}
 	return slices.Max(l.limits[first:end])
 }
+
+// stalls returns the gaps in which faults began to slow the responses. Each is the first gap after the start of a fault
+// that exceeds the limit of the time before it. The gaps must be sorted and disjoint.
+func (r *Run) stalls(gaps []measure.Gap) map[measure.Gap]bool {
+	found := map[measure.Gap]bool{}
+	for _, at := range r.gapLimits.faults {
+		earlier := r.gapLimits.of(measure.Gap{From: at - 1, To: at})
+		following := overlapping(gaps, measure.Gap{From: at, To: at + r.gapLimits.highest})
+		first := lists.Find(following, func(g measure.Gap) bool { return r.underLoad(g) > earlier })
+		if first != nil && first.From < at+r.gapLimits.of(*first) { // A later gap is part of the slow service.
+			found[*first] = true
+		}
+	}
+	return found
+}
+
+// underLoad returns the part of a gap within the measured period. After that, no new command can show that the cluster
+// still works.
+func (r *Run) underLoad(g measure.Gap) smr.Time { return min(g.To, r.To-r.From) - g.From }

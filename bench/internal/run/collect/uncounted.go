@@ -21,7 +21,7 @@ func (r *Run) longestUncounted(downtime smr.Time) (longest smr.Time) {
 		return 0
 	}
 	least := max(farAbove*r.longestHealthyGap(firstFault), smr.Time(outage.LeastLimit))
-	isLongUnderLoad := func(g measure.Gap) bool { return min(g.To, r.To-r.From)-g.From > least }
+	isLongUnderLoad := func(g measure.Gap) bool { return r.underLoad(g) > least }
 	for clients, o := range r.gaps {
 		long := lists.Filter(o.Gaps(least), isLongUnderLoad)
 		if totalLength(outage.Joined(long)) <= farAbove*downtime {

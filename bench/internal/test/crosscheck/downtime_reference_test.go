@@ -217,6 +217,21 @@ func (j *judge) limitOf(g gap) (limit int64) {
 	return limit
 }
 
+// stallAt returns the gap that the limit before the start of a fault makes an outage, or the zero gap.
+func (j *judge) stallAt(start int64, gaps []gap) gap {
+	earlier := j.limitOf(gap{span: span{max(start-1, 0), max(start, 1)}})
+	for _, g := range gaps {
+		if g.to <= start || min(g.to, j.period)-g.from <= earlier {
+			continue
+		}
+		if g.from-start < j.limitOf(g) {
+			return g
+		}
+		break
+	}
+	return gap{}
+}
+
 // interruptions returns the times in which an audience had no leader or no quorum. The recording does not show the
 // leaders of groups or the proposer of Paxos, nor when a failed disk stops its replica, so some times are only possible.
 func (j *judge) interruptions(a audience) (certain, possible []span) {
@@ -364,6 +379,9 @@ func (j *judge) verdictOn(a audience, gaps []gap, certain, possible []span) verd
 	interrupted := map[gap]bool{}
 	for _, t := range certain {
 		interrupted[longestOverlapping(gaps, t)] = true
+	}
+	for _, f := range j.faults {
+		interrupted[j.stallAt(f.from, gaps)] = true
 	}
 	fixed := int64(j.cfg.OutageLimit)
 	for _, g := range gaps {
