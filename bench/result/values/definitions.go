@@ -84,6 +84,8 @@ var redefinitions = []redefinition{
 	// The stall at the start of a fault is judged by the earlier limit of an outage.
 	{version: 13, affects: inFamily("downtime"), only: mayHaveRaisedLimit},
 	{version: 13, affects: isOfPeriod, only: mayHaveRaisedLimit},
+	// A command that is waiting in an outage stays with that outage.
+	{version: 13, affects: coversCommandsOfPeriod, only: mayHaveEventInOutage},
 }
 
 // Redefined reports whether a metric of r, which was recorded with the given version of
@@ -144,6 +146,12 @@ func mayHaveCutOffRegion(r *result.Run) bool { return len(r.Regions) > 1 && len(
 func mayHaveRaisedLimit(r *result.Run) bool {
 	hadOneLimit := r.Downtime != nil && r.Downtime.Limit == r.Downtime.HighestLimit
 	return len(r.Faults) > 0 && !hadOneLimit
+}
+
+// mayHaveEventInOutage reports whether a fault or an operation of r may have begun during the outage of another.
+func mayHaveEventInOutage(r *result.Run) bool {
+	hadNoOutage := r.Downtime != nil && r.Downtime.Outages == 0
+	return len(r.Faults)+len(r.Operations) > 1 && !hadNoOutage
 }
 
 // mayHaveFailedInTurn reports whether several commands of r may have failed. Only programs and servers fail commands, and

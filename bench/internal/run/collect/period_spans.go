@@ -28,15 +28,16 @@ type disturbance struct {
 // span is the time between two consecutive boundaries. A period consists of one span, or of several equal ones.
 type span struct {
 	measure.Gap
-	phase     int
-	inForce   []string
-	version   string // see [versions.nameAt]
-	outage    bool
-	overload  bool
-	after     bool // only overloads divide the time from its start to the end of the run
-	before    bool // it precedes the first disturbance
-	during    bool // a fault that heals is in force
-	disturbed bool // a disturbance begins at its start
+	phase      int
+	inForce    []string
+	version    string // see [versions.nameAt]
+	outage     bool
+	outageFrom smr.Time // the start of that outage
+	overload   bool
+	after      bool // only overloads divide the time from its start to the end of the run
+	before     bool // it precedes the first disturbance
+	during     bool // a fault that heals is in force
+	disturbed  bool // a disturbance begins at its start
 	// stage changes at every boundary that does not repeat. Only spans of the same stage are pooled.
 	stage int
 }
@@ -171,43 +172,11 @@ func (r *Run) spans(operations []result.Operation, committing clientSet, times *
 		if next := passed(ends, from); next < len(outages) {
 			// The gap of a fault starts slightly before the fault, which does not make the previous span an outage.
 			s.outage = outages[next].To == s.To || 2*(s.To-outages[next].From) > s.Length()
+			s.outageFrom = outages[next].From
 		}
 	}
 	spans[len(spans)-1].stage++ // The last span shows how the run ended, and is never pooled.
 	return spans, outages
-}
-
-// assignment returns the function that decides to which span a command belongs. It takes the times at which the
-// command was due and ended, and returns a time in that span.
-//
-// A command belongs to the first outage that it meets, or else to the last disturbance that began while it was in flight.
-// Only an outage takes it out of its phase, so that a harmless fault cannot hide the backlog of an earlier spike.
-func assignment(spans []span) func(due, end smr.Time) smr.Time {
-	var starts, outages, disturbances []smr.Time
-	phaseEnds := make([]smr.Time, spans[len(spans)-1].phase+1)
-	for _, s := range spans {
-		starts = append(starts, s.From)
-		phaseEnds[s.phase] = s.To
-		if s.disturbed {
-			disturbances = append(disturbances, s.From)
-		}
-		if s.outage && len(disturbances) > 0 { // Only the load can have caused an earlier one.
-			outages = append(outages, s.From)
-		}
-	}
-	return func(due, end smr.Time) smr.Time {
-		own := &spans[max(passed(starts, due)-1, 0)]
-		if own.outage || end <= own.To {
-			return due
-		}
-		if next := passed(outages, due); next < len(outages) && outages[next] < end {
-			return outages[next]
-		}
-		if begun := passed(disturbances, min(end, phaseEnds[own.phase])-1); begun > 0 {
-			return max(due, disturbances[begun-1])
-		}
-		return due
-	}
 }
 
 // boundaries returns 0 and the distinct times that lie inside a measured period, in ascending order.

@@ -265,20 +265,44 @@ func (c *checker) checkDowntimeOf(whole audience, got *result.Downtime) (least, 
 	return least, most
 }
 
-// isOutage reports whether a gap of the writes, or of all commands if they are of one kind, is an outage. It takes the
-// word of the result for a gap under a possible interruption.
+// isOutage reports whether a gap of the writes, or of all commands if they are of one kind, is an outage.
 func (r *recording) isOutage(g gap) bool {
-	of := ""
-	if r.hasReads && r.hasWrites {
-		of = "writes"
+	committing := audience{worker: everyWorker, reads: !r.hasReads || !r.hasWrites, writes: true}
+	return slices.Contains(r.outagesOf(committing), g)
+}
+
+// outagesOf returns the outages of an audience in all groups. It takes the word of the result for a gap under a possible
+// interruption.
+func (r *recording) outagesOf(a audience) (all []gap) {
+	for _, v := range r.verdicts() {
+		if v.audience != a {
+			continue
+		}
+		all = append(all, v.outages...)
+		for _, g := range v.doubtful {
+			isStored := func(stored result.Gap) bool {
+				return stored.Clients() == r.clientsOf(a) && stored.Kind.Interrupts() && stored.From == g.from && stored.Until == g.to
+			}
+			if slices.ContainsFunc(r.run.Gaps, isStored) {
+				all = append(all, g)
+			}
+		}
 	}
-	isStored := func(stored result.Gap) bool {
-		return stored.Clients() == result.Clients{Of: of} && stored.Kind.Interrupts() && stored.From == g.from && stored.Until == g.to
+	return all
+}
+
+// clientsOf returns the name that results have for an audience.
+func (r *recording) clientsOf(a audience) result.Clients {
+	c := result.Clients{Replica: uint32(a.replica)}
+	if !a.writes {
+		c.Of = "reads"
+	} else if !a.reads {
+		c.Of = "writes"
 	}
-	return slices.ContainsFunc(r.verdicts(), func(v verdict) bool {
-		isTheirs := v.audience == audience{worker: everyWorker, reads: of == "", writes: true}
-		return isTheirs && (slices.Contains(v.outages, g) || slices.Contains(v.doubtful, g) && slices.ContainsFunc(r.run.Gaps, isStored))
-	})
+	if a.worker != everyWorker {
+		c.Region = r.run.Regions[a.worker].Name
+	}
+	return c
 }
 
 // checkFaults checks the unavailability that is charged to each fault.

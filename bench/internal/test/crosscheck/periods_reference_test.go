@@ -13,7 +13,8 @@ import (
 type piece struct {
 	span
 	outage, overload bool
-	after            bool // no boundary but those of overloads follows its start
+	outageFrom       int64 // the start of that outage
+	after            bool  // no boundary but those of overloads follows its start
 }
 
 // schedule is what the configuration says about the periods.
@@ -155,7 +156,9 @@ func (r *recording) pieces(s schedule) (all []piece, overloads []span) {
 		p.overload = slices.ContainsFunc(overloads, p.overlaps)
 		for _, o := range outages {
 			covered := min(o.to, p.to) - max(o.from, p.from)
-			p.outage = p.outage || o.to == p.to || 2*covered > p.length()
+			if o.to == p.to || 2*covered > p.length() {
+				p.outage, p.outageFrom = true, o.from
+			}
 		}
 		all = append(all, p)
 	}
@@ -224,10 +227,40 @@ func (r *recording) namedPeriods(s schedule, rows [][]piece) map[string][]piece 
 // membership reports whether a command or a proposal that was in flight for some time belongs to one of some pieces.
 type membership func(inFlight span, pieces []piece) bool
 
+// onsets returns the time from the onset of each outage of any audience to its end.
+func (r *recording) onsets() (all []span) {
+	j := r.newJudge()
+	for _, a := range r.audiences() {
+		outages := r.outagesOf(a)
+		for _, g := range outages {
+			contains := func(other gap) bool { return other.span != g.span && other.from <= g.from && g.to <= other.to }
+			if slices.ContainsFunc(outages, contains) {
+				continue
+			}
+			onset := g.from + min(g.length()/2, j.limitOf(g))
+			for _, f := range slices.Backward(r.faults) {
+				inForce := f.has(g.from+g.length()/2) || f.to >= r.period && f.from <= g.from+g.length()/2
+				if inForce && slices.Contains(r.run.Faults[f.index].CutOff, r.clientsOf(a).Region) {
+					onset = max(g.from, f.from)
+				}
+			}
+			all = append(all, span{onset, g.to})
+		}
+	}
+	return all
+}
+
 // membership follows a command through the pieces that begin while it is in flight.
 func (r *recording) membership(s schedule) membership {
 	all, _ := r.pieces(s)
+	outages := r.onsets()
 	return func(inFlight span, pieces []piece) bool {
+		onset := never
+		for _, o := range outages {
+			if inFlight.from < o.to && o.to <= inFlight.to {
+				onset = min(onset, o.from)
+			}
+		}
 		var home piece
 		for _, p := range all {
 			if p.has(inFlight.from) {
@@ -236,7 +269,7 @@ func (r *recording) membership(s schedule) membership {
 				faultBegins := slices.ContainsFunc(r.faults, func(f fault) bool { return f.from == p.from })
 				otherPhase := slices.ContainsFunc(s.phases, func(phase span) bool { return phase.has(p.from) != phase.has(inFlight.from) })
 				followsFault := len(r.faults) > 0 && r.faults[0].from <= p.from
-				if p.outage && followsFault || faultBegins && !otherPhase {
+				if p.outage && followsFault && p.outageFrom <= onset || faultBegins && !otherPhase && p.from <= onset {
 					home = p
 				}
 			}
