@@ -1,10 +1,12 @@
 package values
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 func TestMeasuredOutageLimitRedefinesOnlyWhatItAffects(t *testing.T) {
@@ -101,6 +103,34 @@ func TestOneOutageLimitRedefinesOnlyWhatItAffects(t *testing.T) {
 		}
 		if Redefined(c.run, measure.Definitions, c.metric) {
 			t.Errorf("%s of a current run is redefined", c.metric)
+		}
+	}
+}
+
+func TestWorstServedClientsRedefineOnlyWhatTheyAffect(t *testing.T) {
+	failover := result.Run{Faults: []result.Fault{{}}, Downtime: &result.Downtime{Outages: 1, Limit: 50e6, HighestLimit: 50e6}}
+	reads, regions, leaderless, slowed, twoFaults := failover, failover, failover, failover, failover
+	reads.Writes = new(result.Kind)
+	regions.Regions = make([]result.Region, 2)
+	leaderless.Nearest = true
+	slowed.Downtime = &result.Downtime{Limit: 50e6, HighestLimit: 1e9}
+	slowed.Gaps = []result.Gap{{Until: 400e6, Kind: result.GapOrdinary}}
+	twoFaults.Faults = make([]result.Fault, 2)
+	metrics := []string{"unavailable", "election.unavailable", "operation.pause", "downtime", "throughput@after", "response.p50@after"}
+	for name, c := range map[string]struct {
+		run  *result.Run
+		want []string
+	}{
+		"failover":   {&failover, nil},
+		"reads":      {&reads, metrics[:2]},
+		"leaderless": {&leaderless, metrics[:2]},
+		"regions":    {&regions, metrics[:3]},
+		"slowed":     {&slowed, metrics[3:]},
+		"two faults": {&twoFaults, metrics[5:]},
+	} {
+		got := lists.Filter(metrics, func(metric string) bool { return Redefined(c.run, 12, metric) })
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: %v are redefined, want %v", name, got, c.want)
 		}
 	}
 }

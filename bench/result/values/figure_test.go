@@ -135,7 +135,7 @@ func TestRedefined(t *testing.T) {
 		{unanswered, 7, "response.p99@phase1", true},
 		{unanswered, 7, "write.throughput", false},
 		{groups, 4, "unavailable", false},
-		{regions, 3, "unavailable", false},
+		{regions, 12, "unavailable", true},
 		{both, 4, "unavailable", true},
 		{both, 4, "operation.pause", true},
 		{both, 4, "response.p99", false},
