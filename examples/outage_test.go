@@ -16,10 +16,10 @@ func TestIntegrationOutageOfWrites(t *testing.T) {
 		"--election-timeout=1s-2s", "--fault=isolate leader at 200ms for 4s", "--duration=5s", "-o", path)
 	elected := time.Duration(*r.Elections[0].Elected - r.Faults[0].At)
 	writes := time.Duration(r.WriteOutage.Unavailable)
-	if (writes-elected).Abs() > 200*time.Millisecond || time.Duration(r.Unavailable) > writes/2 {
-		t.Errorf("the election took %v, writes stopped for %v and all commands for %v", elected, writes, time.Duration(r.Unavailable))
+	if (writes-elected).Abs() > 200*time.Millisecond || time.Duration(r.Unavailable) != writes {
+		t.Errorf("the election took %v, writes stopped for %v and the longest gap is %v", elected, writes, time.Duration(r.Unavailable))
 	}
-	if report := consbench(t, 0, "report", path); !bytes.Contains(report, []byte("NO WRITES")) {
+	if report := consbench(t, 0, "report", path); !bytes.Contains(report, []byte("the longest wait of the writers")) {
 		t.Errorf("the report lacks the outage of writes:\n%s", report)
 	}
 }

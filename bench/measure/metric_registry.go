@@ -93,7 +93,7 @@ var entries = slices.Concat(
 				"the readers, the writers, or those of one region, group or replica. An [outage](#outages) is a gap "+
 				"above five times the typical response time of the slowest clients, which is a limit of at least 50 ms "+
 				"and normally at most `--timeout`. A shorter gap also counts if a fault had stopped the leader or "+
-				"removed the quorum. With `--outage-limit`, only the gaps above that limit count.",
+				"removed the quorum, and the stall at the start of a fault is judged by the earlier limit. With `--outage-limit`, only the gaps above that limit count.",
 		).since(4),
 		define("availability", Fraction, Higher, Other, Detail, OfFailures|perRegion,
 			"The share of the offered commands that were [acknowledged within `--timeout`](#availability), as in "+

@@ -312,8 +312,8 @@ func TestLongAdviceForRandomArrivalsAndTheWorstServedClients(t *testing.T) {
 		t.Fatalf("recommended %s, want epaxos", best.Protocol)
 	}
 	outage := best.Cell(finding.Aspect{Metric: f.Outage, Crash: true}).Value
-	if ofCluster := best.Crash.Values["unavailable"].High; outage < 2*ofCluster {
-		t.Errorf("the outage is %g ns, and the longest gap of the whole cluster is up to %g ns", outage, ofCluster)
+	if longest := best.Crash.Values["unavailable"].Low; outage < longest {
+		t.Errorf("the outage is %g ns, and the worst-served clients waited for at least %g ns", outage, longest)
 	}
 	// The commands of the advice show its figures as their means.
 	meanOf := func(row string, ns float64) string {

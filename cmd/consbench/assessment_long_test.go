@@ -176,7 +176,7 @@ func checkFinalOutage(t *testing.T, a assessed) {
 }
 
 // TestLongSlowClustersHaveNoDowntime draws clusters that are distant or slow, but that have no queue and lose nothing.
-// Under their light load, each response time is a gap.
+// Under their light load, each response time is a gap. Only the first one under a fault may be an outage.
 func TestLongSlowClustersHaveNoDowntime(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, seed := range sample.Seeds(30) {
@@ -213,7 +213,9 @@ func TestLongSlowClustersHaveNoDowntime(t *testing.T) {
 			if action != "" {
 				d.faults = []string{action + "56s"}
 			}
-			if a := d.run(t, " -d 60s"); a.Downtime.Total > 0 {
+			a = d.run(t, " -d 60s")
+			isSteady := func(g result.Gap) bool { return action == "" || g.Until <= 2e9 || g.From > 3e9 }
+			if a.Downtime.Outages > 1 || slices.ContainsFunc(outage.Of(a.Run), isSteady) {
 				t.Errorf("the downtime is %+v, with the outages %+v", *a.Downtime, outage.Of(a.Run))
 			}
 		})

@@ -55,7 +55,7 @@ func TestLongChartsShowOutages(t *testing.T) {
 			runLine(t, 0, "report --verbose older.json", label)
 		})
 	}
-	for _, harmless := range []string{"crash follower at 1s", "delay 40ms all at 1s"} {
+	for _, harmless := range []string{"crash follower at 1s", "delay 40ms all at 0s"} {
 		_, texts := chartOf(t, "run --leader 1 --clients 1 -d 3s --fault '"+harmless+"'")
 		lacks(t, texts, "outage of", "(the leader)")
 	}

@@ -34,7 +34,6 @@ func TestLongDowntimeOfKnownCases(t *testing.T) {
 		{"a closed loop on a slow link", "--bandwidth 10Mbit/s --size 4KiB --clients 256", none},
 		{"a light load across regions", "--topology wan5 --rate 2/s -d 2m", none},
 		{"a slow disk", "--sync-latency 80ms --rate 200/s" + slow, none},
-		{"a lasting delay", "--fault 'delay 100ms all at 2s' -d 10s" + slow, none},
 		{"a timeout that was never met", "--topology wan5 --rate 2/s -d 2m --timeout 100ms", none},
 		{"a few distant clients", lopsided + " --leader 1 --client-regions a=4,c=1 --rate 5/s -d 60s" + slow, none},
 		{"fast reads and slow writes", "--read-ratio 90% --read-mode stale --sync-latency 150ms --rate 10/s -d 20s" + slow, none},
@@ -46,6 +45,7 @@ func TestLongDowntimeOfKnownCases(t *testing.T) {
 		{"stale reads without a quorum", "--read-ratio 100% --read-mode stale --client-delay 1ms --leader 1 --rate 1k/s " +
 			"--fault 'pause {2,3} at 2s for 100ms'", none},
 
+		{"the start of a lasting delay", "--fault 'delay 100ms all at 2s' -d 10s" + slow, downtime{95 * ms, 205 * ms, 1}},
 		{"rare slow syncs", "--like etcd --rate 200/s -d 5m --sync-latency 'p0=1ms p50=2ms p99=10ms p99.9=100ms p100=800ms'",
 			downtime{20 * time.Second, 60 * time.Second, 0}},
 		{"syncs above the timeout", "--like etcd --rate 200/s -d 12s --fault 'disk slow 500ms all at 2s for 8s'",

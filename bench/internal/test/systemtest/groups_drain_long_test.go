@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/values"
 )
 
 func TestLongGroupsMove(t *testing.T) {
@@ -36,9 +35,7 @@ func TestLongGroupsMove(t *testing.T) {
 			if op.Status != result.OperationDone || *op.Groups != c.moved || !slices.Equal(ledAtEnd(r), c.led) {
 				t.Errorf("%s: %s for %d groups, and the nodes lead %v; want %d groups and %v", name, op.Status, *op.Groups, ledAtEnd(r), c.moved, c.led)
 			}
-			reads, _ := values.Of(r, "read.unavailable")
-			writes, _ := values.Of(r, "write.unavailable")
-			gap := max(r.Unavailable, int64(reads.Value), int64(writes.Value))
+			gap := r.Unavailable
 			mostPause := gap
 			if slices.Contains(c.flags, "topology") {
 				mostPause += 2e6 // The pause is that of the worst-served region, which is up to a round trip further away.

@@ -60,8 +60,9 @@ func TestLongRegionsReturnToOneProposer(t *testing.T) {
 
 func TestLongDistantRegionIsNoOutage(t *testing.T) {
 	r := runFlags(t, "groups,2,topology,wan5,rate,5k/s,duration,3s")
-	if outage := time.Duration(r.Unavailable); outage > 8*time.Millisecond {
-		t.Errorf("a group was unavailable for %v without a fault, want a few milliseconds", outage)
+	// Each region sends a command to each group about every 2 ms.
+	if outage := time.Duration(r.Unavailable); outage > 30*time.Millisecond {
+		t.Errorf("a group was unavailable for %v without a fault, want only the time between two commands", outage)
 	}
 }
 

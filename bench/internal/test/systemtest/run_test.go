@@ -363,7 +363,11 @@ func TestThroughputAndAvailabilityAgree(t *testing.T) {
 		if protocol.OwnedSlots { // All commands but the first also wait to learn that an earlier slot was chosen.
 			gap = c.Delay
 		}
-		if r := run(t, c); r.Unavailable > int64(gap+2*time.Millisecond) || r.Throughput < 990-c.Rate*gap.Seconds()/c.Duration.Seconds() {
+		idle := 2 * time.Millisecond
+		if protocol.Nearest { // The clients of each replica get only their share of the commands.
+			idle *= time.Duration(c.Nodes)
+		}
+		if r := run(t, c); r.Unavailable > int64(gap+idle) || r.Throughput < 990-c.Rate*gap.Seconds()/c.Duration.Seconds() {
 			t.Errorf("%s, a command a millisecond: %.0f/s, unavailable for %v", p, r.Throughput, time.Duration(r.Unavailable))
 		}
 		c.Duration, c.Warmup = 50*time.Millisecond, 0

@@ -10,6 +10,7 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -157,10 +158,10 @@ func TestAnUnfinishedOutageOfOneRegionMakesTheMaximumALowerBound(t *testing.T) {
 		c.Rate, c.Duration, c.Faults = 200, 3*time.Second, []string{"pause node 2 at 2s"}
 	})
 	inOutage := func(g result.Region) bool { return g.UnavailableAtLeast }
-	if r.UnavailableAtLeast || !slices.ContainsFunc(r.Regions, inOutage) {
+	if lists.Count(r.Regions, inOutage) != 1 {
 		t.Fatal("the run does not end in an outage of a region alone")
 	}
-	if !r.Latency.Response.Incomplete() {
-		t.Error("the mean and the maximum are exact")
+	if !r.Latency.Response.Incomplete() || !r.UnavailableAtLeast {
+		t.Error("the mean, the maximum or the longest gap is exact")
 	}
 }
