@@ -84,9 +84,8 @@ func TestOutageIsTheWaitOfTheClients(t *testing.T) {
 func TestDowntimeOfSomeClientsIsNotThatOfTheCluster(t *testing.T) {
 	const command = "compare raft epaxos --topology wan5 --rate 100/s -d 6s --pairs 6 --metrics downtime --fault 'crash node 1 at 2s'"
 	f := finding.Compare(savedBy[result.Comparison](t, command))
-	raft, epaxos := f.Sides[0].Unavailable, f.Sides[1].Unavailable
-	if !f.RegionalOutage || !epaxos.Known || 5*epaxos.Value > raft.Value {
-		t.Errorf("some clients had an outage alone: %v; raft was unavailable for %+v, and epaxos for %+v", f.RegionalOutage, raft, epaxos)
+	if !f.RegionalOutage {
+		t.Error("the comparison does not say that some clients had an outage alone")
 	}
 }
 

@@ -1,5 +1,5 @@
 doc: A replica that does not lead crashes and restarts one second later.
-outcome: response.max # only the clients of that replica may wait, which is not an outage
+outcome: response.max # only the clients of that replica may wait
 protocols: [raft, multipaxos]
 cluster: {nodes: 5}
 workload: {rate: 1k/s, duration: 3s, conflicts: 2%}

@@ -8,4 +8,4 @@ faults:
 expect:
   - downtime<=14s # the cut, and two election timeouts to find the cluster again
   - raft, multipaxos: max@eu-west-1<=150ms # the majority notices nothing
-  - unavailable<=4s
+  - unavailable@eu-west-1<=4s

@@ -8,5 +8,7 @@ faults:
 expect:
   - raft, multipaxos: p99<=3ms
   - paxos: p99<=5ms # both phases: two round trips
-  - raft, multipaxos, paxos, epaxos: unavailable<=50ms
+  - raft, multipaxos, paxos: unavailable<=50ms
   - mencius: unavailable<=105ms # every command waits for a round trip to the slow replica
+  - epaxos: unavailable<=105ms # only the clients of the slow replica wait for its round trip
+  - epaxos: p50<=3ms
