@@ -110,8 +110,37 @@ type Gap struct {
 
 	Kind GapKind `json:"kind,omitempty"` // absent in older files
 
+	// Cause is set if it is an outage that the schedule explains. An older file gets it when it is read.
+	Cause Cause `json:"cause,omitzero"`
+
 	// LostQuorum is set if it is an outage in which too few voters could serve. Older files lack it.
 	LostQuorum Quorum `json:"lost_quorum,omitzero"`
+}
+
+// Cause is the event that explains an outage. At most one of Fault, Operation and ColdStart is set.
+type Cause struct {
+	Fault     *int `json:"fault,omitempty"`     // the index in [Run.Faults]
+	Operation *int `json:"operation,omitempty"` // the index in [Run.Operations]
+	ColdStart bool `json:"cold_start,omitempty"`
+
+	CutOff bool `json:"cut_off,omitempty"` // the clients could reach no replica with a quorum, although there was one
+}
+
+// IsScheduled reports whether a fault, an operation or a cold start explains the outage g.
+func (g Gap) IsScheduled() bool { return g.Cause != Cause{} }
+
+// FaultOf returns the fault that caused an outage of r, or nil.
+func (r *Run) FaultOf(g Gap) *Fault { return elementAt(r.Faults, g.Cause.Fault) }
+
+// OperationOf returns the operation that caused an outage of r, or nil.
+func (r *Run) OperationOf(g Gap) *Operation { return elementAt(r.Operations, g.Cause.Operation) }
+
+// elementAt returns nil if there is no index, or if a damaged file has one that is out of range.
+func elementAt[T any](list []T, index *int) *T {
+	if index == nil || *index < 0 || *index >= len(list) {
+		return nil
+	}
+	return &list[*index]
 }
 
 // Quorum says how many of the voters a cluster needed.

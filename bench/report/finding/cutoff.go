@@ -20,14 +20,6 @@ func cutOffDuring(r *result.Run, from, until int64) (regions []string) {
 	return lists.Unique(regions)
 }
 
-// cutBehind returns the fault that had cut off the region of a gap in the middle of that gap, or nil.
-func cutBehind(r *result.Run, gap result.Gap) *result.Fault {
-	middle := gap.From + gap.Length()/2
-	return lists.Find(r.Faults, func(f result.Fault) bool {
-		return slices.Contains(f.CutOff, gap.Region) && f.At <= middle && (f.Until == nil || middle < *f.Until)
-	})
-}
-
 // longestCutOff returns the longest time of the measured period for which one fault cut off clients.
 func longestCutOff(r *result.Run) (longest int64) {
 	for _, f := range r.Faults {
@@ -38,15 +30,10 @@ func longestCutOff(r *result.Run) (longest int64) {
 	return longest
 }
 
-// areAllCutOff reports whether the clients of all regions were cut off at a time.
-func areAllCutOff(r *result.Run, at int64) bool {
-	return len(r.Regions) > 0 && len(cutOffDuring(r, at, at+1)) == len(r.Regions)
-}
-
 // stillCutOff returns the regions that were cut off at the end of a run, unless other clients were in an outage too.
 func stillCutOff(r *result.Run) []string {
 	regions := cutOffDuring(r, r.Measured-1, r.Measured)
-	if areAllCutOff(r, r.Measured-1) {
+	if len(regions) == len(r.Regions) {
 		return regions
 	}
 	isOpenElsewhere := func(g result.Gap) bool {

@@ -96,17 +96,23 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 	} else if len(together) == 1 && hitOnlyLeader && !strings.Contains(worst.Target, "->") {
 		f.Subject = worst.Action + " " + worst.Target + ", the leader, at " + doc.Seconds(worst.At)
 	}
-	if gap, op := outageOfOperation(r, worst.Unavailable); op != nil {
-		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
+	describe := func(gap result.Gap) {
+		f.From, f.Until, f.Event = gap.From, min(gap.Until, r.Measured), ""
 		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
-		f.Count, f.Subject, f.Event = 1, OperationAt(op), ""
 	}
-	if gap, cause := regionalOutage(r, faults); cause != nil && float64(gap.Length()) >= f.Value.Value {
-		f.From, f.Until = gap.From, min(gap.Until, r.Measured)
-		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
-		f.Metrics, f.Event, f.Subject = []string{"downtime"}, "", faultsAt(beganWith(cause, faults))
-		f.Sides = sidesOf(r, gap)
-		return []Finding{f}
+	for _, gap := range outage.Of(r) {
+		if op := r.OperationOf(gap); op != nil && float64(gap.Length()) > f.Value.Value {
+			describe(gap)
+			f.Count, f.Subject = 1, OperationAt(op)
+		}
+	}
+	if gap, cause := outageOfSomeClients(r); cause != nil && float64(gap.Length()) >= f.Value.Value {
+		describe(gap)
+		f.Count, f.Subject, f.Sides = len(faults), faultsAt(beganWith(cause, faults)), sidesOf(r, gap)
+		if gap.IsLocal() {
+			f.Metrics = []string{"downtime"}
+			return []Finding{f}
+		}
 	}
 	if f.Value.Value == 0 {
 		return nil
@@ -147,7 +153,7 @@ func CauseOfOutage(r *result.Run, from, until int64) string {
 		return circumstancesOf(r, longest)
 	}
 	var causes []string
-	if middle := longest.From + longest.Length()/2; areAllCutOff(r, middle) {
+	if longest.Cause.CutOff {
 		causes = append(causes, "all clients were cut off from the quorum")
 	}
 	if q := longest.LostQuorum; q.Voters > 0 && r.QuorumRule == result.QuorumWitnesses {
@@ -181,55 +187,34 @@ func LoadHidOutage(r *result.Run) bool {
 		fewCommands = 10  // If more are usual in the time before the gap, the load does not explain that time.
 		leastShare  = 0.1 // of the length of the gap
 	)
-	starts := lists.Map(lists.Filter(r.Faults, wasInjected), func(f result.Fault) int64 { return f.At })
 	ends := lists.Map(r.Gaps, func(g result.Gap) int64 { return g.Until })
-	slices.Sort(starts)
 	slices.Sort(ends)
 	return slices.ContainsFunc(r.Gaps, func(g result.Gap) bool {
 		isOfAllClients := g.Clients() == (result.Clients{})
-		if g.LostQuorum.Voters == 0 || !isOfAllClients || r.QuorumRule == result.QuorumUnstated {
+		cause := r.FaultOf(g)
+		if cause == nil || g.LostQuorum.Voters == 0 || !isOfAllClients || r.QuorumRule == result.QuorumUnstated {
 			return false
 		}
-		begun, _ := slices.BinarySearch(starts, g.From+1)
-		if begun == 0 {
-			return false
-		}
-		cause := starts[begun-1]
 		ended, _ := slices.BinarySearch(ends, g.From+1)
-		followsOtherGap := ended > 0 && ends[ended-1] > cause
-		unseen := float64(g.From - cause)
+		followsOtherGap := ended > 0 && ends[ended-1] > cause.At
+		unseen := float64(g.From - cause.At)
 		isLarge := unseen > float64(outage.LeastLimit) && unseen > leastShare*float64(g.Length())
 		usualCommands := float64(r.Commands.Offered) * unseen / float64(r.Measured)
 		return isLarge && usualCommands < fewCommands && !followsOtherGap
 	})
 }
 
-// regionalOutage returns the longest outage of one region or replica alone, and the fault that cut it off, or else the
-// last one that began before its middle. That fault is nil if there is no such outage.
-func regionalOutage(r *result.Run, faults []result.Fault) (gap result.Gap, cause *result.Fault) {
-	gaps := outage.Regional(r)
+// outageOfSomeClients returns the longest outage that a fault caused only for one region or replica, or only for the
+// readers or the writers. The fault is nil if there is no such outage.
+func outageOfSomeClients(r *result.Run) (result.Gap, *result.Fault) {
+	isOfOneKind := func(g result.Gap) bool { return g.Of != "" && !g.IsLocal() }
+	gaps := slices.Concat(outage.Regional(r), lists.Filter(outage.Of(r), isOfOneKind))
+	gaps = lists.Filter(gaps, func(g result.Gap) bool { return r.FaultOf(g) != nil })
 	if len(gaps) == 0 {
-		return gap, nil
-	}
-	gap = outage.Longest(gaps)
-	for _, f := range lists.Pointers(faults) {
-		if f.At <= gap.From+gap.Length()/2 {
-			cause = f
-		}
-	}
-	return gap, cmp.Or(cutBehind(r, gap), cause)
-}
-
-// outageOfOperation returns the longest outage and the operation during which it began, if the faults caused none.
-// ofFaults is the longest gap that is attributed to a fault.
-func outageOfOperation(r *result.Run, ofFaults int64) (result.Gap, *result.Operation) {
-	outages := lists.Filter(outage.Of(r), func(g result.Gap) bool { return cutBehind(r, g) == nil })
-	mayBeOfFault := func(g result.Gap) bool { return g.Length() <= 2*ofFaults } // It may have begun before the fault.
-	if len(outages) == 0 || slices.ContainsFunc(outages, mayBeOfFault) {
 		return result.Gap{}, nil
 	}
-	gap := outage.Longest(outages)
-	return gap, lists.Find(r.Operations, func(o result.Operation) bool { return o.At != nil && *o.At < gap.Until && gap.From < *o.Until })
+	longest := outage.Longest(gaps)
+	return longest, r.FaultOf(longest)
 }
 
 // unscheduledOutage finds the longest outage that no fault explains.
@@ -237,7 +222,7 @@ func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
 	gaps := outage.Unscheduled(r)
 	onlyInBottleneck := len(gaps) == 0 && r.Limit.Is(result.ResourceOutage) && worstOutage(c, r) == nil
 	if onlyInBottleneck && r.Network == config.NetworkSim { // In a live run, the machine may have caused a short one.
-		gaps = slices.DeleteFunc(outage.Of(r), outage.Scheduled(c, r))
+		gaps = slices.DeleteFunc(outage.Of(r), result.Gap.IsScheduled)
 	}
 	if len(gaps) == 0 || awaitsFaultsByHand(r) {
 		return nil

@@ -1,6 +1,6 @@
 // Package outage describes the outages of a run. Package collect decides once which gaps between acknowledgements are
-// outages, by the rule in the section "Outages" of docs/reports/metrics.md, and stores that decision with each gap.
-// Findings, bottlenecks, charts and experiments read it through [Of].
+// outages, by the rule in the section "Outages" of docs/reports/metrics.md, and stores that decision and the cause with
+// each gap. Findings, bottlenecks, charts and experiments read them through [Of].
 package outage
 
 import (
@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
@@ -92,22 +91,6 @@ func Summarize(r *result.Run, limit int64) {
 	}
 }
 
-// MarkUnscheduled gives the kind [result.GapUnscheduled] to the outages of r that outlast the election timeout, and that
-// nothing in the schedule explains.
-func MarkUnscheduled(c *config.Config, r *result.Run, gaps []result.Gap) {
-	least := int64(c.ElectionMax)
-	if r.Network != config.NetworkSim {
-		least = max(least, int64(busyPause))
-	}
-	isScheduled := scheduled(c, r, least)
-	for _, g := range lists.Pointers(gaps) {
-		isLong := g.Length() > least || c.ProgramHas(capability.Drills) // The user of a running cluster may have caused a short one.
-		if g.Kind == result.GapOutage && isLong && g.From < r.Measured && !isScheduled(*g) {
-			g.Kind = result.GapUnscheduled
-		}
-	}
-}
-
 // TimeOf returns the start and the end of a stored gap.
 func TimeOf(g result.Gap) measure.Gap {
 	return measure.Gap{From: smr.Time(g.From), To: smr.Time(g.Until)}
@@ -129,45 +112,6 @@ func Backoff(c *config.Config, length int64) int64 {
 		return 0
 	}
 	return min(length+int64(MinRetransmission), int64(maxBackoff))
-}
-
-// Scheduled returns a function that reports whether a cold start, a fault or an operation of r can explain a gap.
-func Scheduled(c *config.Config, r *result.Run) func(result.Gap) bool {
-	return scheduled(c, r, int64(c.ElectionMax))
-}
-
-// MayCause reports whether an injected fault can explain a gap.
-func MayCause(c *config.Config, f *result.Fault, g result.Gap) bool {
-	effect := effectOf(c, f.At, f.Until, int64(c.ElectionMax))
-	return effect.From < g.Until && g.From < effect.Until
-}
-
-func scheduled(c *config.Config, r *result.Run, aftermath int64) func(result.Gap) bool {
-	var effects []result.Gap
-	for _, f := range r.Faults {
-		if f.Skipped == "" {
-			effects = append(effects, effectOf(c, f.At, f.Until, aftermath))
-		}
-	}
-	for _, o := range r.Operations {
-		if o.At != nil {
-			effects = append(effects, effectOf(c, *o.At, o.Until, aftermath))
-		}
-	}
-	byTime := Index(effects)
-	return func(g result.Gap) bool {
-		byColdStart := c.Cold && g.From < aftermath
-		return byColdStart || byTime.Overlaps(g.From, g.Until)
-	}
-}
-
-// effectOf returns the time in which an event can cause a gap. It lasts until aftermath nanoseconds after the end of the
-// event or of TCP's backoff, because an election can follow that late.
-func effectOf(c *config.Config, from int64, until *int64, aftermath int64) result.Gap {
-	if until == nil {
-		return result.Gap{From: from, Until: int64(smr.Never)}
-	}
-	return result.Gap{From: from, Until: *until + Backoff(c, *until-from) + aftermath}
 }
 
 // Longest returns the longest of some gaps, of which there must be one.

@@ -1,6 +1,8 @@
 package outage
 
 import (
+	"cmp"
+	"slices"
 	"sort"
 
 	"github.com/consbench/consbench/bench/config"
@@ -11,28 +13,40 @@ import (
 // formerResponses is the value of [Responses] with which older files are read, so that they keep their outages.
 const formerResponses = 3
 
-// Upgrade completes a run of c from an older file with the kinds of its gaps, and with the figures of [Summarize]. It
-// leaves a current run as it is, and changes no metric.
+// Upgrade completes a run of c from an older file with the kinds and the causes of its gaps, and with the figures of
+// [Summarize]. It leaves a current run as it is, and changes no metric.
 func Upgrade(c *config.Config, r *result.Run) {
-	if r.OrdinaryGap != 0 {
+	causes := NewCauses(c, r)
+	if r.OrdinaryGap == 0 {
+		addKinds(c, r, causes)
+	}
+	if slices.ContainsFunc(r.Gaps, result.Gap.IsScheduled) {
 		return
 	}
+	limit := r.OrdinaryGap
+	if r.Downtime != nil {
+		limit = cmp.Or(r.Downtime.HighestLimit, limit)
+	}
+	causes.Attribute(r.Gaps, limit)
+}
+
+// addKinds sets the kinds of the gaps if r lacks them, and the figures of [Summarize].
+func addKinds(c *config.Config, r *result.Run, causes *Causes) {
 	median := highestMedian(c, r)
 	limit := ordinaryAt(median)
 	if r.Downtime == nil { // The file is older than the kinds of gaps.
 		if r.Gaps == nil {
 			r.Gaps = estimatedGaps(r)
 		}
-		isScheduled := Scheduled(c, r)
 		for _, g := range lists.Pointers(r.Gaps) {
 			endsPeriod := lists.Find(r.Periods, func(p result.Period) bool { return p.Outage && p.Until == g.Until }) != nil
-			isInterruption := r.Network == config.NetworkSim && g.Length() > formerResponses*median && isScheduled(*g)
+			isInterruption := r.Network == config.NetworkSim && g.Length() > formerResponses*median && causes.Explain(*g)
 			g.Kind = result.GapOrdinary
 			if endsPeriod || isInterruption || g.Length() > limit {
 				g.Kind = result.GapOutage
 			}
 		}
-		MarkUnscheduled(c, r, r.Gaps)
+		causes.MarkUnscheduled(r.Gaps)
 	}
 	Summarize(r, limit)
 }

@@ -17,11 +17,11 @@ import (
 // assess adds the gaps, the downtime, the availability and the states to run, whose other figures must be complete.
 // periods may be nil.
 func (r *Run) assess(run *result.Run, l *client.Ledger, periods *divider) {
-	run.Gaps = r.storedGaps(run)
 	downtime := r.downtimeOf(allClients)
 	if r.Config.OutageLimit == 0 {
 		downtime.LongestUncounted = int64(r.longestUncounted(smr.Time(downtime.Total)))
 	}
+	run.Gaps = r.storedGaps(run, downtime.HighestLimit)
 	outage.Summarize(run, downtime.Limit)
 	if run.Commands.Offered > 0 {
 		run.Downtime = downtime

@@ -19,6 +19,7 @@ import (
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/smr"
 )
 
@@ -75,6 +76,7 @@ type Run struct {
 	gapLimits  *outageLimits
 	elections  []measure.Election // nil if they are hidden, or if there are several groups
 	services   []service
+	causes     *outage.Causes
 	lags       *lag.Analysis // nil if the lag is unknown
 
 	generators []cluster.GeneratorStatus // the load generators in other processes
@@ -145,6 +147,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	r.addElections(run)
 	responses := r.responses()
 	r.operations(run, responses)
+	r.causes = outage.NewCauses(r.Config, run)
 	run.Preference = r.preference(run, responses)
 	periods := r.addPeriods(run, &ledger, responses, committing)
 	run.Distributions = r.distributions(r.elections, run)

@@ -106,8 +106,8 @@ func (r *Run) downtimeOf(whole clientSet) *result.Downtime {
 const spareGaps = 500
 
 // storedGaps returns the outages of each set of clients. The sets that are not local also have their other long gaps,
-// the longest gap of each fault and operation, and any gap that had not ended.
-func (r *Run) storedGaps(run *result.Run) (stored []result.Gap) {
+// the longest gap of each fault and operation, and any gap that had not ended. limit is the highest limit of an outage.
+func (r *Run) storedGaps(run *result.Run, limit int64) (stored []result.Gap) {
 	reported := map[smr.Time]bool{}
 	for _, f := range run.Faults {
 		reported[smr.Time(f.Unavailable)] = true
@@ -141,7 +141,8 @@ func (r *Run) storedGaps(run *result.Run) (stored []result.Gap) {
 		stored = append(stored, longestGaps(gaps, spareGaps+len(run.Faults)+len(run.Operations))...)
 	}
 	r.markLostQuorums(stored)
-	outage.MarkUnscheduled(r.Config, run, stored)
+	r.causes.Attribute(stored, limit)
+	r.causes.MarkUnscheduled(stored)
 	return stored
 }
 

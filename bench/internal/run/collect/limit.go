@@ -11,7 +11,6 @@ import (
 	"github.com/consbench/consbench/bench/internal/observe/activity"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/overload"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/intervals"
@@ -144,9 +143,8 @@ func (r *Run) outageTime(run *result.Run) smr.Time {
 	seen := r.seenBy(allClients)
 	seen.together = true
 	outages := intervals.New(r.outagesOf(allClients), func(g measure.Gap) (from, to smr.Time) { return g.From, g.To })
-	isScheduled := outage.Scheduled(r.Config, run)
 	ofCluster := lists.Filter(seen.within(measure.Gap{To: r.To - r.From}).Gaps(smr.Time(run.OrdinaryGap)), func(g measure.Gap) bool {
-		return outages.Overlaps(g.From, g.To) && isScheduled(result.Gap{From: int64(g.From), Until: int64(g.To)})
+		return outages.Overlaps(g.From, g.To) && r.causes.Explain(result.Gap{From: int64(g.From), Until: int64(g.To)})
 	})
 	return totalLength(ofCluster)
 }

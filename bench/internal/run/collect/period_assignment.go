@@ -2,7 +2,6 @@ package collect
 
 import (
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -45,17 +44,16 @@ func assignment(spans []span, onsetOf func(due, end smr.Time) smr.Time) func(due
 	}
 }
 
-// onsets returns a function that gives the earliest [outage.Causes.Onset] of the outages in which a command waited, or Never.
+// onsets returns a function that gives the earliest onset of the outages in which a command waited, or Never.
 // The responses do not name their clients, but nobody else is likely to be still waiting when an outage ends.
-func (r *Run) onsets(run *result.Run) func(due, end smr.Time) smr.Time {
+func (r *Run) onsets() func(due, end smr.Time) smr.Time {
 	type outages struct{ ends, onsets []smr.Time }
-	causes := outage.NewCauses(r.Config, run)
 	bySet := lists.Map(r.observedSets(), func(clients clientSet) (own outages) {
 		region := r.describe(clients).Region
 		for _, g := range r.outagesOf(clients) {
 			stored := result.Gap{From: int64(g.From), Until: int64(g.To), Region: region}
 			own.ends = append(own.ends, g.To)
-			own.onsets = append(own.onsets, smr.Time(causes.Onset(stored, int64(r.gapLimits.of(g)))))
+			own.onsets = append(own.onsets, smr.Time(r.causes.Onset(stored, int64(r.gapLimits.of(g)))))
 		}
 		return own
 	})

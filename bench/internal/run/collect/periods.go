@@ -57,7 +57,7 @@ func (r *Run) addPeriods(run *result.Run, l *client.Ledger, responses *measure.R
 	for _, g := range d.overloads {
 		run.Overloads = append(run.Overloads, result.Overload{From: int64(g.From), Until: min(int64(g.To), run.Measured)})
 	}
-	assign := assignment(d.spans, r.onsets(run))
+	assign := assignment(d.spans, r.onsets())
 	d.assigned = responses.Moved(assign)
 	if recorded := r.Outcome.Recorded; recorded != nil && recorded.Commits != nil {
 		d.commits = measure.NewResponses(r.From, recorded.Commits).Moved(assign)

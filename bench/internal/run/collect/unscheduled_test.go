@@ -25,7 +25,7 @@ func cutRun(from, until time.Duration) *result.Run {
 		run.Commands.Offered += 10
 		run.Commands.Refused += 10 - interval.Acknowledged
 	}
-	outage.MarkUnscheduled(&config.Config{ElectionMax: 300 * time.Millisecond}, run, run.Gaps)
+	outage.NewCauses(&config.Config{ElectionMax: 300 * time.Millisecond}, run).MarkUnscheduled(run.Gaps)
 	return run
 }
 
