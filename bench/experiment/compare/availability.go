@@ -3,12 +3,16 @@ package compare
 import (
 	"slices"
 
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 )
 
-// availability is compared by the shares of commands that failed. The availabilities themselves are nearly equal even if
-// one side fails many times as often.
-const availability = "availability"
+// isAvailability reports whether a metric is the availability of a run or of a region. That is compared by the shares of
+// commands that failed. The availabilities themselves are nearly equal even if one side fails many times as often.
+func isAvailability(metric string) bool {
+	name, _ := measure.SplitRegion(metric)
+	return name == "availability"
+}
 
 func complement(share float64) float64 { return 1 - share }
 
@@ -26,7 +30,8 @@ func (b *both) stallsExplain(bounded [2]bool) bool {
 
 // allowForOutageLimits withdraws the verdict on the downtime if --outage-limit makes the sides count different gaps.
 func (b *both) allowForOutageLimits(d *draft) {
-	if d.Metric == "downtime" && b.configs[0].OutageLimit != b.configs[1].OutageLimit && d.Verdict != result.OneSided {
+	name, _ := measure.SplitRegion(d.Metric)
+	if name == "downtime" && b.configs[0].OutageLimit != b.configs[1].OutageLimit && d.Verdict != result.OneSided {
 		dropRatio(&d.Line)
 		d.Verdict = result.NotComparable
 	}

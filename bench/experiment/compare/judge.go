@@ -134,7 +134,7 @@ func (b *both) asked(usual []*draft) (drafts []*draft) {
 func (b *both) qualify(d *draft, reweighted, otherWorkload bool) {
 	l := &d.Line
 	better := d.metric.Better
-	if l.Metric == availability {
+	if isAvailability(l.Metric) {
 		showAvailabilities(l)
 		if !b.stallsExplain(d.bounded) { // Otherwise a longer run would only raise the share of failed commands.
 			better = measure.Higher
@@ -176,7 +176,7 @@ func within(d *draft) *float64 {
 	hasInterval := d.estimate != nil && d.Low != nil && d.High != nil
 	tooFewFailovers := isFailover(d.Metric) && min(d.A.Count, d.B.Count) < result.MinElections
 	// The interval of an availability is that of the failed commands.
-	if !d.Is(stat.CannotTell) || !hasInterval || tooFewFailovers || d.Metric == availability {
+	if !d.Is(stat.CannotTell) || !hasInterval || tooFewFailovers || isAvailability(d.Metric) {
 		return nil
 	}
 	return finite(max(*d.High, 1 / *d.Low) - 1)
@@ -319,7 +319,7 @@ func (b *both) values(m measure.Metric, of func(s, other *result.Sample) (values
 		}
 	}
 	d := newDraft(m, all)
-	if m.Name == availability {
+	if isAvailability(m.Name) {
 		d.metric.Better = measure.Lower
 		paired = [2][]float64{lists.Map(paired[0], complement), lists.Map(paired[1], complement)}
 	}

@@ -42,14 +42,14 @@ func (t *Trial) warmUp(ctx context.Context) (round time.Duration, _ error) {
 	}
 	for _, l := range t.Thresholds {
 		name := l.Metric.Name
-		_, region := measure.SplitRegion(name) // as in Matches, every protocol needs a regional value
+		metric, region := measure.SplitRegion(name) // as in Matches, every protocol needs a regional value
 		if s := warm[name]; s != nil && (region == "" || len(s.new) == len(t.Config.Protocols)) {
 			continue
 		}
 		problem := fmt.Sprintf("a live run of %v has no value for %s", workload.Duration(t.Config.Duration), name)
 		if isShort && isResponsePercentile(l.Metric) {
 			problem += fmt.Sprintf(", because it has too few commands; use --duration %v", workload.Duration(needed))
-		} else if name == "availability" && t.Config.Rate == 0 {
+		} else if metric == "availability" && t.Config.Rate == 0 {
 			problem += ", because " + finding.MissingValue{Cause: finding.NoOpenLoop}.Text()
 		}
 		if t.limits.isDefault(l) {

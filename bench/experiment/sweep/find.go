@@ -276,8 +276,9 @@ func missed(p *result.SweepPoint, objective []stat.Threshold) string {
 	}
 	for _, t := range objective {
 		m, known := p.Average(t.Metric.Name)
+		name, _ := measure.SplitRegion(t.Metric.Name)
 		switch {
-		case !known && t.Metric.Name == "availability" && p.Offered == nil:
+		case !known && name == "availability" && p.Offered == nil:
 			why = append(why, "availability has no value, because "+finding.MissingValue{Cause: finding.NoOpenLoop}.Text())
 		case !known || p.Values[p.StoredName(t.Metric.Name)].Count < p.Good:
 			why = append(why, t.Metric.Name+" has no value"+tooFew(t.Metric, p))

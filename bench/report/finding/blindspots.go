@@ -62,12 +62,14 @@ func (l metLimit) rareElections() string {
 // hiddenOutage returns the reason why a limit on outages may be met only because of the load, or "".
 func (l metLimit) hiddenOutage() string {
 	ofWrites, hasWrites := values.Of(l.Run, "write.unavailable")
+	name, region := measure.SplitRegion(l.Metric.Name)
+	coversWriters := slices.Contains([]string{"downtime", "unavailable", "write.unavailable"}, name)
 	switch {
 	case l.Run.Running != nil && l.Metric.Name == "unavailable" && hasWrites && !ofWrites.Meets(l.Threshold):
-		return "only the reads were served, and write.unavailable exceeds the limit"
+		return "only the reads were served, and write.unavailable exceeds the limit" // before metric definitions 13
 	case l.Run.Running != nil && !l.holdsAt(l.observed+float64(l.Run.Running.SilentHostWait)):
 		return "a host was silent, and a driver also waits for its connect_timeout there; lower that in the connection string"
-	case l.Metric.Name == "downtime" && l.Run.Latency.Commit.Count > 0 && !l.holdsAt(float64(longestCutOff(l.Run))):
+	case coversWriters && l.Run.Latency.Commit.Count > 0 && !l.holdsAt(float64(longestCutOff(l.Run, region))):
 		return "some clients were cut off for longer, and sent too few commands to show it; raise the load of their region"
 	case l.Run.Commands.Errors > 0 && l.pauseEndedOutage():
 		return "commands still failed when the load paused, so the end of that outage was not observed"

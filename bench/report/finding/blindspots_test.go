@@ -24,6 +24,8 @@ func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
 		r.Running.SilentHostWait = wait
 		return r
 	}
+	cutOff := result.Run{Measured: 10 * second, Faults: []result.Fault{{Until: new(3 * second), CutOff: []string{"a"}}}}
+	cutOff.Latency.Commit.Count = 1
 	for name, test := range map[string]struct {
 		run     result.Run
 		limit   string
@@ -35,6 +37,9 @@ func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
 		"writes meet the limit too":  {writesWait(second), "unavailable<=2s", false},
 		"a long connect_timeout":     {silentHost(10 * second), "write.unavailable<=5s", true},
 		"a short one":                {silentHost(2 * second), "write.unavailable<=5s", false},
+		"an idle region is cut off":  {cutOff, "unavailable<=2s", true},
+		"a limit of that region":     {cutOff, "downtime@a<=2s", true},
+		"a limit of another region":  {cutOff, "downtime@b<=2s", false},
 		"a limit of the reads alone": {writesWait(3 * second), "read.unavailable<=2s", false},
 	} {
 		limit, err := stat.ParseLimit(test.limit)

@@ -20,10 +20,11 @@ func cutOffDuring(r *result.Run, from, until int64) (regions []string) {
 	return lists.Unique(regions)
 }
 
-// longestCutOff returns the longest time of the measured period for which one fault cut off clients.
-func longestCutOff(r *result.Run) (longest int64) {
+// longestCutOff returns the longest time of the measured period for which one fault cut off the clients of a region, or
+// those of any region if that is "".
+func longestCutOff(r *result.Run, region string) (longest int64) {
 	for _, f := range r.Faults {
-		if f.CutOff != nil {
+		if f.CutOff != nil && (region == "" || slices.Contains(f.CutOff, region)) {
 			longest = max(longest, min(*cmp.Or(f.Until, &r.Measured), r.Measured)-f.At)
 		}
 	}

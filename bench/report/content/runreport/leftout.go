@@ -24,7 +24,8 @@ func judgedRuns(list []result.Expectation, runs []namedRun, matches func(*result
 // the protocols only if they differ in that.
 func countedGaps(c *config.Config, list []result.Expectation, runs []namedRun) []string {
 	judged := judgedRuns(list, runs, func(x *result.Expectation, r *namedRun) bool {
-		return x.Metric == "downtime" && r.Downtime != nil && r.Downtime.Limit > 0
+		name, _ := measure.SplitRegion(x.Metric)
+		return name == "downtime" && r.Downtime != nil && r.Downtime.Limit > 0
 	})
 	var protocols lists.Groups[string, string] // the names of the protocols, by the gaps that count
 	for _, seeds := range lists.GroupBy(judged, func(r *namedRun) string { return r.Protocol }) {
