@@ -67,7 +67,7 @@ var purposes = map[string][]purpose{
 	"slow-apply":       {has("response.p90>=3ms")},
 	"proposers":        {dropsMessages, has("commands/entry<=8")},
 	"read-failover":    {reads(smr.ReadLease), has("election.first_commit<=1s")},
-	"region-cut-off":   {has("downtime>=6s"), has("unavailable@eu-west-1<=3s")},
+	"region-cut-off":   {has("downtime>=6s"), has("response.max@us-west-2<=3s")},
 	"group-overload":   {has("groups.slowest>=100ms")},
 	"group-slow-link":  {hasFault, has("groups.frames>=1/s")},
 	"group-regions":    {has("groups.slowest>=100ms"), has("downtime<=0s")},

@@ -62,6 +62,9 @@ func TestLongSlowDisksAndLinks(t *testing.T) {
 					// one, so they also probe another replica, whose ballot for the same slot starts a sync later.
 					longest += 2 * s.sync
 				}
+				if protocol.Nearest { // The clients of one replica can also wait for the syncs of another one's batch.
+					longest += longest - s.longest
+				}
 				if protocol.Nearest && s.crash {
 					longest += c.ElectionMax
 				}

@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // runOverTCP simulates a protocol with --packets cubic, and requires a CORRECT verdict. settings holds the names
@@ -28,7 +29,8 @@ func TestLongBurstOverLossyTCP(t *testing.T) {
 	for _, p := range protocols {
 		t.Run(p.Name, func(t *testing.T) {
 			r := runOverTCP(t, p.Name, "delay 20ms loss 1% size 4KiB clients 512 warmup 0s duration 20s")
-			if gap := time.Duration(r.Unavailable); gap > 2*time.Second {
+			ofAllClients := lists.Filter(r.Gaps, func(g result.Gap) bool { return !g.IsLocal() })
+			if gap := time.Duration(outage.Longest(ofAllClients).Length()); gap > 2*time.Second {
 				t.Errorf("no command was acknowledged for %v", gap)
 			}
 			const oneConnection = 107 // commands per second, by the formula of Mathis et al.
