@@ -14,11 +14,11 @@ func TestShortOutageIsOneOutage(t *testing.T) {
 	runLine(t, 0, run+" --format json", `"state": "outage"`, `"kind": "outage"`, `"outages": 1`)
 }
 
-func TestSlowRegionIsNoOutage(t *testing.T) {
+func TestSlowRegionHasOnlyItsFirstStall(t *testing.T) {
 	const run = "run --like etcd --leader 1 --sync-latency 2ms --rate 200/s -d 10s --topology 'a b 1ms; a c 1ms; b c 1ms' " +
 		"--read-ratio 50% --read-mode follower --fault 'disk slow 200ms node 3 at 2s' " +
-		"--threshold 'read.unavailable<=1s' --threshold 'downtime<=0s'"
-	lacks(t, runLine(t, 0, run, "The cluster kept responding"), "had not ended")
+		"--threshold 'read.unavailable<=1s' --threshold 'downtime<=410ms' --threshold 'downtime@a<=0s'"
+	lacks(t, runLine(t, 0, run, "in 1 outage of the readers in c"), "had not ended")
 }
 
 func TestSimultaneousFaultsShareTheBlame(t *testing.T) {
@@ -65,10 +65,11 @@ func TestDowntimeAndAvailability(t *testing.T) {
 // The round trip of the quorum is 2 ms while a leads, and 140 ms once b has crashed.
 func TestDowntimeFollowsTheDelaysInForce(t *testing.T) {
 	const run = "run --topology 'a b 2ms; a far 140ms; b far 140ms' --client-regions a --leader a --rate 20/s --arrival constant " +
-		"--election-timeout 2s-4s --fault 'pause all at 1s for 100ms' --threshold 'downtime>=100ms' --threshold 'downtime<=105ms'"
-	runLine(t, 0, run, "the downtime counts gaps above 50.0ms")
-	runLine(t, 0, run+" --fault 'crash node 2 at 2s'", "a limit of 50.0ms to 700ms")
-	runLine(t, 0, run+" --fault 'delay 80ms all at 2s for 600ms; disk slow 90ms all at 3s for 1s'")
+		"--election-timeout 2s-4s --fault 'pause all at 1s for 100ms' --threshold 'downtime>=100ms' "
+	runLine(t, 0, run+"--threshold 'downtime<=105ms'", "the downtime counts gaps above 50.0ms")
+	// Each fault that slows the responses adds only the stall at its start.
+	runLine(t, 0, run+"--fault 'crash node 2 at 2s'", "in 2 outages", "a limit of 50.0ms to 700ms")
+	runLine(t, 0, run+"--fault 'delay 80ms all at 2s for 600ms; disk slow 90ms all at 3s for 1s'", "in 3 outages")
 }
 
 // Each fault raises the limit of an outage above the length of the failover.

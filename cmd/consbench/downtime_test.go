@@ -322,7 +322,7 @@ func TestLongGapsBelowTheLimitAreStated(t *testing.T) {
 	const load, hint = threeRegions + "--rate 100/s -d 4s ", "set a lower --outage-limit"
 	const stalls = load + "--fault 'disk slow 400ms {1,2} at 1s for 2s' "
 	run, _ := runWithReport(t, stalls, hint)
-	if d := run.Downtime; d.Total != 0 || d.LongestUncounted < 390e6 {
+	if d := run.Downtime; d.Outages != 1 || d.LongestUncounted < 390e6 {
 		t.Errorf("the downtime is %+v", *d)
 	}
 	runLine(t, 0, "compare raft multipaxos --pairs 1 "+stalls, hint)

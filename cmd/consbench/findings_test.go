@@ -56,7 +56,7 @@ func fileSays(t *testing.T, path, words string) {
 
 func TestScenarioWithoutOutage(t *testing.T) {
 	t.Chdir(t.TempDir())
-	const scenario = "workload: {rate: 200/s, warmup: 50ms, duration: 3s}\nfaults: [delay 50ms all at 1s]\n"
+	const scenario = "workload: {rate: 200/s, warmup: 50ms, duration: 3s}\nfaults: [delay 10ms all at 1s]\n"
 	if err := os.WriteFile("delay.yaml", []byte(scenario), 0o644); err != nil {
 		t.Fatal(err)
 	}

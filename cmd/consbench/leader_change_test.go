@@ -12,16 +12,16 @@ func TestHandoverPausesClientsForTwoRoundTrips(t *testing.T) {
 	const regions = " --topology 'a b 60ms; a c 60ms; b c 60ms' -d 2s "
 	for _, name := range builtin.Names(builtin.WithLeader()) {
 		for flags, limit := range map[string]time.Duration{
-			"--rate 500/s --fault 'transfer to node 2 at 1s'": 130 * time.Millisecond,
+			// The worst-served clients need another round trip to the new leader.
+			"--rate 500/s --fault 'transfer to node 2 at 1s'": 190 * time.Millisecond,
 			// No later command wakes the new leader, and the membership may change. The pause includes the time
 			// for which the only command had already waited.
 			"--clients 1 --client-regions b --fault 'transfer to node 2 at 500ms; remove node 3 at 1500ms'": 180 * time.Millisecond,
 		} {
 			run, _ := runWithReport(t, "-p "+name+regions+flags)
-			const toOtherRegion = 60 * time.Millisecond // The worst-served clients need that round trip to the new leader.
-			ofAll, ofWorst := time.Duration(run.Unavailable), time.Duration(*run.Operations[0].Pause)
-			if ofAll > limit || ofWorst > ofAll+toOtherRegion+10*time.Millisecond {
-				t.Errorf("%s %s: all clients paused for %v, and the worst-served ones for %v", name, flags, ofAll, ofWorst)
+			ofRun, ofOperation := time.Duration(run.Unavailable), time.Duration(*run.Operations[0].Pause)
+			if max(ofRun, ofOperation) > limit {
+				t.Errorf("%s %s: the longest gap is %v, and the pause of the transfer %v", name, flags, ofRun, ofOperation)
 			}
 		}
 	}

@@ -4,9 +4,10 @@ import (
 	"testing"
 )
 
+// The only outage is the stall at the start of the fault.
 func TestLastGapOfSlowPeriodIsNoOutage(t *testing.T) {
 	const run = "run --like etcd --sync-latency 2ms --rate 500/s --fault 'disk slow 50ms leader at 2s for 2s'"
-	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median", "(no outage; the limit is"), "an outage", "the outage", "clients waited")
+	lacks(t, runLine(t, 0, run, "From 2.00s to 4.00s, the median", "in 1 outage"), "the outage")
 }
 
 func TestSeveralRunsNameAnOutageOfWrites(t *testing.T) {

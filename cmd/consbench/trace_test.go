@@ -147,9 +147,11 @@ func TestEvents(t *testing.T) {
 		}
 		var got []string
 		r := run(func(e bench.Event) { got = append(got, fmt.Sprint(e.At, " ", e.Text)) })
-		outage := time.Duration(r.Unavailable)
-		if r.Writes != nil {
-			outage = time.Duration(r.Writes.Unavailable)
+		var outage time.Duration // of the writers in all regions together
+		for _, g := range r.Gaps {
+			if !g.IsLocal() && g.Until == r.Periods[1].Until {
+				outage = max(outage, time.Duration(g.Length()))
+			}
 		}
 		want := []string{
 			"1s FAULT: crash " + r.Faults[0].Target,

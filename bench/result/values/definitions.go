@@ -83,7 +83,6 @@ var redefinitions = []redefinition{
 	{version: 13, affects: hasPrefix("operation.pause"), only: mayHaveCutOffRegion},
 	// The stall at the start of a fault is judged by the earlier limit of an outage.
 	{version: 13, affects: inFamily("downtime"), only: mayHaveRaisedLimit},
-	{version: 13, affects: isOfPeriod, only: mayHaveDismissedStall},
 	// A command that is waiting in an outage stays with that outage.
 	{version: 13, affects: coversCommandsOfPeriod, only: mayHaveEventInOutage},
 }
@@ -148,13 +147,9 @@ func mayHaveRaisedLimit(r *result.Run) bool {
 	return len(r.Faults) > 0 && !hadOneLimit
 }
 
-func mayHaveDismissedStall(r *result.Run) bool {
-	return mayHaveRaisedLimit(r) && slices.ContainsFunc(r.Gaps, wasDismissed)
-}
-
 // mayHaveEventInOutage reports whether a fault or an operation of r may have begun during the outage of another.
 func mayHaveEventInOutage(r *result.Run) bool {
-	hadNoOutage := r.Downtime != nil && r.Downtime.Outages == 0
+	hadNoOutage := r.Downtime != nil && r.Downtime.Outages == 0 && !mayHaveRaisedLimit(r)
 	return len(r.Faults)+len(r.Operations) > 1 && !hadNoOutage
 }
 
@@ -207,15 +202,11 @@ func sharesGroupGaps(r *result.Run) bool {
 // periodsDependOnLimit reports whether r has a gap that slow responses may explain. Only such a gap can end a period
 // under one limit of an outage and not under another.
 func periodsDependOnLimit(r *result.Run) bool {
+	wasDismissed := func(g result.Gap) bool { return !g.Kind.Interrupts() && g.Length() > int64(50*time.Millisecond) }
 	slows := func(f result.Fault) bool { return f.Amount != "" }
 	mayBeSlow := len(r.Regions) > 0 || r.State.Unsteady() || len(r.Overloads) > 0 || slices.ContainsFunc(r.Faults, slows)
 	hasOutagePeriod := slices.ContainsFunc(r.Periods, func(p result.Period) bool { return p.Outage })
 	return mayBeSlow && hasOutagePeriod || slices.ContainsFunc(r.Gaps, wasDismissed)
-}
-
-// wasDismissed reports whether g is no outage, although it exceeds the lowest limit.
-func wasDismissed(g result.Gap) bool {
-	return !g.Kind.Interrupts() && g.Length() > int64(50*time.Millisecond)
 }
 
 // periodsDependOnFactor is like [periodsDependOnLimit] for a limit of five instead of three response times.

@@ -114,7 +114,6 @@ func TestWorstServedClientsRedefineOnlyWhatTheyAffect(t *testing.T) {
 	regions.Regions = make([]result.Region, 2)
 	leaderless.Nearest = true
 	slowed.Downtime = &result.Downtime{Limit: 50e6, HighestLimit: 1e9}
-	slowed.Gaps = []result.Gap{{Until: 400e6, Kind: result.GapOrdinary}}
 	twoFaults.Faults = make([]result.Fault, 2)
 	metrics := []string{"unavailable", "election.unavailable", "operation.pause", "downtime", "throughput@after", "response.p50@after"}
 	for name, c := range map[string]struct {
@@ -125,7 +124,7 @@ func TestWorstServedClientsRedefineOnlyWhatTheyAffect(t *testing.T) {
 		"reads":      {&reads, metrics[:2]},
 		"leaderless": {&leaderless, metrics[:2]},
 		"regions":    {&regions, metrics[:3]},
-		"slowed":     {&slowed, metrics[3:]},
+		"slowed":     {&slowed, metrics[3:4]},
 		"two faults": {&twoFaults, metrics[5:]},
 	} {
 		got := lists.Filter(metrics, func(metric string) bool { return Redefined(c.run, 12, metric) })

@@ -32,7 +32,7 @@ func (r *Run) assess(run *result.Run, l *client.Ledger, periods *divider) {
 	if periods == nil {
 		return
 	}
-	all := lists.FlatMap(r.services, func(s service) []measure.Gap { return s.outages })
+	all := lists.FlatMap(r.services, func(s service) []measure.Gap { return s.stops })
 	periods.outages = outage.Joined(slices.Concat(all, periods.outages))
 	if r.Config.Rate > 0 {
 		periods.backlogs = periods.responses.Waits(periods.unqueued)

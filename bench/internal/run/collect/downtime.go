@@ -19,6 +19,7 @@ type service struct {
 	clients    clientSet
 	group      int
 	outages    []measure.Gap // sorted and disjoint
+	stops      []measure.Gap // the outages without those that are only the start of slow service
 	unfinished bool          // the last outage had not ended
 	belowLimit int           // the outages that count only because of an interruption
 }
@@ -41,20 +42,19 @@ func (r *Run) judgeGaps() (all []service) {
 			stalls := r.stalls(gaps)
 			s := service{clients: clients, group: group}
 			for _, g := range gaps {
-				underLoad := r.underLoad(g)
-				hadStopped := certain[g] || stalls[g] || underLoad > r.gapLimits.of(g)
-				isOutage := hadStopped
-				if fixed := smr.Time(r.Config.OutageLimit); fixed > 0 {
-					isOutage = underLoad > fixed || hadStopped && g.Length() > fixed
-				}
+				hadStopped := certain[g] || r.underLoad(g) > r.gapLimits.of(g)
+				isOutage := r.counts(g, hadStopped || stalls[g])
 				if isOutage {
 					s.outages = append(s.outages, g)
+				}
+				if r.counts(g, hadStopped) {
+					s.stops = append(s.stops, g)
 				}
 				if isOutage && !stalls[g] && g.Length() <= r.gapLimits.of(g) {
 					s.belowLimit++
 				}
 				// A high --outage-limit must not hide that the end of the run has cut a gap short.
-				s.unfinished = s.unfinished || o.IsUnfinished(g) && (isOutage || hadStopped)
+				s.unfinished = s.unfinished || o.IsUnfinished(g) && (isOutage || hadStopped || stalls[g])
 			}
 			all = append(all, s)
 		}
@@ -62,10 +62,28 @@ func (r *Run) judgeGaps() (all []service) {
 	return all
 }
 
+// counts applies --outage-limit to a gap, given whether it is an outage by the measured rule.
+func (r *Run) counts(g measure.Gap, byMeasuredRule bool) bool {
+	fixed := smr.Time(r.Config.OutageLimit)
+	if fixed == 0 {
+		return byMeasuredRule
+	}
+	return r.underLoad(g) > fixed || byMeasuredRule && g.Length() > fixed
+}
+
 // outagesOf returns the outages of a set of clients in all groups, sorted by time. It leaves out one that lies within another.
 func (r *Run) outagesOf(clients clientSet) []measure.Gap {
-	own := lists.Filter(r.services, func(s service) bool { return s.clients == clients })
-	return outage.Outermost(lists.FlatMap(own, func(s service) []measure.Gap { return s.outages }))
+	return outage.Outermost(lists.FlatMap(r.servicesOf(clients), func(s service) []measure.Gap { return s.outages }))
+}
+
+// stopsOf is like [Run.outagesOf], without the stalls at the starts of faults. For periods and bottlenecks, those are part
+// of the slow service that follows them.
+func (r *Run) stopsOf(clients clientSet) []measure.Gap {
+	return outage.Outermost(lists.FlatMap(r.servicesOf(clients), func(s service) []measure.Gap { return s.stops }))
+}
+
+func (r *Run) servicesOf(clients clientSet) []service {
+	return lists.Filter(r.services, func(s service) bool { return s.clients == clients })
 }
 
 // downtimeOf returns the downtime of the worst-served set within the given clients.

@@ -142,7 +142,7 @@ func (r *Run) outageTime(run *result.Run) smr.Time {
 	}
 	seen := r.seenBy(allClients)
 	seen.together = true
-	outages := intervals.New(r.outagesOf(allClients), func(g measure.Gap) (from, to smr.Time) { return g.From, g.To })
+	outages := intervals.New(r.stopsOf(allClients), func(g measure.Gap) (from, to smr.Time) { return g.From, g.To })
 	ofCluster := lists.Filter(seen.within(measure.Gap{To: r.To - r.From}).Gaps(smr.Time(run.OrdinaryGap)), func(g measure.Gap) bool {
 		return outages.Overlaps(g.From, g.To) && r.causes.Explain(result.Gap{From: int64(g.From), Until: int64(g.To)})
 	})

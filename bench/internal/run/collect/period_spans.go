@@ -125,7 +125,7 @@ func (r *Run) spans(operations []result.Operation, committing clientSet, times *
 	}
 	unique = boundaries(unique, length)
 
-	outages := outage.Dividing(r.outagesOf(committing), r.gaps[committing], scheduled, outage.Shortest(r.Config))
+	outages := outage.Dividing(r.stopsOf(committing), r.gaps[committing], scheduled, outage.Shortest(r.Config))
 	for _, g := range lists.Pointers(outages) {
 		// An operation can end 1 ns into the next gap; see [impact.extend]. That instant must not become a span.
 		if _, found := slices.BinarySearch(scheduled, g.To+1); found {

@@ -265,10 +265,16 @@ func (c *checker) checkDowntimeOf(whole audience, got *result.Downtime) (least, 
 	return least, most
 }
 
-// isOutage reports whether a gap of the writes, or of all commands if they are of one kind, is an outage.
+// isOutage reports whether a gap of the writes, or of all commands if they are of one kind, is an outage and not only the
+// start of slow service. It takes the word of the result for a stall under a possible interruption.
 func (r *recording) isOutage(g gap) bool {
 	committing := audience{worker: everyWorker, reads: !r.hasReads || !r.hasWrites, writes: true}
-	return slices.Contains(r.outagesOf(committing), g)
+	hasPeriod := slices.ContainsFunc(r.run.Periods, func(p result.Period) bool { return p.Outage && g.overlaps(span{p.From, p.Until}) })
+	isOnlyStall := slices.ContainsFunc(r.verdicts(), func(v verdict) bool {
+		mayBeInterrupted, isStall := v.stalls[g]
+		return v.audience == committing && isStall && !(mayBeInterrupted && hasPeriod)
+	})
+	return !isOnlyStall && slices.Contains(r.outagesOf(committing), g)
 }
 
 // outagesOf returns the outages of an audience in all groups. It takes the word of the result for a gap under a possible

@@ -334,6 +334,7 @@ func (j *judge) lastToAnswer(a audience, t int64) smr.NodeID {
 type verdict struct {
 	audience
 	outages []gap
+	stalls  map[gap]bool // the outages that only start slow service; true if one may also be an interruption
 	// Each possible interruption can add one outage, which is at most as long as its longest gap.
 	slack                       int64
 	unfinished, mayBeUnfinished bool
@@ -375,20 +376,25 @@ func (r *recording) verdicts() (all []verdict) {
 }
 
 func (j *judge) verdictOn(a audience, gaps []gap, certain, possible []span) verdict {
-	v := verdict{audience: a}
+	v := verdict{audience: a, stalls: map[gap]bool{}}
 	interrupted := map[gap]bool{}
 	for _, t := range certain {
 		interrupted[longestOverlapping(gaps, t)] = true
 	}
+	stalls := map[gap]bool{}
 	for _, f := range j.faults {
-		interrupted[j.stallAt(f.from, gaps)] = true
+		stalls[j.stallAt(f.from, gaps)] = true
 	}
 	fixed := int64(j.cfg.OutageLimit)
 	for _, g := range gaps {
 		underLoad := min(g.to, j.period) - g.from
-		byMeasuredRule := interrupted[g] || underLoad > j.limitOf(g)
+		hadStopped := interrupted[g] || underLoad > j.limitOf(g)
+		byMeasuredRule := hadStopped || stalls[g]
 		isOutage := byMeasuredRule && g.length() > fixed || fixed > 0 && underLoad > fixed
 		mayBeInterrupted := slices.ContainsFunc(possible, g.overlaps)
+		if isOutage && !hadStopped && (fixed == 0 || underLoad <= fixed) {
+			v.stalls[g] = mayBeInterrupted
+		}
 		if isOutage {
 			v.outages = append(v.outages, g)
 		} else if mayBeInterrupted && g.length() > fixed {

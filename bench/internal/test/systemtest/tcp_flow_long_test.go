@@ -30,7 +30,7 @@ func TestLongBurstOverLossyTCP(t *testing.T) {
 		t.Run(p.Name, func(t *testing.T) {
 			r := runOverTCP(t, p.Name, "delay 20ms loss 1% size 4KiB clients 512 warmup 0s duration 20s")
 			ofAllClients := lists.Filter(r.Gaps, func(g result.Gap) bool { return !g.IsLocal() })
-			if gap := time.Duration(outage.Longest(ofAllClients).Length()); gap > 2*time.Second {
+			if gap := time.Duration(lists.MaxOf(ofAllClients, result.Gap.Length)); gap > 2*time.Second {
 				t.Errorf("no command was acknowledged for %v", gap)
 			}
 			const oneConnection = 107 // commands per second, by the formula of Mathis et al.
