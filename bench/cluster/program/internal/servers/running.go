@@ -404,15 +404,15 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 	c.warnOfFormerServer(o)
 	o.Warn(result.WarnFirstHost, standbyComesFirst(o.EndState, d.MissingPrimaryOption()))
 	if c.failedEarly.Load() {
-		o.Warn(result.WarnExternalCluster, "requests failed during the warm-up, and an outage at that time is in no figure; "+
+		o.Warn(result.WarnUnverifiedFault, "requests failed during the warm-up, and an outage at that time is in no figure; "+
 			"cause a failover only once consbench is measuring")
 	}
 	if n := c.timeouts.Load(); n > 0 && d.FindsLeader { // The polls have moved the clients on.
-		o.Warn(result.WarnOther, fmt.Sprintf("%s of the requests got no reply, and the clients gave them up; an application "+
+		o.Warn(result.WarnRemark, fmt.Sprintf("%s of the requests got no reply, and the clients gave them up; an application "+
 			"waits for its own timeouts, also when it connects to the silent node again", workload.Count(n)))
 	} else if n > 0 {
 		limit := workload.FormatDuration(c.runningLimit())
-		o.Warn(result.WarnOther, fmt.Sprintf("%s of the requests got no reply, and each held its connection for %s; "+
+		o.Warn(result.WarnRemark, fmt.Sprintf("%s of the requests got no reply, and each held its connection for %s; "+
 			"a client that gives up sooner may see an outage that is shorter by up to that time", workload.Count(n), limit))
 	}
 }
