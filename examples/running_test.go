@@ -296,7 +296,7 @@ func testFaultCommands(t *testing.T, u *ordinaryUser) {
 	flags := []string{"--server=redis", endpoints, "--pause=kill -STOP {node}", "--resume=kill -CONT {node}"}
 
 	r := u.begin(t, append(flags, "-d=2500ms", "--fault=pause leader at 200ms for 1500ms")...).result(0)
-	if f := r.Faults[0]; f.Target != "n1" || time.Duration(f.Unavailable) < time.Second || r.Warned(result.WarnExternalCluster) {
+	if f := r.Faults[0]; f.Target != "n1" || time.Duration(f.Unavailable) < time.Second || r.Warned(result.WarnUnverifiedFault) {
 		t.Errorf("the run has the fault %+v and the warnings %q", f, r.Warnings)
 	}
 
