@@ -188,7 +188,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	run.Warn(result.WarnElectionsCut, r.droppedEvents()...)
 	run.Warn(result.WarnOperation, operationWarnings(run)...)
 	run.Warn(result.WarnCommandOutput, commandWarnings(run)...)
-	run.Warn(result.WarnOther, shutdownWarnings(run)...)
+	run.Warn(result.WarnRemark, shutdownWarnings(run)...)
 	r.warnOfUnknownLag(run)
 	run.Warn(result.WarnGroupLoad, r.excessActiveGroups()...)
 	if r.Groups.Many() {

@@ -123,7 +123,7 @@ func (l *connectLog) report(o *cluster.Outcome, run *result.Run, start smr.Time)
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.rejection != "" {
-		o.Warn(result.WarnOther, fmt.Sprintf("connect.unavailable is unknown, because consbench stopped opening new connections "+
+		o.Warn(result.WarnRemark, fmt.Sprintf("connect.unavailable is unknown, because consbench stopped opening new connections "+
 			"when one was rejected with \"%s\"", l.rejection))
 	}
 	if l.rejection != "" || l.figures.Attempts == 0 {
