@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -74,7 +75,7 @@ func isUnixSocket(endpoint string) bool {
 func (c *Config) validateDriverEndpoints(v *validation) {
 	s := &c.Service
 	hasTLSFlag := s.CACert != "" || s.Cert != "" || s.SkipVerify
-	var unencrypted []string
+	var unencrypted, unverified []string
 	for i, endpoint := range c.Endpoints {
 		if isUnixSocket(endpoint) {
 			continue
@@ -86,24 +87,38 @@ func (c *Config) validateDriverEndpoints(v *validation) {
 			return
 		}
 		usesTLS := slices.Contains([]string{"https://", "tls://", "wss://"}, scheme) || hasTLSFlag && scheme != "http://"
-		if hasLogin := s.User != "" || login != ""; hasLogin && !usesTLS {
-			address, _, _ = strings.Cut(address, "/")
+		address, _, _ = strings.Cut(address, "/")
+		switch hasLogin := s.User != "" || login != ""; {
+		case hasLogin && !usesTLS:
 			unencrypted = append(unencrypted, address)
+		case hasLogin && s.SkipVerify:
+			unverified = append(unverified, address)
 		}
 	}
 	const fix = "begin the address with https:// for etcd or with tls:// for the others, and add --cacert FILE for a private authority"
-	if err := c.CheckPlainLogin(unencrypted, fix); err != nil {
+	if err := cmp.Or(c.CheckPlainLogin(unencrypted, fix), c.CheckUnverifiedLogin(unverified)); err != nil {
 		*v = append(*v, err)
 	}
 }
 
-// AllowsPlainLogin reports whether a password may go without TLS to an address of --endpoints other than loopback. A
-// variable that was set for consbench's own nodes does not allow that.
+// AllowsPlainLogin reports whether a password may go in clear text to an unverified address of --endpoints other than
+// loopback. A variable that was set for consbench's own nodes does not allow that.
 func (c *Config) AllowsPlainLogin() bool { return c.Insecure && !c.Service.InsecureIsVariable }
 
 // CheckPlainLogin takes the addresses that would get a password without TLS, and returns an error unless that is allowed.
 // toEncrypt says how to turn on TLS.
 func (c *Config) CheckPlainLogin(addresses []string, toEncrypt string) error {
+	return c.refuseExposedLogin(addresses, "without TLS; "+toEncrypt)
+}
+
+// CheckUnverifiedLogin is like [Config.CheckPlainLogin] for addresses whose names TLS does not verify.
+func (c *Config) CheckUnverifiedLogin(addresses []string) error {
+	return c.refuseExposedLogin(addresses, "although TLS does not verify that server; remove the flag or the option that "+
+		"turns off the verification, and add --cacert FILE for a private authority")
+}
+
+// refuseExposedLogin implements those two. why continues the message after the addresses.
+func (c *Config) refuseExposedLogin(addresses []string, why string) error {
 	remote := lists.Filter(addresses, func(address string) bool { return !IsLocalHost(address) })
 	if len(remote) == 0 || c.AllowsPlainLogin() {
 		return nil
@@ -112,8 +127,8 @@ func (c *Config) CheckPlainLogin(addresses []string, toEncrypt string) error {
 	if c.Insecure {
 		ignored = "; " + Variable("insecure") + " does not allow that"
 	}
-	return wrong("endpoints", "the login would go to %s without TLS; %s; on a trusted private network, add --insecure instead%s",
-		strings.Join(remote, ", "), toEncrypt, ignored)
+	return wrong("endpoints", "the login would go to %s %s (--insecure would expose it to anybody on the path%s)",
+		strings.Join(remote, ", "), why, ignored)
 }
 
 // IsLocalHost is like [IsLocal], but the port is optional.

@@ -56,9 +56,10 @@ func CheckListen(flag, addr string) error {
 func CheckSecurity(flag, addr, certs string, insecure bool) error {
 	switch {
 	case certs != "" && insecure:
-		return wrong("insecure", "cannot be combined with --certs; remove one of them")
+		return wrong("insecure", "cannot be combined with --certs; remove --insecure")
 	case certs == "" && !insecure && !IsLocal(addr):
-		return wrong(flag, "%s is not a loopback address, so it needs --certs (create certificates with consbench certs), or --insecure on a trusted private network", addr)
+		return wrong(flag, "%s is not a loopback address, so it needs --certs; create certificates with consbench certs "+
+			"(--insecure would let anybody on the network control the nodes)", addr)
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	{
 		Name: "insecure", Group: "Machines",
 		Help: "connect to nodes without TLS; anyone on the network can then read the traffic and control the nodes. " +
-			"With --endpoints, this flag (but not its variable) allows a login without TLS at an address other than loopback",
+			"With --endpoints, this flag (but not its variable) allows a password in clear text at a server whose name TLS has not verified",
 		Example: "true",
 		Field:   func(c *Config) any { return &c.Insecure },
 		Needs:   needsNothing,

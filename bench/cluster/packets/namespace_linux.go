@@ -63,9 +63,8 @@ func Restart(stdin io.Reader, stdout, stderr io.Writer) (status int, err error) 
 }
 
 // privilegeAdvice is the remedy if the kernel does not let this process create or configure a namespace.
-const privilegeAdvice = "run as root, or allow unprivileged user namespaces, on Ubuntu 24.04 and GitHub's runners with " +
-	"sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0; " +
-	"a container needs further permissions (see docs/hardware/packet-loss.md)"
+const privilegeAdvice = "use a machine that allows unprivileged user namespaces, such as a disposable virtual machine; " +
+	"docs/hardware/packet-loss.md lists the permissions"
 
 // namespaceAttributes returns the ways to start a process that may configure its own network, best first. Root avoids
 // a user namespace, in which it could not read the files of other users.

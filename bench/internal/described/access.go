@@ -22,8 +22,10 @@ type Access struct {
 	// User and Password apply to the protocol of the request write, except in requests with a login of their own.
 	User, Password string
 
-	// AllowsPlainLogin reports whether a password may go to an address without TLS. If it is nil, none may.
-	AllowsPlainLogin func(address string) bool
+	// A password goes in clear text only to a server whose name TLS has verified, to one at an address for which IsLocal
+	// returns true, or with Insecure to any. IsLocal may be nil.
+	IsLocal  func(address string) bool
+	Insecure bool
 
 	connection connectionString // of the endpoints
 }
@@ -35,15 +37,32 @@ func (a *Access) adopt(c *connectionString) error {
 	if c.isMasked && a.User+a.Password == "" {
 		return fmt.Errorf("--endpoints: %s stands for a login that was not saved; replace it, or give the login with --user", secret.Mask)
 	}
+	if a.User == c.bareLogin { // The flag confirms that it is a user.
+		a.connection.bareLogin = ""
+	}
 	if !agree(&a.User, c.User) || !agree(&a.Password, c.Password) {
 		return errors.New("--user: it or CONSBENCH_USER differs from the login in --endpoints; remove one of the two")
 	}
 	return nil
 }
 
+// forProtocol moves a login without a colon from the user to the password, if the drivers of p do that and no other
+// password is given. p may be nil.
+func (a Access) forProtocol(p *protocol.Protocol) Access {
+	bare := a.connection.bareLogin
+	if bare == "" || a.Password != "" || p == nil || !p.BareLoginIsPassword {
+		return a
+	}
+	a.Password = bare
+	if a.User == bare { // Otherwise an option has named the user.
+		a.User = ""
+	}
+	return a
+}
+
 // loginFlag returns what a message calls the source of the login.
 func (a Access) loginFlag() string {
-	if a.connection.Password != "" {
+	if a.connection.Password+a.connection.bareLogin != "" {
 		return "the login in --endpoints"
 	}
 	return "--user"
@@ -54,18 +73,25 @@ func (a Access) wantsTLS() bool {
 	return a.SkipVerify || a.CA != "" || a.Cert != "" || a.Key != ""
 }
 
-// UnencryptedSecrets returns the addresses of running servers to which requests would send a password, an Authorization
-// header or the value of {env.NAME} without TLS.
-func (d *Description) UnencryptedSecrets(endpoints []Endpoint) (addresses []string, _ error) {
+// Exposure lists the addresses to which requests would reveal a password, an Authorization header or the value of
+// {env.NAME}.
+type Exposure struct {
+	Unencrypted []string // they have no TLS
+	Unverified  []string // TLS does not verify their names; never those of SQL, whose logins need not send the password
+}
+
+// Exposure returns that of running servers.
+func (d *Description) Exposure(endpoints []Endpoint) (all Exposure, _ error) {
 	layout := (&Visit{RunID: sampleRunID, Endpoints: endpoints}).Layout()
 	for _, id := range layout.Members {
 		s, err := d.Server(&layout, id)
 		if err != nil {
-			return nil, err
+			return all, err
 		}
-		addresses = append(addresses, s.unencrypted...)
+		all.Unencrypted = append(all.Unencrypted, lists.Unique(s.exposure.Unencrypted)...)
+		all.Unverified = append(all.Unverified, lists.Unique(s.exposure.Unverified)...)
 	}
-	return addresses, nil
+	return all, nil
 }
 
 // loginSectionKeys returns the keys of the section that has the login of a protocol.
@@ -127,7 +153,7 @@ func covers(ports []string, port string) bool { return ports == nil || slices.Co
 func (d *decoder) sectionLogin(keys map[string]*yaml.Node, path string, isOfClients bool) protocol.Login {
 	var flags Access
 	if isOfClients {
-		flags = d.flags()
+		flags = d.flags().forProtocol(d.clients)
 	}
 	value := func(key, override string) string {
 		if override != "" {
@@ -192,14 +218,22 @@ func (d *decoder) authorize(r *request, source *protocol.Source) {
 	}
 }
 
-// noteUnencrypted records the address of a request that would send a secret without TLS. If TLS is optional, it
-// requires TLS instead, unless plain text is allowed. usesVariable is set if the request contains {env.NAME}.
-func (d *decoder) noteUnencrypted(r *request, usesVariable bool) {
-	hasSecret := usesVariable || r.hasCredentials || r.pool.login.Password != "" || r.section == loginSection
-	if allows := d.flags().AllowsPlainLogin; hasSecret && (allows == nil || !allows(r.pool.address)) {
-		r.pool.login.TLSIsOptional = false
+// noteExposure adds a request with a secret to the [Exposure] of its server. If TLS is optional, it requires TLS instead,
+// unless plain text is allowed. usesVariable is set if the request contains {env.NAME}.
+func (d *decoder) noteExposure(r *request, usesVariable bool) {
+	login, address, flags := &r.pool.login, r.pool.address, d.flags()
+	isStarted := d.access == nil
+	login.Insecure, login.IsLocal = flags.Insecure, isStarted || flags.IsLocal != nil && flags.IsLocal(address)
+	if hasSecret := usesVariable || r.hasCredentials || login.Password != "" || r.section == loginSection; !hasSecret {
+		return
 	}
-	if hasSecret && r.pool.login.TLS == nil && !slices.Contains(d.server.unencrypted, r.pool.address) {
-		d.server.unencrypted = append(d.server.unencrypted, r.pool.address)
+	if !login.Insecure && !login.IsLocal {
+		login.TLSIsOptional = false
+	}
+	switch e := &d.server.exposure; {
+	case login.TLS == nil:
+		e.Unencrypted = append(e.Unencrypted, address)
+	case !login.VerifiesName() && !r.isSQL():
+		e.Unverified = append(e.Unverified, address)
 	}
 }

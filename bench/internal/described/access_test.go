@@ -32,7 +32,7 @@ status: [{http: GET /, port: api}, {redis: ROLE, port: sentinel}, {redis: ROLE, 
 	if want := []string{"flag:word true", ": true", ": false", ":own false"}; !slices.Equal(got, want) {
 		t.Errorf("got the logins %q, want %q", got, want)
 	}
-	if got := s.unencrypted; !slices.Equal(got, []string{l.Listen(1, "sentinel")}) {
+	if got := slices.Compact(s.exposure.Unencrypted); !slices.Equal(got, []string{l.Listen(1, "sentinel")}) {
 		t.Errorf("secrets go without TLS to %q", got)
 	}
 }

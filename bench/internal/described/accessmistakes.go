@@ -74,13 +74,14 @@ func (f *Failure) explainHandshake(ctx context.Context) string {
 			", and otherwise let it accept TLS 1.2 or later"
 	case errors.Is(err, protocol.ErrNoTLS), isOtherProtocol && errors.Is(err, protocol.ErrNotSent),
 		errors.Is(err, protocol.ErrHandshake) && p.speaksPlainText(ctx):
-		fix := "remove the key tls, or list only the other ports under tls.ports"
-		if d.tlsMode == protocol.TLSPreferred {
-			fix = "on a trusted private network, add --insecure to send the login without it"
-		} else if d.flags().wantsTLS() || d.flags().connection.TLSMode > protocol.TLSPreferred {
-			fix = "to connect without encryption, remove the flags and the options for TLS, and a scheme such as tls://"
+		problem := "has no TLS on " + f.port() + "; turn it on at the server"
+		switch {
+		case d.tlsMode == protocol.TLSPreferred:
+			return problem + insecureNote
+		case d.access == nil:
+			return problem + ", or list only the ports that have it under tls.ports"
 		}
-		return fmt.Sprintf("has no TLS on %s; turn it on at the server, or %s", f.port(), fix)
+		return problem + ", or correct the port"
 	}
 	return ""
 }
@@ -94,13 +95,9 @@ func (f *Failure) explainCertificate(e *tls.CertificateVerificationError) string
 		for _, ip := range leaf.IPAddresses {
 			names = append(names, ip.String())
 		}
-		if len(names) == 0 && r.isSQL() && d.access != nil {
-			return "has a certificate without a subject alternative name, so its name cannot be verified; verify only its " +
-				"authority, with a URL that has sslmode=verify-ca for PostgreSQL, or ssl-mode=VERIFY_CA for MySQL"
-		}
 		if len(names) == 0 {
 			return "has a certificate without a subject alternative name, so its name cannot be verified; " +
-				"give it another one, or turn off the verification with " + d.fix("tls.verify: false", "--insecure-skip-tls-verify")
+				"give it one that has the name of its host"
 		}
 		fix := "set tls.server-name to a name in it"
 		if d.access != nil {
@@ -140,8 +137,8 @@ func (f *Failure) explainLogin() string {
 	case errors.Is(a.err, errNoToken):
 		return "answers the login without a token; correct http.login.token"
 	case cause.NeedsVerifiedTLS:
-		return "asks for the password in clear text, which consbench sends only over TLS to a verified server; give the " +
-			"authority of its certificate with " + d.fix("tls.ca", "--cacert")
+		return "asks for the password in clear text, which consbench sends only to a server whose name TLS has verified; " +
+			d.verifyAdvice()
 	case cause.UnknownLoginMethod:
 		return "asks for a method of authentication that consbench lacks; use an account with another one"
 	case cause.WrongLogin && r.isSQL():
@@ -162,6 +159,24 @@ func (f *Failure) explainLogin() string {
 		return "does not allow this request for the user; grant the permission, or use another login"
 	}
 	return ""
+}
+
+// insecureNote says what --insecure costs. Advice names only the fixes that keep a login safe.
+const insecureNote = " (--insecure would expose the password to anybody on the path)"
+
+// verifyAdvice says how to make TLS verify the name of a database.
+func (d *Description) verifyAdvice() string {
+	flags := d.flags()
+	advice := "give the authority of its certificate with " + d.fix("tls.ca", "--cacert")
+	switch {
+	case d.access == nil:
+		return advice
+	case flags.SkipVerify:
+		advice = "remove --insecure-skip-tls-verify, and " + advice
+	case flags.connection.protocol != nil:
+		advice = "use " + flags.connection.protocol.VerifyOption + " in --endpoints, and " + advice + " unless it is a public one"
+	}
+	return advice + insecureNote
 }
 
 // sqlLoginAdvice says what to do if a database rejects a login.

@@ -22,6 +22,9 @@ type connectionString struct {
 	isMasked bool               // it is from a saved result, which lacks the login
 	query    map[string]option  // by the keys of [protocol.Protocol.Options]
 
+	driver    string // as in mysql+pymysql://
+	bareLogin string // a login without a colon, which is also in User; see [protocol.Protocol.BareLoginIsPassword]
+
 	ofSentinels bool   // its scheme is that of Redis Sentinels, and its path begins with the name of their primary
 	primary     string // that name, if it is given
 }
@@ -48,7 +51,8 @@ func (c *connectionString) addScheme(prefix string) error {
 	if plain, ok := sentinelSchemes[prefix]; ok {
 		prefix, c.ofSentinels = plain, true
 	}
-	scheme, _, _ := strings.Cut(strings.TrimSuffix(prefix, "://"), "+")
+	scheme, driver, _ := strings.Cut(strings.TrimSuffix(prefix, "://"), "+")
+	c.driver = cmp.Or(c.driver, driver)
 	if scheme == "tls" {
 		c.TLSMode = protocol.TLSVerifyFull
 	}
@@ -75,7 +79,7 @@ func (c *connectionString) addLogin(login string) error {
 		c.isMasked = true
 		return nil
 	}
-	encodedUser, encodedPassword, _ := strings.Cut(login, ":")
+	encodedUser, encodedPassword, hasColon := strings.Cut(login, ":")
 	user, userErr := url.PathUnescape(encodedUser)
 	password, passwordErr := url.PathUnescape(encodedPassword)
 	if userErr != nil || passwordErr != nil {
@@ -83,6 +87,9 @@ func (c *connectionString) addLogin(login string) error {
 	}
 	if !agree(&c.User, user) || !agree(&c.Password, password) {
 		return errors.New("has another login than an earlier entry; give only one")
+	}
+	if !hasColon && user != "" {
+		c.bareLogin = user
 	}
 	return nil
 }
@@ -140,16 +147,48 @@ func (c *connectionString) applyOptions() error {
 		switch {
 		case c.protocol == nil:
 			return fmt.Errorf("the option %s needs the scheme of its driver; begin the address with one, such as postgresql://", o.name)
+		case c.protocol.Options[key] == nil && protective.MatchString(key):
+			return c.refuseProtective(o.name)
 		case c.protocol.Options[key] == nil:
 			return fmt.Errorf("consbench cannot apply the option %s; remove it if the run may differ from your application in that "+
 				"(see %s)", o.name, runningGuide)
 		case o.value == secret.Mask:
 			c.isMasked = true
 		default:
-			if err := c.protocol.Options[key](&c.Options, o.value); err != nil {
+			err := c.protocol.Options[key](&c.Options, o.value)
+			if errors.Is(err, protocol.ErrProtective) {
+				return c.refuseProtective(o.name)
+			}
+			if err != nil {
 				return fmt.Errorf("the option %s %w", o.name, err)
 			}
 		}
 	}
+	if c.verifiesName() {
+		c.TLSMode = protocol.TLSVerifyFull
+	}
 	return nil
+}
+
+// verifiesName reports whether the driver verifies the name of the server although its mode may not say so.
+func (c *connectionString) verifiesName() bool {
+	switch {
+	case c.protocol == nil, c.TLSMode == protocol.TLSDisabled:
+		return false
+	case c.ChecksName != nil:
+		return *c.ChecksName
+	}
+	return c.CA != "" && slices.Contains(c.protocol.NameCheckers, c.driver)
+}
+
+// protective matches the keys of options that may protect a connection or its login, in any driver.
+var protective = regexp.MustCompile(
+	`ssl|tls|cert|verif|auth|crypt|secur|trust|cipher|crl|key|pass|peer|sasl|scram|gss|krb|kerberos|token|binding`)
+
+// refuseProtective returns the error for such an option. It must not advise to remove the option, because the login
+// might then go to a server that the application would not trust.
+func (c *connectionString) refuseProtective(name string) error {
+	strictest := cmp.Or(c.protocol.VerifyOption, "the scheme https://")
+	return fmt.Errorf("consbench cannot apply the option %s, which may protect the connection; the strictest protection "+
+		"that it has is %s, which verifies the server's certificate and name (see %s)", name, strictest, runningGuide)
 }

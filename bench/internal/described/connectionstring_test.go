@@ -52,6 +52,19 @@ func TestConnectionStrings(t *testing.T) {
 		{"mysql", "mysql://me:x@a/app?ssl_verify_cert=true&ssl_verify_identity=false", Access{CA: ca}, "me x a:3306 app", verifyCA},
 		{"mysql", "mysql://me:x@a/app?ssl-mode=VERIFY_CA&charset=utf8", Access{CA: ca}, "me x a:3306 app", verifyCA},
 		{"mysql", "mysql://me:x@a/app?tls=skip-verify", Access{}, "me x a:3306 app", required},
+		{"mysql", "mysql://me:x@a/app?ssl_ca=" + url.QueryEscape(ca), Access{}, "me x a:3306 app", verifyCA},
+		{"mysql", "mysql+pymysql://me:x@a/app?ssl_ca=" + url.QueryEscape(ca), Access{}, "me x a:3306 app", verifyFull},
+		{"mysql", "mysql+pymysql://me@a/app?ssl_check_hostname=false&ssl_ca=" + url.QueryEscape(ca), Access{}, "me  a:3306 app", verifyCA},
+		{"mysql", "mysql://me:x@a/app?ssl_verify_identity=true", Access{}, "me x a:3306 app", verifyFull},
+		{"mysql", "mysql://me:x@a/app?sslaccept=strict", Access{}, "me x a:3306 app", verifyFull},
+		{"postgres", "postgres://me@a?sslaccept=strict&sslmode=require", Access{}, "me  a:5432 ", verifyFull},
+		{"postgres", "postgres://me@a?sslaccept=accept_invalid_certs&sslmode=require", Access{}, "me  a:5432 ", required},
+		{"redis", "redis://x%40@a", Access{}, " x@ a:6379 ", plain},
+		{"redis", "tls://x@a:1", Access{}, " x a:1 ", verifyFull},
+		{"redis", "redis://x@a?username=me", Access{}, "me x a:6379 ", plain},
+		{"redis", "redis://me@a?password=x", Access{}, "me x a:6379 ", plain},
+		{"redis", "redis://me@a", Access{User: "me", Password: "x"}, "me x a:6379 ", plain},
+		{"redis", "redis://me:@a", Access{}, "me  a:6379 ", plain},
 		{"redis", "rediss://:x@a/0", Access{}, " x a:6379 0", verifyFull},
 		{"redis", "redis://a:1/2", Access{}, "  a:1 2", plain},
 		{"etcd", "https://me:x@a:2379", Access{SkipVerify: true}, "me x a:2379 ", required},
@@ -66,8 +79,8 @@ func TestConnectionStrings(t *testing.T) {
 			t.Errorf("%s: got %q in mode %d, want %q in mode %d", c.text, login, d.tlsMode, c.login, c.mode)
 		}
 		isSilent := c.mode == plain || c.mode >= verifyCA
-		if p.login.VerifiesServer() != (c.mode >= verifyCA) || (d.Unverified() == "") != isSilent {
-			t.Errorf("%s: the report says %q, and verification is %t", c.text, d.Unverified(), p.login.VerifiesServer())
+		if p.login.VerifiesName() != (c.mode == verifyFull) || (d.Unverified() == "") != isSilent {
+			t.Errorf("%s: the report says %q, and verification is %t", c.text, d.Unverified(), p.login.VerifiesName())
 		}
 	}
 }
@@ -85,6 +98,42 @@ func TestConnectionStringsThatContradict(t *testing.T) {
 	} {
 		if _, err := connect("postgres", c.text, c.flags); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got the error %v, want %q", c.text, err, c.want)
+		}
+	}
+}
+
+func TestNoAdviceToRemoveAProtection(t *testing.T) {
+	for server, options := range map[string][]string{
+		"postgres": {"sslcrl=f", "require_auth=scram-sha-256", "requirepeer=a", "gssencmode=require", "ssl_min_protocol_version=TLSv1.3"},
+		"mysql":    {"useSSL=true", "verifyServerCertificate=true", "trustCertificateKeyStoreUrl=f", "serverPubKey=k"},
+		"redis":    {"ssl_check_hostname=true", "verifyPeer=FULL"},
+	} {
+		for _, option := range options {
+			_, err := ParseEndpoints([]string{server + "://a?" + option})
+			if err == nil || !strings.Contains(err.Error(), "may protect") || strings.Contains(err.Error(), "remove") {
+				t.Errorf("%s: got the error %v", option, err)
+			}
+		}
+	}
+}
+
+func TestExposure(t *testing.T) {
+	for _, c := range []struct {
+		server, text            string
+		unencrypted, unverified bool
+	}{
+		{"redis", "redis://x@a", true, false},
+		{"redis", "redis://a", false, false},
+		{"redis", "rediss://x@a", false, false},
+		{"redis", "rediss://x@a?ssl_cert_reqs=none", false, true},
+		{"postgres", "postgres://me:x@a?sslmode=require", false, false},
+	} {
+		s, err := connect(c.server, c.text, Access{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if e := s.exposure; (e.Unencrypted != nil) != c.unencrypted || (e.Unverified != nil) != c.unverified {
+			t.Errorf("%s: got %+v", c.text, e)
 		}
 	}
 }
@@ -116,7 +165,7 @@ func TestPasswordFallsBackToPlainTextOnlyIfAllowed(t *testing.T) {
 			conn.Close()
 			sentLogin <- n > 0
 		}()
-		access := Access{AllowsPlainLogin: func(string) bool { return isAllowed }}
+		access := Access{Insecure: isAllowed}
 		s, err := connect("postgres", "postgres://me:hunter2@"+listener.Addr().String(), access)
 		if err != nil {
 			t.Fatal(err)

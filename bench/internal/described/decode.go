@@ -422,7 +422,7 @@ func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, path str
 	source.Address, source.Login = r.pool.address, &r.pool.login
 	d.authorize(r, &source)
 	r.message = p.Compile(source)
-	d.noteUnencrypted(r, d.variablesUsed > variablesBefore)
+	d.noteExposure(r, d.variablesUsed > variablesBefore)
 }
 
 // compileCommand reads a shell command.

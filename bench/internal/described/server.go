@@ -46,7 +46,7 @@ type Server struct {
 	addresses             []string      // of all ports of a witness
 
 	unexpanded  *Server  // nil unless the description has {env.NAME}
-	unencrypted []string // see [Description.UnencryptedSecrets]
+	exposure    Exposure // may repeat an address
 	offersLogin bool     // the description has http.login
 }
 

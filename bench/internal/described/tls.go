@@ -42,7 +42,7 @@ func (d *decoder) decodeTLS(n *yaml.Node) {
 	d.tls.ports = d.portNames(keys["ports"], "tls.ports")
 	given := d.flags().connection
 	if isOn && given.TLSMode == protocol.TLSDisabled {
-		d.flagErr = errors.New("--endpoints: an option turns off TLS, but a flag or the description turns it on; remove one of the two")
+		d.flagErr = errors.New("--endpoints: an option turns off TLS, but a flag or the description turns it on; remove that option")
 	}
 	d.tls.isOnlyOfSQL = !isOn && given.protocol != nil && given.protocol.IsSQL
 	wantsTLS := isOn || given.TLSMode >= protocol.TLSPreferred || given.TLSMode == protocol.TLSUnstated && given.CA+given.Cert != ""
@@ -190,7 +190,7 @@ func (d *decoder) loadClientCertificate(config *tls.Config, cert, key pemFile) {
 		// By default, package tls would silently withhold a certificate whose authority the server does not list.
 		config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
 	case strings.Contains(string(keyText), "ENCRYPTED"):
-		d.reject(cert, "has a key with a passphrase; give a decrypted copy of the key, which openssl pkey writes")
+		d.reject(cert, "has a key with a passphrase; give a decrypted copy of the key, which openssl pkey writes, that only you can read")
 	case key.path == "":
 		d.reject(cert, "needs its private key; add "+d.fix("tls.key", "--key"))
 	default:

@@ -50,7 +50,7 @@ func (d *decoder) decodeTokenLogin(p *protocol.Protocol, n *yaml.Node) {
 	}
 	r := &request{protocol: p, section: loginSection}
 	r.finds = map[string]selectors{"token": d.selectors(keys["token"], path+".token")}
-	login, unencrypted := d.portLogins[p].Login, d.server.unencrypted
+	login, exposure := d.portLogins[p].Login, d.server.exposure
 	d.loginValues = map[string]string{"user": login.User, "password": login.Password}
 	d.decodeMessage(r, keys, path, nil)
 	d.loginValues = nil
@@ -68,7 +68,7 @@ func (d *decoder) decodeTokenLogin(p *protocol.Protocol, n *yaml.Node) {
 			request: r, expired: expired, header: parts[1], before: parts[2], after: parts[3], fetching: make(chan struct{}, 1),
 		}
 	default:
-		d.server.unencrypted = unencrypted // The request is never sent.
+		d.server.exposure = exposure // The request is never sent.
 	}
 }
 

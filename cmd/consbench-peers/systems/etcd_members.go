@@ -199,6 +199,9 @@ func (e *etcd) dialAdvertised(url string) (*etcdConn, error) {
 	if e.hasUser() && needsTLS && !e.usesTLS(url) {
 		return nil, fmt.Errorf("its address %s does not use TLS", withoutEtcdUserinfo(url))
 	}
+	if e.hasUser() && e.config.SkipVerify && !mayLogInPlainly(e.config, url) {
+		return nil, fmt.Errorf("its address %s would get the login without a verified certificate", withoutEtcdUserinfo(url))
+	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.advertised[url] == nil {

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -25,6 +26,7 @@ const (
 type Options struct {
 	Login          // without TLS
 	TLSMode        TLSMode
+	ChecksName     *bool         // whether the name of the server is verified, if an option other than the mode says so
 	CA, Cert, Key  string        // the paths of PEM files
 	ConnectTimeout time.Duration // 0 if it is not given
 	SeeksPrimary   bool          // the application's driver skips the hosts that are not the primary
@@ -55,6 +57,18 @@ func Only(values ...string) Option {
 		return nil
 	}
 }
+
+// NameOption returns an [Option] with two values, which ask to verify the name of the server and not to.
+func NameOption(verify, skip string) Option {
+	return func(o *Options, value string) error {
+		isVerified := strings.EqualFold(value, verify) || o.ChecksName != nil && *o.ChecksName
+		o.ChecksName = &isVerified
+		return Only(verify, skip)(o, value)
+	}
+}
+
+// ErrProtective is the error of an [Option] whose value asks for a protection that consbench lacks.
+var ErrProtective = errors.New("asks for a protection that consbench lacks")
 
 // ModeOption returns an [Option] that chooses the mode by its name, which has the given spelling in lower case.
 func ModeOption(modes map[string]TLSMode) Option {

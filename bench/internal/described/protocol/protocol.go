@@ -36,6 +36,15 @@ type Protocol struct {
 	// Options has the options that such an address may have, by their names in lower case and without - and _.
 	Options map[string]Option
 
+	// VerifyOption is the option that verifies the authority and the name of the server.
+	VerifyOption string
+
+	// NameCheckers are the drivers, as in mysql+pymysql://, that verify the name of the server if they get an authority.
+	NameCheckers []string
+
+	// BareLoginIsPassword is set if the usual drivers take a login without a colon for a password, and not for a user.
+	BareLoginIsPassword bool
+
 	// PrimaryOption is the option without which the usual drivers take the first host of a list that answers.
 	PrimaryOption string
 
@@ -99,6 +108,9 @@ type Login struct {
 	TLSIsOptional       bool // the session may use plain text if the server has no TLS; only for SQL
 	NeedsChannelBinding bool // the login must be tied to the TLS connection; only for PostgreSQL
 
+	Insecure bool // the user allows a password in clear text, whatever the server is
+	IsLocal  bool // the server is on this machine
+
 	// MayBePooled says that a pooler may give each request another session of the server, and share those sessions
 	// with other clients.
 	MayBePooled bool
@@ -107,10 +119,9 @@ type Login struct {
 // HasCredentials reports whether the login has a user or a password.
 func (l *Login) HasCredentials() bool { return l.User != "" || l.Password != "" }
 
-// VerifiesServer reports whether the session has TLS, and checks the server's certificate.
-func (l *Login) VerifiesServer() bool {
-	return l.TLS != nil && (!l.TLS.InsecureSkipVerify || l.TLS.VerifyConnection != nil)
-}
+// VerifiesName reports whether the session has TLS, and checks the authority and the name in the server's certificate.
+// The authority alone is not enough for a password, because it may have signed the certificates of strangers.
+func (l *Login) VerifiesName() bool { return l.TLS != nil && !l.TLS.InsecureSkipVerify }
 
 // Setting is the value of a session variable.
 type Setting struct{ Name, Value string }

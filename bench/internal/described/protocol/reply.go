@@ -46,7 +46,7 @@ type Cause struct {
 	WrongLogin         bool // the user, the password, the database or a setting is wrong
 	NeedsLogin         bool // the request had no valid login
 	NeedsTLS           bool
-	NeedsVerifiedTLS   bool // the server wants the password itself, which only a verified server gets
+	NeedsVerifiedTLS   bool // the server wants the password itself, which only a server with a verified name gets
 	UnknownLoginMethod bool // the client lacks the method of authentication that the account has
 	WrongCertificate   bool // the client's certificate is missing, or is that of another user
 	Forbidden          bool // the user lacks a permission

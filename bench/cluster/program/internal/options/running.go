@@ -1,6 +1,7 @@
 package options
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -51,7 +52,7 @@ func RunningOf(c *config.Config) *Running {
 	r.Writes, r.HasStorageLimit = c.PlannedWrites(), s.StorageLimit > 0
 	r.ProbesConnections, r.AwaitsNodes = !c.NoConnectProbe, s.AwaitsNodes
 	r.access = described.Access{CA: s.CACert, Cert: s.Cert, Key: s.Key, SkipVerify: s.SkipVerify}
-	r.access.AllowsPlainLogin = func(address string) bool { return config.IsLocalHost(address) || c.AllowsPlainLogin() }
+	r.access.IsLocal, r.access.Insecure = config.IsLocalHost, c.AllowsPlainLogin()
 	r.access.User, r.access.Password, _ = strings.Cut(s.User, ":")
 	return r
 }
@@ -104,11 +105,12 @@ func (r *Running) checkLogins(d *described.Description) error {
 		}
 		return &config.FieldError{Flag: "user", Msg: text}
 	}
-	addresses, err := d.UnencryptedSecrets(r.Endpoints)
+	exposure, err := d.Exposure(r.Endpoints)
 	if err != nil {
 		return err
 	}
-	return r.config.CheckPlainLogin(addresses, "add --cacert FILE, or put tls:// before the address if this machine trusts its authority")
+	const toEncrypt = "add --cacert FILE, or put tls:// before the address if this machine trusts its authority"
+	return cmp.Or(r.config.CheckPlainLogin(exposure.Unencrypted, toEncrypt), r.config.CheckUnverifiedLogin(exposure.Unverified))
 }
 
 // Commands returns the commands for the faults of the schedule. The descriptions must have been loaded.

@@ -27,6 +27,7 @@ var Protocol = &protocol.Protocol{
 	Compile: compile, Connect: connect,
 	Schemes:     map[string]protocol.TLSMode{"mysql": protocol.TLSPreferred, "mariadb": protocol.TLSPreferred},
 	DefaultPort: "3306", Options: options,
+	VerifyOption: "ssl-mode=VERIFY_IDENTITY", NameCheckers: []string{"pymysql"},
 	HasLogin: true, HasDatabases: true, IsSQL: true, ListSessions: listSessions,
 }
 
@@ -36,7 +37,7 @@ func listSessions(word string) protocol.Message {
 	}
 }
 
-// options are those of MySQL's own clients, and the most common ones of JDBC and of the driver for Go.
+// options are those of MySQL's own clients, and the most common ones of JDBC, PyMySQL, Prisma and the driver for Go.
 var options = map[string]protocol.Option{
 	"user": protocol.UserOption, "password": protocol.PasswordOption,
 	"sslca": protocol.CAOption, "sslcert": protocol.CertOption, "sslkey": protocol.KeyOption,
@@ -48,21 +49,20 @@ var options = map[string]protocol.Option{
 		"false": protocol.TLSDisabled, "preferred": protocol.TLSPreferred, "skip-verify": protocol.TLSRequired,
 		"true": protocol.TLSVerifyFull,
 	}),
-	"sslverifycert": atLeastIfTrue(protocol.TLSVerifyCA), "sslverifyidentity": atLeastIfTrue(protocol.TLSVerifyFull),
+	"sslverifycert": verifyAuthority, "sslverifyidentity": protocol.NameOption("true", "false"),
+	"sslcheckhostname": protocol.NameOption("true", "false"), "sslaccept": protocol.NameOption("strict", "accept_invalid_certs"),
 
 	"charset": protocol.Harmless, "collation": protocol.Harmless, "characterencoding": protocol.Harmless,
 	"useunicode": protocol.Harmless, "parsetime": protocol.Harmless, "loc": protocol.Harmless,
 	"servertimezone": protocol.Harmless,
 }
 
-// atLeastIfTrue returns a switch of PyMySQL, which can only make the use of TLS stricter.
-func atLeastIfTrue(mode protocol.TLSMode) protocol.Option {
-	return func(o *protocol.Options, value string) error {
-		if strings.EqualFold(value, "true") {
-			o.TLSMode = max(o.TLSMode, mode)
-		}
-		return protocol.Only("true", "false")(o, value)
+// verifyAuthority is a switch of PyMySQL, which can only make the use of TLS stricter.
+func verifyAuthority(o *protocol.Options, value string) error {
+	if strings.EqualFold(value, "true") {
+		o.TLSMode = max(o.TLSMode, protocol.TLSVerifyCA)
 	}
+	return protocol.Only("true", "false")(o, value)
 }
 
 func compile(s protocol.Source) protocol.Message {
@@ -174,8 +174,8 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 	config.Net, config.Addr, config.DialFunc = "tcp", socket.RemoteAddr().String(), sqlclient.DialOnce(socket)
 	logged := new(firstError)
 	config.Logger, config.TLS, config.AllowFallbackToPlaintext = logged, login.TLS, login.TLSIsOptional
-	config.AllowCleartextPasswords = login.VerifiesServer() // PAM, LDAP and the IAM of clouds need that.
-	config.ClientFoundRows = true                           // Otherwise an update to the same value would seem to have matched no row.
+	config.AllowCleartextPasswords = login.VerifiesName() || login.Insecure // PAM, LDAP and the IAM of clouds need that.
+	config.ClientFoundRows = true                                           // Otherwise an update to the same value would seem to have matched no row.
 	config.Params = map[string]string{}
 	for _, s := range login.Settings {
 		config.Params[s.Name] = mysqlLiteral(s.Value)

@@ -60,6 +60,10 @@ func loginError(err error, login *protocol.Login) error {
 	if !ok && login.NeedsChannelBinding && strings.Contains(err.Error(), "channel") { // pgx does not export these errors.
 		return &protocol.ServerError{Text: err.Error(), Cause: protocol.Cause{WrongLogin: true}}
 	}
+	if !ok && strings.Contains(err.Error(), "server requested password authentication") {
+		const text = "the method of authentication is password, ldap, pam or radius"
+		return &protocol.ServerError{Text: text, Cause: protocol.Cause{WrongLogin: true, NeedsVerifiedTLS: true}}
+	}
 	if !ok {
 		return statementError(err)
 	}

@@ -18,11 +18,12 @@ var options = map[string]protocol.Option{
 		"disable": protocol.TLSDisabled, "allow": protocol.TLSPreferred, "prefer": protocol.TLSPreferred,
 		"require": protocol.TLSRequired, "verify-ca": protocol.TLSVerifyCA, "verify-full": protocol.TLSVerifyFull,
 	}),
+	"sslaccept":      protocol.NameOption("strict", "accept_invalid_certs"),
 	"channelbinding": setChannelBinding, "connecttimeout": setConnectTimeout, "options": setServerOptions,
 
 	"targetsessionattrs": setTarget("read-write", "primary"),
 	"targetservertype":   setTarget("primary", "master"),
-	"gssencmode":         protocol.Only("disable"),
+	"gssencmode":         refuseGSSAPI,
 
 	"applicationname": protocol.Harmless, "fallbackapplicationname": protocol.Harmless,
 	"clientencoding": protocol.Harmless, "pgbouncer": protocol.Harmless,
@@ -34,6 +35,13 @@ func setAuthority(o *protocol.Options, path string) error {
 		return nil
 	}
 	return protocol.CAOption(o, path)
+}
+
+func refuseGSSAPI(_ *protocol.Options, value string) error {
+	if strings.EqualFold(value, "disable") {
+		return nil
+	}
+	return protocol.ErrProtective
 }
 
 // setTarget returns the option that chooses among several hosts. It accepts any, and the given names of the primary.

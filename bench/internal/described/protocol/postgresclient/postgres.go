@@ -26,6 +26,7 @@ var Protocol = &protocol.Protocol{
 	Key: "postgres", Title: "PostgreSQL's protocol",
 	Schema:  map[string]string{"postgres": sqlclient.Schema},
 	Compile: compile, Connect: connect,
+	VerifyOption:  "sslmode=verify-full",
 	PrimaryOption: "target_session_attrs=read-write",
 	Schemes:       map[string]protocol.TLSMode{"postgres": protocol.TLSPreferred, "postgresql": protocol.TLSPreferred},
 	DefaultPort:   "5432", Options: options,
@@ -83,6 +84,9 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 	config.Fallbacks = nil
 	if login.NeedsChannelBinding {
 		config.ChannelBinding = "require"
+	}
+	if mayReveal := login.VerifiesName() || login.IsLocal || login.Insecure; !mayReveal && login.Password != "" {
+		config.RequireAuth = "!password" // SCRAM and MD5 do not send the password itself.
 	}
 	config.MaxProtocolMessageBodyLen = protocol.MaxReply
 	for _, s := range login.Settings {

@@ -21,6 +21,7 @@ var Protocol = &protocol.Protocol{
 	Compile: compile, Connect: connect,
 	Schemes:     map[string]protocol.TLSMode{"redis": protocol.TLSUnstated, "rediss": protocol.TLSVerifyFull},
 	DefaultPort: "6379", Options: options,
+	VerifyOption: "ssl_cert_reqs=required", BareLoginIsPassword: true,
 	Greeting: "PING\r\n", FirstBytes: "+-",
 	HasLogin: true, HasDatabases: true, NamesShards: true,
 }
