@@ -3,9 +3,9 @@
 package cmd
 
 import (
-	"io/fs"
 	"errors"
 	"io"
+	"io/fs"
 	"net"
 	"os"
 	"strconv"
