@@ -3,6 +3,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -136,7 +137,7 @@ func adviseSettings() config.Settings {
 		case "replica-regions":
 			s.Help, s.DefaultHelp = "comma-separated regions in which replicas may be placed", "all"
 		case "client-regions":
-			s.DefaultHelp = "all"
+			s.DefaultHelp = "those of --replica-regions"
 		case "rate":
 			s.DefaultHelp = lightRate
 		case "cost":
@@ -162,8 +163,8 @@ func (in *invocation) advisedConfig(protocol string) func(own ...string) (bench.
 			defaults = []string{"protocol", protocol}
 		}
 		add("rate", lightRate)
-		if in.IsSet("topology") {
-			add("client-regions", "all")
+		if given, _ := in.Resolve(); given.Topology != "" { // The clients must not move with each placement.
+			add("client-regions", cmp.Or(strings.Join(given.ReplicaRegions, ","), "all"))
 		}
 		return in.With(defaults...).With(own...).Config(in.protocols)
 	}

@@ -108,16 +108,16 @@ func (p program) compareCommand() command {
 	}
 }
 
-// comparableSides is like [comparing.sides], and makes sure that sides which only flags describe can show their differences.
+// comparableSides is like [comparing.sides], and makes sure that sides which are not saved runs can show their differences.
 func (k *comparing) comparableSides(c *invocation) ([]compare.Side, error) {
 	sides, err := k.sides(c)
-	hasFile := k.scenarios || slices.ContainsFunc(sides, func(s compare.Side) bool { return s.File != nil })
+	hasFile := slices.ContainsFunc(sides, func(s compare.Side) bool { return s.File != nil })
 	if err != nil || hasFile || len(sides) == 0 {
 		return sides, err
 	}
 	configs := lists.Map(sides, func(s compare.Side) config.Config { return s.Config })
 	differs := func(setting string) bool { return finding.ChosenSettingDiffers(configs, setting) }
-	if err := c.refuseLiveOnly(&configs[0], differs); err != nil || !c.addFailover(configs) {
+	if err := c.refuseLiveOnly(&configs[0], differs); err != nil || !c.addFailover(configs, k.anyDuration) {
 		return sides, err
 	}
 	return k.sides(c)
@@ -134,8 +134,6 @@ func (k *comparing) runSettings() config.Settings {
 		case "duration":
 			s.DefaultLive(pairDuration, hasSchedule)
 			s.DefaultHelp = "5s in simulation, or longer if a figure needs that; " + workload.FormatDuration(pairDuration) + " in live runs, or longer for slow links, a light load or slow servers"
-		case "rate":
-			s.DefaultHelp = config.RegionalRate.String() + " with --topology, unless the load is set otherwise"
 		case "warmup":
 			s.DefaultLive(pairWarmup, hasSchedule)
 		}

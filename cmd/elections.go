@@ -145,7 +145,7 @@ func (k *electing) ownSettings() config.Settings {
 		{
 			Name: "nodes", Short: "n", Group: "Cluster",
 			Help:    "number of replicas; separate several numbers with commas to compare them",
-			Example: "3,5,7", DefaultHelp: "5",
+			Example: "3,5,7", DefaultHelp: "3",
 			Var: &k.sizes,
 		},
 		{
@@ -170,21 +170,21 @@ func (k *electing) ownSettings() config.Settings {
 		{
 			Name: "election-timeout", Group: "Timers",
 			Help:    "range of the random election timeout; separate several ranges with commas to compare them",
-			Example: "150ms-300ms,50ms-100ms", DefaultHelp: "150ms-300ms",
+			Example: "150ms-300ms,1s-2s", DefaultHelp: "150ms-300ms",
 			Var: &k.timeouts,
 		},
-		ofRun("heartbeat", "Timers", "half the shortest timeout", ""),
-		ofRun("pre-vote", "Timers", "-", ""),
-		ofRun("check-quorum", "Timers", "-", "make a leader step down when it no longer hears from a quorum. "+
+		ofRun("heartbeat", "Timers", "", ""),
+		ofRun("pre-vote", "Timers", "", ""),
+		ofRun("check-quorum", "Timers", "", "make a leader step down when it no longer hears from a quorum. "+
 			"A replica that hears from a leader then also ignores candidates"),
 		{
 			Name: "delay", Group: "Times",
 			Help: "one-way message delay, or a range from which each delay is drawn",
-			Kind: "duration", Example: "30ms-40ms", DefaultHelp: "1ms; none with servers or only a live --exec",
+			Kind: "duration", Example: "30ms-40ms", DefaultHelp: "1ms; none with servers, or if all trials are live",
 			Replaces: []string{"topology", "replica-regions"},
 			Var:      delay,
 		},
-		ofRun("jitter", "Times", "0s", ""),
+		ofRun("jitter", "Times", "", ""),
 		ofRun("loss", "Times", "", ""),
 		ofRun("bandwidth", "Times", "", ""),
 		ofRun("topology", "Times", "", "place the replicas in regions, and derive the delays and timers from the round-trip times between the regions. The value is wan5 or wan9 (five or nine AWS regions), or a topology file"),
@@ -219,16 +219,15 @@ starts a small cluster and crashes its leader. The report shows how long it
 takes until the failure is detected, a new leader is elected, all replicas have
 heard from it, and the first command is committed.
 
-SCENARIO is a scenario or a result of consbench run that describes the cluster.
-With it or with --like, the defaults are those of run, such as three nodes and
-pre-vote, instead of those below.`
+The cluster is the one that consbench run would measure with the same settings.
+SCENARIO is a scenario or a result of consbench run that describes it.`
 
 const electionsExamples = `  consbench elections
   consbench elections cluster.yaml --threshold 'election.first_commit.p99<=3s'
   consbench elections --figure16
   consbench elections -p raft,multipaxos -n 3,5,7 --svg elections.svg
   consbench elections -p raft,multipaxos --logs distinct --trials 10000
-  consbench elections --election-timeout 150ms-300ms,50ms-100ms --delay 5ms
+  consbench elections --election-timeout 150ms-300ms,1s-2s --delay 5ms
   consbench elections --start fresh --delay 30ms-40ms -o elections.json
   consbench elections --network sim,inproc,tcp
   consbench elections --exec ./my-node --trials 2000

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/pflag"
 
@@ -12,6 +13,33 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 )
+
+func TestStoredTrialsKeepTheirDefaults(t *testing.T) {
+	former := elections.Defaults()
+	former.Nodes, former.Heartbeat, former.Jitter = 5, 75*time.Millisecond, 0
+	former.PreVote, former.CheckQuorum = false, false
+	longer := former
+	longer.ElectionMin, longer.ElectionMax, longer.Heartbeat = time.Second, 2*time.Second, 500*time.Millisecond
+	const pins = "--heartbeat 75ms --jitter 0s --pre-vote=false --check-quorum=false"
+	for _, c := range []struct {
+		flag     string
+		settings []elections.Config
+		want     string
+	}{
+		{"--seed 42", []elections.Config{elections.Defaults()}, "consbench elections --seed 42"},
+		{"--seed 42", []elections.Config{former}, "consbench elections --seed 42 --nodes 5 " + pins},
+		{"--nodes 5", []elections.Config{former}, "consbench elections --nodes 5 " + pins},
+		{"--election-timeout 150ms-300ms,1s-2s", []elections.Config{former, longer}, ""},
+	} {
+		file := &result.Elections{}
+		for _, one := range c.settings {
+			file.Settings = append(file.Settings, result.ElectionSetting{Config: one})
+		}
+		if got := strings.Join(withTrialPins(file, []string{"consbench", "elections", c.flag}), " "); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.flag, got, c.want)
+		}
+	}
+}
 
 // TestElectionsAgain checks that the command shown with a saved result reruns the same trials.
 func TestElectionsAgain(t *testing.T) {
@@ -33,7 +61,7 @@ func TestElectionsAgain(t *testing.T) {
 	for _, args := range []string{
 		"", "--figure16", "--figure16 --trials 300 --seed 7", "--trials 5000 -p raft,multipaxos",
 		"--network sim,inproc,tcp", "--network tcp", "--network tcp --trials 1000", "--network sim,tcp --trials 1000", "--network sim,tcp --trials 200",
-		"--election-timeout 150ms-300ms,50ms-100ms --delay 1ms-3ms --pre-vote --check-quorum", "--heartbeat 20ms --election-timeout 50ms",
+		"--election-timeout 150ms-300ms,60ms-100ms --delay 1ms-3ms --pre-vote=false --check-quorum=false", "--heartbeat 20ms --election-timeout 50ms",
 		"--topology wan5", "--topology wan9 --replica-regions us-east-1,us-west-2,eu-west-1 --leader eu-west-1 --heartbeat 100ms", "--topology wan5 --election-timeout 400ms-800ms", "--topology wan5 --start fresh",
 		"--delay 5ms --jitter 2ms --loss 10% --bandwidth 1Mbit/s", "--topology wan5 --jitter 50ms",
 		"--topology wan5 --jitter 50ms --heartbeat 250ms --election-timeout 1s-2s",
@@ -41,7 +69,9 @@ func TestElectionsAgain(t *testing.T) {
 		"--sync-latency 1ms-5ms",
 		"--sync-latency 2ms",
 		"--like etcd --sync-latency 2ms",
-		"-p multipaxos --q1 4 --q2 2",
+		"-p multipaxos -n 5 --q1 4 --q2 2",
+		"--delay 1ms",
+		"--network tcp --delay 1ms",
 		"--sync-latency 2ms --voter-persist 0s",
 		"--sync-latency 1ms-5ms --voter-persist 0s",
 		"--sync-latency 1ms-5ms --candidate-persist 0s",

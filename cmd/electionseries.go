@@ -18,9 +18,6 @@ import (
 // seriesTrials is the default number of trials of real processes, which run one after another.
 const seriesTrials = 50
 
-// serverHeartbeats is the default number of heartbeats in the shortest election timeout of servers, as in etcd.
-const serverHeartbeats = 10
-
 // chooseServers handles a value of --start that names servers, such as etcd:3. A variable cannot start servers.
 func (k *electing) chooseServers(c *invocation) error {
 	value := k.config.Start
@@ -62,10 +59,9 @@ func (k *electing) checkDescribed(c *invocation) (errs flagErrors) {
 }
 
 // onServers returns the setting for the servers of --start, which have their own network and election options.
-// Unlike the simulated protocols, servers that have pre-vote use it by default, as they do in production.
 func (k *electing) onServers(c *invocation, one elections.Config) elections.Config {
 	one.Network = bench.NetworkTCP
-	one.PreVote = k.servers.Service.PreVote && (one.PreVote || !c.IsSet("pre-vote"))
+	one.PreVote = k.servers.Service.PreVote && one.PreVote
 	one.CheckQuorum = false
 	// --like is for the simulations beside the servers.
 	one.BlockingSync = one.BlockingSync && c.IsSet("blocking-sync")

@@ -126,21 +126,14 @@ func (k *electing) combinations(c *invocation) (settings []elections.Config) {
 	return settings
 }
 
-// hasRunDefaults reports whether the user has described a cluster, which must then be the one that run would measure.
-func hasRunDefaults(c *invocation) bool { return c.scenario != nil || c.IsSet("like") }
-
 // clusters returns a setting for each size and timeout range, without a protocol and a network.
 func (k *electing) clusters(c *invocation) []elections.Config {
-	table := electionDefaults()
-	if hasRunDefaults(c) {
-		table = config.RunSettings
-	}
-	common := c.Under(table)
+	common := c.AsRun()
 	if k.servers != nil {
 		common.AssignFlag("start", k.config.Start)
-	} else if isDescribed(k.exec) { // It gets the cluster that run would measure.
-		common = c.Under(config.RunSettings).With("exec", k.exec)
-	} else if hasRunDefaults(c) && len(k.networks) > 0 && !slices.Contains(k.networks, bench.NetworkSim) {
+	} else if isDescribed(k.exec) {
+		common = common.With("exec", k.exec)
+	} else if len(k.networks) > 0 && !slices.Contains(k.networks, bench.NetworkSim) {
 		common.AssignFlag("network", k.networks[0]) // Beside a simulation, live trials get its default delay.
 	}
 	if c.IsSet("delay") {
@@ -159,36 +152,11 @@ func (k *electing) clusters(c *invocation) []elections.Config {
 	return lists.Map(inputs, func(in *config.Input) elections.Config { return k.trialsOf(c, in) })
 }
 
-// electionDefaults returns the settings of a run with the values of [elections.Defaults] as their defaults.
-func electionDefaults() config.Settings {
-	usual := elections.Defaults()
-	return config.RunSettings.With(func(s *config.Setting) {
-		switch s.Name {
-		case "nodes":
-			s.Default = strconv.Itoa(usual.Nodes)
-		case "pre-vote":
-			s.Default = strconv.FormatBool(usual.PreVote)
-		case "check-quorum":
-			s.Default = strconv.FormatBool(usual.CheckQuorum)
-		case "jitter":
-			s.Derive = nil
-		}
-	})
-}
-
 // trialsOf returns the setting for the cluster that in describes.
 func (k *electing) trialsOf(c *invocation, in *config.Input) elections.Config {
 	run, _ := in.Resolve() // c has the same errors.
 	if k.servers != nil && !c.IsSet("election-timeout") {
 		run.ElectionMin, run.ElectionMax = elections.ServerTimeouts(k.servers, run.ElectionMin, run.ElectionMax)
-	}
-	timersFromTopology := run.Topology != "" && !c.IsSet("election-timeout")
-	switch {
-	case c.IsSet("heartbeat") || timersFromTopology || hasRunDefaults(c):
-	case k.servers != nil || isDescribed(k.exec):
-		run.Heartbeat = run.ElectionMin / serverHeartbeats
-	default:
-		run.Heartbeat = run.ElectionMin / 2
 	}
 	one := k.config
 	one.SetCluster(&run)

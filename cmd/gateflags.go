@@ -39,7 +39,6 @@ func (k *gating) nameSettings() {
 	}
 	k.options.FitsBudget = k.IsSet("exec") && !k.IsSet("budget")
 	k.assignProgramDefaults()
-	k.keepClosedLoopFor(slices.Concat(k.options.Thresholds, k.options.Allow))
 	choosesProtocols := k.options.Against != "" || k.save != ""
 	if !choosesProtocols || k.IsSet("protocol") || k.IsSet("exec") {
 		return
@@ -126,6 +125,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	errs = append(errs, k.checkCases(&cfg)...)
 	if err == nil && k.options.Against != "" {
 		errs = append(errs, k.checkRegions("threshold", &cfg, k.options.Thresholds), k.checkExpectedRegions())
+		errs = append(errs, k.checkThroughputLimits(k.expected(k.options.Thresholds)))
 	}
 	if len(k.baselines) == 0 && !k.IsSet("against") && !k.options.SelfTest && !k.IsSet("save") {
 		errs = append(errs, errors.New("nothing to check against: give two results, or use --baseline FILE, --against REV or --self-test"))

@@ -64,7 +64,7 @@ func noCapacityFor(setting string) error {
 // runAtSuitableLoad runs a sweep, and repeats it at the capacity if the default load has hidden its setting.
 func (k *sweeping) runAtSuitableLoad(ctx context.Context, ex *execution, o sweep.Options, out *output) (*outcome, error) {
 	first, err := k.run(ctx, ex, o)
-	hasOwnLoad := k.scenario != nil || k.DescribesLoad() || slices.ContainsFunc(k.swept(), config.DescribesLoad)
+	hasOwnLoad := k.DescribesLoad() || slices.ContainsFunc(k.swept(), config.DescribesLoad)
 	if err != nil || first.status != exitGood || hasOwnLoad || len(o.Objective) > 0 {
 		return first, err
 	}

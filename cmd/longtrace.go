@@ -10,15 +10,6 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
-// The rough time that a simulation needs for each replica.
-const (
-	timePerCommand         = 2 * time.Microsecond
-	timePerSimulatedSecond = 30 * time.Microsecond
-)
-
-// longReplay is the time from which a replay is announced.
-const longReplay = time.Minute
-
 // longTraceWarnings returns what the user should know before a long replay of a recorded load starts. The duration
 // comes from a file, so it may be a surprise.
 func longTraceWarnings(c *config.Config) []string {
@@ -26,16 +17,16 @@ func longTraceWarnings(c *config.Config) []string {
 		return nil
 	}
 	commands := c.Rate * c.Duration.Seconds()
-	seconds, estimate := c.Duration.Seconds(), "each run takes that long"
+	runs := len(c.Protocols) * c.Repetitions()
+	seconds, estimate := c.Duration.Seconds()*float64(runs), "each run takes that long"
 	if c.Network == config.NetworkSim {
-		perReplica := float64(commands*timePerCommand.Seconds()) + float64(seconds*timePerSimulatedSecond.Seconds())
-		seconds = perReplica * float64(c.Nodes)
+		seconds = secondsToSimulate(c, c.Rate, c.Duration.Seconds())
 		estimate = "simulating them may take minutes"
 		if seconds >= time.Hour.Seconds() {
 			estimate = "simulating them may take hours"
 		}
 	}
-	if runs := len(c.Protocols) * c.Repetitions(); seconds*float64(runs) < longReplay.Seconds() {
+	if seconds < longWait.Seconds() {
 		return nil
 	}
 	text := fmt.Sprintf("--rate-file replays %s commands over %s, and %s; a shorter -d replays only a part, and --rate-from peak makes that the busiest one",

@@ -27,6 +27,9 @@ type resultFile struct {
 func newResultFile(d export.Document) *resultFile {
 	rejudge(&d)
 	d.Rerun = withoutLostFiles(&d, withPins(&d, rerunOf(&d)))
+	if a := d.Advice; a != nil && a.Outages != nil && a.Outages.Rerun != nil {
+		a.Outages.Rerun = withTrialPins(a.Outages, a.Outages.Rerun)
+	}
 	f := &resultFile{Document: d}
 	if f.Result == nil {
 		return f

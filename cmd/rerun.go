@@ -79,7 +79,7 @@ func comparisonAgain(c *result.Comparison) []string {
 // keepSweepDefaults adds the settings that have the default of consbench run to the command of a sweep, if the
 // sweep would otherwise choose them. The user set them, or the version that wrote the file did not choose them.
 func keepSweepDefaults(s *result.Sweep, rerun []string) []string {
-	if hasScenario := len(rerun) > 2 && !strings.HasPrefix(rerun[2], "-"); hasScenario {
+	if namesScenario(rerun) {
 		return rerun // Such a command has every flag that the user gave.
 	}
 	cfg, _ := config.Read(s.Config)
@@ -105,6 +105,9 @@ func keepSweepDefaults(s *result.Sweep, rerun []string) []string {
 	}
 	return rerun
 }
+
+// namesScenario reports whether a stored command has an argument before its flags.
+func namesScenario(rerun []string) bool { return len(rerun) > 2 && !strings.HasPrefix(rerun[2], "-") }
 
 // scheduleSettings are the settings with which a sweep does not choose the duration of its runs.
 var scheduleSettings = []string{"duration", "phase", "rate-file", "fault", "propose", "cold-start"}
@@ -146,10 +149,13 @@ func gateAgain(g *result.Gate) []string {
 // are not the defaults.
 func electionsAgain(e *result.Elections) []string {
 	first := &e.Settings[0].Config
-	usual := usualTrials(e)
+	usual := usualTrials(e, first)
 	values := map[string]string{}
 	for _, o := range result.ElectionOptions {
 		distinct := lists.Distinct(e.Settings, func(s result.ElectionSetting) string { return o.Of(&s.Config) })
+		if o.Name == "heartbeat" && len(distinct) > 1 { // No flag can give several; see [withTrialPins].
+			continue
+		}
 		if o.Name != "network" && o.Name != "election-timeout" { // Other differences follow from these two.
 			distinct = distinct[:1]
 		}
@@ -181,30 +187,30 @@ func electionsAgain(e *result.Elections) []string {
 	return config.Command("elections", flags)
 }
 
-// usualTrials returns the default that each option of the first setting has, given the other options.
-func usualTrials(e *result.Elections) elections.Config {
-	first, usual := &e.Settings[0].Config, elections.Defaults()
-	usual.SetSyncs(first.Place(), true, true)
-	usual.Heartbeat = first.ElectionMin / 2
-	if first.Topology == "" {
+// usualTrials returns the default that each option of c has, given its other options. c is a setting of e.
+func usualTrials(e *result.Elections, c *elections.Config) elections.Config {
+	usual := elections.Defaults()
+	usual.SetSyncs(c.Place(), true, true)
+	isSimulated := slices.ContainsFunc(e.Settings, func(s result.ElectionSetting) bool { return !s.Config.Live() })
+	if !isSimulated || c.Topology != "" {
+		usual.DelayMin, usual.DelayMax, usual.Jitter = 0, 0, 0
+	}
+	if c.DelayMin != usual.DelayMin || c.DelayMax != usual.DelayMax {
+		usual.Jitter = 0
+	}
+	if c.Topology == "" {
 		return usual
 	}
 	derived := func(name string) *config.Config {
-		run := first.Place()
+		run := c.Place()
 		config.RunSettings.Find(name).Derive(run, func(string) bool { return false })
 		return run
 	}
 	timers := derived("election-timeout")
 	usual.ElectionMin, usual.ElectionMax = timers.ElectionMin, timers.ElectionMax
-	usual.Nodes, usual.DelayMin, usual.DelayMax = derived("nodes").Nodes, 0, 0
-	if first.Leader != "" {
+	usual.Nodes, usual.Heartbeat = derived("nodes").Nodes, derived("heartbeat").Heartbeat
+	if c.Leader != "" {
 		usual.Leader = derived("leader").Leader
-	}
-	hasOtherTimeout := func(s result.ElectionSetting) bool {
-		return s.Config.ElectionMin != usual.ElectionMin || s.Config.ElectionMax != usual.ElectionMax
-	}
-	if !slices.ContainsFunc(e.Settings, hasOtherTimeout) {
-		usual.Heartbeat = derived("heartbeat").Heartbeat
 	}
 	return usual
 }

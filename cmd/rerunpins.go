@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/report/export"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -41,10 +42,19 @@ func withPins(f *export.Document, rerun []string) []string {
 				add(point.Config, swept...)
 			}
 		}
-	default:
+	case f.Advice != nil:
+		use = config.InAdvise
+		var named []string
+		if f.Advice.Clients <= f.Advice.Regions { // Both defaults put the clients in the same regions.
+			named = []string{"client-regions"}
+		}
+		for _, raw := range storedConfigs(f) {
+			add(raw, named...)
+		}
+	case f.Elections != nil:
 		use = config.InElections
-		if f.Advice != nil {
-			use = config.InAdvise
+		if rerun = withTrialPins(f.Elections, rerun); rerun == nil {
+			return nil
 		}
 		for _, raw := range storedConfigs(f) {
 			add(raw)
@@ -55,6 +65,37 @@ func withPins(f *export.Document, rerun []string) []string {
 		return nil
 	}
 	return slices.Concat(rerun, lists.Map(config.Pins(use, stored...), config.Flag.String))
+}
+
+// withTrialPins adds to the command that repeats e the options for which trials once had other defaults than a run. It
+// returns nil if no command can repeat e, as when each range of election timeouts had its own heartbeat interval.
+func withTrialPins(e *result.Elections, rerun []string) []string {
+	named := config.NamedIn(rerun)
+	if namesScenario(rerun) || slices.Contains(named, "like") || slices.Contains(named, "figure16") {
+		return rerun // These have kept their defaults.
+	}
+	changed := []string{"nodes", "heartbeat", "delay", "jitter", "pre-vote", "check-quorum"}
+	isStarted := func(s result.ElectionSetting) bool { return s.Series != nil && s.Config.Protocol != smr.ExecName }
+	if slices.Contains(named, "server") || slices.ContainsFunc(e.Settings, isStarted) {
+		if !slices.Contains(named, "election-timeout") {
+			return rerun
+		}
+		changed = []string{"heartbeat"}
+	}
+	for _, o := range result.ElectionOptions {
+		isUnusual := func(s result.ElectionSetting) bool { return o.Of(&s.Config) != o.Of(new(usualTrials(e, &s.Config))) }
+		isGiven := slices.Contains(named, o.Name) || o.Name == "jitter" && slices.Contains(named, "delay")
+		if !slices.Contains(changed, o.Name) || isGiven || !slices.ContainsFunc(e.Settings, isUnusual) {
+			continue
+		}
+		values := lists.Distinct(e.Settings, func(s result.ElectionSetting) string { return o.Of(&s.Config) })
+		if len(values) > 1 {
+			return nil
+		}
+		pin := config.Flag{Setting: config.RunSettings.Find(o.Name), Value: values[0]}
+		rerun = append(slices.Clip(rerun), pin.String())
+	}
+	return rerun
 }
 
 // setBySide returns the names of the settings that a side of a comparison gives, as in raft:batch=1.

@@ -95,12 +95,16 @@ func (p program) runCommand() command {
 				in.searchAgain(in.scenario, in.Input)
 			}
 			config.ShareNetwork(in.protocols, in.Input)
-			in.keepClosedLoopFor(limits.thresholdsValue)
+			expected := in.expected(limits.thresholdsValue)
 			cfg, err := in.runConfig(in.CheckDir(), out.check(in.Input), checkTranscript(in, transcript, out), live.check(in.Input))
 			if err == nil {
 				err = errors.Join(in.checkMeasured("threshold", &cfg, limits.thresholdsValue),
 					in.checkRegions("threshold", &cfg, limits.thresholdsValue),
-					in.checkSomeLimitApplies(cfg.Protocols, limits.thresholdsValue))
+					in.checkSomeLimitApplies(cfg.Protocols, limits.thresholdsValue),
+					in.checkThroughputLimits(expected))
+			}
+			if err == nil {
+				err = in.fitPercentiles(&cfg, expected)
 			}
 			if err == nil && diagnose {
 				err = checkDiagnosis(&cfg)
@@ -112,7 +116,7 @@ func (p program) runCommand() command {
 				}
 				defer stop()
 				ex.follower = follower
-				return in.executeRun(ctx, ex, cfg, in.expected(limits.thresholdsValue), transcript, verbose, diagnose)
+				return in.executeRun(ctx, ex, cfg, expected, transcript, verbose, diagnose)
 			}, err
 		},
 	}
@@ -130,7 +134,7 @@ func (in *invocation) runConfig(others ...error) (config.Config, error) {
 	if err != nil {
 		return cfg, err
 	}
-	return cfg, checkFaultTargets(cfg)
+	return cfg, errors.Join(checkFaultTargets(cfg), in.checkThroughputLimits(in.expected(nil)))
 }
 
 // known returns the protocols that a run can use: those of the program and, if it is requested by
@@ -209,7 +213,7 @@ func (in *invocation) executeRun(
 		})
 		run := runBench(o)
 		file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
-		needed = in.neededDuration(&cfg, file, expected)
+		needed = neededDuration(&cfg, file, expected)
 		if runErr == nil && needed > 0 && in.choosesDuration() {
 			cfg.Duration = needed
 			file, runErr = run(ctx, cfg, in.known(), ex.progress.update)
@@ -229,7 +233,7 @@ func (in *invocation) executeRun(
 		}
 		r.Findings = finding.Serious(&cfg, r)
 	}
-	file.Followed = in.followed()
+	file.Followed = in.followed(&cfg)
 	if diagnose && !interrupted {
 		in.diagnoseRuns(ctx, ex, cfg, file)
 	}
@@ -242,7 +246,9 @@ func (in *invocation) executeRun(
 		file.Scenario = in.scenario.Name
 		file.Rerun = in.commandLine("run", flags, in.CommandFlags())
 	}
-	if needed > 0 { // Without the flag, the command would choose a duration again.
+	given, _ := in.Resolve()
+	wasLengthened := !given.Saturate && cfg.Duration > given.Duration
+	if needed > 0 || wasLengthened { // Without the flag, the command would choose a duration again.
 		file.Rerun = withDuration(file.Rerun, cfg.Duration)
 	}
 	ex.loops.add(&cfg)

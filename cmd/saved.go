@@ -45,21 +45,9 @@ func (in *invocation) warnOfResult(s *scenario.Scenario, settings *config.Input)
 	}
 }
 
-// followed returns the value of [result.File.Followed].
-func (in *invocation) followed() []result.Difference {
-	if in.scenario == nil || in.scenario.Builtin {
-		return nil
-	}
-	// Only flags can name a program or servers, so those are not changes.
-	var same []string
-	for _, f := range in.RunFlags() {
-		if f.Setting.Key == "" {
-			same = append(same, f.Setting.Name, f.Value)
-		}
-	}
-	before := config.NewInput(in.Settings).With(same...)
-	in.scenario.Assign(before)
-	return lists.Map(in.Followed(before), func(d config.Difference) result.Difference {
+// followed returns the value of [result.File.Followed] for a run of cfg.
+func (in *invocation) followed(cfg *config.Config) []result.Difference {
+	return lists.Map(in.Followed(cfg), func(d config.Difference) result.Difference {
 		return result.Difference{Option: d.Name, Values: []string{d.Old, d.New}}
 	})
 }

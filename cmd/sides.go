@@ -157,10 +157,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	k.onlyFaults = stored == nil && !k.anyDuration && !slices.ContainsFunc(fresh, func(in *config.Input) bool {
 		return slices.ContainsFunc(scheduleSettings, func(name string) bool { return name != "fault" && in.IsSet(name) })
 	})
-	k.anyLoad = stored == nil && !k.scenarios && !slices.ContainsFunc(fresh, (*config.Input).DescribesLoad)
-	if stored == nil && !k.scenarios { // a stored configuration keeps its closed loop
-		config.OpenLoopAcrossRegions(fresh)
-	}
+	k.anyLoad = stored == nil && !slices.ContainsFunc(fresh, (*config.Input).DescribesLoad)
 	config.ShareNetwork(c.protocols, fresh...)
 	setsPause := func(in *config.Input) bool { return in.IsSet("think-time") }
 	chosePause := slices.ContainsFunc(fresh, setsPause) || stored != nil

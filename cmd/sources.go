@@ -12,7 +12,6 @@ import (
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
-	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -78,13 +77,6 @@ func (in *invocation) readLowerSources(k *command) (err error) {
 		return nil
 	}
 	return in.scenario.Check(in.Input)
-}
-
-// keepClosedLoopFor keeps the closed loop of a run with faults if one of the thresholds limits its throughput.
-func (in *invocation) keepClosedLoopFor(thresholds []stat.Threshold) {
-	if slices.ContainsFunc(thresholds, stat.Threshold.LimitsThroughput) {
-		in.KeepClosedLoop()
-	}
 }
 
 // warnOfScenario says where a run with the given settings differs from what the files of s describe. s may be nil.

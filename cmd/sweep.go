@@ -131,7 +131,7 @@ func (p program) sweepCommand() command {
 			if err == nil {
 				err = c.refuseLiveOnly(&o.Base, func(setting string) bool { return sweepsSeveral(o.Over, setting) })
 			}
-			if err == nil && c.scenario == nil && len(o.Objective) == 0 && c.addFailover(k.timeoutConfigs(o.Over)) {
+			if err == nil && len(o.Objective) == 0 && c.addFailover(k.timeoutConfigs(o.Over), !c.IsSet("duration")) {
 				o, err = k.options(out)
 			}
 			return func(ctx context.Context, ex *execution) (*outcome, error) {

@@ -61,7 +61,6 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	var errs flagErrors
 	config.ShareNetwork(k.protocols, k.Input)
 	thresholds, unreadable := k.thresholds()
-	k.keepClosedLoopFor(thresholds)
 	if slices.ContainsFunc(k.swept(), config.DescribesLoad) { // The points have their own loads.
 		k.KeepClosedLoop()
 	}
@@ -129,13 +128,17 @@ func (k *sweeping) options(out *output) (o sweep.Options, err error) {
 	}
 	o.Curves = k.curves(o.Over)
 	o.Base, _ = k.Resolve() // it may now have an open loop
+	for _, t := range o.Objective {
+		err := k.CheckThroughputLimit(t)
+		errs.addIf(err != nil, flag, "%v", err)
+	}
 	o.ChooseSeeds = !k.IsSet("repeat")
 	o.ChooseWarmup = !k.IsSet("warmup") && !k.varies("warmup")
 	o.ChooseDuration = !slices.ContainsFunc(scheduleSettings, func(name string) bool {
 		return k.IsSet(name) || slices.ContainsFunc(o.Over, func(a sweep.Axis) bool { return a.Setting == name })
 	}) &&
 		!slices.ContainsFunc(o.Metrics, func(m measure.Metric) bool { return m.Unit == measure.Count }) // counts grow with the duration
-	return o, k.Check(k.refused(o)...)
+	return o, k.Check(append(errs, k.refused(o)...)...)
 }
 
 // swept returns the names of the settings that the sweep varies. They may be invalid.
@@ -223,10 +226,14 @@ func (k *sweeping) curves(over []sweep.Axis) (curves []sweep.Curve) {
 		first, last = values[0], values[len(values)-1]
 	}
 	var points []*config.Input
-	for i, protocol := range base.Protocols {
-		if i == 0 {
-			config.OpenLoopAcrossRegions([]*config.Input{k.Input, variant(protocol, first, second[0])})
+	sharing := []*config.Input{k.Input} // The points inherit its load.
+	for _, at := range second {
+		for _, v := range append([]sweep.Value{first, last}, over[0].Values...) {
+			sharing = append(sharing, variant(base.Protocols[0], v, at))
 		}
+	}
+	config.ShareLoad(sharing, nil)
+	for _, protocol := range base.Protocols {
 		for _, at := range second {
 			for _, v := range []sweep.Value{first, last} {
 				points = append(points, variant(protocol, v, at))

@@ -18,8 +18,8 @@ const crashForTimeouts = time.Second
 // addFailover gives an experiment a crash of the leader if the user has varied the election timeout among configs, and
 // has said neither what fails nor what to measure. Without a failover, every timeout would get the same figures.
 // It reports whether it has added flags, in which case the caller must resolve its configurations again.
-func (in *invocation) addFailover(configs []config.Config) bool {
-	hasOwnQuestion := slices.ContainsFunc([]string{"fault", "metrics", "propose", "cold-start"}, in.IsSet)
+func (in *invocation) addFailover(configs []config.Config, mayLengthen bool) bool {
+	hasOwnQuestion := in.IsSet("fault") || in.IsSet("metrics")
 	if hasOwnQuestion || !finding.ChosenSettingDiffers(configs, "election-timeout") || slices.ContainsFunc(configs, rulesOutFailover) {
 		return false
 	}
@@ -27,7 +27,7 @@ func (in *invocation) addFailover(configs []config.Config) bool {
 	longest := lists.MaxOf(configs, func(c config.Config) time.Duration { return c.ElectionMax })
 	needed := crashForTimeouts + rounds*longest
 	if slices.ContainsFunc(configs, func(c config.Config) bool { return c.Duration < needed }) {
-		if in.IsSet("duration") {
+		if !mayLengthen {
 			return false
 		}
 		in.AssignFlag("duration", workload.FormatDuration(needed))
@@ -39,6 +39,6 @@ func (in *invocation) addFailover(configs []config.Config) bool {
 
 // rulesOutFailover reports whether c is no plain simulation, or is not known to survive a crash.
 func rulesOutFailover(c config.Config) bool {
-	isPlain := c.Network == config.NetworkSim && !hasSchedule(&c) && !c.Saturate && c.Groups <= 1
+	isPlain := c.Network == config.NetworkSim && !hasTimedEvents(&c) && !c.Saturate && c.Groups <= 1
 	return !isPlain || finding.GuaranteesOf(&c).Failures < 1
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -34,20 +35,28 @@ func Differences(old, now Config) (all []Difference) {
 	return all
 }
 
-// Followed returns the defaults that differ from those of before, because in has further flags or variables. It leaves
-// out the settings that those replace, and the sessions that carry an open loop.
-func (in *Input) Followed(before *Input) []Difference {
-	old, _ := before.Resolve()
-	now, _ := in.Resolve()
-	// The default regions of the clients are not stored, because they follow from those of the replicas.
-	old.ClientRegions, now.ClientRegions = old.clientRegionList(), now.clientRegionList()
-	return slices.DeleteFunc(Differences(old, now), func(d Difference) bool {
+// Followed returns the defaults of c that follow from the settings of in. Each has the value of a run without
+// settings, and then that of c. It leaves out what is only switched off, such as the link delay of a live run.
+func (in *Input) Followed(c *Config) (all []Difference) {
+	plain, _ := NewInput(RunSettings).Resolve()
+	unset := Defaults()
+	for _, s := range lists.Pointers(RunSettings) {
 		isGiven := slices.ContainsFunc(in.assigned, func(a Assignment) bool {
-			return in.Settings.Find(a.Name).Overrides(d.Name)
+			return in.Settings.Find(a.Name).Overrides(s.Name)
 		})
-		isSearched := now.Saturate && (d.Name == "duration" || d.Name == "warmup")
-		return isGiven || isSearched || d.Name == "inflight" || d.Name == "protocol" || d.Name == "rate-file"
-	})
+		carriesOpenLoop := c.Rate > 0 && (s.Name == "clients" || s.Name == "inflight")
+		if s.Derive == nil || s.Key == "" || isGiven || carriesOpenLoop {
+			continue
+		}
+		usual, value := s.Value(&plain).String(), s.Value(c).String()
+		if value != usual && value != s.Value(&unset).String() {
+			all = append(all, Difference{s.Name, usual, value})
+		}
+	}
+	if regions := c.RegionsOfClients(); !in.IsSet("client-regions") && len(regions) < c.Regions() {
+		all = append(all, Difference{"client-regions", "all", strings.Join(regions, ",")})
+	}
+	return all
 }
 
 // WithDefaults returns the configuration that this build gives a run in which only the named settings

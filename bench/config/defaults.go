@@ -14,6 +14,9 @@ const (
 	batchBytes = 64 << 10
 )
 
+// MaxDuration is the longest measured period of a run without a recorded load.
+const MaxDuration = 24 * time.Hour
+
 // The default link delay and jitter in simulation.
 const (
 	virtualDelay  = time.Millisecond

@@ -27,13 +27,19 @@ type migration struct {
 var migrations = []migration{
 	{name: "clients", former: strconv.Itoa(defaultClientCount), changed: (*Config).opensLoopByDefault, givenBy: loadSettings},
 	{
-		name: "clients", former: strconv.Itoa(defaultClientCount), changed: func(c *Config) bool { return c.Topology != "" },
+		name: "rate", former: RegionalRate.String(), changed: (*Config).lacksRegionalRate,
 		givenBy: loadSettings, only: InCompare | InSweep,
 	},
+	{name: "client-regions", former: "all", changed: func(c *Config) bool { return c.Topology != "" }, only: InAdvise},
 	{name: "packets", former: noPackets, changed: (*Config).losesOverTCP},
 	{name: "sync-latency", former: "0s", changed: (*Config).syncsSimulatedDisk},
 	{name: "leader", former: "1", changed: (*Config).leadsAwayFromNodeOne},
 	{name: "think-time", former: "0s", changed: (*Config).PausesByDefault},
+}
+
+// lacksRegionalRate reports whether c has a topology, but another default load than [RegionalRate].
+func (c *Config) lacksRegionalRate() bool {
+	return c.Topology != "" && (!c.opensLoopByDefault() || c.usualRate() != RegionalRate)
 }
 
 // migrationsIn returns the migrations of the settings that can be given in a use.

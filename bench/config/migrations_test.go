@@ -32,7 +32,12 @@ func TestDefaultsOfARun(t *testing.T) {
 		{crash + "clients=64", "rate", closed},
 		{crash + "inflight=2", "rate", closed},
 		{crash + "think-time=1ms", "rate", closed},
-		{"fault=delay_5ms_all_at_1s;disk_slow_5ms_all_at_1s;loss_5%_all_at_1s", "rate", closed},
+		{"fault=delay_2s_all_at_1s", "rate", "1k/s"},
+		{"fault=loss_99%_all_at_1s", "rate", "1k/s"},
+		{"topology=wan5", "rate", "500/s"},
+		{"topology=wan5 nodes=1", "rate", closed},
+		{tokyo, "rate", closed},
+		{"loss=1%", "rate", closed},
 
 		{"loss=1%", "packets", "cubic"},
 		{"fault=loss_5%_follower_at_1s", "packets", "cubic"},
@@ -75,6 +80,39 @@ func TestDefaultsOfARun(t *testing.T) {
 		}
 		if repeated, _ := again.Resolve(); Differences(cfg, repeated) != nil {
 			t.Errorf("%s: %v differs in %v", c.settings, RerunFlags(cfg), Differences(cfg, repeated))
+		}
+	}
+}
+
+func TestAStoredExperimentKeepsItsRegionalRate(t *testing.T) {
+	for settings, needsPin := range map[string]bool{
+		"topology=wan5":                          false,
+		"topology=wan5 client-regions=us-east-1": true,
+		"topology=wan5 exec=./node":              true,
+	} {
+		stored, _ := inputOf(settings + " rate=500/s").Resolve()
+		pins := lists.Map(Pins(InCompare, Stored{Config: &stored}), Flag.String)
+		if slices.Contains(pins, "--rate 500/s") != needsPin {
+			t.Errorf("%s: the command gets %v", settings, pins)
+		}
+	}
+}
+
+func TestFollowedNamesTheDefaultsThatOtherSettingsChose(t *testing.T) {
+	for settings, want := range map[string]string{
+		"":                      "",
+		"network=tcp":           "",
+		crash:                   "rate=1k/s",
+		crash + "rate=5/s":      "",
+		"loss=1% packets=none":  "",
+		"storage=disk":          "sync-latency=1ms think-time=0s-10us",
+		"topology=wan5 nodes=3": "leader=1 rate=500/s election-timeout=400ms-800ms heartbeat=100ms client-regions=us-east-1,us-west-1,us-west-2",
+	} {
+		in := inputOf(settings)
+		c, _ := in.Resolve()
+		got := lists.Map(in.Followed(&c), func(d Difference) string { return d.Name + "=" + d.New })
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got %v, want %s", settings, got, want)
 		}
 	}
 }
@@ -148,7 +186,8 @@ func TestMigrations(t *testing.T) {
 		"storage=disk fsync=always sync-latency=1ms": "think-time=0s",
 		crash + "batch=1 loss=1%":                    "clients=64 packets=none think-time=0s",
 		crash + "rate=1k/s batch=1":                  "",
-		"topology=wan5":                              "",
+		"topology=wan5":                              "clients=64",
+		"fault=delay_5ms_all_at_1s":                  "clients=64",
 	} {
 		stored, _ := inputOf(settings + " " + pins).Resolve()
 		texts := func(flags []Flag) string {

@@ -1,10 +1,14 @@
 package config
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 
 	"github.com/consbench/consbench/bench/fault"
+	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -54,17 +58,18 @@ func (in *Input) DescribesLoad() bool { return slices.ContainsFunc(loadSettings,
 func defaultRate(c *Config, isSet IsSet) {
 	followLoad(c, isSet)
 	if !slices.ContainsFunc(loadSettings, isSet) && c.opensLoopByDefault() {
-		c.Rate = float64(c.rateForOutages())
+		c.Rate = float64(c.usualRate())
 	}
 }
 
 // opensLoopByDefault reports whether c has an open loop unless a setting describes its load. The clients of a closed
-// loop send nothing during an outage or a stall of a disk, so their percentiles would hide it. A cluster that consbench
-// has not started may serve other users, and gets only the load that the user asks for.
+// loop send less while they are served slowly, so their percentiles would hide a fault, a stall or a distant region.
+// A cluster that consbench has not started may serve other users, and gets only the load that the user asks for.
 func (c *Config) opensLoopByDefault() bool {
 	isOwnCluster := len(c.Endpoints) == 0 && (c.System == "" || c.Start != "")
 	hasStalls := c.SyncDistribution != nil && c.SyncDistribution.Stalls()
-	return isOwnCluster && (hasStalls || c.MayStopService())
+	hasSeveralRegions := c.Nodes <= smr.MaxNodes && len(c.ClientPlaces()) > 1
+	return isOwnCluster && (len(c.Faults) > 0 || hasStalls || hasSeveralRegions)
 }
 
 // MayStopService reports whether a fault or an operation of c can do more than slow the cluster down.
@@ -76,8 +81,8 @@ func canStopService(f fault.Fault) bool {
 	return stopsReplica || f.Silences() || f.Verb.ChangesClock() || f.Verb.Operation()
 }
 
-// rateForOutages returns the default rate of a run for which [Config.opensLoopByDefault] holds.
-func (c *Config) rateForOutages() workload.Rate {
+// usualRate returns the default rate of a run for which [Config.opensLoopByDefault] holds.
+func (c *Config) usualRate() workload.Rate {
 	switch {
 	case c.Exec != "" || c.Start != "":
 		return programRate
@@ -89,31 +94,34 @@ func (c *Config) rateForOutages() workload.Rate {
 
 // hasDefaultRate reports whether in has an open loop that the user did not ask for. c is its configuration.
 func (in *Input) hasDefaultRate(c *Config) bool {
-	return c.Rate > 0 && !in.DescribesLoad()
+	return c.Rate > 0 && (!in.DescribesLoad() || in.Origin("rate") == sharedOrigin("rate"))
 }
 
-// KeepClosedLoop prevents the open loop that the faults of in would give it by default. Call it for a limit on
-// throughput, because the throughput of an open loop only repeats its rate.
+// KeepClosedLoop prevents the open loop that in would have by default.
 func (in *Input) KeepClosedLoop() {
-	if c, _ := in.Resolve(); in.hasDefaultRate(&c) {
+	if c, _ := in.Resolve(); c.Rate > 0 && !in.DescribesLoad() {
 		in.supply("clients", strconv.Itoa(defaultClientCount))
 	}
 }
 
-// OpenLoopAcrossRegions gives the variants of an experiment an open loop at [RegionalRate] if one of them
-// has a topology and none of them sets the load. In a closed loop, regions with faster responses send
-// more commands, so the variants would not be compared at equal load.
-func OpenLoopAcrossRegions(variants []*Input) {
-	if !anySets(variants, "topology") || anySets(variants, loadSettings...) {
-		return
+// CheckThroughputLimit returns an error if t limits the throughput, and the default rate of in would decide it. The
+// throughput of an open loop only repeats its rate while the cluster keeps up.
+func (in *Input) CheckThroughputLimit(t stat.Threshold) error {
+	c, _ := in.Resolve()
+	if !t.LimitsThroughput() || !t.AtLeast || !in.hasDefaultRate(&c) {
+		return nil
 	}
-	rate := RegionalRate
-	if lowest, found := lowestDefaultRate(variants); found {
-		rate = min(rate, lowest)
+	metric, _ := measure.SplitRegion(t.Metric.Name) // Each period has the same rate.
+	offered := c.Rate * c.shareOfCommands(metric)
+	if offered == 0 || !t.Relative && t.Limit < offered {
+		return nil
 	}
-	for _, in := range variants {
-		in.share("rate", rate.String())
+	problem := "cannot be reached at"
+	if t.Relative {
+		problem = "would only compare"
 	}
+	return fmt.Errorf("%s %s the default rate of %v; give your load with --rate, or add --clients %d for a closed loop",
+		t, problem, workload.Rate(c.Rate), defaultClientCount)
 }
 
 // lowestDefaultRate returns the lowest rate that one of the variants has by default.
@@ -126,9 +134,9 @@ func lowestDefaultRate(variants []*Input) (lowest workload.Rate, found bool) {
 	return lowest, found
 }
 
-// shareOpenLoop gives the same load to all variants that describe none, if one of them has an open loop by default.
+// ShareLoad gives the same load to all variants that describe none, if one of them has an open loop by default.
 // They keep the closed loop if the user has chosen one for another variant. stored is as in [ShareWorkload].
-func shareOpenLoop(variants []*Input, stored *Config) {
+func ShareLoad(variants []*Input, stored *Config) {
 	rate, found := lowestDefaultRate(variants)
 	if !found {
 		return

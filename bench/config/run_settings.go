@@ -432,7 +432,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	{
 		Name: "rate", Group: "Workload", Key: "workload.rate",
 		Help: "open loop: send commands at this rate without waiting for responses, such as 10k/s. " +
-			"If a fault, an operation or a stalling disk can stop the service, and you give neither a load nor a limit on throughput, " +
+			"If you give no load, and the run has a fault, an operation, a disk with stalls or clients in several regions, " +
 			"the rate is 1,000/s, or 500/s with --topology, or 200/s with --exec, --server or --start",
 		Example: "10k/s", DefaultHelp: "-",
 		Replaces: []string{"clients", "phase", "rate-file"},

@@ -90,9 +90,9 @@ func (in *Input) AssignExcept(skip func(Assignment) bool, assign func(*Input)) {
 	in.skip = outer
 }
 
-// Under returns the values of the run settings in in, with the defaults of another table of run settings.
-func (in *Input) Under(settings Settings) *Input {
-	out := NewInput(settings)
+// AsRun returns the values of the run settings in in, with the defaults of consbench run.
+func (in *Input) AsRun() *Input {
+	out := NewInput(RunSettings)
 	out.assigned = lists.Filter(in.assigned, func(a Assignment) bool { return in.Settings.Find(a.Name).Var == nil })
 	return out
 }

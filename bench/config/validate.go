@@ -145,7 +145,7 @@ func (c *Config) validateWorkload(v *validation) {
 	v.refuse(c.Payload == PayloadName && c.SmallestSize() < workload.NamedSize, "size",
 		"%v is too small for --payload name; use at least %v", workload.Size(c.SmallestSize()), workload.Size(workload.NamedSize))
 	v.refuse(c.Cold && c.Warmup != 0, "warmup", "%s cannot be combined with --cold-start, which measures from the start of the cluster", duration(c.Warmup))
-	tooLong := c.Duration > 24*time.Hour && c.RateTrace == nil // A trace has its own limit.
+	tooLong := c.Duration > MaxDuration && c.RateTrace == nil // A trace has its own limit.
 	v.refuseRange(c.Duration <= 0 || tooLong, "duration", "%s is out of range: use 1ns to 24h", duration(c.Duration))
 	v.refuseRange(c.Warmup < 0 || c.Warmup > time.Hour, "warmup", "%v is out of range: use 0s to 1h", duration(c.Warmup))
 	v.refuseRange(c.Timeout <= 0, "timeout", "%v is not a valid deadline; it must be positive", duration(c.Timeout))

@@ -78,7 +78,7 @@ func ShareWorkload(variants []*Input, stored *Config) {
 		}
 	}
 	shareExecDefaults(variants, stored)
-	shareOpenLoop(variants, stored)
+	ShareLoad(variants, stored)
 	sharePackets(variants)
 	shareThinkTime(variants, stored)
 	shareDuration(variants)

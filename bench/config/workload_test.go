@@ -37,7 +37,6 @@ func TestShareWorkload(t *testing.T) {
 		{"duration=1s,fault=crash leader at 0s", "duration=2s,fault=crash leader at 0s", 1000, []string{"duration"}},
 	} {
 		variants := []*Input{variantOf(c.a), variantOf(c.b)}
-		OpenLoopAcrossRegions(variants)
 		ShareWorkload(variants, nil)
 		got := resolved(variants)
 		if differ := WorkloadDifferences(&got[0], &got[1]); !slices.Equal(differ, c.differ) || got[1].Rate != c.rate {

@@ -40,8 +40,8 @@ type File struct {
 	// place. They have no value, and are not met. Older files lack it.
 	Unjudged []Expectation `json:"unjudged_expectations,omitempty"`
 
-	// Followed lists the defaults that changed because flags changed a scenario file or a result. Each has the value
-	// without those flags, and then the one that ran.
+	// Followed lists the defaults that were chosen because of other settings. Each has the value without those
+	// settings, and then the one that ran.
 	Followed []Difference `json:"followed,omitempty"`
 
 	// Only the baselines that consbench gate writes have these fields.

@@ -120,7 +120,7 @@ func TestUnfinishedOutageRanksLast(t *testing.T) {
 }
 
 func TestFewSamplesMatterOnlyIfAskedFor(t *testing.T) {
-	const run = "run --rate 100/s -d 1s"
+	const run = "run --clients 1 -d 1s"
 	lacks(t, runLine(t, 0, run), "WARNING")
 	runLine(t, 0, run+" --format json", `"few_samples"`)
 	runLine(t, 99, run+" --threshold 'p99<=1s'", "percentiles that need more samples")

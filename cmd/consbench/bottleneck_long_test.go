@@ -40,8 +40,8 @@ func TestLongReportsNameTheLimit(t *testing.T) {
 		// The time of an outage does not dilute the evidence, and a slow minority is no limit.
 		{"run --bandwidth 2Mbit/s -d 2s --fault 'crash all at 500ms for 800ms'", []string{"BOTTLENECK the outage, and at other times the leader's link of 2Mbit/s ("}, nil},
 		{"run --cost epyc --size 64KiB -d 500ms --warmup 50ms --delay 100us --clients 64 --fault 'crash leader at 100ms'", []string{"BOTTLENECK the outage, and at other times the leader's interface ("}, nil},
-		{"run -d 1s --fault 'slow 1Mbit/s follower at 0s'", []string{"BOTTLENECK the 64 clients"}, nil},
-		{"run -d 1s --fault 'slow 1Mbit/s leader at 0s'", []string{"BOTTLENECK the leader's link ("}, nil},
+		{"run --clients 64 -d 1s --fault 'slow 1Mbit/s follower at 0s'", []string{"BOTTLENECK the 64 clients"}, nil},
+		{"run --clients 64 -d 1s --fault 'slow 1Mbit/s leader at 0s'", []string{"BOTTLENECK the leader's link ("}, nil},
 
 		{"sweep --bandwidth 10Mbit/s --size 4KiB --over rate=100..5k --find-max 'p50<=1s' -d 2s", []string{"/s: a link (100% busy); raise --bandwidth"}, nil},
 		{"sweep --bandwidth 10Mbit/s --size 4KiB --over rate=20..5k --find-max 'mean<=6ms' -d 5s", []string{"the objective ended the search before"}, nil},

@@ -87,10 +87,3 @@ func TestAskedMetricComesFirst(t *testing.T) {
 		}
 	}
 }
-
-func TestChangedResultSaysWhatFollowed(t *testing.T) {
-	t.Chdir(t.TempDir())
-	runLine(t, 0, "run --topology wan5 -n 3 -d 1s -o w.json")
-	runLine(t, 0, "run w.json --nodes 5", "FOLLOWED", "--client-regions from us-east-1", "--heartbeat from 100ms to 250ms")
-	lacks(t, runLine(t, 0, "run w.json --rate 100/s --batch 2"), "FOLLOWED")
-}

@@ -16,9 +16,12 @@ import (
 
 func TestAnOutageShowsInThePercentiles(t *testing.T) {
 	const run = "run --fault 'crash all at 100ms for 300ms' -d 1s --warmup 100ms "
-	runLine(t, 99, run+"--threshold 'p99<=10ms'")
-	runLine(t, 0, run+"--threshold 'p99<=10ms' --clients 64")
-	runLine(t, 0, run+"--threshold 'throughput>=5k/s'")
+	runLine(t, 2, run+"--threshold 'p99<=10ms'", "--rate 1200/s")
+	runLine(t, 99, run+"--threshold 'p90<=10ms'", "DEFAULTS", "--rate 1k/s")
+	runLine(t, 99, run+"--threshold 'p90<=10ms' --threshold 'throughput>=500/s'")
+	runLine(t, 4, run+"--threshold 'p99<=10ms' --clients 64")
+	runLine(t, 2, run+"--threshold 'throughput>=5k/s'", "--clients 64")
+	runLine(t, 0, run+"--threshold 'throughput>=5k/s' --clients 64")
 
 	const stalls = "run --sync-latency 'p0=1ms p99=2ms p100=200ms' -n 1 --threshold 'p99<=50ms' -d 5s"
 	runLine(t, 99, stalls)
@@ -27,7 +30,7 @@ func TestAnOutageShowsInThePercentiles(t *testing.T) {
 	if err := os.WriteFile("own.yaml", []byte("expect: [throughput>=5k/s]\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	runLine(t, 0, run+"own.yaml")
+	runLine(t, 2, run+"own.yaml", "own.yaml:1:", "--clients 64")
 }
 
 func TestRandomLossCostsWhatItCostsTCP(t *testing.T) {

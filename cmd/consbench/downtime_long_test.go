@@ -45,7 +45,7 @@ func TestLongDowntimeOfKnownCases(t *testing.T) {
 		{"stale reads without a quorum", "--read-ratio 100% --read-mode stale --client-delay 1ms --leader 1 --rate 1k/s " +
 			"--fault 'pause {2,3} at 2s for 100ms'", none},
 
-		{"the start of a lasting delay", "--fault 'delay 100ms all at 2s' -d 10s" + slow, downtime{95 * ms, 205 * ms, 1}},
+		{"the start of a lasting delay", "--clients 64 --fault 'delay 100ms all at 2s' -d 10s" + slow, downtime{95 * ms, 205 * ms, 1}},
 		{"rare slow syncs", "--like etcd --rate 200/s -d 5m --sync-latency 'p0=1ms p50=2ms p99=10ms p99.9=100ms p100=800ms'",
 			downtime{20 * time.Second, 60 * time.Second, 0}},
 		{"syncs above the timeout", "--like etcd --rate 200/s -d 12s --fault 'disk slow 500ms all at 2s for 8s'",

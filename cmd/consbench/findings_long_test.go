@@ -72,7 +72,7 @@ func TestLongOpeningOfRuns(t *testing.T) {
 		flags, want string
 		wrong       []string
 	}{
-		"collapse that the p99 hides": {"--size 4KiB -d 3s --fault 'slow 1MB/s leader at 2s'",
+		"collapse that the p99 hides": {"--clients 64 --size 4KiB -d 3s --fault 'slow 1MB/s leader at 2s'",
 			`^From 2.00s on, throughput was \d{3}/s instead of 3\d,\d{3}/s`, []string{"clients waited"}},
 		"collapse that ends": {"--clients 4 -d 2s --fault 'delay 10ms all at 500ms for 1s'",
 			`^From 0.50s to 1.50s, throughput was 1\d\d/s instead of`, nil},
@@ -86,7 +86,7 @@ func TestLongOpeningOfRuns(t *testing.T) {
 			`^From 2.00s on, the median response time of writes was 15\dms`, []string{"not recovered", "had not ended"}},
 		"outage of the writes alone": {"--rate 500/s -d 2s --read-ratio 90% --read-mode stale --sync-latency 1ms --fault 'disk stall all at 1s'",
 			`^The cluster had not recovered`, nil},
-		"ordinary gap": {"--cost epyc -d 1s --fault 'cpu slow 4x node 3 at 0s'",
+		"ordinary gap": {"--clients 64 --cost epyc -d 1s --fault 'cpu slow 4x node 3 at 0s'",
 			`^Three simulated .* kept responding`, []string{"clients waited", "during an outage"}},
 		"short outage": {"--rate 1k/s -d 1s --fault 'pause leader at 500ms for 30ms'",
 			`^Three simulated .* clients waited for [23]\d\.\dms`, nil},

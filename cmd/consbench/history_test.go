@@ -27,7 +27,7 @@ func TestDiffElections(t *testing.T) {
 	trials("b", "-p", "raft", "--heartbeat", "20ms")
 	trials("c", "-p", "multipaxos")
 	out, _ := call(0, "history", "diff", "--store", ".", "a", "b")
-	for _, want := range []string{"elections raft multipaxos, settings: 2", "DIFFERENT   --heartbeat 75ms vs 20ms", "election.detected"} {
+	for _, want := range []string{"elections raft multipaxos, settings: 2", "DIFFERENT   --heartbeat 50ms vs 20ms", "election.detected"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s", want, out)
 		}

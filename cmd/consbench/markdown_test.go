@@ -22,7 +22,7 @@ func TestMarkdownSummary(t *testing.T) {
 		"compare raft:nodes=3 paxos --pairs 6" + load:            {"\n\nCompared with `raft:nodes=3` in simulation, paxos did worse", "simulated with 1ms"},
 		"compare raft paxos --scenarios steady --pairs 1" + load: {"| steady | response.p50 |", "--network sim"},
 		"sweep --over nodes=3,5 --repeat 1" + load:               {"simulated with 1ms", "\n| 5 | "},
-		"elections --trials 20":                                  {"\n\nMedian time until", "5 servers"},
+		"elections --trials 20":                                  {"\n\nMedian time until", "3 servers"},
 	} {
 		words := strings.Fields(command + " -o r.json --format markdown")
 		text := succeeds(t, words...)

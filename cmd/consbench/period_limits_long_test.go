@@ -31,7 +31,7 @@ func TestLongBottleneckOfTheWorstPeriod(t *testing.T) {
 			"BOTTLENECK none apart from the outage", []result.Resource{"rate", "outage", "outage"},
 		},
 		{
-			"--size 4KiB -d 1s --warmup 100ms --fault 'slow 4MB/s leader at 600ms'",
+			"--clients 64 --size 4KiB -d 1s --warmup 100ms --fault 'slow 4MB/s leader at 600ms'",
 			"BOTTLENECK the leader's link (", []result.Resource{"clients", "link"},
 		},
 		{

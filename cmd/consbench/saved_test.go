@@ -77,5 +77,5 @@ func TestOtherSpellings(t *testing.T) {
 	} {
 		answers(t, 2, "run "+flags, want)
 	}
-	answers(t, 99, "run --rate 50/s -d 1s --threshold p999<1s", "expected response.p99.9<1s")
+	answers(t, 99, "run --clients 1 -d 1s --threshold p999<1s", "expected response.p99.9<1s")
 }

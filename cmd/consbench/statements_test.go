@@ -96,14 +96,14 @@ func TestLateResponsesOfAClosedLoop(t *testing.T) {
 }
 
 func TestTooFewSamplesForAThreshold(t *testing.T) {
-	const command = "run --rate 200/s -d 1s --threshold "
+	const command = "run --clients 1 --delay 2500us -d 1s --threshold "
 	report := runLine(t, 99, command+"p99<20ms", "too few samples")
 	duration := advisedIn(t, report, `use -d (\d+s)`)
 	if d, err := time.ParseDuration(duration); err != nil || d > 8*time.Second {
-		t.Errorf("the advice is -d %s, but the rate gives enough samples in about 5s", duration)
+		t.Errorf("the advice is -d %s, but the client gets enough samples in about 5s", duration)
 	}
 	runLine(t, 0, command+"p99<20ms --repeat 3 -d "+duration)
-	lacks(t, runLine(t, 99, "run --phase 'steady 200/s for 1s' --threshold p99<20ms"), "use -d")
+	lacks(t, runLine(t, 99, "run --phase 'steady 200/s for 1s' --threshold commit.p99<20ms"), "use -d")
 }
 
 func TestHistogramOfSeveralRunsHasTheOutage(t *testing.T) {

@@ -21,7 +21,7 @@ func TestRunThresholds(t *testing.T) {
 	prints(t, 0, run+"--threshold p50<=5ms --threshold throughput>=50/s", "all 2 expectations were met", "--threshold .response.p50<=5ms")
 	prints(t, 99, run+"--repeat 2 --threshold p50<=1ms -o missed.json", "^The benchmark missed 2 of 2 expectations")
 	prints(t, 0, "export --to junit missed.json", "<failure")
-	prints(t, 99, run+"--threshold p99<=1s", "too few samples")
+	prints(t, 2, run+"--threshold p99<=1s", "--duration 12s")
 	prints(t, 99, run+"mine.yaml --threshold p50<=1ms", "1 of 2 expectations was missed")
 	for _, invalid := range []string{"p99<=+5%", "p98x<=5ms", "response.p50@mars<=5ms"} {
 		prints(t, 2, run+"--threshold "+invalid)
@@ -46,22 +46,16 @@ func TestRunIsLengthenedForItsLimits(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("GITHUB_ACTIONS", "")
 	writeScenario(t, "workload: {rate: 100/s}\nexpect: [p99<=10ms]")
-	for flags, status := range map[string]int{
-		"--rate 100/s --threshold p99<=10ms": 0,
-		"s.yaml":                             0,
-		"s.yaml -d 5s":                       99,
-		"--rate 100/s --threshold p99<=10ms -d 5s":                        99,
-		"--rate 100/s --threshold p99<=10ms --fault 'crash leader at 1s'": 99,
-	} {
-		runLine(t, status, "run --quiet -o first.json "+flags)
+	for _, flags := range []string{"--rate 100/s --threshold p99<=10ms", "s.yaml"} {
+		runLine(t, 0, "run --quiet -o first.json "+flags, "DEFAULTS", "--duration 12s")
 		file, err := result.Load("first.json")
 		if err != nil {
 			t.Fatal(err)
 		}
-		if isLonger := file.Runs[0].Measured > int64(5*time.Second); isLonger != (status == 0) {
+		if file.Runs[0].Measured != int64(12*time.Second) {
 			t.Errorf("%s: the run took %v", flags, time.Duration(file.Runs[0].Measured))
 		}
-		runLine(t, status, strings.Join(file.Rerun[1:], " "))
-		runLine(t, status, "gate --quiet --baseline first.json")
+		runLine(t, 0, strings.Join(file.Rerun[1:], " "))
+		runLine(t, 0, "gate --quiet --baseline first.json")
 	}
 }

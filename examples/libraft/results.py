@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from typing import Any
 
 SIDES = {"built-in": "-p raft", "libraft": "--exec bin/libraft-node"}
-ELECTIONS = "elections --trials 1000 --heartbeat 50ms --check-quorum"
+ELECTIONS = "elections --trials 1000 -n 5 --delay 1ms"
 RUN = "run --network sim -n 5 --delay 1ms --keys 100 -d 2s --warmup 200ms"
 LOADS = ["--clients 1", "--clients 1 --sync-latency 1ms", "--rate 500/s", "--rate 1k/s", "--rate 2k/s"]
 
@@ -29,7 +29,7 @@ def require_slower(medians: dict[str, int], situation: str) -> None:
 
 
 def failover_rows() -> Iterator[str]:
-    for pre_vote, flag in (("on", "--pre-vote"), ("off", "")):
+    for pre_vote, flag in (("on", ""), ("off", "--pre-vote=false")):
         medians = {}
         for name, side in SIDES.items():
             result = consbench(f"{ELECTIONS} {side} {flag}")["settings"][0]

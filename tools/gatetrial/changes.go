@@ -161,7 +161,7 @@ var changes = []change{
 		pairs: loop(50_000, inMencius),
 		// The fault prevents the instruction count, whose failure would skip the live runs.
 		gate: "--against HEAD~1 -p mencius --duration 400ms --warmup 50ms --pairs 6 " +
-			"--fault 'delay 1us node 3 at 0s for 1ms'",
+			"--clients 64 --fault 'delay 1us node 3 at 0s for 1ms'",
 		fails: []string{"mencius/3/inproc"},
 	},
 	{

@@ -99,7 +99,7 @@ func (s *Scenario) assignFiles(in *config.Input) (given []string) {
 			}
 			given = append(given, a.Name)
 			return false
-		}, file.assignSettings)
+		}, file.Assign)
 		if slices.Contains(file.sections, "faults") { // An empty list replaces earlier faults too.
 			given = append(given, "fault")
 		}
@@ -120,7 +120,7 @@ func (s *Scenario) assignCombination(in *config.Input) {
 	in.AssignExcept(func(a config.Assignment) bool {
 		isFallback := d.suppliesDefault(a.Name, in.IsSet) && !overrides(given, a.Name)
 		return !d.defines(a.Name) && !isFallback
-	}, s.test.assignSettings)
+	}, s.test.Assign)
 	if combined, _ := in.Resolve(); combined.Nodes != cluster.Nodes { // A topology has its own default.
 		from := config.Origin{Source: config.FromFile, Text: s.fileNames(), Path: "the default number of nodes"}
 		in.Assign(config.Assignment{Name: "nodes", Value: fmt.Sprint(cluster.Nodes), Origin: from})

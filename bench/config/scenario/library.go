@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/consbench/consbench/bench/config"
@@ -130,14 +129,6 @@ func Load(arg string) (*Scenario, error) {
 // Assign adds the settings of the scenario to in. Relative file names are resolved against the
 // directory of the scenario, so that the files can be kept together and run from anywhere.
 func (s *Scenario) Assign(in *config.Input) {
-	s.assignSettings(in)
-	if slices.ContainsFunc(s.Expect, func(e Expected) bool { return e.Threshold.LimitsThroughput() }) {
-		in.KeepClosedLoop()
-	}
-}
-
-// assignSettings adds the settings that the scenario names.
-func (s *Scenario) assignSettings(in *config.Input) {
 	if s.files != nil {
 		s.assignCombination(in)
 	}

@@ -24,9 +24,11 @@ var both = builtin.WithLeader()
 // trials is the default number of trials of a setting. The long tests raise it.
 var trials = 100
 
-// setting returns the default configuration after applying change.
+// setting returns five replicas that hold plain elections over links without jitter, after applying change.
 func setting(change func(*elections.Config)) elections.Config {
 	c := elections.Defaults()
+	c.Nodes, c.Heartbeat, c.Jitter = 5, 75*time.Millisecond, 0
+	c.PreVote, c.CheckQuorum = false, false
 	c.Trials = trials
 	change(&c)
 	return c

@@ -30,14 +30,11 @@ const (
 	maxTime   = time.Hour
 )
 
-// Defaults returns the setting of consbench elections without flags. Unlike in runs, pre-vote and
-// check-quorum are off, because published election times were measured without them.
+// Defaults returns the setting of consbench elections without flags. Its cluster is that of consbench run.
 func Defaults() Config {
-	return Config{
-		Protocol: "raft", Nodes: 5, Start: result.StartCrash, Logs: result.LogsEqual, Trials: 1000, Seed: 42,
-		ElectionMin: 150 * time.Millisecond, ElectionMax: 300 * time.Millisecond, Heartbeat: 75 * time.Millisecond,
-		DelayMin: time.Millisecond, DelayMax: time.Millisecond, GiveUp: time.Minute,
-	}
+	c := Config{Protocol: "raft", Start: result.StartCrash, Logs: result.LogsEqual, Trials: 1000, GiveUp: time.Minute}
+	c.SetCluster(new(config.Defaults().Completed()))
+	return c
 }
 
 // survivors returns how many replicas take part in the election.

@@ -265,8 +265,7 @@ func TestCheck(t *testing.T) {
 		{"down", "at most 2", nil, func(c *elections.Config) { c.Down, c.Start = 3, result.StartFresh }},
 		{"down", "-1 must not be negative", nil, func(c *elections.Config) { c.Down = -1 }},
 	} {
-		c := elections.Defaults()
-		k.change(&c)
+		c := setting(k.change)
 		p := k.protocol
 		if p == nil {
 			p = &raft.Protocol

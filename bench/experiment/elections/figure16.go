@@ -62,7 +62,7 @@ func Figure16(base Config) ([]Config, []result.Published, error) {
 		c.Nodes, c.Down, c.Start, c.Logs = 5, 0, result.StartCrash, result.LogsDistinct
 		c.ElectionMin, c.ElectionMax = time.Duration(lo)*time.Millisecond, time.Duration(hi)*time.Millisecond
 		c.Heartbeat = c.ElectionMin / 2
-		c.DelayMin, c.DelayMax = 100*time.Microsecond, 100*time.Microsecond
+		c.DelayMin, c.DelayMax, c.Jitter = 100*time.Microsecond, 100*time.Microsecond, 0
 		c.CandidatePersistMin, c.CandidatePersistMax = 500*time.Microsecond, 6500*time.Microsecond
 		c.VoterPersist = 8 * time.Millisecond
 		c.PreVote, c.CheckQuorum = false, false

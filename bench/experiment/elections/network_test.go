@@ -51,8 +51,7 @@ func TestTCPRepeatsLostVotes(t *testing.T) {
 func TestJitterAndBandwidth(t *testing.T) {
 	for _, p := range []smr.Protocol{raft.Protocol, paxos.Multi} {
 		for _, topology := range []string{"", "wan5"} {
-			c := elections.Defaults()
-			c.Trials = 30
+			c := setting(func(c *elections.Config) { c.Trials = 30 })
 			c.ElectionMin, c.ElectionMax = time.Second, 2*time.Second
 			if c.Topology = topology; topology != "" {
 				c.DelayMin, c.DelayMax = 0, 0

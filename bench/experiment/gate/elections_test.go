@@ -72,7 +72,7 @@ func TestTrials(t *testing.T) {
 	live := b.File.Settings[0] // one that took real time is named, held to nothing and left as it is
 	live.Config.Network, live.Trials = "tcp", 7
 	b.File.Settings = append([]result.ElectionSetting{live}, b.File.Settings...)
-	if err := b.Usable(); err != nil || b.Virtual() != 1 || len(b.Skipped()) != 1 || b.Skipped()[0].Run != "raft/5/tcp/elections 150ms-300ms" {
+	if err := b.Usable(); err != nil || b.Virtual() != 1 || len(b.Skipped()) != 1 || b.Skipped()[0].Run != "raft/3/tcp/elections 150ms-300ms" {
 		t.Errorf("%v, %d virtual, skipped %+v", err, b.Virtual(), b.Skipped())
 	}
 	again, err := b.Repeat(context.Background(), known, func(*result.ElectionConfig, int) {})

@@ -150,7 +150,8 @@ func TestStaleReadsDoNotHideAnOutageOfWrites(t *testing.T) {
 func TestComparisonOfReadModesAnswersForEachRegion(t *testing.T) {
 	var sides []compare.Side
 	for _, mode := range []string{"index", "lease"} {
-		sides = append(sides, compare.Side{Name: mode, Config: readConfig(t, "read-ratio", "80%", "read-mode", mode, "topology", "wan5", "duration", "4s")})
+		cfg := readConfig(t, "read-ratio", "80%", "read-mode", mode, "topology", "wan5", "clients", "64", "duration", "4s")
+		sides = append(sides, compare.Side{Name: mode, Config: cfg})
 	}
 	c, err := compare.Run(context.Background(), sides, compare.Options{Pairs: 6, Run: runRaft})
 	if err != nil {

@@ -103,7 +103,7 @@ func measureRegions(path string, duration time.Duration, trials int) ([]doc.Sect
 		}
 	}
 	args := placements[0].command("elections", "--samples")
-	if err := run(&m.predictedFailovers, args, "--protocol=raft,etcd", "--pre-vote", "--check-quorum", disk); err != nil {
+	if err := run(&m.predictedFailovers, args, "--protocol=raft,etcd", disk); err != nil {
 		return nil, err
 	}
 	errs := make([]error, clusters)

@@ -23,6 +23,7 @@ func TestSplitVotes(t *testing.T) {
 		{150 * ms, 150 * ms, true}, // some trials are abandoned before the first vote
 	} {
 		cfg := elections.Defaults()
+		cfg.Nodes, cfg.PreVote, cfg.CheckQuorum = 5, false, false // Their votes split often.
 		cfg.ElectionMax = cfg.ElectionMin + test.spread
 		cfg.GiveUp = test.giveUp
 		cfg.Trials = 1

@@ -2,14 +2,10 @@ package electionreport
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
-	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // lackPreVote reports whether the trials of all settings are known to have run without pre-vote, and were free to use
@@ -26,25 +22,5 @@ func unlikeRun(all []result.ElectionSetting) doc.Facts {
 	if slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Series != nil || isPublished(s) }) {
 		return nil
 	}
-	text := "the times of consbench run differ, because its cluster is not idle"
-	if lackPreVote(all) { // Otherwise the user has chosen the settings or a scenario.
-		text += ", and because it defaults to " + defaultsOfRun(all)
-	}
-	return doc.Facts{{Items: []string{text}}}
-}
-
-// defaultsOfRun returns the flags for the defaults of consbench run that trials without pre-vote lack.
-func defaultsOfRun(all []result.ElectionSetting) string {
-	run := config.Defaults()
-	c := &all[0].Config
-	followsRegions := c.Topology != "" // Both commands then derive the size and the timers alike.
-	var flags []string
-	if !followsRegions && !slices.Contains(sizes(all), run.Nodes) {
-		flags = append(flags, "-n "+strconv.Itoa(run.Nodes))
-	}
-	if !followsRegions && shareTimeout(all) && c.ElectionMin == run.ElectionMin && c.Heartbeat != run.Heartbeat {
-		flags = append(flags, "--heartbeat "+doc.Short(int64(run.Heartbeat)))
-	}
-	flags = append(flags, "--pre-vote")
-	return strings.Join(lists.Map(flags, doc.Keep), " ")
+	return doc.Facts{{Items: []string{"the times of consbench run differ, because its cluster is not idle"}}}
 }

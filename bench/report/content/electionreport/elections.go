@@ -366,7 +366,7 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	default:
 		parts = append(parts, "heartbeat at a tenth of the minimum timeout")
 	}
-	hasPreVote := func(s result.ElectionSetting) bool { // Servers have another default, which their setup states.
+	hasPreVote := func(s result.ElectionSetting) bool { // The setup of servers states it.
 		isServers := s.Series != nil && s.Config.Network == config.NetworkTCP
 		return s.Config.PreVote && !isServers
 	}

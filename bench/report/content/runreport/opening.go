@@ -117,16 +117,18 @@ func runsOpening(files []RunFile, runs []namedRun) doc.Section {
 	return s
 }
 
-// followed names the defaults that changed along with the flags that were added to a scenario file or a result.
+// followed names the defaults that were chosen because of other settings.
 func followed(files []RunFile) doc.Facts {
 	if len(files) != 1 || len(files[0].Followed) == 0 {
 		return nil
 	}
-	lines := lists.Map(files[0].Followed, func(d result.Difference) string {
-		return "--" + d.Option + " from " + strings.ReplaceAll(strings.Join(d.Values, " to "), ",", ", ")
-	})
-	const reason = "Your flags also changed these defaults. Set them to keep them:"
-	return wording.LabeledLines("Followed", doc.Doubt, append([]string{reason}, lines...))
+	var flags []string
+	for _, d := range files[0].Followed {
+		if s := config.RunSettings.Find(d.Option); s != nil && len(d.Values) == 2 {
+			flags = append(flags, doc.Keep(config.Flag{Setting: s, Value: d.Values[1]}.String()))
+		}
+	}
+	return doc.Labeled("Defaults", "chosen for your settings: "+strings.Join(flags, " "))
 }
 
 // interruption returns the only statement of a report about an interruption, or nil if there was none.
