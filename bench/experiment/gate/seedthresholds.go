@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -107,7 +108,7 @@ func (x *exactLayer) limitMean(ctx context.Context, c *changedRun, k *check) err
 		return nil
 	}
 	if !c.source.revision && len(known(c.old.samples, k.metric.Name)) < stat.MinPairs {
-		k.note = "of the first seed, because the baseline has no further seeds of this metric"
+		k.note = cmp.Or(k.note, "of the first seed, because the baseline has no further seeds of this metric")
 		return nil
 	}
 	t := k.limit.threshold
