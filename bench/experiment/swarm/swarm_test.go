@@ -29,6 +29,21 @@ var protocols = builtin.Protocols()
 // TestSearch checks that the protocols pass a few seeds.
 func TestSearch(t *testing.T) { search(t, 6, false) }
 
+// TestPaxosFetchesPastAProposerThatLacksTheSlot has two replicas that each take the other for the proposer of their first
+// missing slot. They must fetch it from a third.
+func TestPaxosFetchesPastAProposerThatLacksTheSlot(t *testing.T) {
+	const seed = 61709004200
+	basic := builtin.Where(func(p smr.Protocol) bool { return p.Name == "paxos" })[0]
+	s := swarm.Search{Protocol: basic, First: seed, Seeds: 1, Jobs: 1}
+	tally, err := s.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if tally.Failed != nil {
+		t.Fatalf("%v\nreplay: consbench check -p paxos --seed %d", tally.Violation, uint64(seed))
+	}
+}
+
 // search checks that the protocols pass n seeds. If complete is set, the seeds must also draw every
 // kind of fault and operation.
 func search(t *testing.T, n int, complete bool) {

@@ -177,8 +177,12 @@ func (c *replica) fetch(now smr.Time) {
 //
 // A commit index also reveals a lost notice, but only for the slots below it. If the slots of
 // several proposers alternate, their indexes would advance in turns, by a few slots per round trip.
+//
+// A slot has one fetch in flight at a time. Inquiries of a proposer that lacks the slot could therefore keep
+// [replica.fetch] from ever asking a peer that has it, so they leave such a slot to that method.
 func (c *replica) inquire(now smr.Time) {
 	c.inquireAt = now + c.cfg.Heartbeat
+	settled := c.settled(now)
 	asked := 0
 	for slot := c.commit + 1; slot <= c.inquireUpTo && c.holds(slot) && asked < maxInquiries; slot++ {
 		in := c.at(slot)
@@ -196,11 +200,24 @@ func (c *replica) inquire(now smr.Time) {
 			continue
 		}
 		quiet := now-in.heard >= c.patience()+c.peers[i].link.RoundTrip()
-		if c.responsive(now, i) && quiet {
+		hasBetterSource := slot <= settled && c.peers[i].known < slot
+		if c.responsive(now, i) && quiet && !hasBetterSource {
 			c.fetchSlot(now, i, slot)
 			asked++
 		}
 	}
+}
+
+// settled returns the highest commit index of this replica and its responsive peers. The slots up to it are chosen and
+// can be fetched.
+func (c *replica) settled(now smr.Time) uint64 {
+	settled := c.commit
+	for _, i := range c.others {
+		if c.responsive(now, i) {
+			settled = max(settled, c.peers[i].known)
+		}
+	}
+	return settled
 }
 
 // arriving reports whether the entry of a slot or its notice is probably on its way from the
@@ -241,14 +258,8 @@ func (c *replica) fillGaps(now smr.Time) {
 	if c.cutOff {
 		return
 	}
-	settled := c.commit // slots up to here are chosen and can be fetched
-	for _, i := range c.others {
-		if c.responsive(now, i) {
-			settled = max(settled, c.peers[i].known)
-		}
-	}
 	filled := 0
-	for slot := settled + 1; slot <= c.used && c.holds(slot) && filled < maxRepeat; slot++ {
+	for slot := c.settled(now) + 1; slot <= c.used && c.holds(slot) && filled < maxRepeat; slot++ {
 		in := c.at(slot)
 		if !in.chosen && in.attempt == nil && c.abandoned(now, in) {
 			c.reached(probe.BasicHoleFilled)
