@@ -112,7 +112,7 @@ func TestUnfinishedOutageRanksLast(t *testing.T) {
 		runLine(t, 99, run+missed, "found >")
 	}
 	runLine(t, 0, run+"p50<=3ms", "of the commands were unanswered when the run ended", "use availability")
-	runLine(t, 0, "run --clients 4 -d 1s --fault 'crash majority at 900ms' --threshold p50<=3ms", "to limit that too, use downtime")
+	runLine(t, 4, "run --clients 4 -d 1s --fault 'crash majority at 900ms' --threshold p50<=3ms", "the clients of a closed loop sent fewer commands")
 
 	const stale = "--read-mode stale --read-ratio 50% --leader 1 --fault 'crash node 3 at 3s' --fault 'isolate node 1 at 4s'"
 	runLine(t, 0, "run --rate 200/s --threshold 'read.max<=1s' "+stale)

@@ -11,14 +11,14 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-func TestNewConnectionsAreComparedWithTheWriters(t *testing.T) {
+func TestNewConnectionsAreComparedWithTheOpenOnes(t *testing.T) {
 	const outage = 8 * connectInterval
 	var log connectLog
 	log.add(1, outage, described.AdmissionTimedOut, "")
 	o := new(cluster.Outcome)
-	log.report(o, &result.Run{Running: new(result.Running), Writes: &result.Kind{Unavailable: int64(outage)}}, 0)
+	log.report(o, &result.Run{Running: new(result.Running), Unavailable: int64(outage)}, 0)
 	if len(o.Warnings) > 0 {
-		t.Errorf("got the warnings %v, although the writers waited for as long", o.Warnings)
+		t.Errorf("got the warnings %v, although the clients waited for as long", o.Warnings)
 	}
 }
 
