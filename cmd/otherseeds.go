@@ -17,24 +17,44 @@ import (
 )
 
 // The length of an outage depends on random timeouts, and on which replica happens to lead. If one simulated run
-// meets a limit on it narrowly, the command tries the limit on other seeds.
+// meets a limit that a longer outage would break, the command tries the limit on other seeds.
 
 // confirmingRuns is the number of faults, or of seeds, that must meet such a limit.
 const confirmingRuns = 20
 
-// mayBeLuck reports whether x is a met limit on an outage that one more round of an election would have broken.
+// mayBeLuck reports whether x is a met limit that one more round of an election would have broken.
 func mayBeLuck(cfg *config.Config, file *result.File, x *result.Expectation) bool {
 	limit, err := stat.ParseLimit(x.Threshold)
-	if err != nil || !x.Met || limit.AtLeast {
+	if err != nil || !x.Met {
 		return false
 	}
-	m := limit.Metric
+	run := file.RunOf(x)
+	hasFewFaults := len(run.Faults) > 0 && len(run.Faults) < confirmingRuns && cfg.MayStopService()
+	if _, scope := measure.SplitRegion(limit.Metric.Name); !hasFewFaults || scope == measure.Before {
+		return false
+	}
+	worse := withLongerOutage(run, limit.Metric, *x.Value, float64(cfg.ElectionMax))
+	return !values.Figure{Value: worse}.Meets(limit)
+}
+
+// withLongerOutage estimates the worst value of m if the outage of a run had been longer by extra nanoseconds.
+func withLongerOutage(run *result.Run, m measure.Metric, value, extra float64) float64 {
+	downtime, _ := values.OfRun(run, "downtime")
+	added := extra / float64(run.Measured)            // the share of the commands that only the longer outage delays
+	delayed := added + downtime/float64(run.Measured) // the share that it delays in all
 	isWaitOfClients := m.Kind == measure.LongestGap || m.IsTotal() || m.Concern == measure.FailoverTime
-	limitsOutage := m.Has(measure.OfOutages) && isWaitOfClients || m.IsLatency() && m.Statistic == measure.Maximum
-	faults := len(file.RunOf(x).Faults)
-	hasFewFaults := faults > 0 && faults < confirmingRuns && cfg.MayStopService()
-	withFurtherRound := values.Figure{Value: *x.Value + float64(cfg.ElectionMax)}
-	return limitsOutage && hasFewFaults && !withFurtherRound.Meets(limit)
+	isInTail := m.Statistic == measure.Maximum || m.Statistic == measure.Percentile && delayed > 1-m.Quantile
+	switch {
+	case m.Kind == measure.FailureCount:
+		return value + added*float64(run.Commands.Offered)
+	case m.Better == measure.Higher && m.Has(measure.OfOutages|measure.OfFailures|measure.OfRate):
+		return value * (1 - added)
+	case m.Has(measure.OfOutages) && isWaitOfClients, m.IsLatency() && isInTail:
+		return value + extra
+	case m.IsLatency() && m.Statistic == measure.Mean:
+		return value + extra*delayed
+	}
+	return value
 }
 
 // confirmOnOtherSeeds makes each expectation in file inconclusive that may be luck, and that another seed misses.
@@ -51,6 +71,7 @@ func (in *invocation) confirmOnOtherSeeds(
 	cfg.Protocols = lists.Distinct(narrow, func(x *result.Expectation) string { return x.Protocol })
 	cfg.Seed, cfg.Repeat = cfg.Seed+1, confirmingRuns-1
 	cfg.Transcript, cfg.Evidence = nil, ""
+	ex.progress.tell(fmt.Sprintf("confirming %s on %d further seeds", narrow[0].Threshold, cfg.Repeat))
 	others, err := runBench(bench.Options{})(ctx, cfg, in.known(), ex.progress.update)
 	var judged []result.Expectation
 	if err == nil {

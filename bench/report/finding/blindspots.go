@@ -38,7 +38,7 @@ const (
 func (l metLimit) rareElections() string {
 	c := l.Config
 	needed := timeoutsForElections * c.ElectionMin
-	stallsLeader := c.Syncs().Stalls() && c.Syncs().Longest() >= c.ElectionMin/2
+	stallsLeader := c.Syncs().Stalls() && c.Syncs().Longest()+c.Heartbeat >= c.ElectionMin
 	hasRandomCause := c.HasRandomLoss() || stallsLeader
 	if !hasRandomCause || c.Nodes == 1 || !l.Run.Routing().HasLeader() || time.Duration(l.Run.Measured) >= needed {
 		return ""
