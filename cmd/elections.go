@@ -242,14 +242,15 @@ A trial that reaches the --give-up limit is unfinished. Its elapsed time is stil
 included in the statistics, so any statistic that depends on it is a lower bound.
 
 Exit status: 0 success, 99 a threshold was missed or the results differ from
-Figure 16, 1 failure, 2 usage error, 3 a trial was INCORRECT, 130 interrupted
-(completed trials are kept).
+Figure 16, 1 failure, 2 usage error, 3 a trial was INCORRECT, 4 a threshold is
+inconclusive, 130 interrupted (completed trials are kept).
 `
 
 // run runs the trials.
 func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settings []elections.Config, published []result.Published) (*outcome, error) {
+	expected := c.expected(k.limits.thresholdsValue)
 	file, err := runTrials(ctx, settings, elections.Options{
-		Protocols: c.protocols, Published: published, Raw: k.raw,
+		Protocols: c.protocols, Published: published, Raw: k.raw || len(expected) > 0,
 		ChosenTimers: c.IsSet("election-timeout") || c.IsSet("heartbeat"),
 		Progress:     func(setting, done int) { ex.progress.setting(&settings[setting], done) },
 		Notify:       ex.progress.notice,
@@ -266,11 +267,16 @@ func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settin
 		c.warn("the rate had no effect, because the nodes were simulated; for trials under load, add --network inproc")
 	}
 	file.Rerun = c.commandLine("elections", c.Flags())
-	var misses []error
-	if expected := c.expected(k.limits.thresholdsValue); file.Interrupted {
+	var misses, doubts []error
+	if file.Interrupted {
 		file.Unjudged = lists.Distinct(expected, func(e scenario.Expected) string { return e.Threshold.String() })
 	} else {
-		misses = evaluateTrials(expected, file)
+		misses, doubts = evaluateTrials(expected, file)
+	}
+	if !k.raw { // Only the limits needed the samples.
+		for i := range file.Settings {
+			file.Settings[i].Samples = nil
+		}
 	}
 	o := &outcome{file: file, document: electionreport.Elections(file, file.Rerun)}
 	if file.Interrupted {
@@ -279,6 +285,8 @@ func (k *electing) run(ctx context.Context, ex *execution, c *invocation, settin
 		o.status, o.messages = exitGate, misses
 	} else if slices.ContainsFunc(file.Settings, func(s result.ElectionSetting) bool { return s.Published != nil && !s.Published.OK }) {
 		o.status = exitGate
+	} else if len(doubts) > 0 {
+		o.status, o.messages = exitInconclusive, doubts
 	}
 	file.Exit = o.status
 	return o, nil

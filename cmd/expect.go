@@ -11,12 +11,10 @@ import (
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
-	"github.com/consbench/consbench/bench/report/content/electionreport"
 	"github.com/consbench/consbench/bench/report/content/runreport"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
@@ -189,38 +187,4 @@ func (in *invocation) checkExpectedRegions() error {
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// checkTrialLimits refuses the thresholds on metrics that election trials do not have.
-func checkTrialLimits(thresholds []stat.Threshold) error {
-	var errs flagErrors
-	for _, t := range thresholds {
-		errs.addIf(!values.InTrials(t.Metric.Name), "threshold",
-			"election trials do not measure %s; use a phase, as in %s", t.Metric.Name, config.Quote(trialLimit))
-	}
-	return errors.Join(errs...)
-}
-
-// trialLimit is an example of a threshold for election trials.
-const trialLimit = "election.first_commit.p99<=2s"
-
-// evaluateTrials records in file whether each setting meets the expectations, and returns an error for each miss.
-func evaluateTrials(expected []scenario.Expected, file *result.Elections) (misses []error) {
-	for _, s := range lists.Pointers(file.Settings) {
-		for _, e := range expected {
-			if !appliesTo(e, s.Config.Protocol) {
-				continue
-			}
-			t := e.Threshold
-			x := result.ElectionExpectation{Setting: s.Config.Name(), Metric: t.Metric.Name, Threshold: t.String()}
-			if f, known := values.OfSetting(s, t.Metric.Name); known {
-				x.Value, x.AtLeast, x.Met = &f.Value, f.AtLeast, f.Meets(t)
-			}
-			if !x.Met {
-				misses = append(misses, fmt.Errorf("%s: expected %s, found %s", x.Setting, x.Threshold, electionreport.Found(s, &x)))
-			}
-			file.Expectations = append(file.Expectations, x)
-		}
-	}
-	return misses
 }

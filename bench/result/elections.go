@@ -41,6 +41,8 @@ type ElectionExpectation struct {
 	Value     *float64 `json:"value"` // in the metric's unit; null if the trials have no value for the metric
 	Met       bool     `json:"met"`
 	AtLeast   bool     `json:"at_least,omitempty"` // Value is only a lower bound
+
+	Inconclusive bool `json:"inconclusive,omitempty"` // Value is within the limit, but by less than its sampling error
 }
 
 // Values of [ElectionConfig.Start] and [ElectionConfig.Logs].

@@ -11,6 +11,7 @@ const overloadedRun = "--apply-latency 1ms --rate 1200/s -d 2s"
 func TestDoubtedLimitsAreInconclusive(t *testing.T) {
 	const (
 		skippedCrash = "--rate 200/s -d 2s --fault 'crash leader at 1s for 500ms; crash leader at 1050ms for 500ms'"
+		luckyCrash   = "--fault 'crash leader at 2s for 1s'"
 		rareStalls   = "--rate 50/s -d 1s --sync-latency 'p0=1ms p99=2ms p100=40ms'"
 	)
 	for name, test := range map[string]struct{ flags, doubted, holds string }{
@@ -30,6 +31,8 @@ func TestDoubtedLimitsAreInconclusive(t *testing.T) {
 		"socket buffer":   {"--delay 50ms --size 64KiB --rate 1k/s -d 1s", "p50<=1s", "messages/commit<=100"},
 		"instant restart": {"--rate 100/s -d 2s --fault 'restart follower at 1s'", "at_risk<=1s", "p50<=1s"},
 		"random loss":     {"--rate 100/s -d 2s --loss 1%", "leader_changes<=0", "leader_changes<=5"},
+		"lucky tail":      {luckyCrash, "p99<=150ms", "p90<=100ms"},
+		"lucky answers":   {luckyCrash + " --timeout 200ms", "availability>=99.9%", "availability>=90%"},
 		"few rounds":      {"--clients 8 --client-delay 150ms -d 1s", "throughput>=30/s", "throughput>=10/s"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -84,4 +87,16 @@ func TestScenarioNeedsAnExpectationThatApplies(t *testing.T) {
 	runLine(t, 2, run+"paxos")
 	runLine(t, 0, run+"paxos --no-expect")
 	runLine(t, 0, run+"paxos,raft")
+}
+
+func TestOnlyAStallThatDelaysAHeartbeatTooLongMayHideAnElection(t *testing.T) {
+	const run = "run --quiet --threshold leader_changes<=0 --sync-latency "
+	runLine(t, 0, run+"'p0=1ms p99=4ms p100=80ms'")
+	runLine(t, 4, run+"'p0=1ms p99=4ms p100=140ms'", "rare elections")
+}
+
+func TestTrialsMeetALimitOnlyBeyondTheirSamplingError(t *testing.T) {
+	const trials = "elections --quiet --seed 3 --threshold "
+	runLine(t, 4, trials+"election.first_commit.p99<=300ms", "INCONCLUSIVE", "raise --trials") // Its true p99 is about 350ms.
+	runLine(t, 0, trials+"election.first_commit.p99<=600ms")
 }

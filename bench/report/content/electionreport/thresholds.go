@@ -15,6 +15,8 @@ import (
 func Found(s *result.ElectionSetting, x *result.ElectionExpectation) string {
 	m := measure.Lookup(x.Metric)
 	switch {
+	case x.Inconclusive && x.Value != nil:
+		return wording.Judged(x.Metric, x.Threshold, *x.Value, true) + ", but the limit is within its sampling error; raise --trials"
 	case x.Value != nil:
 	case s.OnlyFirstCommit() && !strings.HasPrefix(x.Metric, "election.first_commit"):
 		return "no value; only the first commit was observed"
@@ -26,13 +28,18 @@ func Found(s *result.ElectionSetting, x *result.ElectionExpectation) string {
 	return doc.Bound(wording.Judged(x.Metric, x.Threshold, *x.Value, x.Met), x.AtLeast)
 }
 
-// missedThresholds returns a sentence about the thresholds that were missed, or "" if there are none.
+// missedThresholds returns a sentence about the thresholds that were missed, or else about the inconclusive ones, or "".
 func missedThresholds(e *result.Elections) string {
-	missed := lists.Filter(e.Expectations, func(x result.ElectionExpectation) bool { return !x.Met })
+	verb := "missed"
+	missed := lists.Filter(e.Expectations, func(x result.ElectionExpectation) bool { return !x.Met && !x.Inconclusive })
+	if len(missed) == 0 {
+		verb = "could not decide"
+		missed = lists.Filter(e.Expectations, func(x result.ElectionExpectation) bool { return x.Inconclusive })
+	}
 	if len(missed) == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("The trials missed %d of %s", len(missed), doc.Plural(len(e.Expectations), "expectation"))
+	text := fmt.Sprintf("The trials %s %d of %s", verb, len(missed), doc.Plural(len(e.Expectations), "expectation"))
 	x := &missed[0]
 	if s := lists.Find(e.Settings, func(s result.ElectionSetting) bool { return s.Config.Name() == x.Setting }); s != nil {
 		text += fmt.Sprintf(": %s %s, found %s", shortSettingName(e.Settings, s), x.Threshold, Found(s, x))
@@ -60,6 +67,8 @@ func thresholds(e *result.Elections) []doc.Block {
 			verdict := doc.Cell{Text: "MISSED", Tone: doc.Bad}
 			if x.Met {
 				verdict = doc.Cell{Text: "met", Tone: doc.Good}
+			} else if x.Inconclusive {
+				verdict = doc.Cell{Text: "INCONCLUSIVE", Tone: doc.Doubt}
 			}
 			t.Rows = append(t.Rows, []doc.Cell{verdict, name, doc.Words(x.Threshold), doc.Words(Found(s, x))})
 		}
