@@ -284,7 +284,7 @@ type SeedFigures struct {
 // Progress is the metric of a row without values, whose simulated run is stuck although the old side completed it.
 const Progress = "progress"
 
-// Unexercised is the metric of a row without values, whose note names a setting in which two files differ, but whose
+// Unexercised is the metric of a row without values, whose note names a setting that has changed, but whose
 // effect their runs cannot show.
 const Unexercised = "settings"
 

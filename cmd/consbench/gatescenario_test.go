@@ -60,3 +60,22 @@ func TestResultOfRunKeepsItsSettings(t *testing.T) {
 	runLine(t, 0, "gate --baseline base.json", "mine.yaml has changed: election-timeout", "it now expects", "The gate ignored this")
 	reproduceFailure(t, "--baseline base.json --threshold unavailable<=10ms")
 }
+
+func TestEditsThatFiguresCannotJudgeDoNotPass(t *testing.T) {
+	t.Chdir(t.TempDir())
+	edit := func(timeout, readMode string) {
+		text := "workload: {rate: 200/s, read-ratio: 50%, duration: 1s}\ncluster: {read-mode: " + readMode + "}\n" +
+			"timers: {heartbeat: 30ms, election-timeout: " + timeout + "}\n"
+		if err := os.WriteFile("mine.yaml", []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	edit("150ms-300ms", "index")
+	runLine(t, 0, "gate --save base mine.yaml --seeds 6")
+	edit("150ms-400ms", "index")
+	runLine(t, 4, "gate --baseline base", "its runs have no failover")
+	edit("150ms-300ms", "lease")
+	runLine(t, 99, "gate --baseline base", "The edited scenario promises less")
+	runLine(t, 0, "gate --baseline base --update")
+	runLine(t, 0, "gate --baseline base")
+}

@@ -55,6 +55,7 @@ type Source struct {
 	followsDefaults bool                // Config has this build's defaults for the settings that File did not set
 	changedDefaults []config.Difference // from the stored configuration to Config
 
+	unedited bench.Config         // the stored configuration, if File follows its scenario
 	scenario *Scenario            // the origin of Config and of the expectations, if File follows its scenario
 	edits    *result.GateScenario // nil unless the scenario of File has changed
 }
@@ -219,6 +220,7 @@ func (x *exactLayer) compareRuns(
 	x.noteChanges(g, checks, s, fresh)
 	if !x.Update {
 		x.noteCompared(s, fresh)
+		g.add(s.editChecks(fresh)...)
 		skipped = append(skipped, s.addedRuns(fresh)...)
 	}
 	g.Skipped = addSkipped(g.Skipped, skipped...)

@@ -15,7 +15,7 @@ func (p *filePair) judgeGuarantees(g *ledger) {
 			g.warnOnce("--allow " + w.Name + " accepts that " + w.Change + ".")
 			continue
 		}
-		g.add(&check{run: p.id, metric: measure.Metric{Name: w.Name}, outcome: outcomeFail, note: w.Change})
+		g.add(weakenedGuarantee(p.id, w.Name, w.Change))
 	}
 }
 
@@ -26,3 +26,8 @@ func (p *filePair) guarantees(side int) finding.Guarantees {
 
 // readsDiffer reports whether the reads of the files have different guarantees.
 func (p *filePair) readsDiffer() bool { return p.guarantees(0).Reads != p.guarantees(1).Reads }
+
+// weakenedGuarantee returns the failed check of a guarantee.
+func weakenedGuarantee(id runID, name, change string) *check {
+	return &check{run: id, metric: measure.Metric{Name: name}, outcome: outcomeFail, note: change}
+}

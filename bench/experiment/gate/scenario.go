@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/config/scenario"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -89,6 +90,7 @@ func (s *Source) followScenario(o *Options) error {
 		return fmt.Errorf("%s needs its scenario %s; restore or correct that, or delete the baseline:\n%w", s.Name, name, err)
 	}
 	s.noteEdits(&now)
+	s.unedited = s.Config
 	s.scenario, s.Config, s.followsDefaults = &now, now.Config, true
 	return nil
 }
@@ -166,6 +168,30 @@ func (g *ledger) noteScenario(s *Source) {
 		flags := strings.Join(lists.Map(s.scenario.Overriding, config.Flag.String), " ")
 		g.Warnings = append(g.Warnings, fmt.Sprintf("%s was saved with %s, which overrides %s.", s.Name, flags, s.scenario.Name))
 	}
+}
+
+// editChecks returns a check for each edit of the scenario that its figures cannot judge: a weaker guarantee, which is
+// usually faster, and a setting that the runs do not exercise.
+func (s *Source) editChecks(fresh *result.File) (checks []*check) {
+	if s.scenario == nil || s.edits == nil {
+		return nil
+	}
+	for _, old := range lists.GroupBy(s.simulated(), func(r *result.Run) string { return r.Protocol }) {
+		id := s.runID(old.Values[0])
+		runs := lists.Filter(lists.Pointers(fresh.Runs), func(r *result.Run) bool { return r.Protocol == old.Key })
+		if len(runs) == 0 {
+			continue
+		}
+		before, now := finding.GuaranteesOfRuns(&s.unedited, old.Values), finding.GuaranteesOfRuns(&s.Config, runs)
+		for _, w := range now.WeakerThan(before) {
+			checks = append(checks, weakenedGuarantee(id, w.Name, w.Change))
+		}
+		checks = append(checks, unexercisedSettings(id, &s.unedited, &s.Config, runs, func(flags string, e rareEvent) string {
+			return s.scenario.Name + " has changed " + flags + ", but its runs have no " + e.name +
+				"; judge the edit in a scenario with a fault such as '" + e.fault + "', and accept it with --update"
+		})...)
+	}
+	return checks
 }
 
 // addedRuns lists the runs of fresh that an edit of the scenario has added.

@@ -114,10 +114,13 @@ func risenLoss(r *result.GateRow) string {
 		wording.LostCount(*r.New, r.NewAtLeast)
 }
 
-// weakerGuarantees returns the opening of a gate that failed because the new file promises less.
+// weakerGuarantees returns the opening of a gate that failed because the new file or an edited scenario promises less.
 func (g *report) weakerGuarantees() string {
 	rows := lists.Filter(g.found.Decisive, (*result.GateRow).IsGuarantee)
 	changes := lists.Distinct(rows, func(r *result.GateRow) string { return r.Note })
+	if !g.comparesFiles() {
+		return "The edited scenario promises less: " + doc.And(changes) + ". If you intended that, add --update."
+	}
 	flags := lists.Distinct(rows, func(r *result.GateRow) string { return doc.Keep("--allow " + r.Metric) })
 	return "The new result promises less: " + doc.And(changes) + ". If you intended that, add " + strings.Join(flags, " ") + "."
 }

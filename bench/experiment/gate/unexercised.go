@@ -35,22 +35,33 @@ var rareEvents = []rareEvent{
 	},
 }
 
-// unexercisedSettings returns an inconclusive check for each event that the runs lack, if the files differ in one of its
-// settings. Equal figures then say nothing about the change.
-func (p *filePair) unexercisedSettings() (checks []*check) {
-	configs := []bench.Config{*p.configs[0], *p.configs[1]}
-	differs := func(setting string) bool { return finding.ChosenSettingDiffers(configs, setting) }
+// unexercisedSettings returns an inconclusive check for each event that the new runs lack, if the configurations differ in
+// one of its settings. Equal figures then say nothing about the change. note words the changed flags and the event.
+func unexercisedSettings(
+	id runID, old, now *bench.Config, runs []*result.Run, note func(flags string, e rareEvent) string,
+) (checks []*check) {
+	differs := func(setting string) bool { return finding.ChosenSettingDiffers([]bench.Config{*old, *now}, setting) }
 	for _, event := range rareEvents {
 		settings := lists.Filter(event.settings, differs)
-		occurs := slices.ContainsFunc(p.runs[1], func(r *result.Run) bool { return event.occursIn(p.configs[1], r) })
-		if len(settings) == 0 || occurs || p.hasFailoversByHand() {
+		occurs := slices.ContainsFunc(runs, func(r *result.Run) bool { return event.occursIn(now, r) })
+		if len(settings) == 0 || occurs {
 			continue
 		}
 		flags := doc.And(lists.Map(settings, func(setting string) string { return "--" + setting }))
-		c := &check{run: p.id, metric: measure.Metric{Name: result.Unexercised}}
-		c.setUndecided("the files differ in " + flags + ", but their runs have no " + event.name +
-			"; save both with a fault such as --fault '" + event.fault + "'")
+		c := &check{run: id, metric: measure.Metric{Name: result.Unexercised}}
+		c.setUndecided(note(flags, event))
 		checks = append(checks, c)
 	}
 	return checks
+}
+
+// unexercisedSettings applies the function of that name to two files.
+func (p *filePair) unexercisedSettings() []*check {
+	if p.hasFailoversByHand() {
+		return nil
+	}
+	return unexercisedSettings(p.id, p.configs[0], p.configs[1], p.runs[1], func(flags string, e rareEvent) string {
+		return "the files differ in " + flags + ", but their runs have no " + e.name +
+			"; save both with a fault such as --fault '" + e.fault + "'"
+	})
 }
