@@ -49,7 +49,9 @@ type execution struct {
 	stderr       io.Writer
 	refusals     refusals
 	loops        defaultLoops
-	lastInterim  time.Time // of an experiment, or else when the command began
+
+	lastInterim     time.Time // of an experiment, or else when the command began
+	interimFallback string    // the file of the unfinished results, once the target has failed
 }
 
 // begin opens the outputs before the action starts, so that a result that cannot be written is

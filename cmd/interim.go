@@ -3,11 +3,14 @@
 package cmd
 
 import (
+	"errors"
 	"io"
 	"time"
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/atomicfile"
+	"github.com/consbench/consbench/bench/support/fallback"
 )
 
 // The functions in this file save a result before its command has ended, because the program may be killed.
@@ -15,10 +18,20 @@ import (
 // savesInterim reports whether the result goes to a file that can be replaced.
 func (ex *execution) savesInterim() bool { return ex.target != nil && !ex.target.direct }
 
-// saveInterim writes an unfinished result. Only the final save reports an error, and uses the fallback.
+// saveInterim writes an unfinished result. After a failure, it keeps this and the later ones in one file of the fallback.
 func (ex *execution) saveInterim(file any) {
-	if !measuredNothing(file) {
-		_ = ex.target.replace(func(w io.Writer) error { return result.Write(w, file) })
+	if measuredNothing(file) {
+		return
+	}
+	content := func(w io.Writer) error { return result.Write(w, file) }
+	if ex.interimFallback != "" {
+		_ = atomicfile.Replace(ex.interimFallback, content) // After an error, the previous result stays.
+		return
+	}
+	err := ex.target.explain(ex.target.replace(content))
+	if e, failed := errors.AsType[*fallback.Error](fallback.Save(err, "unfinished.json", content)); failed {
+		ex.interimFallback = e.Path
+		ex.progress.announce("--output: cannot save the unfinished result: " + e.Error())
 	}
 }
 
