@@ -230,7 +230,12 @@ func checkAgreement(t *testing.T, a assessed) {
 	}
 	explains := func(b *result.Bottleneck) bool { return b.Is(result.ResourceOutage) || b != nil && b.Saturated }
 	gaps := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind.Interrupts() })
-	outages := outage.Joined(lists.Map(gaps, outage.TimeOf)) // Those of reads and of writes may overlap.
+	// The stall at the start of a delay belongs to the slow period that follows it.
+	isStop := func(g result.Gap) bool {
+		f := a.FaultOf(g)
+		return f == nil || f.Action != "delay" || g.From > f.At+a.OrdinaryGap
+	}
+	outages := outage.Joined(lists.Map(lists.Filter(gaps, isStop), outage.TimeOf)) // Those of reads and of writes may overlap.
 	outages = lists.Filter(outages, func(g measure.Gap) bool { return int64(g.From+g.Length()/2) < a.Measured })
 	for _, g := range outages {
 		inPeriod := slices.ContainsFunc(a.Periods, func(p result.Period) bool {
