@@ -88,9 +88,9 @@ func (c *Running) checkRoom(ctx context.Context, s *described.Server) error {
 func (c *Running) checkSessions(ctx context.Context, s *described.Server) error {
 	need := uint64(c.description.Connections + otherConnections)
 	if free, limit := s.FreeSessions(ctx); limit > 0 && free < need {
-		return fmt.Errorf("%v has only %d of its %d connections left, and the run needs up to %d, so nothing was written; "+
-			"raise the limit of the server, the database or the user, or lower connections in the description "+
-			"(see docs/your-system/running-clusters.md)", s.ID, free, limit, need)
+		return fmt.Errorf("%v has only %d of its %d connections left while consbench is connected, and the run needs %d free ones, "+
+			"so nothing was written; raise the limit of the server, the database or the user by %d, or lower connections "+
+			"by as much in the description, which consbench scenario server saves", s.ID, free, limit, need, need-free)
 	}
 	return nil
 }
