@@ -11,12 +11,17 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// Found returns the figure that a threshold was checked against, or the reason why there is none.
+// Found returns the figure that a threshold was checked against, and why it is inconclusive, or the reason why there is none.
 func Found(s *result.ElectionSetting, x *result.ElectionExpectation) string {
+	if x.Inconclusive {
+		return foundFigure(s, x) + ", but the limit is within its sampling error; raise --trials"
+	}
+	return foundFigure(s, x)
+}
+
+func foundFigure(s *result.ElectionSetting, x *result.ElectionExpectation) string {
 	m := measure.Lookup(x.Metric)
 	switch {
-	case x.Inconclusive && x.Value != nil:
-		return wording.Judged(x.Metric, x.Threshold, *x.Value, true) + ", but the limit is within its sampling error; raise --trials"
 	case x.Value != nil:
 	case s.OnlyFirstCommit() && !strings.HasPrefix(x.Metric, "election.first_commit"):
 		return "no value; only the first commit was observed"
@@ -25,7 +30,7 @@ func Found(s *result.ElectionSetting, x *result.ElectionExpectation) string {
 	default:
 		return "no value"
 	}
-	return doc.Bound(wording.Judged(x.Metric, x.Threshold, *x.Value, x.Met), x.AtLeast)
+	return doc.Bound(wording.Judged(x.Metric, x.Threshold, *x.Value, x.Met || x.Inconclusive), x.AtLeast)
 }
 
 // missedThresholds returns a sentence about the thresholds that were missed, or else about the inconclusive ones, or "".
@@ -70,7 +75,7 @@ func thresholds(e *result.Elections) []doc.Block {
 			} else if x.Inconclusive {
 				verdict = doc.Cell{Text: "INCONCLUSIVE", Tone: doc.Doubt}
 			}
-			t.Rows = append(t.Rows, []doc.Cell{verdict, name, doc.Words(x.Threshold), doc.Words(Found(s, x))})
+			t.Rows = append(t.Rows, []doc.Cell{verdict, name, doc.Words(x.Threshold), doc.Words(foundFigure(s, x))})
 		}
 	}
 	return []doc.Block{t}
