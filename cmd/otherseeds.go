@@ -16,19 +16,30 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// The length of an outage depends on random timeouts, and on which replica happens to lead. If one simulated run
-// meets a limit that a longer outage would break, the command tries the limit on other seeds.
+// The length of an outage depends on random timeouts, and on which replica happens to lead. Under random loss, every
+// figure depends on which packets are lost. If one simulated run meets a limit that bad luck could break, the command
+// tries the limit on other seeds.
 
 // confirmingRuns is the number of faults, or of seeds, that must meet such a limit.
 const confirmingRuns = 20
 
-// mayBeLuck reports whether x is a met limit that one more round of an election would have broken.
+// lossFactor is the factor by which a figure under random loss can be worse with another seed, because one
+// retransmission timeout of TCP can stall a connection for seconds.
+const lossFactor = 4
+
+// mayBeLuck reports whether x is a met limit that other losses or one more round of an election would have broken.
 func mayBeLuck(cfg *config.Config, file *result.File, x *result.Expectation) bool {
 	limit, err := stat.ParseLimit(x.Threshold)
 	if err != nil || !x.Met {
 		return false
 	}
 	run := file.RunOf(x)
+	if cfg.HasRandomLoss() && limit.Metric.IsOutcome() {
+		higher, lower := values.Figure{Value: *x.Value * lossFactor}, values.Figure{Value: *x.Value / lossFactor}
+		if !higher.Meets(limit) || !lower.Meets(limit) {
+			return true
+		}
+	}
 	hasFewFaults := len(run.Faults) > 0 && len(run.Faults) < confirmingRuns && cfg.MayStopService()
 	if _, scope := measure.SplitRegion(limit.Metric.Name); !hasFewFaults || scope == measure.Before {
 		return false

@@ -12,6 +12,7 @@ func TestDoubtedLimitsAreInconclusive(t *testing.T) {
 	const (
 		skippedCrash = "--rate 200/s -d 2s --fault 'crash leader at 1s for 500ms; crash leader at 1050ms for 500ms'"
 		luckyCrash   = "--fault 'crash leader at 2s for 1s'"
+		luckyLosses  = "--delay 20ms --loss 1% --fault 'delay 400ms all at 2s for 2s' --seed 656"
 		rareStalls   = "--rate 50/s -d 1s --sync-latency 'p0=1ms p99=2ms p100=40ms'"
 	)
 	for name, test := range map[string]struct{ flags, doubted, holds string }{
@@ -33,6 +34,7 @@ func TestDoubtedLimitsAreInconclusive(t *testing.T) {
 		"random loss":     {"--rate 100/s -d 2s --loss 1%", "leader_changes<=0", "leader_changes<=5"},
 		"lucky tail":      {luckyCrash, "p99<=150ms", "p90<=100ms"},
 		"lucky answers":   {luckyCrash + " --timeout 200ms", "availability>=99.9%", "availability>=90%"},
+		"lucky losses":    {flags: luckyLosses, doubted: "p50<=423ms"},
 		"few rounds":      {"--clients 8 --client-delay 150ms -d 1s", "throughput>=30/s", "throughput>=10/s"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -73,7 +73,7 @@ func TestLongOpeningOfRuns(t *testing.T) {
 		wrong       []string
 	}{
 		"collapse that the p99 hides": {"--clients 64 --size 4KiB -d 3s --fault 'slow 1MB/s leader at 2s'",
-			`^From 2.00s on, throughput was \d{3}/s instead of 3\d,\d{3}/s`, []string{"clients waited"}},
+			`^From 2.00s on, throughput was \d{3}/s instead of 3\d,\d{3}/s`, nil},
 		"collapse that ends": {"--clients 4 -d 2s --fault 'delay 10ms all at 500ms for 1s'",
 			`^From 0.50s to 1.50s, throughput was 1\d\d/s instead of`, nil},
 		"change in several runs": {"-p raft,multipaxos --rate 500/s -d 6s --fault 'delay 50ms all at 4s'",

@@ -17,8 +17,9 @@ func TestLongConfigurationNamesInExports(t *testing.T) {
 	prints(t, 0, "export --to junit r.json g.json", `classname="raft/3/sim batch=8/duration=1s seed 42 rep 1"`, `classname="r: raft/3/sim batch=8/duration=1s"`)
 
 	const elections = "elections/protocol=raft/nodes=5/timeout=150ms-300ms"
-	prints(t, 0, "elections -n 5 --quiet --trials 30 -o a.json")
-	prints(t, 0, "elections -n 5 --quiet --trials 30 --down 1 -o b.json")
+	const trials = "elections --quiet --trials 30 -n 5 --delay 1ms --heartbeat 75ms --pre-vote=false --check-quorum=false"
+	prints(t, 0, trials+" -o a.json")
+	prints(t, 0, trials+" --down 1 -o b.json")
 	prints(t, 0, "export --to gobench a.json b.json", elections+`(-\d+)?\t`, elections+`/down=1(-\d+)?\t`)
 	prints(t, 0, "gate --baseline b.json -o ge.json")
 	prints(t, 0, "export --to jsonl ge.json", `"name":"`+elections+`/down=1"`)
