@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/bench/wal"
 )
@@ -233,7 +234,13 @@ func TestRelationGapsFollowArrivals(t *testing.T) {
 			}
 			last[stream] = e.At
 		})
-		c.judgeSimilar("the longest gap", time.Duration(r.Unavailable), time.Duration(longest)+4*c.Jitter+2*c.SyncLatency)
+		expected := time.Duration(longest) + 4*c.Jitter + 2*c.SyncLatency
+		if len(r.Regions) > 1 { // Without a warm-up, the first commands of a region may be redirected to the leader.
+			best := slices.Min(lists.Map(r.Regions, func(region result.Region) int64 { return *region.Unavailable }))
+			c.judgeSimilar("the longest gap of the best-served region", time.Duration(best), expected)
+			expected += c.World().Longest(c.Nodes)
+		}
+		c.judgeSimilar("the longest gap", time.Duration(r.Unavailable), expected)
 	})
 }
 
