@@ -10,11 +10,13 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongEverySettingReachesEveryCommand gives each setting to each command as a flag, a variable and a key. It must
 // arrive in the configuration that runs. Otherwise the flag must be refused, and the variable or the key listed.
 func TestLongEverySettingReachesEveryCommand(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	const description = `{start: s, write: {redis: "SET {key} {value}"}, read: {redis: "GET {key}"}}`
 	if err := os.WriteFile(config.RunSettings.Find("server").Example, []byte(description), 0o666); err != nil {

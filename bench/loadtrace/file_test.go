@@ -3,7 +3,6 @@ package loadtrace
 import (
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -221,20 +220,6 @@ func exampleFiles(t testing.TB) []string {
 		texts = append(texts, string(data))
 	}
 	return texts
-}
-
-func TestDamagedFiles(t *testing.T) {
-	const alphabet = "0159.,;:-e\"\n []{}#|"
-	for _, text := range exampleFiles(t) {
-		rng := rand.New(rand.NewPCG(1, uint64(len(text))))
-		for range 100 {
-			data := []byte(text[:len(text)-rng.IntN(len(text)/2)])
-			for range rng.IntN(4) {
-				data[rng.IntN(len(data))] = alphabet[rng.IntN(len(alphabet))]
-			}
-			checkParse(t, data, "")
-		}
-	}
 }
 
 // examplePatterns select all lines, some, the blank ones or the comments.

@@ -86,6 +86,7 @@ func advise(t *testing.T, args ...string) *result.Advice {
 // TestLongAdvice checks that advise finds the obvious placement, and that the commands behind its
 // answers confirm them with another seed. TestSavedReports checks the wording.
 func TestLongAdvice(t *testing.T) {
+	nightly.Only(t)
 	a := advise(t, "--topology", islands, "--sync-latency", "2ms", "--conflicts", "2%", "--protocol", "raft,multipaxos,mencius")
 	if p := a.Places[a.Place]; strings.Join(p.Regions, " ") != "oslo riga bonn oslo riga" {
 		t.Errorf("the advice is %d replicas in %v", p.Nodes, p.Regions)
@@ -243,6 +244,7 @@ func checkOutageVerdicts(t *testing.T, a *result.Advice) {
 
 // TestLongAdviceForSlowDisk uses a disk whose median is 20 ms, while 45% of its syncs take over 250 ms.
 func TestLongAdviceForSlowDisk(t *testing.T) {
+	nightly.Only(t)
 	const disk = "p0=2ms p50=20ms p55=250ms p99=1s p99.999=2s p100=30s"
 	a := advise(t, append(words("-p raft -n 3 --delay 250us --rate 10/s --sync-latency"), disk)...)
 	if p := a.Places[0]; p.Overloaded || p.Values["response.p99"].Low < 900e6 {
@@ -280,6 +282,7 @@ func TestLongAdvisedFailoverUsesTheNetwork(t *testing.T) {
 
 // TestLongAdviceForEtcdInTwoSites checks that the prediction for etcd has its blocking syncs, even without --like.
 func TestLongAdviceForEtcdInTwoSites(t *testing.T) {
+	nightly.Only(t)
 	file := filepath.Join(t.TempDir(), "advice.json")
 	report := runLine(t, 0, "advise --quiet --topology 'east west 2ms' --client-regions east -p raft -n 3 "+
 		"--sync-latency 10ms-30ms -o '"+file+"'", "(--like etcd)")
@@ -295,6 +298,7 @@ func TestLongAdviceForEtcdInTwoSites(t *testing.T) {
 
 // TestLongMaxLoadHoldsForEveryVoter has a region whose connection carries less than the clients' quorum does.
 func TestLongMaxLoadHoldsForEveryVoter(t *testing.T) {
+	nightly.Only(t)
 	a := advise(t, append(words("-p raft -n 3 --packets cubic --loss 0.5% --size 2KiB --topology"), "a b 20ms; a c 70ms; b c 80ms")...)
 	// By Mathis's formula, the connection to c carries 1448 B / 70 ms * 1.22 / sqrt(0.005), or 170 commands per second.
 	if l := a.Load; l.Voter == nil || l.Voter.Region != "c" || l.Rate < 120 || l.Rate > 180 {
@@ -304,6 +308,7 @@ func TestLongMaxLoadHoldsForEveryVoter(t *testing.T) {
 
 // Mencius would win here if the arrivals were evenly spaced. EPaxos goes on serving most clients after a crash.
 func TestLongAdviceForRandomArrivalsAndTheWorstServedClients(t *testing.T) {
+	nightly.Only(t)
 	a := advise(t, words("--topology 'fra dub 24ms; fra iad 88ms; dub iad 68ms' --sync-latency 2ms --conflicts 2% "+
 		"-n 5 -p raft,mencius,epaxos")...)
 	f := finding.Advise(a)

@@ -19,6 +19,7 @@ import (
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/bench/support/sample"
 	"github.com/consbench/consbench/cmd"
 )
@@ -103,6 +104,7 @@ func (a assessed) finding(codes ...result.WarningCode) *finding.Finding {
 
 // TestLongAssessmentsAreConsistent draws simulations, and checks relations that need no expected value.
 func TestLongAssessmentsAreConsistent(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	for _, seed := range sample.Seeds(20) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -178,6 +180,7 @@ func checkFinalOutage(t *testing.T, a assessed) {
 // TestLongSlowClustersHaveNoDowntime draws clusters that are distant or slow, but that have no queue and lose nothing.
 // Under their light load, each response time is a gap. Only the first one under a fault may be an outage.
 func TestLongSlowClustersHaveNoDowntime(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	for _, seed := range sample.Seeds(30) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -310,6 +313,7 @@ func checkAdvice(t *testing.T, d drawnRun, a assessed) {
 }
 
 func TestLongAvailabilityIsComparedByFailures(t *testing.T) {
+	nightly.Only(t)
 	const load = " --rate 20/s -d 60s --timeout 500ms --fault 'crash leader at 10s for 10s' --metrics availability"
 	compare := "compare raft:election-timeout=150ms-300ms raft:election-timeout=600ms-700ms --pairs 30"
 	mustMatch(t, runLine(t, 0, compare+load), `availability 100% 99\.\d+% worse`)

@@ -8,10 +8,12 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongReportsNameTheLimit asks questions whose figures are easily mistaken for the capacity of the cluster.
 func TestLongReportsNameTheLimit(t *testing.T) {
+	nightly.Only(t)
 	const (
 		freeCPU       = "CPU time is not simulated here"
 		freeBandwidth = "Bandwidth is unlimited here"

@@ -5,6 +5,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 func TestLongRunReportOpensWithInstability(t *testing.T) {
@@ -35,6 +37,7 @@ func TestLongRunReportOpensWithInstability(t *testing.T) {
 }
 
 func TestLongBriefRunReport(t *testing.T) {
+	nightly.Only(t)
 	const crash = " --warmup 0s -d 1s --fault 'crash node 3 at 300ms for 400ms'"
 	var names []string
 	for _, p := range protocols() {

@@ -15,6 +15,7 @@ import (
 
 // TestLongThroughputIsRankedByItsLimit asks about capacity with and without enough load.
 func TestLongThroughputIsRankedByItsLimit(t *testing.T) {
+	nightly.Only(t)
 	const modelled = "compare raft epaxos -n 5 --cost epyc --pairs 6 --quiet "
 	text := expectOutput(t, 0, words(modelled+"-d 500ms --warmup 50ms"), "To compare capacity, use --clients max.", "not ranked")
 	if first, _, _ := strings.Cut(text, ". "); !strings.Contains(first, "response time") || strings.Contains(first, "throughput") {
@@ -57,6 +58,7 @@ func TestLongPeakCanBeSustained(t *testing.T) {
 
 // TestLongComparisonOfChangedPeak has a disk that is four times as fast. The saved clients would use half of it.
 func TestLongComparisonOfChangedPeak(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	runPeak(t, "--disk-bandwidth 125MB/s --size 4KiB", "c.json")
 	text := expectOutput(t, 0, words("compare c.json c.json:disk-bandwidth=500MB/s --pairs 1"),
@@ -68,6 +70,7 @@ func TestLongComparisonOfChangedPeak(t *testing.T) {
 
 // TestLongMaxClientsRepeatsWithoutSearch checks the RERUN and the baseline of protocols that get different clients.
 func TestLongMaxClientsRepeatsWithoutSearch(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("short tests skip long simulations")
 	}
@@ -101,6 +104,7 @@ func TestLongMaxClientsRepeatsWithoutSearch(t *testing.T) {
 }
 
 func TestLongMaxClientsReports(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("short tests skip long simulations")
 	}
@@ -119,6 +123,7 @@ func TestLongMaxClientsReports(t *testing.T) {
 }
 
 func TestLongShortRunsMakeAPeakUncertain(t *testing.T) {
+	nightly.Only(t)
 	const load = " --bandwidth 10Mbit/s --size 200B=95%,16KiB=5% -d 1s --quiet"
 	const why = "may not hold, because the measurement was too short to include enough large commands; use -d "
 	expectOutput(t, 0, words("run --clients max"+load), "commands per second (uncertain).", why)

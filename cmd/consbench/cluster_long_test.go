@@ -5,9 +5,12 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 func TestLongScenariosOnACluster(t *testing.T) {
+	nightly.Only(t)
 	describeCluster(t)
 	runLine(t, 0, "run cluster.yaml rolling-upgrade --threshold max<=200ms", "all 2 expectations were met")
 	runLine(t, 2, "run cluster.yaml ring", "ring does not fit the cluster of cluster.yaml, because it needs --nodes 5")

@@ -13,10 +13,12 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongHeadlines checks comparisons in which "better" or "worse" alone would mislead.
 func TestLongHeadlines(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	for name, k := range map[string]struct {
 		args string

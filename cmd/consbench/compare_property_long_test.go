@@ -136,6 +136,7 @@ func TestLongComparisonProperties(t *testing.T) {
 
 // TestLongPinnedComparisons checks comparisons of kinds that the first few seeds do not draw.
 func TestLongPinnedComparisons(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	argsOf := func(seed uint64) []string {
 		return append(drawComparison(rand.New(rand.NewPCG(seed, 46))), "--seed", fmt.Sprint(1000*seed))

@@ -83,6 +83,7 @@ func tableOfEqualSides(t *testing.T, plan *result.Comparison, seed uint64) *resu
 }
 
 func TestLongCompareInScenarios(t *testing.T) {
+	nightly.Only(t)
 	writeScenarios(t)
 	const slow = "raft:election-timeout=400ms-450ms"
 	text := runLine(t, 0, "compare raft "+slow+" --scenarios calm.yaml,crash.yaml,split.yaml --pairs 8 --quiet -o t.json --html t.html",
@@ -115,6 +116,7 @@ func checkRowCommand(t *testing.T, row *result.ScenarioRow) {
 }
 
 func TestLongTableChoosesItsSeeds(t *testing.T) {
+	nightly.Only(t)
 	writeScenarios(t)
 	runLine(t, 0, "compare raft multipaxos --scenarios calm.yaml,crash.yaml,split.yaml --quiet -o t.json")
 	table := savedTable(t, "t.json")

@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // printedBy runs a command line in the syntax of [argumentsOf], and returns its report at 80 columns.
@@ -46,6 +47,7 @@ func TestLongOutagesWithoutFaultsAreALoss(t *testing.T) {
 }
 
 func TestLongOutagesLeadWhateverTheDuration(t *testing.T) {
+	nightly.Only(t)
 	const sides = "compare raft:election-timeout=1s-2s raft:election-timeout=500ms-1s --rate 100/s "
 	for _, duration := range []string{"4s", "10s"} {
 		text := headlineOf(printedBy(t, sides+"--fault crash_leader_at_1s --pairs 30 -d "+duration))
@@ -101,6 +103,7 @@ func TestLongRunsWithAnotherLeaderGiveNoVerdict(t *testing.T) {
 }
 
 func TestLongSearchHoldsOnOtherSeeds(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	const load = " --rate 200/s -d 3s --fault crash_leader_at_1s"
 	text := printedBy(t, "sweep --over delay=4ms..60ms --find-max unavailable<=300ms --precision 50% -o s.json"+load)
@@ -124,6 +127,7 @@ func TestLongSearchHoldsOnOtherSeeds(t *testing.T) {
 }
 
 func TestLongOutagesAreNotCalledOverload(t *testing.T) {
+	nightly.Only(t)
 	const lostQuorum = " --leader 3 --rate 100/s -d 4s --fault crash_node_1_at_1s --fault crash_node_2_at_1s"
 	for line, want := range map[string]string{
 		"sweep --over election-timeout=500ms,1s,2s --heartbeat 100ms --rate 100/s --fault crash_leader_at_1s -d 10s": `STALLED .* WARNING .* 500ms is not randomized.* use 500ms-1s`,
@@ -162,6 +166,7 @@ func TestLongNewWarningOfGateReachesEveryOutput(t *testing.T) {
 }
 
 func TestLongWarningsReachEveryOutput(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	const fixed = " --election-timeout 1s --leader 1 --rate 100/s -d 1s"
 	printedBy(t, "run -p raft -o baseline.json"+fixed)

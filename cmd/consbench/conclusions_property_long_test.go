@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/bench/support/sample"
 )
 
@@ -42,6 +43,7 @@ func drawExperiment(rng *rand.Rand) (setting string, values []string, flags stri
 // TestLongReportsOmitNothing runs random experiments as a comparison and as a sweep. Both reports must have every
 // significant loss that clients observe, and every serious warning that the same runs get on their own.
 func TestLongReportsOmitNothing(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	losses, warnings := 0, 0
 	for _, seed := range sample.Seeds(4) {

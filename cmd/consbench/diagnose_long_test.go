@@ -2,10 +2,15 @@
 
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
+)
 
 // TestLongCausesAreTested has runs whose busiest resource is not the whole answer.
 func TestLongCausesAreTested(t *testing.T) {
+	nightly.Only(t)
 	// The queue of the disk fills the window.
 	checkOutput(t, words("run --like etcd --sync-latency 2ms --disk-bandwidth 125MB/s --size 4KiB --rate 15500/s"),
 		`BOTTLENECK [^;]*the disks[^;]*; use run --diagnose`, "!raise --window")

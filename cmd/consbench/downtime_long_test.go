@@ -10,10 +10,12 @@ import (
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/support/lists"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongDowntimeOfKnownCases has the runs that the rule for an outage must get right.
 func TestLongDowntimeOfKnownCases(t *testing.T) {
+	nightly.Only(t)
 	const (
 		ms       = time.Millisecond
 		slow     = " --election-timeout 1s-2s --heartbeat 100ms"
@@ -80,6 +82,7 @@ func TestLongDowntimeOfKnownCases(t *testing.T) {
 }
 
 func TestLongOutageOfOneRegionIsCompared(t *testing.T) {
+	nightly.Only(t)
 	const load = "--topology 'fra dub 24ms; fra iad 88ms; dub iad 68ms' --rate 300/s --conflicts 2% "
 	const crash = load + "-d 15s --fault 'crash node 1 at 5s for 5s'"
 	run, _ := runWithReport(t, "-p epaxos "+crash, "the clients in fra got no response for")
@@ -111,4 +114,13 @@ func TestLongOutageOfOneRegionIsCompared(t *testing.T) {
 		t.Errorf("unfinished downtimes compare as %+v", *line)
 	}
 	lacks(t, report, "unavailable")
+}
+
+func TestLongDowntimesWithDifferentLimitsHaveACaveat(t *testing.T) {
+	const flags, caveat = " --rate 200/s -d 5s --packets none --metrics downtime", "set one limit with --outage-limit"
+	const sweep = "sweep --over loss=30%,50% --repeat 6" + flags
+	runLine(t, 0, sweep, caveat)
+	runLine(t, 0, "compare raft:loss=30% raft:loss=50% --pairs 6"+flags, caveat)
+	lacks(t, runLine(t, 0, sweep+" --outage-limit 50ms"), caveat)
+	lacks(t, runLine(t, 0, "sweep --over delay=1ms,100ms --repeat 2"+flags), caveat)
 }

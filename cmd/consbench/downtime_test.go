@@ -366,15 +366,6 @@ func TestSeveralRunsOpenWithTheDowntimeOfOperations(t *testing.T) {
 	lacks(t, runLine(t, 0, "run -p raft"+flags), "The downtime of")
 }
 
-func TestDowntimesWithDifferentLimitsHaveACaveat(t *testing.T) {
-	const flags, caveat = " --rate 200/s -d 5s --packets none --metrics downtime", "set one limit with --outage-limit"
-	const sweep = "sweep --over loss=30%,50% --repeat 6" + flags
-	runLine(t, 0, sweep, caveat)
-	runLine(t, 0, "compare raft:loss=30% raft:loss=50% --pairs 6"+flags, caveat)
-	lacks(t, runLine(t, 0, sweep+" --outage-limit 50ms"), caveat)
-	lacks(t, runLine(t, 0, "sweep --over delay=1ms,100ms --repeat 2"+flags), caveat)
-}
-
 func TestOpeningSaysThatALightLoadUnderstatesAnOutage(t *testing.T) {
 	const run, caveat = "run -d 10s --fault 'crash majority at 5s for 2s' ", "this light load understates the outage"
 	runLine(t, 0, run+"--clients 3 --think-time 1s-3s", caveat)

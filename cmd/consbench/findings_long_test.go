@@ -11,9 +11,11 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 func TestLongSeriousFindingsReachEveryOutput(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("simulates for about a second or more")
 	}
@@ -59,6 +61,7 @@ func TestLongSeriousFindingsReachEveryOutput(t *testing.T) {
 }
 
 func TestLongShorterOutageIsNoWinIfClientsStillWait(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("simulates for about a second or more")
 	}
@@ -67,6 +70,7 @@ func TestLongShorterOutageIsNoWinIfClientsStillWait(t *testing.T) {
 }
 
 func TestLongOpeningOfRuns(t *testing.T) {
+	nightly.Only(t)
 	const leases = "--rate 500/s --read-ratio 90% --read-mode lease --sync-latency 1ms "
 	for name, c := range map[string]struct {
 		flags, want string

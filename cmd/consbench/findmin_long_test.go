@@ -7,10 +7,12 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongLeastBandwidth searches from both ends. The payload alone takes 500/s * 8,192 bits, or 4.1 Mbit/s, on each link.
 func TestLongLeastBandwidth(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	const sweep = "sweep --rate 500/s --arrival constant --size 1KiB -d 3s --over bandwidth=1Mbit/s..50Mbit/s "
 	c := search[result.Sweep](t, sweep+"--find-min 'p99<=20ms'").Curves[0]
@@ -39,6 +41,7 @@ func TestLongFewestClients(t *testing.T) {
 // TestLongShortestElectionTimeout has a round trip of 100 ms. A candidate whose longest timeout is less than that always
 // gives up before its votes arrive, whereas one whose shortest timeout is longer never does.
 func TestLongShortestElectionTimeout(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	c := search[result.Sweep](t, "sweep --rate 50/s --delay 0s --jitter 0s --heartbeat 10ms "+
 		"--fault 'delay 50ms all at 0s' --fault 'crash leader at 1s' "+
@@ -50,6 +53,7 @@ func TestLongShortestElectionTimeout(t *testing.T) {
 
 // TestLongTimeoutThatKeepsTheLeader has followers that heard from the leader a few milliseconds before its pause.
 func TestLongTimeoutThatKeepsTheLeader(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	c := search[result.Sweep](t, "sweep --rate 200/s -d 2s --fault 'pause leader at 1s for 400ms' "+
 		"--precision 5% --over election-timeout=100ms..2s --find-min 'leader_changes<=0'").Curves[0]
@@ -59,6 +63,7 @@ func TestLongTimeoutThatKeepsTheLeader(t *testing.T) {
 }
 
 func TestLongSeveralSearchesInTheWrongDirection(t *testing.T) {
+	nightly.Only(t)
 	const sweep = "sweep -p raft,multipaxos --rate 200/s -d 1s --over delay=0.1ms..10ms --find-min 'p50<=5ms'"
 	opening, _, _ := strings.Cut(runLine(t, 0, sweep), "\n\n")
 	if !strings.Contains(opening, "--find-max") {

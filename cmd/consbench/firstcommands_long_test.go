@@ -7,10 +7,13 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // The first commands of a new user must not lead to a wrong conclusion.
 func TestLongOrdinaryReportsSayWhatWasMeasured(t *testing.T) {
+	nightly.Only(t)
 	const short = " -d 500ms --pairs 6 --clients 4"
 	runLine(t, 0, "compare raft paxos"+short, "paxos is classic Paxos", "Raft's counterpart is multipaxos")
 	lacks(t, runLine(t, 0, "compare raft paxos multipaxos"+short), "counterpart")

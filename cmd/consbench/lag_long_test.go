@@ -4,10 +4,13 @@ package main
 
 import (
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongReportsOfLag checks what reports say about replicas that are behind, and about the causes of their outages.
 func TestLongReportsOfLag(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("simulates for about a second or more")
 	}
@@ -74,6 +77,7 @@ func TestLongReportsOfLag(t *testing.T) {
 }
 
 func TestLongLagInLimitsAndExperiments(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("simulates for about a second or more")
 	}

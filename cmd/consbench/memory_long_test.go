@@ -9,10 +9,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongSimulationMemory checks the peak memory of the two runs in results/profiles.md.
 func TestLongSimulationMemory(t *testing.T) {
+	nightly.Only(t)
 	program := built(t, "")
 	for mib, args := range map[int64][]string{
 		400: {"-n", "101", "-d", "5s"},

@@ -11,6 +11,7 @@ import (
 	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/bench/support/sample"
 )
 
@@ -36,6 +37,7 @@ func drawHealthyRun(seed uint64) string {
 // TestLongOutageLimitSeparatesStallsFromHealthyRuns checks that healthy runs rarely have downtime, and that a stall of twice
 // their limit always counts.
 func TestLongOutageLimitSeparatesStallsFromHealthyRuns(t *testing.T) {
+	nightly.Only(t)
 	falseAlarms := sample.Share{Name: "healthy runs with downtime", Limit: 0.01}
 	unseen := sample.Share{Name: "stalls that met no command", Limit: 0.2}
 	for _, seed := range sample.Seeds(20) {

@@ -5,10 +5,13 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // An overloaded link leaves the replicas no time to settle. No command may call that INCORRECT.
 func TestLongUndecidedInEveryCommand(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	const saved, store = "run.json", "store"
 	with := func(args ...string) []string {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongSampledPeriods has more commands than a load generator keeps, and then a light load.
@@ -70,6 +71,7 @@ func TestLongLastingChangeNeedsEvidence(t *testing.T) {
 }
 
 func TestLongPeriodsInOtherCommands(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	const load = " --rate 300/s -d 1s --warmup 100ms --fault 'delay 5ms all at 500ms' "
 	runLine(t, 0, "run"+load+"-o run.json")

@@ -67,6 +67,7 @@ func checkComparisonRepeats(t *testing.T, c *result.Comparison, protocols ...str
 }
 
 func TestLongComparisonsReproduce(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	for command, protocols := range map[string][]string{
 		"compare raft multipaxos:batch=1 --rate 500/s":                                  {"raft", "multipaxos"},
@@ -89,6 +90,7 @@ func TestLongComparisonsReproduce(t *testing.T) {
 }
 
 func TestLongSweepsReproduce(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	for _, command := range []string{
 		"sweep -p raft,multipaxos --over rate=100,400",

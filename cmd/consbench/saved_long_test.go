@@ -9,10 +9,12 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongResultIsReproduced checks that a result gives the same figures again, without the files that its run read.
 func TestLongResultIsReproduced(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("a simulation gives the race detector nothing to find")
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/cmd"
 )
 
@@ -38,6 +39,8 @@ func supports(p smr.Protocol, s *scenario.Scenario) bool {
 func TestLongBuiltinScenarios(t *testing.T) {
 	for _, name := range scenario.Names() {
 		t.Run(name, func(t *testing.T) {
+			nightly.Cases(t, "partition-majority", "rolling-upgrade", "region-cut-off", "overload", "upgrade-in-turn",
+				"asymmetric-link", "rolling-restarts", "clock-drift", "flapping-link", "ring", "clock-jumps")
 			t.Parallel()
 			var stdout, stderr bytes.Buffer
 			names := strings.Join(builtin.Names(builtin.Where(func(p smr.Protocol) bool { return supports(p, scenario.Builtin(name)) })), ",")

@@ -15,6 +15,7 @@ import (
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/bench/support/sample"
 )
 
@@ -200,6 +201,7 @@ func checkMaxLoad(t *testing.T, c *drawnCluster) searchOutcome {
 // times as long as its probes, unless it is marked as uncertain. A peak holds if it is within 10%. Replay a seed with
 // -sample.first SEED -sample.seeds 1.
 func TestLongSearchesHold(t *testing.T) {
+	nightly.Only(t)
 	checks := []func(*testing.T, *drawnCluster) searchOutcome{
 		checkMaxLoad, checkPeak, checkFindMax, checkWithFault, checkFindMax, checkWithFault,
 	}
@@ -237,6 +239,7 @@ func TestLongSearchesHold(t *testing.T) {
 // TestLongLimitOfLossHoldsInLongRuns has connections that collapse only after a few close losses. Runs of the default
 // length rarely have those, and meet the objective with almost twice the loss that longer ones allow.
 func TestLongLimitOfLossHoldsInLongRuns(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	const flags = "--packets cubic --delay 25ms --rate 300/s --size 2KiB" + timers
 	curve := search[result.Sweep](t, "sweep --over loss=0.01%..5% --find-max 'p99<=300ms' "+flags).Curves[0]
@@ -256,6 +259,7 @@ func TestLongLimitOfLossHoldsInLongRuns(t *testing.T) {
 // TestLongPeakHasNoNeedlessQueue has clients that pause for far longer than a response takes. A few more of them than
 // the peak needs multiply the response time.
 func TestLongPeakHasNoNeedlessQueue(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	for flags, want := range map[string]float64{
 		"--apply-latency 200us --think-time 120ms": 5000,

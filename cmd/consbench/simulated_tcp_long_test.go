@@ -6,11 +6,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // Many clients lower the throughput of EPaxos here, but a short probe with them can be lucky. With about the same
 // clients as Raft, it also halves the response time, which is not the question.
 func TestLongSimulatedTCPIsALimit(t *testing.T) {
+	nightly.Only(t)
 	expectOutput(t, 0, words("compare raft epaxos --packets cubic --delay 20ms --loss 1% --size 4KiB --clients max -d 5s --quiet"),
 		"epaxos did better in throughput", "epaxos 12 ", "TCP's congestion control", "BBR suffers")
 }

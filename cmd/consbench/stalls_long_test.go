@@ -2,9 +2,14 @@
 
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
+)
 
 func TestLongAdviceDoesNotBlameDiskForFewSyncs(t *testing.T) {
+	nightly.Only(t)
 	checkOutput(t, withDisk("advise -p raft -n 3 --delay 250us --rate 10/s", writeFewSyncs(t)),
 		"measurement of the disk is unreliable", "measured syncs is only 3,", "!disk is the problem")
 }

@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"os"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 func TestLongPartOfRateFile(t *testing.T) {
+	nightly.Only(t)
 	t.Chdir(t.TempDir())
 	writeTrace(t, 10, 20, 100, 50, 10)
 	const flags = "--rate-file load.csv --rate-from peak -d 2s --arrival constant "
@@ -38,4 +41,8 @@ func TestLongPartOfRateFile(t *testing.T) {
 	runLine(t, 0, "run saved.json --rate-scale 3"+offers(450))
 	runLine(t, 2, "run saved.json --rate-from 1s", "holds only the 2s")
 	runLine(t, 2, "run saved.json -d 1s", "holds only the 2s")
+}
+
+func TestLongAnObjectiveMaySeparateThousands(t *testing.T) {
+	runLine(t, 0, "sweep -d 1s --over rate=100..200 --find-max p50<=1,500ms,timed_out<=1,000", "1.5s")
 }

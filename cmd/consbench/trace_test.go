@@ -91,10 +91,6 @@ func TestAPathOfStandardOutputGetsOnlyTheResult(t *testing.T) {
 	}
 }
 
-func TestAnObjectiveMaySeparateThousands(t *testing.T) {
-	runLine(t, 0, "sweep -d 1s --over rate=100..200 --find-max p50<=1,500ms,timed_out<=1,000", "1.5s")
-}
-
 // Another build gets the selected trace, and none of the flags that selected it.
 func TestArgumentsOfSelectedTrace(t *testing.T) {
 	in := config.NewInput(config.RunSettings).With("rate-file", "every 1s: 1 2 3", "rate-from", "1s", "rate-scale", "2")

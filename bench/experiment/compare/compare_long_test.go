@@ -13,11 +13,13 @@ import (
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongManyTables: of 300 tables of a side with itself at most one in twenty calls any
 // metric better or worse, whether the key metrics are looked at or all.
 func TestLongManyTables(t *testing.T) {
+	nightly.Only(t)
 	key, any := 0, 0
 	const tables = 300
 	for seed := range uint64(tables) {

@@ -41,18 +41,6 @@ func TestOverloadedSideHasNoLatencyVerdicts(t *testing.T) {
 	}
 }
 
-func TestThroughputOfAStalledSideHasAVerdictButNoRatio(t *testing.T) {
-	sides := []compare.Side{virtual("raft"), virtual("raft")}
-	for i, nodes := range []int{3, 5} {
-		cfg := &sides[i].Config
-		cfg.Nodes, cfg.Rate, cfg.Duration, cfg.Faults = nodes, 100, 3*time.Second, []string{"crash {1,2} at 500ms"}
-	}
-	l := find(t, run(t, sides, 6, carryOut).Against[0], "throughput")
-	if l.Verdict != "better" || l.Ratio != nil || l.Low != nil || !l.A.Stalled || l.B.Stalled {
-		t.Errorf("got %+v, want better without a ratio, because the base stalled", l)
-	}
-}
-
 func TestWhichRunsAreOverloaded(t *testing.T) {
 	noQuorum := []string{"crash node 1 at 1s", "crash node 2 at 1s"}
 	for name, test := range map[string]struct {

@@ -9,10 +9,12 @@ import (
 
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // Outages vary widely, which must not raise the rate of false differences above 5%.
 func TestLongFailoverFalseAlarms(t *testing.T) {
+	nightly.Only(t)
 	const comparisons = 100
 	alarms, longest := 0, 0
 	for i := range uint64(comparisons) {

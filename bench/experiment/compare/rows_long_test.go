@@ -18,3 +18,15 @@ func TestLongUncorrectedLooksAreDetected(t *testing.T) {
 		t.Errorf("the limit of %d must lie between these counts", limit)
 	}
 }
+
+// The tables are numbered seeds, so -tables N repeats a failure.
+func TestLongRepeatedLooksKeepTheRateOfFalseVerdicts(t *testing.T) {
+	nightly.Only(t)
+	for _, ratio := range []float64{1, 1.041} { // The second is the smallest difference for which "same" is false.
+		wrong := falseTables(t, *syntheticTables, ratio, len(looks))
+		t.Logf("true ratio %g: %d of %d tables have a false statement", ratio, wrong, *syntheticTables)
+		if limit := mostFalse(*syntheticTables); wrong > limit {
+			t.Errorf("at most %d may have one", limit)
+		}
+	}
+}

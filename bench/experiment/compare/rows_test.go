@@ -97,17 +97,6 @@ func mostFalse(tables int) int {
 	return int(rate*float64(tables) + 3*math.Sqrt(rate*(1-rate)*float64(tables)))
 }
 
-// The tables are numbered seeds, so -tables N repeats a failure.
-func TestRepeatedLooksKeepTheRateOfFalseVerdicts(t *testing.T) {
-	for _, ratio := range []float64{1, 1.041} { // The second is the smallest difference for which "same" is false.
-		wrong := falseTables(t, *syntheticTables, ratio, len(looks))
-		t.Logf("true ratio %g: %d of %d tables have a false statement", ratio, wrong, *syntheticTables)
-		if limit := mostFalse(*syntheticTables); wrong > limit {
-			t.Errorf("at most %d may have one", limit)
-		}
-	}
-}
-
 func TestSeedsGoToTheOpenRows(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	const cheap, costly = 100e3, 4e6

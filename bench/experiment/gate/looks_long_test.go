@@ -2,8 +2,18 @@
 
 package gate
 
-import "testing"
+import (
+	"testing"
 
-func TestLongLooksKeepTheLevel(t *testing.T) { looksKeepTheLevel(t, 2000) }
+	"github.com/consbench/consbench/bench/support/nightly"
+)
 
-func TestLongSeesIsCaught(t *testing.T) { seesIsCaught(t, 1000) }
+func TestLongLooksKeepTheLevel(t *testing.T) {
+	nightly.Only(t)
+	looksKeepTheLevel(t, 2000)
+}
+
+func TestLongSeesIsCaught(t *testing.T) {
+	nightly.Only(t)
+	seesIsCaught(t, 1000)
+}

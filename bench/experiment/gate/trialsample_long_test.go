@@ -7,11 +7,13 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/raft"
 )
 
 // TestLongReseedingsPassTheSavedElections gives Raft other random numbers, and checks it against the repository's trials.
 func TestLongReseedingsPassTheSavedElections(t *testing.T) {
+	nightly.Only(t)
 	const dir = "../../../results/baseline/"
 	for reseeding := uint64(1); reseeding <= 4; reseeding++ {
 		o := new(fakeBuild).options()

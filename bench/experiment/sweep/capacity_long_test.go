@@ -77,6 +77,7 @@ func TestLongSustainableRate(t *testing.T) {
 
 // A low rate with too few samples for a percentile must not end the search.
 func TestLongTooFewSamples(t *testing.T) {
+	nightly.Only(t)
 	for name, change := range map[string]func(*bench.Config){
 		"lengthened":      func(*bench.Config) {},
 		"constant":        func(c *bench.Config) { c.Arrival = "constant" },

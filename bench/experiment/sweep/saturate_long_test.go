@@ -12,12 +12,14 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/bench/support/sample"
 )
 
 // TestLongCapacityOfDrawnSimulations checks the figure that follows a search against a run with four times the clients,
 // and against the closed forms. Replay a seed with -sample.first SEED -sample.seeds 1.
 func TestLongCapacityOfDrawnSimulations(t *testing.T) {
+	nightly.Only(t)
 	resources := []result.Resource{result.ResourceLink, result.ResourceApply, result.ResourceInterface, result.ResourceCPU}
 	misses := sample.Share{Name: "four times the clients add less than 10%", Limit: 0.05}
 	pinned := map[string][]uint64{

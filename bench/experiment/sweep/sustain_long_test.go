@@ -16,6 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/bench/support/sample"
 )
 
@@ -128,6 +129,7 @@ func findPeak(t *testing.T, cfg bench.Config) peak {
 // TestLongPeaksHold checks that a peak is within 10% of that of another seed and of a run that is ten times as long,
 // unless it is marked as uncertain. Replay a seed with -sample.first SEED -sample.seeds 1.
 func TestLongPeaksHold(t *testing.T) {
+	nightly.Only(t)
 	holds := sample.Share{Name: "a peak without a mark holds within 10%", Limit: 0.05}
 	certain := sample.Share{Name: "a peak is not marked as uncertain", Limit: 0.4}
 	affordable := sample.Share{Name: "a case stays within the limit on work", Limit: 0.2}
@@ -169,6 +171,7 @@ func TestLongPeaksHold(t *testing.T) {
 
 // TestLongRateWithSnapshots has a disk that spends half of its time on snapshots, but none in the first seconds.
 func TestLongRateWithSnapshots(t *testing.T) {
+	nightly.Only(t)
 	const sustainable = 1e6 / 2 / 1024
 	o := rateSearch(t, "300..1200", "p50<=1h", func(c *bench.Config) {
 		c.Storage, c.DiskBandwidth, c.Retain, c.Window = config.StorageDisk, 1e6, 256<<10, 128<<10

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestLongNeedsAll: a protocol that waits for every replica stands still while a minority
 // is down, and is held to progress only with all up.
 func TestLongNeedsAll(t *testing.T) {
+	nightly.Only(t)
 	all := Toy
 	all.Name, all.New = "all", func(cfg smr.Config) (smr.Core, error) {
 		cfg.Q1, cfg.Q2 = 1, len(cfg.Peers)
@@ -33,4 +35,7 @@ func TestLongNeedsAll(t *testing.T) {
 	t.Error("no seed leaves a replica down")
 }
 
-func TestLongToy(t *testing.T) { Run(t, Toy) }
+func TestLongToy(t *testing.T) {
+	nightly.Only(t)
+	Run(t, Toy)
+}

@@ -13,12 +13,14 @@ import (
 	"github.com/consbench/consbench/bench/experiment/diagnosis"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/bench/support/sample"
 )
 
 // TestLongDiagnosisHoldsOnFreshSeeds diagnoses one drawn run for each seed. It then applies the recommended change to
 // seeds that the diagnosis has not seen. Use -sample.seeds for a larger sample.
 func TestLongDiagnosisHoldsOnFreshSeeds(t *testing.T) {
+	nightly.Only(t)
 	holds := sample.Share{Name: "the recommended change gains half of what it must on other seeds", Limit: 0.04}
 	seeds := sample.Seeds(2)
 	for _, seed := range seeds {

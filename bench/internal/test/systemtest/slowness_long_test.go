@@ -222,6 +222,7 @@ func (c *slownessCase) checkNoWorseThanCrash(slowdown, crash string, from time.D
 // TestLongSlownessClients checks the same bound for the clients of the slow replica, if they are
 // spread over all replicas although the protocol does not require it.
 func TestLongSlownessClients(t *testing.T) {
+	nightly.Only(t)
 	// TestLongSlownessOneReplica covers clients of the nearest replica.
 	others := lists.Filter(protocols, func(p smr.Protocol) bool { return p.Routing() != smr.ToNearest })
 	eachSlownessCase(t, others, 0.5, 200*time.Millisecond, func(c *slownessCase) {
