@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -43,6 +44,7 @@ func TestIntegrationStagesOfCI(t *testing.T) {
 		ranPages = "[web-pages] finished with long\n"
 		leftOut  = "left to the night"
 	)
+	rowOfTimes := regexp.MustCompile(`(?m)^(timed|web-pages) +\d+ +\d+ +\d+$`)
 	environment := []string{"PATH=" + os.Getenv("PATH"), "TMPDIR=" + t.TempDir(), "HOME=" + t.TempDir()}
 	for _, step := range []struct {
 		script, want, absent string
@@ -69,6 +71,9 @@ func TestIntegrationStagesOfCI(t *testing.T) {
 		text, status := string(output), shell.ProcessState.ExitCode()
 		if status != step.status || !strings.Contains(text, step.want) || strings.Contains(text, step.absent) {
 			t.Fatalf("%s: got status %d, want %d with %q and without %q:\n%s", step.script, status, step.status, step.want, step.absent, text)
+		}
+		if ranStages := status != 2; ranStages && !rowOfTimes.MatchString(text) {
+			t.Fatalf("%s: the table has no times:\n%s", step.script, text)
 		}
 	}
 }
