@@ -99,6 +99,7 @@ func (p program) execute(parent context.Context, do action, out *output) error {
 		return err
 	}
 	unsaved := o.save(ex.target, o.writeResult)
+	ex.dropInterim()
 	unkept, unshown := ex.keep(o), p.show(o, out)
 	isUnread := errors.Is(unshown, errClosedPipe)
 	if isUnread {

@@ -3,7 +3,7 @@
 package cmd
 
 import (
-	"errors"
+	"fmt"
 	"io"
 	"time"
 
@@ -29,9 +29,19 @@ func (ex *execution) saveInterim(file any) {
 		return
 	}
 	err := ex.target.explain(ex.target.replace(content))
-	if e, failed := errors.AsType[*fallback.Error](fallback.Save(err, "unfinished.json", content)); failed {
-		ex.interimFallback = e.Path
-		ex.progress.announce("--output: cannot save the unfinished result: " + e.Error())
+	if err == nil {
+		return
+	}
+	if path, lost := fallback.Write("unfinished.json", content); lost == nil { // Otherwise the final save reports it.
+		ex.interimFallback = path
+		ex.progress.notice(fmt.Sprintf("--output: %v\nUntil the command ends, its unfinished result is in %s", err, path))
+	}
+}
+
+// dropInterim removes the unfinished result from the fallback, if the final one has been saved.
+func (ex *execution) dropInterim() {
+	if ex.interimFallback != "" && ex.target.isKept {
+		fallback.Remove(ex.interimFallback)
 	}
 }
 

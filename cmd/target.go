@@ -25,6 +25,7 @@ type target struct {
 	path   string
 	direct bool   // a device or pipe, which is written in place
 	flag   string // the flag that names the file, if it comes from [openOutput]
+	isKept bool   // [target.save] has written the output, here or in the fallback
 }
 
 // targetAt returns the target of a path without checking that it is writable. flag may be empty.
@@ -145,7 +146,10 @@ func (t *target) save(content func(io.Writer) error) error {
 	if err == nil {
 		err = t.replace(content)
 	}
-	return fallback.Save(t.explain(err), t.path, content)
+	err = fallback.Save(t.explain(err), t.path, content)
+	e, isElsewhere := errors.AsType[*fallback.Error](err)
+	t.isKept = err == nil || isElsewhere && e.Lost == nil
+	return err
 }
 
 // replace replaces the target with the output of content. It has no fallback.

@@ -83,10 +83,15 @@ func finish(file *os.File, unwritten error) error {
 		err = unclosed
 	}
 	if err != nil {
-		_ = os.Remove(file.Name())
-		_ = os.Remove(filepath.Dir(file.Name())) // This fails unless the folder is empty.
+		Remove(file.Name())
 	}
 	return err
+}
+
+// Remove removes a file that [Write] has returned, and the folder if it has no other.
+func Remove(path string) {
+	_ = os.Remove(path)
+	_ = os.Remove(filepath.Dir(path)) // This fails unless the folder is empty.
 }
 
 // folder is created when it is first needed. Only its owner can read it.
