@@ -57,13 +57,13 @@ func withLongerOutage(run *result.Run, m measure.Metric, value, extra float64) f
 	isInTail := m.Statistic == measure.Maximum || m.Statistic == measure.Percentile && delayed > 1-m.Quantile
 	switch {
 	case m.Kind == measure.FailureCount:
-		return value + added*float64(run.Commands.Offered)
+		return value + float64(added*float64(run.Commands.Offered))
 	case m.Better == measure.Higher && m.Has(measure.OfOutages|measure.OfFailures|measure.OfRate):
 		return value * (1 - added)
 	case m.Has(measure.OfOutages) && isWaitOfClients, m.IsLatency() && isInTail:
 		return value + extra
 	case m.IsLatency() && m.Statistic == measure.Mean:
-		return value + extra*delayed
+		return value + float64(extra*delayed)
 	}
 	return value
 }

@@ -19,7 +19,7 @@ func (c *Config) CommandsFor(m measure.Metric) float64 {
 	samples := float64(measure.SamplesFor(m.Quantile))
 	if isRandom := c.Arrival == "poisson" || share < 1; isRandom {
 		const deviations = 4 // Fewer than one run in 10,000 falls that far short of its mean.
-		samples += deviations * math.Sqrt(samples)
+		samples += float64(deviations * math.Sqrt(samples))
 	}
 	return samples / share
 }

@@ -116,7 +116,7 @@ func (l metLimit) holdsDespite(f Finding) bool {
 		return l.Metric.Name == "throughput" && l.holdsAt(f.Value.Value)
 	case result.WarnTooShort:
 		isOneWait := l.Metric.IsLatency() || l.Metric.Kind == measure.LongestGap
-		return isOneWait && !l.AtLeast && l.holdsAt(l.observed+stallsPerWait*float64(l.Config.Syncs().Longest()))
+		return isOneWait && !l.AtLeast && l.holdsAt(l.observed+float64(stallsPerWait*float64(l.Config.Syncs().Longest())))
 	case result.WarnTimers: // The note on leases is about safety, and the others are about elections.
 		hadNoElection := len(l.Run.Faults)+len(l.Run.Operations)+len(l.Run.Elections) == 0
 		return hadNoElection || f.Detail == l.Config.LeaseNote()

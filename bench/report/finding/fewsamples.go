@@ -44,6 +44,6 @@ func DurationForSamples(r *result.Run, metric string) time.Duration {
 	}
 	const deviations = 3
 	count, needed := float64(v.Count), float64(v.Needed)
-	margin := 1 + deviations*math.Sqrt(1/count+1/needed)
+	margin := 1 + float64(deviations*math.Sqrt(1/count+1/needed))
 	return time.Duration(math.Ceil(time.Duration(r.Measured).Seconds()*needed/count*margin)) * time.Second
 }

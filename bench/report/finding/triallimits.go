@@ -31,7 +31,7 @@ func JudgeTrials(s *result.ElectionSetting, t stat.Threshold) result.ElectionExp
 func mayBeChance(s *result.ElectionSetting, t stat.Threshold, value float64) bool {
 	trials := float64(s.Trials)
 	shareMayExceed := func(found, allowed float64) bool {
-		return found+standardErrors*math.Sqrt(allowed*(1-allowed)/trials) > allowed
+		return found+float64(standardErrors*math.Sqrt(allowed*(1-allowed)/trials)) > allowed
 	}
 	meanMayExceed := func(samples []float64) bool {
 		return value+standardErrors*stat.Deviation(samples)/math.Sqrt(trials) > t.Limit
