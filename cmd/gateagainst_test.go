@@ -23,7 +23,11 @@ import (
 // fake is a main package that prints the same result for any arguments.
 const fake = `package main
 
-import "os"
+import (
+	"os"
+
+	"github.com/consbench/consbench/bench/support/nightly"
+)
 
 func main() {
 	if len(os.Args) < 3 || os.Args[1] != "run" || os.Args[2] != "--format=json" {
@@ -173,6 +177,7 @@ func TestIntegrationAgainst(t *testing.T) {
 
 // TestIntegrationSameProgram checks that a revision that differs only in comments passes without running.
 func TestIntegrationSameProgram(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("the race detector cannot see into the programs that this test builds")
 	}

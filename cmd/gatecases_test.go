@@ -14,6 +14,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/raft"
 )
 
@@ -70,6 +71,7 @@ func TestLongVariableSetsTheCasesButIsNotStored(t *testing.T) {
 
 // TestIntegrationGateReadsTheViolationOfARevision keeps the message of check readable for the gates of later builds.
 func TestIntegrationGateReadsTheViolationOfARevision(t *testing.T) {
+	nightly.Only(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("the revision is a shell script")
 	}

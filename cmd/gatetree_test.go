@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // userMain is the main package of a user's module. Its parameters are a statement and the protocols.
@@ -133,6 +134,7 @@ func failedProtocols(g result.Gate, metric string) string {
 
 // TestIntegrationGateInForeignClone checks a clone that another user owns, as in most CI containers.
 func TestIntegrationGateInForeignClone(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("the race detector cannot see into the programs that this test builds")
 	}
@@ -150,6 +152,7 @@ func TestIntegrationGateInForeignClone(t *testing.T) {
 
 // TestIntegrationGateJudgesTheTree changes a working tree and checks it with a binary that is never rebuilt.
 func TestIntegrationGateJudgesTheTree(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("the race detector cannot see into the programs that this test builds")
 	}

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 func (m *userModule) read(path string) string {
@@ -65,6 +67,7 @@ func (m *userModule) runTemplate(job string) {
 // TestIntegrationProtocolSteps follows docs/your-system/protocol-in-go.md, which includes checking the example core. It then
 // gates the new repository in a clean checkout that has no access to the clone of consbench.
 func TestIntegrationProtocolSteps(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("the race detector cannot see into the programs that this test builds")
 	}

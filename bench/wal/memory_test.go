@@ -203,6 +203,9 @@ func TestRemovedRecordsKeepNoMemoryOfCrashedCores(t *testing.T) {
 }
 
 func TestSharedLogsReturnTheirOwnRecords(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	shared := new(Shared)
 	logs := []*Memory{NewMemory(0), NewMemory(0), NewMemory(0)}
 	want := make([][]string, len(logs))

@@ -198,6 +198,9 @@ func makeRepeatable(t *testing.T, d *Disk, seed uint64) {
 // TestPacedDiskAgainstModel draws the moments at which the operations on real files complete. A fast device rarely
 // reaches most of these orders.
 func TestPacedDiskAgainstModel(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	for _, policy := range []Policy{Batch, Always} {
 		for _, seed := range sample.Seeds(sample.Size(2, 10)) {
 			t.Run(fmt.Sprint(policy, "/", seed), func(t *testing.T) {

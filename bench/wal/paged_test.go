@@ -18,6 +18,9 @@ func fileOf(data []byte) *pagedFile {
 func (f *pagedFile) all() []byte { return f.read(0, f.size) }
 
 func TestPagedFileBehavesLikeASlice(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	source := rand.NewChaCha8([32]byte{1})
 	rng := rand.New(source)
 	nearPageEnd := func() int64 { return max(0, rng.Int64N(7)*filePage/2+rng.Int64N(3)-1) }

@@ -29,6 +29,7 @@ func TestLongThroughputIsRankedByItsLimit(t *testing.T) {
 // TestIntegrationLiveCapacity runs the live command of make run for one protocol. It checks no figure, so that it
 // also passes on a busy machine.
 func TestIntegrationLiveCapacity(t *testing.T) {
+	nightly.Only(t)
 	expectOutput(t, 0, words("run --network tcp --clients max -d 100ms --warmup 20ms --quiet"), "Peak throughput was", "CORRECT")
 }
 

@@ -40,7 +40,7 @@ func TestDiagnosisTriesGroupCommit(t *testing.T) {
 		"The best change is --fsync batch", "That ends the overload")
 }
 
-// TestDiagnosisInParallel is small enough for the race detector, which skips the tests above.
-func TestDiagnosisInParallel(t *testing.T) {
+// TestRaceDiagnosisInParallel is small enough for the race detector, which skips the tests above.
+func TestRaceDiagnosisInParallel(t *testing.T) {
 	expectOutput(t, 0, words("run --diagnose --clients 1 --delay 4ms -d 200ms --warmup 0s"), "The best change is")
 }

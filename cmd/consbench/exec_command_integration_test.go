@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // briefSimulation are the flags of a simulated run that takes a Python node little time.
@@ -92,6 +94,7 @@ func TestIntegrationOnlyTheCommandLineStartsPrograms(t *testing.T) {
 }
 
 func TestIntegrationGateBuildsEachCheckout(t *testing.T) {
+	nightly.Only(t)
 	enterNodeDirectory(t)
 	runShell(t, `mkdir "it's here"; mv raft.py "it's here"; git init -q; git add .; git -c user.name=test -c user.email=test@example.com commit -qm first`)
 	t.Chdir("it's here")

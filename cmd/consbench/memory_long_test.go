@@ -36,6 +36,7 @@ func TestLongSimulationMemory(t *testing.T) {
 
 // TestIntegrationSweepFitsIntoMemory runs a sweep whose simulations would not fit if each CPU ran one.
 func TestIntegrationSweepFitsIntoMemory(t *testing.T) {
+	nightly.Only(t)
 	const script = `ulimit -v 3000000 && exec "$0" sweep --quiet --over nodes=5,7 --repeat 6 --size 16KiB -d 200ms --warmup 0s`
 	sweep := exec.Command("sh", "-c", script, built(t, ""))
 	// The C library would reserve address space for each thread, up to a limit that depends on the machine.

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/support/nightly"
 	"github.com/consbench/consbench/bench/support/testterm"
 )
 
@@ -91,6 +92,7 @@ func starts(t *testing.T, binary string, args []string) (output string, started 
 }
 
 func TestIntegrationEverySuggestionWorks(t *testing.T) {
+	nightly.Only(t)
 	binary := built(t, "")
 	node, err := filepath.Abs("testdata/linked_node.py")
 	if err != nil {

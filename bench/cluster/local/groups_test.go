@@ -66,6 +66,9 @@ func TestHeartbeatTraffic(t *testing.T) {
 // TestLastOfManyFailovers compares the last of k failovers with the maximum of k independent ones. That holds
 // only if the campaigns of the groups are staggered (compare cockroach#128642).
 func TestLastOfManyFailovers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	const lastHeartbeat = 1000 * ms
 	for _, p := range builtin.WithLeader() {
 		c := idleGroups(t, p, 1500, 1, measure.NewPeriod())

@@ -47,6 +47,9 @@ func TestMaelstromFormat(t *testing.T) {
 }
 
 func TestOnlyCommonExtensionsAreUsed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	for _, traits := range []string{"n1+status n2+status", "n2+status n3+status", "n3+timers"} {
 		r := simulate(t, traits, "CORRECT", "fault=pause leader at 250ms for 10ms")
 		wantText(t, r.Warnings, "only some nodes declare")

@@ -13,6 +13,9 @@ import (
 )
 
 func TestStoreWithoutCompareAndSet(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a simulation gives the race detector nothing to find")
+	}
 	r := simulateStore(t, "no-cas", "CORRECT")
 	wantText(t, r.Verdict.Omissions, result.CheckCompareAndSet, "error 10")
 	if r.Commands.Acknowledged != r.Commands.Offered || *r.Latency.Response.Max != 0 {

@@ -14,7 +14,7 @@ import (
 	"github.com/consbench/consbench/raft"
 )
 
-func TestSearchRecordsFailedRuns(t *testing.T) {
+func TestRaceSearchRecordsFailedRuns(t *testing.T) {
 	a := &advisor{ctx: t.Context(), advice: &result.Advice{}, limiter: parallel.NewLimiter(1)}
 	runs := 0
 	a.Run = func(_ context.Context, cfg bench.Config, _ bench.Progress) (*result.File, error) {

@@ -69,8 +69,8 @@ func find(t *testing.T, a result.Against, metric string) result.Line {
 	return result.Line{}
 }
 
-// TestClosedForm: single-decree Paxos takes four delays where Raft takes two.
-func TestClosedForm(t *testing.T) {
+// TestRaceClosedForm: single-decree Paxos takes four delays where Raft takes two.
+func TestRaceClosedForm(t *testing.T) {
 	a, b := virtual("raft"), virtual("paxos")
 	for _, s := range []*compare.Side{&a, &b} {
 		s.Config.Jitter, s.Config.Clients, s.Config.Batch = 0, 1, 1

@@ -127,7 +127,7 @@ func fresh(n, down int, delay time.Duration) elections.Config {
 
 func TestClosedFormFirstTimeout(t *testing.T) {
 	if testing.Short() {
-		t.Skip("TestEqualSeeds covers concurrent trials")
+		t.Skip("TestRaceEqualSeeds covers concurrent trials")
 	}
 	for _, p := range both {
 		for _, k := range [][2]int{{3, 0}, {3, 1}, {5, 0}, {5, 1}, {5, 2}, {9, 4}} { // servers, dead ones
@@ -143,7 +143,7 @@ func TestClosedFormFirstTimeout(t *testing.T) {
 // 150-300 ms and a 75 ms heartbeat, the mean is 142.5 ms for every protocol.
 func TestClosedFormDetection(t *testing.T) {
 	if testing.Short() {
-		t.Skip("TestEqualSeeds covers concurrent trials")
+		t.Skip("TestRaceEqualSeeds covers concurrent trials")
 	}
 	for _, p := range both {
 		for _, logs := range []string{result.LogsEqual, result.LogsDistinct} {
@@ -166,7 +166,7 @@ func TestClosedFormDetection(t *testing.T) {
 // TestClosedFormSplitVote covers only Raft, because in Multi-Paxos the higher of two ballots wins.
 func TestClosedFormSplitVote(t *testing.T) {
 	if testing.Short() {
-		t.Skip("TestEqualSeeds covers concurrent trials")
+		t.Skip("TestRaceEqualSeeds covers concurrent trials")
 	}
 	for _, k := range []struct {
 		n, down int
@@ -190,7 +190,7 @@ func TestClosedFormSplitVote(t *testing.T) {
 // later. The first command then takes one round trip.
 func TestClosedFormUndisputed(t *testing.T) {
 	if testing.Short() {
-		t.Skip("TestEqualSeeds covers concurrent trials")
+		t.Skip("TestRaceEqualSeeds covers concurrent trials")
 	}
 	const delay, candidate, voter = 2 * smr.Time(time.Millisecond), 3 * smr.Time(time.Millisecond), 7 * smr.Time(time.Millisecond)
 	for _, p := range both {
@@ -230,7 +230,7 @@ func TestClosedFormUndisputed(t *testing.T) {
 // Multi-Paxos.
 func TestSideBySide(t *testing.T) {
 	if testing.Short() {
-		t.Skip("TestEqualSeeds covers concurrent trials")
+		t.Skip("TestRaceEqualSeeds covers concurrent trials")
 	}
 	c := fresh(5, 0, 10*time.Millisecond)
 	r, m := run(t, c, raft.Protocol), run(t, c, paxos.Multi)
@@ -256,7 +256,7 @@ func TestSideBySide(t *testing.T) {
 // follower nearest to the old leader wins after one round trip to the other follower.
 func TestRegions(t *testing.T) {
 	if testing.Short() {
-		t.Skip("TestEqualSeeds covers concurrent trials")
+		t.Skip("TestRaceEqualSeeds covers concurrent trials")
 	}
 	rtt := func(ms ...time.Duration) (row []time.Duration) {
 		for _, x := range ms {

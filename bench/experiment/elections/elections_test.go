@@ -44,9 +44,9 @@ func everything(start string) elections.Config {
 	})
 }
 
-// TestEqualSeeds checks that the samples depend only on the setting and its seed, and not on the
+// TestRaceEqualSeeds checks that the samples depend only on the setting and its seed, and not on the
 // number of processors or on other trials.
-func TestEqualSeeds(t *testing.T) {
+func TestRaceEqualSeeds(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for _, p := range both {
 		for _, start := range []string{result.StartCrash, result.StartFresh} {

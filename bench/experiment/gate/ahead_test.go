@@ -16,7 +16,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-func TestAheadOverlapsItsJobs(t *testing.T) {
+func TestRaceAheadOverlapsItsJobs(t *testing.T) {
 	const jobs = 3
 	var begun sync.WaitGroup
 	begun.Add(jobs)
@@ -66,7 +66,7 @@ func (b fakeBuild) optionsOn(n cores, fail func(*bench.Config) error) *Options {
 	return o
 }
 
-func TestVerdictDoesNotDependOnCores(t *testing.T) {
+func TestRaceVerdictDoesNotDependOnCores(t *testing.T) {
 	dir := saveWorkloads(t, new(fakeBuild), "--nodes 3", "--nodes 5", "--nodes 7", "--nodes 9")
 	stallsOnFive := func(c *bench.Config) error {
 		if c.Nodes == 5 {

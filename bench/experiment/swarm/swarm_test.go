@@ -29,6 +29,14 @@ var protocols = builtin.Protocols()
 // TestSearch checks that the protocols pass a few seeds.
 func TestSearch(t *testing.T) { search(t, 6, false) }
 
+// TestRaceSearch gives the race detector a search whose cases run in parallel.
+func TestRaceSearch(t *testing.T) {
+	s := swarm.Search{Protocol: protocols[0], First: 1, Seeds: 4, Jobs: 2}
+	if tally, err := s.Run(t.Context()); err != nil || tally.Failed != nil || tally.Seeds != s.Seeds {
+		t.Errorf("got %+v, with the error %v", tally, err)
+	}
+}
+
 // TestPaxosFetchesPastAProposerThatLacksTheSlot has two replicas that each take the other for the proposer of their first
 // missing slot. They must fetch it from a third.
 func TestPaxosFetchesPastAProposerThatLacksTheSlot(t *testing.T) {

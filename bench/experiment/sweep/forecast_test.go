@@ -63,7 +63,7 @@ func searchWith(t *testing.T, o sweep.Options, jobs int) (found string, took tim
 	return found, took, runs
 }
 
-func TestSearchesUseIdleCPUs(t *testing.T) {
+func TestRaceSearchesUseIdleCPUs(t *testing.T) {
 	withCost := func(c *bench.Config) { c.Cost = "example" }
 	peak := sweep.Options{Base: bench.Defaults()}
 	peak.Base.Saturate = true

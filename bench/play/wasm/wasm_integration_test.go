@@ -12,11 +12,14 @@ import (
 	"runtime/debug"
 	"strings"
 	"testing"
+
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // TestIntegrationPrivateModule builds the simulator for an executable that was installed from a
 // module that the checksum database does not know. The error must give advice that works.
 func TestIntegrationPrivateModule(t *testing.T) {
+	nightly.Only(t)
 	if testing.Short() {
 		t.Skip("compiles the Go runtime for WebAssembly")
 	}
