@@ -86,7 +86,7 @@ func TestIntegrationServiceFaultsWithoutEffect(t *testing.T) {
 			dir := t.TempDir()
 			run := killable(dir).mustRun(t, "host1,host2,host3", func(c *bench.Config) {
 				c.Duration, c.Faults = time.Second, []string{test.fault + " at 10ms"}
-				c.Service.Kill, c.Service.Restart = strings.ReplaceAll(test.kill, "DIR", dir), "rm -f "+dir+"/server3"
+				c.Service.Kill, c.Service.Restart = strings.ReplaceAll(test.kill, "DIR", dir), "rm -f "+dir+"/{node}"
 			})
 			f := run.Faults[0]
 			if run.Outcome() != result.OutcomeUndecided || !strings.Contains(run.Reason(), test.says) || f.Target != test.target || (f.Skipped == "") != (test.target == "n3") {
