@@ -18,16 +18,13 @@ import (
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/nightly"
 )
 
 // fake is a main package that prints the same result for any arguments.
 const fake = `package main
 
-import (
-	"os"
-
-	"github.com/consbench/consbench/bench/support/nightly"
-)
+import "os"
 
 func main() {
 	if len(os.Args) < 3 || os.Args[1] != "run" || os.Args[2] != "--format=json" {
