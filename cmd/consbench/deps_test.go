@@ -185,6 +185,7 @@ func TestPagesHaveNoNetworks(t *testing.T) {
 	deps := strings.Fields(string(out))
 	for _, heavy := range []string{
 		"crypto/tls", module + "netsim/tcp", "github.com/jackc/pgx/v5/pgconn", "github.com/go-sql-driver/mysql",
+		module + "bench/report/finding",
 	} {
 		if slices.Contains(deps, heavy) {
 			t.Errorf("the WebAssembly build imports %s", heavy)
