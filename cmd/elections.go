@@ -69,6 +69,10 @@ func (p program) electionsCommand() command {
 			staleErr := c.allowStaleReads()
 			limitErr := errors.Join(append(unmatched(c.scenario, c.protocols), checkTrialLimits(k.limits.thresholdsValue))...)
 			settings, published, err := k.expand(c)
+			if err == nil {
+				protocols := lists.Distinct(settings, func(s elections.Config) string { return s.Protocol })
+				err = c.checkSomeLimitApplies(protocols, k.limits.thresholdsValue, "--threshold")
+			}
 			return func(ctx context.Context, ex *execution) (*outcome, error) {
 					return k.run(ctx, ex, c, settings, published)
 				},

@@ -156,7 +156,8 @@ func unmatched(sc *scenario.Scenario, protocols []smr.Protocol) (errs []error) {
 }
 
 // checkSomeLimitApplies returns an error if the scenario has expectations, but the command would check nothing.
-func (in *invocation) checkSomeLimitApplies(protocols []string, thresholds []stat.Threshold) error {
+// flags names those of the command that resolve it.
+func (in *invocation) checkSomeLimitApplies(protocols []string, thresholds []stat.Threshold, flags string) error {
 	expected := in.expected(thresholds)
 	applies := func(e scenario.Expected) bool {
 		return slices.ContainsFunc(protocols, func(protocol string) bool { return appliesTo(e, protocol) })
@@ -165,8 +166,8 @@ func (in *invocation) checkSomeLimitApplies(protocols []string, thresholds []sta
 		return nil
 	}
 	named := lists.Unique(lists.FlatMap(expected, func(e scenario.Expected) []string { return e.Protocols }))
-	return fmt.Errorf("%s has expectations only for %s, so none applies to %s; change --protocol, or add --threshold or --no-expect",
-		in.scenario.Name, doc.And(named), doc.And(protocols))
+	return fmt.Errorf("%s has expectations only for %s, so none applies to %s; change --protocol, or add %s",
+		in.scenario.Name, doc.And(named), doc.And(protocols), flags)
 }
 
 // checkExpectedRegions returns an error for each expectation that names a region for which the run

@@ -3,8 +3,12 @@
 package cmd
 
 import (
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/consbench/consbench/bench/builtin"
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
@@ -23,5 +27,20 @@ func TestTwoLeadersAtTheEndMissALimitUnlessTheUserAllowsThem(t *testing.T) {
 	twoLeaders := stat.Threshold{Metric: oneLeader.Metric, Limit: 2}
 	if all := evaluate([]scenario.Expected{{Threshold: twoLeaders}}, file); len(all) != 1 || !all[0].Met {
 		t.Errorf("got %+v, want only the user's limit, which is met", all)
+	}
+}
+
+func TestACommandThatWouldCheckNoExpectationIsRefused(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "mine.yaml")
+	const text = "expect:\n  - multipaxos: election.first_commit.max<=5s\n"
+	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, command := range []string{"run", "elections"} {
+		var out strings.Builder
+		status := Main(builtin.Protocols(), []string{command, path, "--protocol", "raft"}, &out, &out)
+		if status != exitUsage || !strings.Contains(out.String(), "none applies to raft") {
+			t.Errorf("%s: status %d\n%s", command, status, &out)
+		}
 	}
 }

@@ -100,7 +100,7 @@ func (p program) runCommand() command {
 			if err == nil {
 				err = errors.Join(in.checkMeasured("threshold", &cfg, limits.thresholdsValue),
 					in.checkRegions("threshold", &cfg, limits.thresholdsValue),
-					in.checkSomeLimitApplies(cfg.Protocols, limits.thresholdsValue),
+					in.checkSomeLimitApplies(cfg.Protocols, limits.thresholdsValue, "--threshold or --no-expect"),
 					in.checkThroughputLimits(expected))
 			}
 			if err == nil {
