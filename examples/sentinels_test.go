@@ -25,7 +25,7 @@ exec redis-server $DIR/sentinel.conf --sentinel --dir $DIR`
 	sentinel := u.newServer(t).start(fmt.Sprintf(script, portOf(primary.address), portOf(other.address)),
 		redisCLI+" SENTINEL REPLICAS main | grep -x ip")
 	begin := func(endpoints string) *background {
-		return u.begin(t, "--server=redis", "--user=default:password1", "-d=500ms", "--threshold=max<=1m", "--endpoints="+endpoints)
+		return u.begin(t, "--server=redis", "--user=default:password1", "-d=500ms", "--keys=2", "--threshold=max<=1m", "--endpoints="+endpoints)
 	}
 	complete := strings.Join([]string{primary.address, replica.address, sentinel.address}, ",")
 	named := "redis+sentinel://" + sentinel.address + "/main"

@@ -231,7 +231,7 @@ func TestMutantsCountUnsaved(t *testing.T) {
 		}
 	}
 	_, errs := check("check", "-p", "raft", "--seed", seed)
-	if !strings.Contains(errs, "consbench: --save: raft-"+seed+".json is a directory") {
+	if !strings.Contains(errs, "consbench: --save: ") || !strings.Contains(errs, "raft-"+seed+".json instead") {
 		t.Errorf("no warning about the unsaved case:\n%s", errs)
 	}
 	if !strings.Contains(errs, "cannot write the history page raft-"+seed+".html") {
