@@ -170,7 +170,7 @@ func testVanishedOutput(t *testing.T, u *ordinaryUser) {
 		t.Fatal(err)
 	}
 	run.wait(1)
-	path := regexp.MustCompile(`\S+/consbench-result-\S+`).FindString(run.stderr.String())
+	path := regexp.MustCompile(`\S+/consbench-result-\S+/result\.json`).FindString(run.stderr.String())
 	if r := loadRun(t, path); !r.Verdict.Correct {
 		t.Errorf("the result in %s has the verdict %+v", path, r.Verdict)
 	}

@@ -155,13 +155,13 @@ func TestLongNewWarningOfGateReachesEveryOutput(t *testing.T) {
 	write(scenario)
 	runLine(t, 0, "gate --save baselines load.yaml")
 	write(scenario + "timers: {election-timeout: 1s}\n")
-	runLine(t, 0, "gate --baseline baselines --inconclusive warn -o gate.json --html gate.html", warning) // It has no failover.
+	runLine(t, 4, "gate --baseline baselines -o gate.json --html gate.html", warning) // It has no failover.
 	fileSays(t, "gate.html", warning)
 	runLine(t, 0, "export --to junit gate.json", warning)
 	runLine(t, 0, "export --to markdown gate.json", warning)
 	t.Setenv("GITHUB_ACTIONS", "true")
 	t.Setenv("GITHUB_STEP_SUMMARY", "summary.md")
-	runLine(t, 0, "gate --baseline baselines --inconclusive warn", "warning::--election-timeout 1s "+warning)
+	runLine(t, 4, "gate --baseline baselines", "warning::--election-timeout 1s "+warning)
 	fileSays(t, "summary.md", warning)
 }
 
