@@ -16,36 +16,34 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// The length of an outage depends on random timeouts, and on which replica happens to lead. Under random loss, every
-// figure depends on which packets are lost. If one simulated run meets a limit that bad luck could break, the command
-// tries the limit on other seeds.
+// The length of an outage depends on random timeouts, and on which replica happens to lead. Under random loss or a long
+// delay, every figure depends on which timeouts expire. If one simulated run meets a limit that bad luck could break, the
+// command tries the limit on other seeds.
 
 // confirmingRuns is the number of faults, or of seeds, that must meet such a limit.
 const confirmingRuns = 20
 
-// lossFactor is the factor by which a figure under random loss can be worse with another seed, because one
-// retransmission timeout of TCP can stall a connection for seconds.
-const lossFactor = 4
+// timeoutFactor is the factor by which a figure under random loss or a long delay can be worse in another run, because
+// the timeouts of TCP double, and can stall a connection for seconds.
+const timeoutFactor = 4
 
-// mayBeLuck reports whether x is a met limit that other losses or one more round of an election would have broken.
+// mayBeLuck reports whether x is a met limit that other timeouts or one more round of an election would have broken.
 func mayBeLuck(cfg *config.Config, file *result.File, x *result.Expectation) bool {
 	limit, err := stat.ParseLimit(x.Threshold)
 	if err != nil || !x.Met {
 		return false
 	}
 	run := file.RunOf(x)
-	if cfg.HasRandomLoss() && limit.Metric.IsOutcome() {
-		higher, lower := values.Figure{Value: *x.Value * lossFactor}, values.Figure{Value: *x.Value / lossFactor}
-		if !higher.Meets(limit) || !lower.Meets(limit) {
-			return true
-		}
+	breaks := func(value float64) bool { return !values.Figure{Value: value}.Meets(limit) }
+	dependsOnTimeouts := (cfg.HasRandomLoss() || cfg.DelayTimesOutTCP()) && !limit.Metric.IsCost()
+	if dependsOnTimeouts && (breaks(*x.Value*timeoutFactor) || breaks(*x.Value/timeoutFactor)) {
+		return true
 	}
 	hasFewFaults := len(run.Faults) > 0 && len(run.Faults) < confirmingRuns && cfg.MayStopService()
-	if _, scope := measure.SplitRegion(limit.Metric.Name); !hasFewFaults || scope == measure.Before {
+	if _, scope := measure.SplitRegion(limit.Metric.Name); !hasFewFaults && !dependsOnTimeouts || scope == measure.Before {
 		return false
 	}
-	worse := withLongerOutage(run, limit.Metric, *x.Value, float64(cfg.ElectionMax))
-	return !values.Figure{Value: worse}.Meets(limit)
+	return breaks(withLongerOutage(run, limit.Metric, *x.Value, float64(cfg.ElectionMax)))
 }
 
 // withLongerOutage estimates the worst value of m if the outage of a run had been longer by extra nanoseconds.
@@ -68,7 +66,7 @@ func withLongerOutage(run *result.Run, m measure.Metric, value, extra float64) f
 	return value
 }
 
-// confirmOnOtherSeeds makes each expectation in file inconclusive that may be luck, and that another seed misses.
+// confirmOnOtherSeeds makes each expectation in file inconclusive that may be luck, and that another run misses.
 func (in *invocation) confirmOnOtherSeeds(
 	ctx context.Context, ex *execution, cfg config.Config, expected []scenario.Expected, file *result.File,
 ) {
@@ -80,26 +78,40 @@ func (in *invocation) confirmOnOtherSeeds(
 		return
 	}
 	cfg.Protocols = lists.Distinct(narrow, func(x *result.Expectation) string { return x.Protocol })
-	cfg.Seed, cfg.Repeat = cfg.Seed+1, confirmingRuns-1
 	cfg.Transcript, cfg.Evidence = nil, ""
-	ex.progress.tell(fmt.Sprintf("confirming %s on %d further seeds", narrow[0].Threshold, cfg.Repeat))
-	others, err := runBench(bench.Options{})(ctx, cfg, in.known(), ex.progress.update)
-	var judged []result.Expectation
-	if err == nil {
-		judged = evaluate(expected, others)
-	}
-	for _, x := range narrow {
-		same := lists.Filter(judged, func(other result.Expectation) bool {
-			return other.Protocol == x.Protocol && other.Threshold == x.Threshold
-		})
-		misses := lists.Count(same, func(other result.Expectation) bool { return !other.Met })
-		switch {
-		case len(same) < cfg.Repeat:
-			x.Doubts = []string{"the runs that were to confirm it with other seeds did not finish"}
-		case misses > 0:
-			x.Doubts = []string{fmt.Sprintf("%d of %d other seeds do not meet it; see them with --repeat %d",
-				misses, len(same), confirmingRuns)}
+	ex.progress.tell(fmt.Sprintf("confirming %s with further runs", narrow[0].Threshold))
+
+	// confirm withdraws the limits that a run of variant does not meet. explain gets the number of those runs.
+	confirm := func(variant config.Config, explain func(misses int) string) {
+		var judged []result.Expectation
+		if others, err := runBench(bench.Options{})(ctx, variant, in.known(), ex.progress.update); err == nil {
+			judged = evaluate(expected, others)
 		}
-		x.Met = len(x.Doubts) == 0
+		for _, x := range lists.Filter(narrow, func(x *result.Expectation) bool { return x.Met }) {
+			same := lists.Filter(judged, func(other result.Expectation) bool {
+				return other.Protocol == x.Protocol && other.Threshold == x.Threshold
+			})
+			misses := lists.Count(same, func(other result.Expectation) bool { return !other.Met })
+			switch {
+			case len(same) < variant.Repeat:
+				x.Doubts = []string{"the runs that were to confirm it did not finish"}
+			case misses > 0:
+				x.Doubts = []string{explain(misses)}
+			}
+			x.Met = len(x.Doubts) == 0
+		}
+	}
+
+	otherSeeds := cfg
+	otherSeeds.Seed, otherSeeds.Repeat = cfg.Seed+1, confirmingRuns-1
+	confirm(otherSeeds, func(misses int) string {
+		return fmt.Sprintf("%d of %d other seeds do not meet it; see them with --repeat %d", misses, otherSeeds.Repeat, confirmingRuns)
+	})
+	overTCP := cfg
+	overTCP.Packets, overTCP.Repeat = "cubic", 1
+	if cfg.Packets == "" && cfg.DelayTimesOutTCP() && overTCP.Validate(in.known()) == nil {
+		confirm(overTCP, func(int) string {
+			return "the delay makes TCP time out, and that run does not meet it; see it with --packets cubic"
+		})
 	}
 }

@@ -3,6 +3,7 @@ package config
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/fault"
@@ -16,6 +17,16 @@ import (
 func (c *Config) HasRandomLoss() bool {
 	dropsSome := func(f fault.Fault) bool { return f.Verb == fault.Loss && f.Amount.Probability() < 1 }
 	return c.Loss > 0 || slices.ContainsFunc(c.parsedFaults(), dropsSome)
+}
+
+// leastRetransmission is the shortest retransmission timeout of Linux's TCP.
+const leastRetransmission = 200 * time.Millisecond
+
+// DelayTimesOutTCP reports whether a fault delays messages for so long that TCP would take them for lost.
+func (c *Config) DelayTimesOutTCP() bool {
+	return slices.ContainsFunc(c.parsedFaults(), func(f fault.Fault) bool {
+		return f.Verb == fault.Delay && time.Duration(f.Amount.Max) >= leastRetransmission
+	})
 }
 
 // defaultPackets models TCP in a simulation with random loss. A lost message delays no other, whereas a lost packet

@@ -33,6 +33,9 @@ func TestLongDoubtedLimitsAreInconclusive(t *testing.T) {
 		"lucky tail":      {luckyCrash, "p99<=150ms", "p90<=100ms"},
 		"lucky answers":   {luckyCrash + " --timeout 200ms", "availability>=99.9%", "availability>=90%"},
 		"lucky losses":    {flags: luckyLosses, doubted: "p50<=423ms"},
+		"loss in a loop":  {flags: "--loss 1% -d 1s --seed 399", doubted: "p50<=8ms"},
+		"half are slow":   {"--rate 1k/s --read-ratio 50% --read-mode lease --election-timeout 1s-2s --seed 435", "p50<=0s", "p50<=5ms"},
+		"delay over TCP":  {flags: "--topology wan5 --fault 'delay 2s all at 2s for 1s' --seed 657", doubted: "max<=2.5s"},
 		"few rounds":      {"--clients 8 --client-delay 150ms -d 1s", "throughput>=30/s", "throughput>=10/s"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -2,7 +2,9 @@ package finding
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -22,13 +24,15 @@ var blindSpots = []struct {
 }{
 	{measure.OfOutages, 0, metLimit.hiddenOutage},
 	{measure.Sampled, 0, metLimit.hiddenSlowness},
+	{measure.OfLatency, 0, metLimit.nearStep},
 	{measure.OfStaleness, 0, metLimit.hiddenStaleness},
 	{measure.OfElections | measure.OfOutages, 0, metLimit.rareElections},
 	{measure.OfLatency | measure.OfFailures, result.AboutCapacity, metLimit.unsettledQueue},
 }
 
-// Random loss and stalls cause an election now and then. A run that is shorter than timeoutsForElections minimum
-// election timeouts is assumed to have missed up to unseenElections, which is the 95% bound for a count of 0.
+// Random loss and stalls cause an election now and then, or a similar outage in a protocol without a leader. A run that
+// is shorter than timeoutsForElections minimum election timeouts is assumed to have missed up to unseenElections, which
+// is the 95% bound for a count of 0.
 const (
 	timeoutsForElections = 1000
 	unseenElections      = 3
@@ -40,7 +44,7 @@ func (l metLimit) rareElections() string {
 	needed := timeoutsForElections * c.ElectionMin
 	stallsLeader := c.Syncs().Stalls() && c.Syncs().Longest()+c.Heartbeat >= c.ElectionMin
 	hasRandomCause := c.HasRandomLoss() || stallsLeader
-	if !hasRandomCause || c.Nodes == 1 || !l.Run.Routing().HasLeader() || time.Duration(l.Run.Measured) >= needed {
+	if !hasRandomCause || c.Nodes == 1 || time.Duration(l.Run.Measured) >= needed {
 		return ""
 	}
 	worst := l.observed + unseenElections
@@ -55,8 +59,12 @@ func (l metLimit) rareElections() string {
 	if l.holdsAt(worst) {
 		return ""
 	}
-	return fmt.Sprintf("random loss or stalls cause rare elections, which the run is too short to show; use -d %.0fs",
-		needed.Seconds())
+	events := "outages"
+	if l.Run.Routing().HasLeader() {
+		events = "elections"
+	}
+	return fmt.Sprintf("random loss or stalls cause rare %s, which the run is too short to show; use -d %.0fs",
+		events, needed.Seconds())
 }
 
 // hiddenOutage returns the reason why a limit on outages may be met only because of the load, or "".
@@ -78,16 +86,36 @@ func (l metLimit) hiddenOutage() string {
 }
 
 // hiddenSlowness returns the reason why a closed loop may have missed a slow time that no finding names, or "". The
-// stall of a disk is such a time, and so is a fault that begins with the measured period.
+// stall of a disk or a retransmission is such a time, and so is a fault that begins with the measured period.
 func (l metLimit) hiddenSlowness() string {
 	name, scope := measure.SplitRegion(l.Metric.Name)
 	family, _, _ := strings.Cut(name, ".")
 	slowest, known := values.Of(l.Run, measure.InRegion(family+".max", scope))
-	isUnsteady := len(l.Config.Faults) > 0 || l.Config.Syncs().Stalls()
+	isUnsteady := len(l.Config.Faults) > 0 || l.Config.Syncs().Stalls() || l.Config.HasRandomLoss()
 	if !known || !isUnsteady || slowest.Meets(l.Threshold) {
 		return ""
 	}
 	return "some commands took longer, and a closed loop sends fewer while the cluster is slow; use --rate"
+}
+
+// nearStep returns the reason why a percentile may be met only by the chance share of slow commands, or "". That is so if
+// a percentile within its sampling error is more than twice the limit, as the median is if half of the commands are slow.
+func (l metLimit) nearStep() string {
+	part := values.Scope(l.Run, l.Metric.Name)
+	if l.Metric.Statistic != measure.Percentile || !l.Metric.IsLatency() || part == nil || part.Commands.Acknowledged == 0 {
+		return ""
+	}
+	const deviations, step = 3, 2
+	q := l.Metric.Quantile
+	highest := q + float64(deviations*math.Sqrt(q*(1-q)/float64(part.Commands.Acknowledged)))
+	name, scope := measure.SplitRegion(l.Metric.Name)
+	family, _, _ := strings.Cut(name, ".")
+	neighbour := family + ".p" + strconv.FormatFloat(math.Ceil(1e4*highest)/100, 'f', -1, 64)
+	value, known := values.OfRun(l.Run, measure.InRegion(neighbour, scope))
+	if !known || l.holdsAt(value/step) {
+		return ""
+	}
+	return neighbour + " is over twice the limit, so chance decides this percentile; limit the mean or a higher percentile"
 }
 
 // hiddenStaleness returns the reason why a limit on staleness may be met only because of the load or the duration, or "".

@@ -100,14 +100,25 @@ func (h *hunt) countDoubt(s subject, doubts *sample.Share) {
 		return // Such a limit does not exist.
 	}
 	limited := h.command.with(s.limit(allowed)...)
+	status, run := limited.execute(h.t)
+	if status == inconclusive && h.anotherSeedHasNoRoom(s, allowed) {
+		return
+	}
 	doubts.Cases++
-	if status, run := limited.execute(h.t); status != passed {
+	if status != passed {
 		doubts.Misses++
 		h.t.Logf("needless doubt: %s has the status %d", limited, status)
 		if run != nil {
 			h.t.Log("its warnings are", run.WarningCodes)
 		}
 	}
+}
+
+// anotherSeedHasNoRoom adds the seeds that consbench may have tried to the references, and reports whether one of them
+// lacks the room to spare.
+func (h *hunt) anotherSeedHasNoRoom(s subject, allowed float64) bool {
+	status, _ := h.command.with("--repeat", "20").with(s.limit(allowed / spare)...).execute(h.t)
+	return status == missed
 }
 
 // checkAddedLimit takes a limit on the tail latency, or another that the run misses, and adds limits that it meets.
