@@ -111,7 +111,7 @@ func allRows() []row {
 		{"assessment", "cmd/consbench", "TestLongAssessmentsAreConsistent", sampleFlags, 200, 2000, 300},
 		{"assessment/downtime", "cmd/consbench", "TestLongSlowClustersHaveNoDowntime", sampleFlags, 100, 2000, 600},
 		{"assessment/limit", "cmd/consbench", "TestLongOutageLimitSeparatesStallsFromHealthyRuns", sampleFlags, 90, 2000, 240},
-		{"false-passes", "bench/internal/test/falsepass", "TestLongFalsePasses", sampleFlags, 30, 400, 25},
+		{"false-passes", "bench/internal/test/falsepass", "TestLongFalsePasses", sampleFlags, 30, 400, 10},
 		{"compare", "cmd/consbench", "TestLongComparisonProperties", sampleFlags, 30, 250, 10},
 		{"reruns", "cmd", "TestLongRerun", sampleFlags, 5, 250, 40},
 		{"placement", "bench/experiment/advise/internal/placement", "TestBestAgainstBruteForce", sampleFlags, 10, 500, 500},
