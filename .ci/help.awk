@@ -22,7 +22,7 @@ BEGIN {
 }
 
 END {
-  printf "  %-13s %s\n", ".ci/run", "run the checks of a pull request (about 30 minutes)"
+  printf "  %-13s %s\n", ".ci/run", "run the checks of a pull request (about 35 minutes)"
   print ""
   for (i = 1; i <= groups; i++) print heading[order[i]] ":" text[order[i]]
   if (!all) print "\nmake help ALL=1 describes each target."

@@ -61,6 +61,7 @@ func TestIntegrationStagesOfCI(t *testing.T) {
 		{commit + ".ci/run", leftOut, ranPages, 0},
 		{"BASE=HEAD~2 .ci/run", ranPages, leftOut, 0},
 		{"git update-ref refs/remotes/origin/main HEAD~2 && .ci/run", ranPages, leftOut, 0},
+		{"CI=true .ci/run", leftOut, ranPages, 0},
 		{"git update-ref refs/remotes/origin/main HEAD && git rm -q cmd/pages.go && .ci/run", ranPages, leftOut, 0},
 		{"BASE=missing .ci/run", "BASE must name a revision", "[build]", 2},
 	} {
