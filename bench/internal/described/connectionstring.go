@@ -136,6 +136,15 @@ func (d *Description) SilentHostWait() time.Duration {
 	return cmp.Or(c.ConnectTimeout, kernelLimit)
 }
 
+// TimeoutOptions returns the names that the application's driver has for the options that limit a new connection and a
+// request. A name is "" if that driver has no such option, or if the addresses are no connection string.
+func (d *Description) TimeoutOptions() (connect, request string) {
+	if c := d.flags().connection; c.protocol != nil && c.protocol.PrimaryOption != "" {
+		return "connect_timeout", ""
+	}
+	return "", ""
+}
+
 // applyOptions is called after the last entry. It refuses an unknown option, which might change the result or the
 // security of the application's connections.
 func (c *connectionString) applyOptions() error {

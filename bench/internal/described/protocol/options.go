@@ -29,6 +29,7 @@ type Options struct {
 	ChecksName     *bool         // whether the name of the server is verified, if an option other than the mode says so
 	CA, Cert, Key  string        // the paths of PEM files
 	ConnectTimeout time.Duration // 0 if it is not given
+	RequestTimeout time.Duration // how long the application's driver waits for a reply; 0 if it is not given
 	SeeksPrimary   bool          // the application's driver skips the hosts that are not the primary
 }
 
