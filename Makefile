@@ -1,7 +1,10 @@
 # Run make without arguments to list the targets.
 GO      ?= go
 TOOL    := $(GO) tool -modfile=tools/linters/go.mod
-VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
+RELEASE := $(shell sed -n 's/^const Release = "\(.*\)"/\1/p' bench/environment.go)
+COMMIT  := $(shell git describe --always --dirty --exclude '*' 2>/dev/null)
+# Many builds share a number that ends in -dev, so their version also has the commit.
+VERSION ?= $(RELEASE)$(if $(filter %-dev,$(RELEASE)),$(COMMIT:%=-g%))
 LDFLAGS := -s -w -X github.com/consbench/consbench/bench.Version=$(VERSION)
 FUZZTIME ?= 60s
 FAILOVER ?= # flags of cmd/consbench-peers/places, such as -elections 20
@@ -43,7 +46,7 @@ build: ## build bin/consbench and the simulator for its HTML pages
 destination = $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
 install: ## install both programs and the manual in PREFIX (/usr/local)
-	cd tools/dist && $(GO) run . -version '$(or $(VERSION),devel)' -install '$(if $(filter /%,$(destination)),,$(CURDIR)/)$(destination)'
+	cd tools/dist && $(GO) run . -version '$(VERSION)' -install '$(if $(filter /%,$(destination)),,$(CURDIR)/)$(destination)'
 
 # Tests also wait for timers and files, so more packages run in parallel than there are CPUs.
 PARALLEL = $(shell echo $$((2 * $$(getconf _NPROCESSORS_ONLN))))
@@ -181,10 +184,10 @@ figures-unchanged:
 	  test -z "$$changed" || { echo "these figures differ from the committed ones:"; echo "$$changed"; exit 1; }
 
 groups: program ## results: measure the live figures of results/groups.md (10 minutes on a quiet machine; ONLY='cpu|idle' selects some)
-	$(generate) -target groups -commit '$(VERSION)' -only '$(ONLY)'
+	$(generate) -target groups -commit '$(COMMIT)' -only '$(ONLY)'
 
 disk: program ## results: measure the live figures of results/disk.md (a minute on a quiet machine; needs fio)
-	$(generate) -target disk -commit '$(VERSION)'
+	$(generate) -target disk -commit '$(COMMIT)'
 
 pictures: ## results: retake outdated screenshots (skipped without a browser)
 	cd tools/browser && $(GO) test -count=1 -run Pictures -pictures ../../results/pictures .

@@ -12,7 +12,11 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// Version is the version of the program, set by the linker. If it is empty, the version of the main
+// Release is the version number of this source code. Between releases, it is the next number with the suffix -dev.
+// The Makefile reads this line.
+const Release = "0.16.0-dev"
+
+// Version identifies the build, and is set by the linker. If it is empty, the version of the main
 // module is used.
 var Version string
 
@@ -38,6 +42,9 @@ func Describe(cfg *Config) result.Environment {
 // ProgramVersion returns the program's version and, if known, its commit. Runs and nodes compare it
 // to detect builds that may be incompatible.
 func ProgramVersion() string { return environment.ProgramVersion(Version) }
+
+// VersionInWords returns the version number of the program and, if known, its commit.
+func VersionInWords() string { return environment.VersionInWords(Release, Version) }
 
 // MachineInWords returns a one-line description of this machine's processor and operating system.
 func MachineInWords() string { return environment.MachineInWords() }

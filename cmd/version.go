@@ -18,5 +18,5 @@ func (p program) versionCommand() command {
 
 // versionLine returns the version, Go version and platform of the program.
 func versionLine() string {
-	return fmt.Sprintf("consbench %s %s %s/%s", bench.ProgramVersion(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	return fmt.Sprintf("consbench %s %s %s/%s", bench.VersionInWords(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }

@@ -62,6 +62,9 @@ func (r *release) deb(b *build) error {
 
 // debVersion begins with a digit and is higher for a later commit, as Debian asks for.
 func (r *release) debVersion() string {
+	if number, commit, isDevelopment := strings.Cut(r.version, "-dev"); isDevelopment { // A tilde sorts before the release.
+		return number + "~dev." + r.when.Format("20060102150405") + strings.ReplaceAll(commit, "-", "+")
+	}
 	if regexp.MustCompile(`^[0-9]+\.`).MatchString(r.version) {
 		return strings.ReplaceAll(r.version, "-", "+")
 	}

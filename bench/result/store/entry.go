@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -166,24 +165,8 @@ func parse(data []byte) (Entry, error) {
 	e := Entry{
 		ID: hex.EncodeToString(sum[:]), Kind: kind, Started: started.UTC(), Environment: f.Environment, Interrupted: f.Interrupted,
 	}
-	e.Revision, e.Modified = revision(&f.Environment)
+	e.Revision, e.Modified = f.Environment.Commit()
 	return e, e.fill(&f)
-}
-
-// described matches a version that ends with a revision: the output of git describe --always --dirty,
-// which make build uses, or a Go pseudo-version.
-var described = regexp.MustCompile(`^(?:.*-g|v\d.*[-.]\d{14}-)?([0-9a-f]{7,40})([-+]dirty)?$`)
-
-// revision returns the revision that the program was built from. It uses the build information, or
-// else the version string.
-func revision(e *result.Environment) (name string, modified bool) {
-	if e.Revision != "" {
-		return e.Revision, e.Modified
-	}
-	if m := described.FindStringSubmatch(e.Version); m != nil {
-		return m[1], m[2] != ""
-	}
-	return "", false
 }
 
 // fill sets the fields that depend on the kind of result.

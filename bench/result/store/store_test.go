@@ -426,7 +426,7 @@ func TestRevision(t *testing.T) {
 		"8a076d7": "8a076d7 false", "8a076d7-dirty": "8a076d7 true", "v1.2.3-14-g8a076d7": "8a076d7 false", "v1.2.3-14-g8a076d7-dirty": "8a076d7 true",
 		"v0.0.0-20260102030405-0123456789ab": "0123456789ab false", "v1.2.4-0.20260102030405-0123456789ab+dirty": "0123456789ab true",
 	} {
-		name, modified := revision(&result.Environment{Version: version})
+		name, modified := (&result.Environment{Version: version}).Commit()
 		if got := fmt.Sprintf("%s %t", name, modified); got != want {
 			t.Errorf("%q: %q, want %q", version, got, want)
 		}

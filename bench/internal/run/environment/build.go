@@ -3,7 +3,10 @@ package environment
 import (
 	"cmp"
 	"runtime/debug"
+	"strings"
 	"sync"
+
+	"github.com/consbench/consbench/bench/result"
 )
 
 // build caches the build information, which is slow to read.
@@ -61,4 +64,27 @@ func ProgramVersion(linked string) string {
 		name += " (" + revision + ")"
 	}
 	return name
+}
+
+// VersionInWords returns the number of the release and, if known, the commit, as in 0.16.0-dev (COMMIT). linked is
+// as for [ProgramVersion].
+func VersionInWords(release, linked string) string {
+	var e result.Environment
+	e.Version, e.Revision, e.Modified = version(linked)
+	return versionInWords(release, linked, &e)
+}
+
+func versionInWords(release, linked string, e *result.Environment) string {
+	number := release
+	commit, isModified := e.Commit()
+	followsRelease := linked == "" || linked == release || strings.HasPrefix(linked, release+"-g") // as in the Makefile
+	if !followsRelease {
+		number = linked
+	} else if isModified {
+		number += "+dirty"
+	}
+	if commit == "" {
+		return number
+	}
+	return number + " (" + commit + ")"
 }
