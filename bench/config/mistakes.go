@@ -173,6 +173,9 @@ func (in *Input) hasParts(f *FieldError) bool {
 
 // locate prefixes f with the origin of its value if that is a file or an environment variable.
 func (in *Input) locate(f *FieldError) error {
+	if f.Flag == "q1" && !in.IsSet("q1") && in.IsSet("q2") { // The default of --q1 follows from --q2.
+		f = &FieldError{Flag: "q2", Msg: f.Msg, After: f.After}
+	}
 	from := in.Origin(f.Flag)
 	if f.Flag == execSetting.Name && from.Text == "--"+describedSetting.Name {
 		return &FieldError{Flag: describedSetting.Name, Msg: f.Msg, After: f.After}

@@ -88,6 +88,8 @@ func (c *Config) mustState(name string, so *Config) bool {
 		return len(c.Phases) == 0
 	case "clients":
 		return c.Rate == 0 && so.Rate > 0 || c.saturatesExistingCluster()
+	case "q2": // A command that names both sizes is clearer.
+		return c.Q2 != 0
 	case "packets":
 		return c.needsPacketsChoice()
 	}

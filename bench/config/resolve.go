@@ -154,7 +154,7 @@ func (c *Config) checkOneProposer(known []smr.Protocol) error {
 
 // checkZeros rejects an explicit 0 for the settings where 0 means "not set".
 func (in *Input) checkZeros(c *Config, r *refusals) {
-	const noQuorum = "0 is not a valid quorum size; use at least 1, or omit the setting for a majority"
+	const noQuorum = "0 is not a valid quorum size; use at least 1, or omit the setting for its default"
 	for _, zero := range []struct{ name, msg string }{
 		{"q1", noQuorum}, {"q2", noQuorum}, {"repeat", "0 is out of range: use 1 to 10000"},
 	} {

@@ -196,6 +196,16 @@ func (c *Config) Quorums() (q1, q2 int) {
 	return cmp.Or(c.Q1, majority), cmp.Or(c.Q2, majority)
 }
 
+// intersecting returns the default of one quorum size, given the other one. It is 0 if a majority intersects the other
+// quorum, so every configuration in which 0 is valid keeps that value. Otherwise it is the smallest size that does.
+func (c *Config) intersecting(other int) int {
+	least := c.Nodes - other + 1
+	if other < 1 || least <= c.Nodes/2+1 {
+		return 0
+	}
+	return least
+}
+
 // ValidateQuorums checks that the quorum sizes suit the number of nodes.
 func (c *Config) ValidateQuorums() []error {
 	var v validation

@@ -159,7 +159,8 @@ func checkOptions(c *Config, p *smr.Protocol) error {
 			flag = "q2"
 		}
 		errs.add(max(q1, q2) > c.survivors(), flag,
-			"a quorum of %d is impossible, because only %d replicas take part in the election", max(q1, q2), c.survivors())
+			"a quorum of %d is impossible, because only %d replicas take part in the election (q1 is %d, and q2 is %d)",
+			max(q1, q2), c.survivors(), q1, q2)
 	}
 	return errors.Join(errs...)
 }
