@@ -33,7 +33,7 @@ func kindOf(setting string) (sweep.Kind, error) {
 	}
 	return map[string]sweep.Kind{
 		"number": sweep.Whole, "rate": sweep.Rate, "size": sweep.Size, "duration": sweep.Duration, "probability": sweep.Share, "percent": sweep.Share,
-		"bandwidth": sweep.Bandwidth, "factor": sweep.Factor,
+		"bandwidth": sweep.Bandwidth, "factor": sweep.Factor, "decimal": sweep.Decimal,
 	}[o.Value(new(config.Config)).Type()], nil // any other type is sweep.Word
 }
 

@@ -110,6 +110,7 @@ type Config struct {
 	Mix             string                   `json:"mix,omitempty"`              // a YCSB workload; it sets the defaults of the next two fields
 	ReadRatio       float64                  `json:"read_ratio,omitempty"`       // share of the operations that only read, from 0 to 1
 	KeyDistribution workload.KeyDistribution `json:"key_distribution,omitempty"` // empty means that of Mix, or uniform
+	ZipfSkew        *float64                 `json:"zipf_skew,omitempty"`        // see [workload.Mix.Skew]; nil selects the generators of YCSB
 	ReadMode        smr.ReadMode             `json:"read_mode,omitempty"`        // empty means log, or an external cluster's linearizable read
 	MaxClockDrift   float64                  `json:"max_clock_drift,omitempty"`  // the clock rate error that leases allow for, from 0 to 1
 	ApplyLatency    time.Duration            `json:"apply_latency_ns,omitempty"` // time to apply each write

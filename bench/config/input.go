@@ -10,6 +10,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/suggest"
+	"github.com/consbench/consbench/bench/workload"
 )
 
 // A Source is a kind of origin for a value. A higher Source overrides a lower one.
@@ -198,8 +199,8 @@ func (in *Input) With(flags ...string) *Input {
 
 // Variant is like [Input.With] for one side of a comparison or one point of a sweep. It drops the
 // read settings that only the other variants can use: --max-clock-drift if flags select a read mode
-// without leases, and --read-mode if they select a workload without reads. It also drops --exec if
-// they select another protocol; [ShareWorkload] restores its defaults.
+// without leases, --read-mode if they select a workload without reads, and --zipf-skew if they select uniform keys.
+// It also drops --exec if they select another protocol; [ShareWorkload] restores its defaults.
 func (in *Input) Variant(flags ...string) *Input {
 	out := in.With(flags...)
 	for i := 0; i < len(flags); i += 2 {
@@ -213,6 +214,11 @@ func (in *Input) Variant(flags ...string) *Input {
 		out.Unset("exec")
 		if !own("maelstrom") {
 			out.Unset("maelstrom")
+		}
+	}
+	if own("key-distribution") && !own("zipf-skew") && out.IsSet("zipf-skew") {
+		if c, _ := out.Resolve(); c.KeyDistribution == workload.Uniform {
+			out.Unset("zipf-skew")
 		}
 	}
 	leavesProgram := in.IsSet("exec") && !out.IsSet("exec") // A program has a read mode even without reads.

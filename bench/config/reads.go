@@ -69,13 +69,14 @@ var readSettings = Settings{
 	{
 		Name: "key-distribution", Group: GroupReads, Key: "workload.key-distribution",
 		Help: "how a key-value workload chooses keys: 'uniform', 'zipfian' (a few hot keys) or 'latest' (recently inserted keys are hot)",
-		Kind: "name", Example: "zipfian", DefaultHelp: "none; in a key-value workload, that of --mix or else uniform",
+		Kind: "name", Example: "zipfian", DefaultHelp: "none; in a key-value workload, that of --mix, or zipfian with --zipf-skew, or else uniform",
 		Choices: words(workload.KeyDistributions()),
 		Field:   func(c *Config) any { return (*string)(&c.KeyDistribution) },
 		Needs:   needsNothing,
 		Derive:  defaultKeyDistribution,
 		Except:  except(idleTrials),
 	},
+	skewSetting,
 	{
 		Name: "max-clock-drift", Group: GroupReads, Key: "cluster.max-clock-drift",
 		Help: "how much faster or slower than real time a clock may run; leases are shortened to allow for it. Needs --read-mode lease",
@@ -139,7 +140,7 @@ func words[T ~string](values []T) []string {
 // KeyValue reports whether the run has a key-value workload, in which replicas store real values
 // and reads return them.
 func (c *Config) KeyValue() bool {
-	return c.Mix != "" || c.ReadRatio > 0 || c.KeyDistribution != "" || c.ReadMode != "" || c.AllowLostWrites
+	return c.Mix != "" || c.ReadRatio > 0 || c.KeyDistribution != "" || c.ZipfSkew != nil || c.ReadMode != "" || c.AllowLostWrites
 }
 
 // Operations returns the operations of the key-value workload, or the zero Mix if there is none.
@@ -148,7 +149,11 @@ func (c *Config) Operations() workload.Mix {
 		return workload.Mix{}
 	}
 	named, _ := workload.NamedMix(c.Mix)
-	return workload.Mix{Reads: c.ReadRatio, Writes: named.Writes, Keys: cmp.Or(c.KeyDistribution, c.usualDistribution())}
+	mix := workload.Mix{Reads: c.ReadRatio, Writes: named.Writes, Keys: cmp.Or(c.KeyDistribution, c.usualDistribution())}
+	if c.ZipfSkew != nil {
+		mix.HasSkew, mix.Skew = true, *c.ZipfSkew
+	}
+	return mix
 }
 
 func defaultReadRatio(c *Config, _ IsSet) {
@@ -172,6 +177,9 @@ func defaultKeyDistribution(c *Config, isSet IsSet) {
 func (c *Config) usualDistribution() workload.KeyDistribution {
 	if named, ok := workload.NamedMix(c.Mix); ok && c.Conflicts == nil {
 		return named.Keys
+	}
+	if c.ZipfSkew != nil && c.Conflicts == nil && !c.AllowLostWrites {
+		return workload.Zipfian
 	}
 	return workload.Uniform
 }

@@ -43,6 +43,7 @@ func (c *Config) validateKeyValue(v *validation, known []smr.Protocol) {
 		return
 	}
 	c.validateLostWrites(v)
+	c.validateSkew(v)
 	v.refuse(c.Keys == 0, "keys", "a key-value workload needs at least one key; omit --keys for the default of %d", ycsbRecords)
 	v.refuse(len(c.Propose) > 0, "propose", "cannot be combined with a key-value workload; remove --%s", c.keyValueFlag())
 	hasReads := c.Operations().HasReads() || c.RunsProgram() // consbench itself reads from a program.
@@ -61,6 +62,8 @@ func (c *Config) keyValueFlag() string {
 		return "read-mode"
 	case c.ReadRatio > 0:
 		return "read-ratio"
+	case c.ZipfSkew != nil:
+		return skewSetting.Name
 	}
 	return "key-distribution"
 }

@@ -11,7 +11,7 @@ import (
 
 // workloadSettings are the settings that decide which commands are sent, from where and when.
 var workloadSettings = append([]string{
-	"allow-lost-writes",
+	"allow-lost-writes", "zipf-skew",
 	"mix", "read-ratio", "conflicts", "key-distribution", "phase", "client-regions", "propose", "rate", "clients", "arrival",
 	"inflight", "payload", "size", "check", "keys", "duration", "cold-start", "rate-file", "think-time",
 }, TraceSelectors()...)

@@ -6,15 +6,18 @@ import (
 	"slices"
 )
 
-// scrambledRanks is the number of ranks from which [Zipfian] draws, whatever the number of keys.
+// scrambledRanks is the number of ranks from which [Zipfian] draws without a skew, whatever the number of keys.
 const scrambledRanks = 10_000_000_000
 
 // Chooser draws the operations and keys of a key-value workload. Keys are numbered from 0.
 type Chooser struct {
 	mix  Mix
 	keys uint64
-	zipf zipf
 	rng  *rand.PCG
+
+	zipf   zipf    // draws the ranks of a mix without a skew
+	skewed *skewed // draws those of a mix with one
+	stride uint64  // the distance between the keys of consecutive ranks from skewed
 }
 
 // NewChooser returns a chooser for a mix over the given number of keys, which must be positive.
@@ -23,10 +26,12 @@ func NewChooser(mix Mix, keys int, seed uint64) *Chooser {
 		panic("workload: the number of keys must be positive")
 	}
 	c := &Chooser{mix: mix, keys: uint64(keys), rng: rand.NewPCG(seed, streamKeys)}
-	switch mix.Keys {
-	case Zipfian:
+	switch {
+	case mix.HasSkew:
+		c.skewed, c.stride = newSkewed(c.keys, mix.Skew), stride(c.keys)
+	case mix.Keys == Zipfian:
 		c.zipf = newZipf(scrambledRanks)
-	case Latest:
+	case mix.Keys == Latest:
 		c.zipf = newZipf(c.keys)
 	}
 	return c
@@ -38,15 +43,27 @@ func (c *Chooser) OnlyReads() bool { return float64(c.rng.Uint64()>>11) < c.mix.
 // Key draws a key. inserted is the number of inserts that have completed, which matters only to
 // [Latest].
 func (c *Chooser) Key(inserted uint64) uint64 {
-	random := c.rng.Uint64()
-	switch c.mix.Keys {
-	case Zipfian:
-		return scramble(c.zipf.rank(random)) % c.keys
-	case Latest:
-		return c.InsertKey(inserted + c.keys - 1 - c.zipf.rank(random))
+	switch {
+	case c.mix.HasSkew:
+		return c.keyOf(c.skewed.rank(c.rng), inserted)
+	case c.mix.Keys == Zipfian || c.mix.Keys == Latest:
+		return c.keyOf(c.zipf.rank(c.rng.Uint64()), inserted)
 	}
-	key, _ := bits.Mul64(random, c.keys)
+	key, _ := bits.Mul64(c.rng.Uint64(), c.keys)
 	return key
+}
+
+// keyOf returns the key of a rank, where rank 0 is the most popular one.
+func (c *Chooser) keyOf(rank, inserted uint64) uint64 {
+	switch {
+	case c.mix.Keys == Latest:
+		return c.InsertKey(inserted + c.keys - 1 - rank)
+	case c.mix.HasSkew: // A hash would give some keys several ranks, and others none.
+		return rank * c.stride % c.keys
+	case c.mix.Keys == Zipfian:
+		return scramble(rank) % c.keys
+	}
+	return rank
 }
 
 // InsertKey returns the key of insert number i, counted from 0. The key space has a fixed size, so
@@ -72,17 +89,14 @@ func scramble(rank uint64) uint64 {
 //
 // [Uniform] has no hot keys, so the first keys are returned. For [Latest], the result holds until
 // the first insert; inserts move the hot keys through the whole key space.
-func (d KeyDistribution) Hottest(keys, n int) []uint64 {
+func (m Mix) Hottest(keys, n int) []uint64 {
+	c := Chooser{mix: m, keys: uint64(keys)}
+	if m.HasSkew {
+		c.stride = stride(c.keys)
+	}
 	var hot []uint64
 	for rank := uint64(0); len(hot) < min(n, keys); rank++ {
-		key := rank
-		switch d {
-		case Zipfian:
-			key = scramble(rank) % uint64(keys)
-		case Latest:
-			key = uint64(keys) - 1 - rank
-		}
-		if !slices.Contains(hot, key) {
+		if key := c.keyOf(rank, 0); !slices.Contains(hot, key) {
 			hot = append(hot, key)
 		}
 	}

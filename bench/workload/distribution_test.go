@@ -37,7 +37,7 @@ func TestZipfianHasTheHotKeysOfYCSB(t *testing.T) {
 			order[i] = uint64(i)
 		}
 		slices.SortFunc(order, func(a, b uint64) int { return cmp.Compare(got[b], got[a]) })
-		if hot := Zipfian.Hottest(keys, 3); !slices.Equal(hot, order[:3]) {
+		if hot := (Mix{Keys: Zipfian}).Hottest(keys, 3); !slices.Equal(hot, order[:3]) {
 			t.Errorf("%d keys: the hottest keys are %v, but Hottest returns %v", keys, order[:3], hot)
 		}
 		// The other ranks add about 1/keys to each key.
@@ -64,7 +64,7 @@ func TestLatestFollowsTheInserts(t *testing.T) {
 			t.Errorf("after %d inserts, the two newest keys get %.4f and %.4f, want 0.129 and 0.065", inserted, a, b)
 		}
 	}
-	if hot := Latest.Hottest(keys, 2); !slices.Equal(hot, []uint64{999, 998}) {
+	if hot := (Mix{Keys: Latest}).Hottest(keys, 2); !slices.Equal(hot, []uint64{999, 998}) {
 		t.Errorf("the hottest keys are %v", hot)
 	}
 }
@@ -76,7 +76,7 @@ func TestSmallKeySpacesAreUsedFully(t *testing.T) {
 			if least := slices.Min(got); least == 0 || d == Uniform && least < 0.95/float64(keys) {
 				t.Errorf("%s over %d keys: the rarest key gets %v", d, keys, least)
 			}
-			if hot := d.Hottest(keys, 50); len(hot) != keys || slices.Max(hot) != uint64(keys-1) {
+			if hot := (Mix{Keys: d}).Hottest(keys, 50); len(hot) != keys || slices.Max(hot) != uint64(keys-1) {
 				t.Errorf("%s over %d keys: the 50 hottest are %v", d, keys, hot)
 			}
 		}

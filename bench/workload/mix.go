@@ -31,6 +31,11 @@ type Mix struct {
 	Reads  float64 // the share of operations that only read, from 0 to 1
 	Writes WriteKind
 	Keys   KeyDistribution
+
+	// With HasSkew, the ranks of [Zipfian] and [Latest] follow an exact Zipfian distribution over the keys, whose
+	// exponent is Skew. Otherwise they come from the generators of YCSB.
+	HasSkew bool
+	Skew    float64
 }
 
 // IsZero reports whether m is the zero Mix.
@@ -57,11 +62,11 @@ type namedMix struct {
 
 // mixes lists the core workloads of YCSB, except for workload E, which needs range scans.
 var mixes = []namedMix{
-	{"ycsb-a", Mix{0.5, Update, Zipfian}},
-	{"ycsb-b", Mix{0.95, Update, Zipfian}},
-	{"ycsb-c", Mix{1, Update, Zipfian}},
-	{"ycsb-d", Mix{0.95, Insert, Latest}},
-	{"ycsb-f", Mix{0.5, ReadModifyWrite, Zipfian}},
+	{"ycsb-a", Mix{Reads: 0.5, Writes: Update, Keys: Zipfian}},
+	{"ycsb-b", Mix{Reads: 0.95, Writes: Update, Keys: Zipfian}},
+	{"ycsb-c", Mix{Reads: 1, Writes: Update, Keys: Zipfian}},
+	{"ycsb-d", Mix{Reads: 0.95, Writes: Insert, Keys: Latest}},
+	{"ycsb-f", Mix{Reads: 0.5, Writes: ReadModifyWrite, Keys: Zipfian}},
 }
 
 // MixNames returns the names of the built-in mixes.

@@ -375,3 +375,12 @@ func Group(digits string) string {
 	}
 	return sign + digits
 }
+
+// ParseDecimal parses a finite number that is not negative, such as 0.99.
+func ParseDecimal(s string) (float64, error) {
+	v, err := strconv.ParseFloat(strings.TrimSpace(s), 64)
+	if err != nil || !(v >= 0) || math.IsInf(v, 0) {
+		return 0, fmt.Errorf("%q is not a number of at least 0, such as 0.99", s)
+	}
+	return math.Abs(v), nil // -0 becomes 0.
+}

@@ -24,7 +24,7 @@ func newZipf(n uint64) zipf {
 
 // rank converts 64 random bits to a rank.
 func (z *zipf) rank(random uint64) uint64 {
-	u := float64(float64(random>>11) * 0x1p-53)
+	u := fraction(random)
 	switch weight := u * z.total; {
 	case weight < 1:
 		return 0

@@ -26,6 +26,7 @@ var kinds = map[string]object{
 	"size":        {"type": orNumber, "minimum": 0, "maximum": 0, "pattern": `^(0|[0-9.]+([KMGkmg][Ii]?)?[Bb])$`},
 	"rate":        {"type": "string", "pattern": `^[0-9.]+[kKMG]?/[smh]$`},
 	"factor":      {"type": orNumber, "exclusiveMinimum": 0, "pattern": `^[0-9.]+(/[0-9.]+)?$`},
+	"decimal":     {"type": orNumber, "minimum": 0, "pattern": `^[0-9.]+$`},
 	"probability": {"type": orNumber, "minimum": 0, "exclusiveMaximum": 1, "pattern": `^[0-9.]+%?$`},
 	"percent":     {"type": orNumber, "minimum": 0, "maximum": 1, "pattern": `^[0-9.]+%?$`},
 	"bandwidth":   {"type": orNumber, "minimum": 0, "maximum": 0, "pattern": `^(0|[0-9.]+ ?([KMGkmg]i?)?([Bb]|[Bb]it)/s|[0-9.]+ ?[KMGkmg]?bps)$`},

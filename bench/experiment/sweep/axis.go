@@ -30,17 +30,18 @@ const (
 	ByteRate       // like Bandwidth, but its text is in bytes per second
 	Factor         // a positive multiplier
 	Timeouts       // ns; the value T stands for the range from T to 2T, from which timeouts are drawn
+	Decimal        // a number of at least 0, without a unit
 )
 
 func (k Kind) String() string {
-	return [...]string{"word", "whole", "rate", "size", "duration", "share", "bandwidth", "bandwidth", "factor", "duration"}[k]
+	return [...]string{"word", "whole", "rate", "size", "duration", "share", "bandwidth", "bandwidth", "factor", "duration", "decimal"}[k]
 }
 
 // example is a range of the kind.
 func (k Kind) example() string {
 	return [...]string{
 		"", "1..64:log7", "1k..100k:log8", "64B..16KiB:log5", "1ms..32ms:log6", "0%..5%:lin6",
-		"1Mbit/s..1Gbit/s:log7", "10MB/s..1GB/s:log5", "0.5..8:log5", "100ms..1s:log4",
+		"1Mbit/s..1Gbit/s:log7", "10MB/s..1GB/s:log5", "0.5..8:log5", "100ms..1s:log4", "0..1.2:lin7",
 	}[k]
 }
 
@@ -218,6 +219,9 @@ func (k Kind) Parse(s string) (Value, error) {
 	case Share:
 		p, err := workload.ParseProbability(s)
 		return k.at(p), err
+	case Decimal:
+		d, err := workload.ParseDecimal(s)
+		return k.at(d), err
 	case Factor:
 		f, err := loadtrace.ParseScale(s)
 		return k.at(f), err

@@ -337,7 +337,7 @@ func (s *search) between(a, b float64) Value {
 	v := s.kind.Round(middle)
 	if v.Number <= lo || v.Number >= hi { // rounded away
 		v = s.kind.at(middle)
-		if s.kind != Rate && s.kind != Share && s.kind != Factor {
+		if s.kind != Rate && s.kind != Share && s.kind != Factor && s.kind != Decimal {
 			v = s.kind.at(math.Floor(middle))
 		}
 	}

@@ -46,8 +46,8 @@ func (o *Options) hotKeys() (hot HotKeys) {
 	if o.Conflicts != nil && *o.Conflicts > 0 {
 		return HotKeys{workload.HotKey + 1}
 	}
-	if d := o.Mix.Keys; !o.Mix.IsZero() && d != workload.Uniform {
-		for i, key := range d.Hottest(o.Keys, len(hot)) {
+	if !o.Mix.IsZero() && o.Mix.Keys != workload.Uniform {
+		for i, key := range o.Mix.Hottest(o.Keys, len(hot)) {
 			hot[i] = uint32(key) + 1
 		}
 	}

@@ -19,7 +19,7 @@ var confirmedSettings = []string{
 	"start", "election-timeout", "heartbeat", "pre-vote",
 	"topology", "replica-regions", "client-regions", "leader", "delay", "jitter", "loss", "bandwidth", "packets",
 	"rate", "arrival", "clients", "inflight", "size", "mix", "read-ratio", "read-mode", "key-distribution", "conflicts", "keys",
-	"sync-latency", "duration", "fault", "probe-interval",
+	"zipf-skew", "sync-latency", "duration", "fault", "probe-interval",
 }
 
 // usedPreVote reports whether runs had pre-vote. It assumes the default for an older result that lacks their
