@@ -3,6 +3,7 @@ package cluster
 import (
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/consbench/consbench/bench/internal/encoding/command"
@@ -21,6 +22,7 @@ import (
 type clientLinks struct {
 	distance Distance
 	cuttable bool // even a replica at no distance has links
+	regions  *CrossRegion
 	actor    int
 	wake     netsim.Waker
 	seed     uint64
@@ -47,6 +49,8 @@ type clientLink struct {
 	to    BoxSender
 	queue DelayQueue
 
+	crossRegion *atomic.Uint64 // counts the bytes that enter the line; may be nil
+
 	blocked bool // commands are due, but the replica has no room for them
 	cuts    int  // the number of active faults that cut it
 
@@ -68,7 +72,7 @@ func (l *Clients) Connect(o *Options, targets []client.Target, distance Distance
 	if distance != nil {
 		distant = &clientLinks{
 			distance: distance, cuttable: l.Cuttable, nodes: o.Nodes, actor: last, wake: l.driver.Waker(last), seed: o.Clients.Seed,
-			answerBound: max(4*CommandBound, AnswerBound(&o.Clients)),
+			answerBound: max(4*CommandBound, AnswerBound(&o.Clients)), regions: l.CrossRegion,
 		}
 	}
 	l.links = distant
@@ -133,6 +137,7 @@ func (l *clientLinks) add(name ClientLink, target, bound int, to BoxSender) *mai
 	line.Set(netsim.Link{Delay: l.distance(name.Worker, name.Node)})
 	link := &clientLink{ClientLink: name, loop: target / l.nodes, line: line, from: mailbox.New(1<<12, bound), to: to}
 	link.announcements = map[int][]byte{}
+	link.crossRegion = l.regions.counterOf(name)
 	l.links = append(l.links, link)
 	return link.from
 }
@@ -226,6 +231,9 @@ func (k *clientLink) turn(now smr.Time) (wake smr.Time) {
 	}
 	if sent := k.from.Swap(); len(sent) > 0 {
 		k.queue.Add(k.line.Send(now, len(sent)).Due[0], sent, &k.to)
+		if k.crossRegion != nil {
+			k.crossRegion.Add(uint64(len(sent)))
+		}
 	}
 	if k.Responses {
 		return k.queue.Deliver(now)

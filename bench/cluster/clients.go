@@ -30,6 +30,9 @@ type Clients struct {
 	Cuttable bool
 	links    *clientLinks // nil if all clients are next to the replicas
 
+	// CrossRegion counts the bytes of clients in other regions, if it is set before [Clients.Connect].
+	CrossRegion *CrossRegion
+
 	measured *measure.Period
 	stream   *consistency.Stream // see [Clients.Stream]
 	stale    *StaleReads         // cached by StaleReads

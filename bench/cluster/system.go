@@ -47,6 +47,8 @@ type Stats struct {
 	Nodes *NodeUsage // nil unless the operating system reports it for the nodes of --exec
 
 	Servers *NodeUsage // the same for the servers of --start
+
+	CrossRegion CrossRegionBytes
 }
 
 // NodeUsage is the resource usage of the processes that --exec started, including their children and the

@@ -374,6 +374,15 @@ var entries = slices.Concat(
 				"for work. It has no value if the total is too short to measure.",
 		).noting(perOperation),
 	),
+	inTable("traffic between regions",
+		define("cross_region_bytes/op", Bytes, Lower, Cost, ResourceUse, OfCosts|key|sideBySide,
+			"The bytes that went from one region to another in the measured period and the cool-down, per acknowledged "+
+				"command, with or without reads. It includes all messages that replicas received from other regions, such "+
+				"as heartbeats and snapshots, and the commands and responses of clients that use a replica in another "+
+				"region. It excludes the headers and retransmissions of TCP, IP and TLS. It needs `--topology`, and has "+
+				"no value for `--exec`, `--server` and external clusters.",
+		).since(11),
+	),
 	inTable("TCP",
 		define("tcp.retransmitted", Count, Neither, Other, Detail, OfCosts|share,
 			"The fraction of all TCP segments with data that were retransmissions.",

@@ -260,6 +260,7 @@ type Run struct {
 	OrdinaryGap   int64 `json:"ordinary_gap_ns,omitempty"`
 
 	PerCommit    PerCommit     `json:"per_commit"`
+	CrossRegion  *CrossRegion  `json:"cross_region,omitempty"`  // only for protocol cores in a topology
 	PerOperation *PerOperation `json:"per_operation,omitempty"` // only if the workload has reads and something was acknowledged
 	Heap         *Heap         `json:"heap,omitempty"`          // retained memory; nil if it was not measured
 	Machines     []Machine     `json:"machines,omitempty"`      // remote machines that ran the replicas; nil for a local run
@@ -498,6 +499,12 @@ type ClientCPU struct {
 	Used         float64 `json:"used"`             // the mean number of busy processors
 	Available    float64 `json:"available"`        // the number of processors that it could use
 	PerOperation float64 `json:"per_operation_ns"` // user and system time per operation of the throughput; 0 if there was none
+}
+
+// CrossRegion is the traffic between regions. It covers the same time as [PerCommit].
+type CrossRegion struct {
+	ReplicaBytes uint64 `json:"replica_bytes"` // between replicas
+	ClientBytes  uint64 `json:"client_bytes"`  // between clients and replicas, in both directions
 }
 
 // NodeUsage is the resource usage of the processes that --exec started, as the operating system reports

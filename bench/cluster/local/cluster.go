@@ -165,7 +165,7 @@ func start(o Options, d driver.Driver, sim *netsim.Sim, network networks) (*Clus
 		}
 		targets[i] = n.target(d.Waker(i))
 	}
-	c.Cuttable = o.ClientCuts
+	c.Cuttable, c.CrossRegion = o.ClientCuts, o.CrossRegion
 	workers, answers := c.Connect(&o.Options, targets, o.Distance)
 	for i, n := range c.nodes {
 		for _, to := range answers[i] {
@@ -224,6 +224,7 @@ func (c *Cluster) open(n *node) (err error) {
 	}
 	at := c.driver.Now()
 	devices := replica.Devices{Log: n.log, Port: c.chargePort(n), Blocking: c.opts.Disks.Blocking, Database: n.database}
+	devices.Port = c.CrossRegion.Port(n.id, c.opts.Nodes, devices.Port)
 	devices.TCP, _ = n.port.(netsim.TCPReporter)
 	parts := replica.Parts{
 		Commands: n.box, Clients: n.clients,

@@ -16,6 +16,7 @@ type Options struct {
 	Links       func(from, to smr.NodeID) netsim.Link         // the link of each pair of replicas; nil uses Link for all
 	Distance    func(worker int, node smr.NodeID) netsim.Dist // one-way delay between clients and a replica; nil means none
 	ClientCuts  bool                                          // enables [cluster.Clients.Disconnect]; it needs Distance
+	CrossRegion *cluster.CrossRegion                          // nil without regions
 	Clocks      bool                                          // enables clock faults
 	CrashPoints bool                                          // enables [Cluster.CrashAt]
 	First       smr.NodeID                                    // the replica that campaigns first; None leaves it to the election timers

@@ -37,7 +37,7 @@ func (c *Cluster) Totals() (t cluster.Totals) {
 
 // Stats implements [cluster.System].
 func (c *Cluster) Stats() cluster.Stats {
-	return cluster.Stats{Totals: c.Totals(), Usage: measure.ReadUsage()}
+	return cluster.Stats{Totals: c.Totals(), Usage: measure.ReadUsage(), CrossRegion: c.CrossRegion.Read()}
 }
 
 // Replicas implements [cluster.System].

@@ -55,6 +55,8 @@ var ofRuns = func() map[string]ofRun {
 		"cpu/op":        cpuTime(perOperation(func(p *result.PerOperation) float64 { return p.CPU })),
 		"stale_reads":   staleReads,
 
+		"cross_region_bytes/op": crossRegionBytes,
+
 		"heap.live":     heapLive,
 		"heap.growth":   heapGrowth,
 		"node_cpu/op":   nodeCPU,
@@ -198,6 +200,14 @@ func perOperation(read func(*result.PerOperation) float64) exactOfRun {
 		}
 		return read(r.PerOperation), true
 	}
+}
+
+func crossRegionBytes(r *result.Run) (float64, bool) {
+	c := r.CrossRegion
+	if c == nil || r.Commands.Acknowledged == 0 {
+		return 0, false
+	}
+	return (float64(c.ReplicaBytes) + float64(c.ClientBytes)) / float64(r.Commands.Acknowledged), true
 }
 
 func heapLive(r *result.Run) (float64, bool) {

@@ -121,6 +121,7 @@ func TestRunsHaveEachMetric(t *testing.T) {
 	r.TCP = &result.TCP{Segments: 1013, Retransmitted: 17, Congestion: 0.31, SendBuffer: 0.02}
 	r.Lag = &result.Lag{LagFigures: result.LagFigures{Max: ptr(value()), End: ptr(value()), AtRisk: value()}}
 	r.Preference = &result.Preference{Away: value()}
+	r.CrossRegion = &result.CrossRegion{ReplicaBytes: u(), ClientBytes: u()}
 	r.Heap = &result.Heap{Live: value(), Growth: value(), Operations: 1009}
 	r.NodeUsage = &result.NodeUsage{CPUPerOperation: ptr(f()), PeakRSS: value()}
 	r.LostWrites = &result.LostWrites{Leaders: []result.LostAt{{Lost: 4007, Until: 4013}}}

@@ -156,6 +156,7 @@ func (r *Run) Result(verdict result.Verdict) *result.Run {
 	}
 	r.costs(run, &totals.Costs, totals.Commits, totals.Entries)
 	run.PerOperation = r.perOperation(run, &totals.Costs)
+	run.CrossRegion = r.crossRegion()
 	run.NodeUsage = r.nodeUsage(ledger.Throughput)
 	if onlySendsLoad(run) {
 		run.ClientCPU = r.clientCPU(ledger.Throughput)

@@ -58,3 +58,12 @@ func (r *Run) nearestReplica(worker int) smr.NodeID {
 		return cmp.Compare(r.Config.ClientTrip(m, at, m.Of(a)), r.Config.ClientTrip(m, at, m.Of(b)))
 	})
 }
+
+// crossRegion returns the traffic between regions, or nil if it was not counted.
+func (r *Run) crossRegion() *result.CrossRegion {
+	before, after := r.Before.CrossRegion, r.After.CrossRegion
+	if !after.Counted {
+		return nil
+	}
+	return &result.CrossRegion{ReplicaBytes: after.Replicas - before.Replicas, ClientBytes: after.Clients - before.Clients}
+}

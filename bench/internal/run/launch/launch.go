@@ -125,6 +125,21 @@ func (run *Setup) hardware() cluster.Hardware {
 	}
 }
 
+// crossRegion returns a counter for the bytes between regions, or nil if the clients are not placed in regions.
+func (run *Setup) crossRegion() *cluster.CrossRegion {
+	m := run.Plan.World()
+	if m == nil || run.Plan.Colocated {
+		return nil
+	}
+	// Two regions without a delay between them count as one, because their clients and replicas need no link.
+	separate := func(a, b int) bool { return a != b && m.OneWay(a, b)+m.OneWay(b, a) > 0 }
+	places := run.Plan.ClientPlaces()
+	return &cluster.CrossRegion{
+		SeparatesReplicas: func(a, b smr.NodeID) bool { return separate(m.Of(a), m.Of(b)) },
+		SeparatesClients:  func(worker int, node smr.NodeID) bool { return separate(places[worker], m.Of(node)) },
+	}
+}
+
 // localOptions returns the options of a cluster in this process, and attaches its observers.
 func (run *Setup) localOptions() local.Options {
 	cfg := run.Plan
@@ -132,7 +147,7 @@ func (run *Setup) localOptions() local.Options {
 		Options: run.clusterOptions(), Hardware: run.hardware(), Links: cfg.Links(), Distance: cfg.Distances(),
 		ClientCuts: cfg.CutsRegions(), Clocks: disturbsClocks(run.Schedule), First: cfg.FirstCandidate(&run.Protocol),
 		Cost: cfg.Work(), Cores: cfg.Cores, Meter: cfg.Meter,
-		Together: cfg.Together(), Pollers: cfg.Pollers(), HoldDuringCuts: cfg.HoldDuringCuts,
+		Together: cfg.Together(), Pollers: cfg.Pollers(), HoldDuringCuts: cfg.HoldDuringCuts, CrossRegion: run.crossRegion(),
 		// A new segment takes two syncs, so smaller segments than those of live runs would limit the throughput.
 		Disks: local.SimulatedDisks{Blocking: cfg.BlockingSync, Bandwidth: cfg.DiskBandwidth, Segment: wal.FileSegment},
 	}

@@ -49,6 +49,8 @@ var phrases = map[string]struct{ words, less string }{
 	"election.elected":    {"take{s} % time to elect a leader (median)", "less"},
 	"groups.frames":       {"send{s} % frames per second", "fewer"},
 	"heartbeats/commit":   {"send{s} % heartbeats per commit", "fewer"},
+
+	"cross_region_bytes/op": {"send{s} % bytes between regions per command", "fewer"},
 }
 
 // waits names the times for which no user is served. A sentence about one gives its values, because a

@@ -32,6 +32,7 @@ func costs(e *result.Environment, r *result.Run) doc.Facts {
 		cost.Items = append(cost.Items, doc.Number(batch)+" commands per entry")
 	}
 	out := slices.Concat(doc.Facts{cost}, readMessages(r), catchUp(r))
+	out.Add("Egress", crossRegion(r)...)
 	out.Add("TCP", tcpFigures(r.TCP)...)
 	out.Add("Node usage", nodeUsage(r)...)
 	out.Add("Busy", busy(r)...)
@@ -55,6 +56,16 @@ func clientCPU(c *result.ClientCPU) doc.Facts {
 		items = append(items, doc.Duration(c.PerOperation)+" per operation")
 	}
 	return doc.Facts{{Label: "Client CPU", Items: items}}
+}
+
+// crossRegion lists the bytes between regions, and the part that belongs to the clients.
+func crossRegion(r *result.Run) []string {
+	perOperation, known := values.OfRun(r, "cross_region_bytes/op")
+	if !known {
+		return nil
+	}
+	ofClients := float64(r.CrossRegion.ClientBytes) / float64(r.Commands.Acknowledged)
+	return []string{formatBytes(perOperation) + " between regions per command", formatBytes(ofClients) + " of it to and from clients"}
 }
 
 // nodeUsage lists the CPU time and the memory of the nodes of --exec, as far as they are known.

@@ -203,6 +203,7 @@ var plainNames = map[string]string{
 	"refused":               "refused commands",
 	"timed_out":             "commands never sent",
 	"unknown":               "unanswered commands",
+	"cross_region_bytes/op": "bytes between regions per command",
 }
 
 // latencyNames holds the plain names of the families of latencies.
