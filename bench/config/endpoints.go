@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/connstring"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
 )
@@ -21,7 +22,7 @@ import (
 type endpointsValue struct{ *list }
 
 func (v endpointsValue) Set(s string) error {
-	entries := lists.Map(strings.Split(s, ","), strings.TrimSpace)
+	entries := connstring.Entries(s)
 	for i, entry := range entries {
 		switch {
 		case entry == "":
@@ -54,8 +55,7 @@ var optionsOfURL = sync.OnceValue(func() *regexp.Regexp {
 // may repeat the whole command line.
 func addInvalidEndpoints(set *secret.Set, value string) {
 	name, port := describedParts()
-	for entry := range strings.SplitSeq(value, ",") {
-		entry = strings.TrimSpace(entry)
+	for _, entry := range connstring.Entries(value) {
 		_, _, address := secret.Split(port.ReplaceAllString(name.ReplaceAllString(entry, "$1"), ""))
 		address = optionsOfURL().ReplaceAllString(address, "") // The secrets among them are recognized by their names.
 		if !driverAddress().MatchString(address) && !isUnixSocket(entry) {

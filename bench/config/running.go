@@ -90,7 +90,7 @@ func (c *Config) validateRunning(v *validation) {
 	c.validatePairs(v)
 	c.validateClients(v)
 	v.refuse(len(c.Protocols) > 1, "protocol", "cannot be combined with a running cluster; run the two separately")
-	v.refuse(c.Nodes != len(c.Endpoints), "nodes", "--endpoints gives the number of nodes of a running cluster; remove this setting")
+	v.refuse(c.Nodes != c.servers(), "nodes", "--endpoints gives the number of nodes of a running cluster; remove this setting")
 	v.refuse(c.Rate == 0 && !c.Saturate, "rate", "%s", whyRateIsRequired("a running"))
 	v.refuse(c.Cold, "cold", "a running cluster has no cold start; remove this setting")
 	limit := workload.Size(defaultWriteLimit)

@@ -84,7 +84,7 @@ func (c *Config) missingFor(verb fault.Verb) string {
 	interceptsSyncs := ofPrograms && (verb.LosesPower() || needs == capability.SlowDisks)
 	needsNodes := needs == capability.Crashes || needs == capability.Pauses || needs == capability.Isolation
 	switch {
-	case needsNodes && len(c.RunningEndpoints()) == 1:
+	case needsNodes && c.IsRunning() && c.servers() == 1:
 		return "consbench cannot see the nodes behind one address; give --endpoints the address of each node, " +
 			"cause the failover by hand, or put its command into the description and use 'run NAME on node 1'"
 	case needs == capability.Crashes && external && c.Service.Kill == "":

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/consbench/consbench/bench/support/connstring"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/shellword"
@@ -53,7 +54,7 @@ func Redact(name, value string) string {
 	case slices.Contains(programSettings, name):
 		return secret.Program(value)
 	case name == "endpoints":
-		return strings.Join(lists.Map(strings.Split(value, ","), secret.Endpoint), ",")
+		return strings.Join(lists.Map(connstring.Entries(value), secret.Endpoint), ",")
 	}
 	return value
 }
@@ -114,11 +115,13 @@ func AddSecrets(set *secret.Set, name, value string) {
 	case name == "user":
 		set.AddLogin(value)
 	case name == "endpoints":
-		for e := range strings.SplitSeq(value, ",") {
-			set.AddEndpoint(strings.TrimSpace(e))
+		entries := connstring.Entries(value)
+		for _, e := range entries {
+			set.AddEndpoint(e)
 		}
-		if isOneURL := strings.Count(value, "://") == 1; isOneURL || hasSplitLogin(strings.Split(value, ",")) {
+		if isOneURL := strings.Count(value, "://") == 1; isOneURL || hasSplitLogin(entries) {
 			set.AddEndpoint(value)
+			set.AddEndpoint(strings.Join(entries, ",")) // This lacks the quotes of a copied command.
 		}
 	case slices.Contains(commandSettings, name):
 		set.AddCommand(value)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/connstring"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/support/secret"
 	"github.com/consbench/consbench/bench/support/suggest"
@@ -240,7 +241,7 @@ func (c *Config) servers() int {
 		n, _ := strconv.Atoi(number) // startValue has validated it
 		return n
 	}
-	return len(c.Endpoints)
+	return connstring.CountHosts(c.Endpoints)
 }
 
 // The default timers of etcd. They are the defaults for any run with an external cluster, so that

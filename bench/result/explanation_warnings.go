@@ -358,11 +358,13 @@ var warningRows = []Explanation{
 	{
 		Code: WarnFirstHost, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything &^ (measure.OfOutages | measure.OfFailures),
-		Doubt:         "a driver with this connection string would end at a standby",
+		Doubt:         "a driver with this connection string would not reach the primary at the end",
 		OpensBefore:   FindingLivelock,
 		Meaning: "With this connection string, a driver takes the first host that answers, and at the end that was not the " +
-			"primary. The application could then not write, although the clients of consbench could.",
-		Advice: "Add the option that the warning names to the application's connection string, and repeat the drill.",
+			"primary. The application could then not write, although the clients of consbench could. With MySQL, the first " +
+			"host of the list must lead, because Connector/J makes its connections to later hosts read-only.",
+		Advice: "Add the option that the warning names to the application's connection string, or use one address that " +
+			"follows the primary. Then repeat the test.",
 	},
 	{
 		Code: WarnNewConnections, Category: CategoryOwnSystem, Severity: SeverityQualifies,

@@ -36,6 +36,8 @@ func (f *Failure) explainTLS(ctx context.Context) string {
 		fix = "remove the option in --endpoints that turns it off"
 	case d.certificates != nil:
 		fix = "add " + r.port + " to tls.ports"
+	case d.flags().connection.protocol != nil:
+		fix = d.EncryptionAdvice()
 	case d.access != nil:
 		fix = "add --cacert with the authority of its certificate, or for a public authority begin the address with tls://"
 	}
@@ -174,7 +176,7 @@ func (d *Description) verifyAdvice() string {
 	case flags.SkipVerify:
 		advice = "remove --insecure-skip-tls-verify, and " + advice
 	case flags.connection.protocol != nil:
-		advice = "use " + flags.connection.protocol.VerifyOption + " in --endpoints, and " + advice + " unless it is a public one"
+		advice = "use " + flags.connection.driver.VerifyOption + " in --endpoints, and " + advice + " unless it is a public one"
 	}
 	return advice + insecureNote
 }
@@ -249,7 +251,7 @@ func (p *pool) admitsOnlyTLS(ctx context.Context) bool {
 	defer cancel()
 	isStopped := func(config *tls.Config) bool {
 		login := p.login
-		login.TLS = config
+		login.TLS, login.TLSIsOptional = config, false
 		conn, err := newPool(p.protocol, p.address, login).connect(ctx)
 		if err == nil {
 			conn.Close()

@@ -67,6 +67,33 @@ func TestDatabaseClearTextPostgres(t *testing.T) {
 	}
 }
 
+func TestDatabaseOptionalTLSPostgres(t *testing.T) {
+	t.Parallel()
+	bin := shellword.QuotePOSIX(filepath.Dir(findProgram(t, "postgres", "/usr/lib/postgresql/*/bin/postgres")))
+	s := startSecured(t, "postgres", `echo secret >password
+		`+bin+`/initdb --no-sync -U bench --pwfile password -A scram-sha-256 --locale C data
+		printf 'hostnossl template1 all 127.0.0.1/32 scram-sha-256\nhostssl postgres all 127.0.0.1/32 scram-sha-256\n' >data/pg_hba.conf
+		exec `+bin+`/postgres -D data -h 127.0.0.1 -p $PORT -k '' -F -c dynamic_shared_memory_type=mmap -c ssl=on \
+			-c ssl_cert_file=$DIR/server.crt -c ssl_key_file=$DIR/server.key`, "")
+	base := "postgres://bench:secret@" + s.address
+	awaitLogin(t, "postgres", base+"/postgres")
+	for _, c := range []struct {
+		path                 string
+		mayBePlain, succeeds bool
+	}{
+		{"/template1?sslmode=prefer", true, true},
+		{"/template1?sslmode=allow", true, true},
+		{"/postgres?sslmode=allow", true, true},
+		{"/template1?sslmode=require", true, false},
+		{"/template1?sslmode=prefer", false, false},
+		{"/template1?sslmode=allow", false, false},
+	} {
+		if err := logIn(t, "postgres", base+c.path, Access{Insecure: c.mayBePlain}); (err == nil) != c.succeeds {
+			t.Errorf("%+v: got the error %v", c, err)
+		}
+	}
+}
+
 func TestDatabaseClearTextMariaDB(t *testing.T) {
 	t.Parallel()
 	server := shellword.QuotePOSIX(findProgram(t, "mariadbd", "/usr/sbin/mariadbd"))

@@ -12,11 +12,12 @@ import (
 
 	"github.com/consbench/consbench/bench/internal/described/protocol"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/support/connstring"
 )
 
 // connect returns the first server of a built-in description at the given value of --endpoints.
 func connect(name, text string, access Access) (*Server, error) {
-	endpoints, err := ParseEndpoints(strings.Split(text, ","))
+	endpoints, err := ParseEndpoints(connstring.Entries(text))
 	if err != nil {
 		return nil, err
 	}
@@ -59,6 +60,27 @@ func TestConnectionStrings(t *testing.T) {
 		{"mysql", "mysql://me:x@a/app?sslaccept=strict", Access{}, "me x a:3306 app", verifyFull},
 		{"postgres", "postgres://me@a?sslaccept=strict&sslmode=require", Access{}, "me  a:5432 ", verifyFull},
 		{"postgres", "postgres://me@a?sslaccept=accept_invalid_certs&sslmode=require", Access{}, "me  a:5432 ", required},
+		{"postgres", "postgres://me@a?password=x+y&ssl=true", Access{}, "me x+y a:5432 ", required},
+		{"postgres", "postgresql+psycopg2://me@a?password=x+y", Access{}, "me x y a:5432 ", preferred},
+		{"postgres", "postgresql+asyncpg://me@a?ssl=verify-full", Access{}, "me  a:5432 ", verifyFull},
+		{"postgres", "postgres://me@a?schema=s&sslcert=" + url.QueryEscape(ca), Access{}, "me  a:5432 ", verifyCA},
+		{"postgres", "jdbc:postgresql://a/app?user=me&password=x+y&ssl=false", Access{}, "me x y a:5432 app", preferred},
+		{"postgres", "jdbc:postgresql://a/app?user=me&password=&ssl&sslmode=require", Access{}, "me  a:5432 app", required},
+		{"postgres", `host=a,b port=1 user=me password='x, \'y' dbname = app`, Access{}, "me x, 'y a:1 app", preferred},
+		{"postgres", "host=::1 user=me sslmode=verify-ca sslrootcert=/missing", Access{CA: ca}, "me  [::1]:5432 ", verifyCA},
+		{"postgres", "host=a user=me password=***", Access{User: "me", Password: "x"}, "me x a:5432 ", preferred},
+		{"postgres", "psql 'postgres://me:x@a/app?sslmode=require'", Access{}, "me x a:5432 app", required},
+		{"postgres", `export PG_URL="host=a user=me"`, Access{}, "me  a:5432 ", preferred},
+		{"mysql", "me:x,@/?%y@tcp(a)/app?parseTime=true", Access{}, "me x,@/?%y a:3306 app", plain},
+		{"mysql", "***@tcp(a:1)/app?tls=true", Access{User: "me", Password: "x"}, "me x a:1 app", verifyFull},
+		{"mysql", "jdbc:mysql://a/app?user=me&useSSL=false&requireSSL=true", Access{}, "me  a:3306 app", plain},
+		{"mysql", "jdbc:mysql://a/app?user=me&useSSL=true", Access{}, "me  a:3306 app", preferred},
+		{"mysql", "jdbc:mysql://a/app?user=me&useSSL=false&sslMode=REQUIRED", Access{}, "me  a:3306 app", required},
+		{"mysql", "jdbc:mariadb://a/app?user=me&useSSL=true", Access{}, "me  a:3306 app", verifyFull},
+		{"mysql", `mysql2://me@a/app?ssl={"rejectUnauthorized":true}`, Access{}, "me  a:3306 app", verifyFull},
+		{"redis", "valkeys://me:x@a?db=3", Access{}, "me x a:6379 3", verifyFull},
+		{"redis", "rediss://a?verifyPeer=NONE", Access{}, "  a:6379 ", required},
+		{"redis", "redis://a?skip_verify=true", Access{}, "  a:6379 ", plain},
 		{"redis", "redis://x%40@a", Access{}, " x@ a:6379 ", plain},
 		{"redis", "tls://x@a:1", Access{}, " x a:1 ", verifyFull},
 		{"redis", "redis://x@a?username=me", Access{}, "me x a:6379 ", plain},
@@ -93,6 +115,7 @@ func TestConnectionStringsThatContradict(t *testing.T) {
 	}{
 		{"postgres://me:x@a", Access{User: "me", Password: "y"}, "differs from the login"},
 		{"postgres://***@a", Access{}, "was not saved"},
+		{"host=a user=me password=***", Access{}, "was not saved"},
 		{"postgres://me@a?sslmode=disable", Access{SkipVerify: true}, "turns off TLS"},
 		{"mysql://me@a/app", Access{}, "correct it or --server"},
 	} {
@@ -106,7 +129,7 @@ func TestNoAdviceToRemoveAProtection(t *testing.T) {
 	for server, options := range map[string][]string{
 		"postgres": {"sslcrl=f", "require_auth=scram-sha-256", "requirepeer=a", "gssencmode=require", "ssl_min_protocol_version=TLSv1.3"},
 		"mysql":    {"useSSL=true", "verifyServerCertificate=true", "trustCertificateKeyStoreUrl=f", "serverPubKey=k"},
-		"redis":    {"ssl_check_hostname=true", "verifyPeer=FULL"},
+		"redis":    {"ssl_ciphers=x", "ssl_min_version=x"},
 	} {
 		for _, option := range options {
 			_, err := ParseEndpoints([]string{server + "://a?" + option})

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/internal/described/dialect"
+	"github.com/consbench/consbench/bench/support/connstring"
 	"github.com/consbench/consbench/bench/support/secret"
 )
 
@@ -38,15 +40,23 @@ var (
 
 // ParseEndpoints reads the value of --endpoints. Its errors quote no entry, because an invalid one may contain a password.
 //
-// The parsers of the drivers are not used. That of pgx also reads variables, password files and certificates, and that of
-// MySQL knows no URL.
-func ParseEndpoints(texts []string) (all []Endpoint, _ error) {
-	shared := &connectionString{query: map[string]option{}}
+// A URL does not go to a driver's parser, because its entries may have names and further ports. Besides, pgx would take a
+// part of a password with @ or / for the host.
+func ParseEndpoints(texts []string) (all []Endpoint, err error) {
+	shared := new(connectionString)
+	if len(texts) == 1 && connstring.FormOf(texts[0]) != connstring.List {
+		if texts, err = shared.addWhole(texts[0]); err != nil {
+			return nil, err
+		}
+	}
 	for i, text := range texts {
 		if i+1 < len(texts) && continues(text, texts[i+1:]) {
 			return nil, errors.New("a password or an option seems to contain a comma; write that as %2C")
 		}
 		e, err := parseEndpoint(strings.TrimSpace(text), shared)
+		if errors.Is(err, errUnknownScheme) {
+			err = cmp.Or(dialect.RefuseScheme(texts[i:]), err)
+		}
 		if err != nil {
 			return nil, fmt.Errorf("entry %d %w", i+1, err)
 		}
@@ -75,7 +85,7 @@ func parseEndpoint(text string, shared *connectionString) (e Endpoint, _ error) 
 	if named := namedEndpoint.FindStringSubmatch(text); named != nil {
 		e.Name, text = named[1], named[2]
 	}
-	scheme, login, rest := secret.Split(strings.TrimPrefix(text, "jdbc:"))
+	scheme, login, rest := secret.Split(text)
 	if optionInLogin.MatchString(login) {
 		return e, errors.New("has an @ in an option, or a ? in its password; write those as %40 and %3F")
 	}

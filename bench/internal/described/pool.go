@@ -160,7 +160,7 @@ func (p *pool) open(ctx context.Context) (*protocol.Conn, error) {
 	return conn, err
 }
 
-func (p *pool) connect(ctx context.Context) (*protocol.Conn, error) {
+func (p *pool) connectAs(ctx context.Context, login *protocol.Login) (*protocol.Conn, error) {
 	conn, err := dial(ctx, "tcp", p.address)
 	if err != nil {
 		return nil, err
@@ -172,7 +172,7 @@ func (p *pool) connect(ctx context.Context) (*protocol.Conn, error) {
 			return nil, err
 		}
 	}
-	return p.protocol.Open(ctx, socket, &p.login)
+	return p.protocol.Open(ctx, socket, login)
 }
 
 // shakeHands encrypts a new socket. It gives up early until the port is known to have TLS, because a server without TLS

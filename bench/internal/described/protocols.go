@@ -14,8 +14,8 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// protocols is the table of the client protocols. The keys of a description, its schema, the schemes of --endpoints and
-// the advice follow from it.
+// protocols is the table of the client protocols. The keys of a description, its schema and the advice follow
+// from it.
 var protocols = []*protocol.Protocol{
 	httpclient.Protocol,
 	redisclient.Protocol,

@@ -43,6 +43,7 @@ func TestParseEndpoints(t *testing.T) {
 func TestParseSentinelStrings(t *testing.T) {
 	for _, text := range []string{
 		"redis+sentinel://:secret@a.test,b.test:26380/main/2", "redis-sentinel://:secret@a.test,b.test:26380/2#main",
+		"redis-sentinel://a.test?sentinelMasterId=main&database=2",
 	} {
 		all, err := ParseEndpoints(strings.Split(text, ","))
 		if err != nil {

@@ -63,7 +63,8 @@ var inDoubleQuotes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, `$`, `\$`, "`", "
 
 func (s *Set) add(text, mask string, anywhere bool) {
 	quoted := strconv.Quote(text) // Errors often quote a value, as Go or as a shell does.
-	for _, text := range []string{text, quoted[1 : len(quoted)-1], inDoubleQuotes.Replace(text)} {
+	inSingleQuotes := strings.ReplaceAll(text, "'", `'\''`)
+	for _, text := range []string{text, quoted[1 : len(quoted)-1], inDoubleQuotes.Replace(text), inSingleQuotes} {
 		if e := (entry{text, mask, anywhere}); !slices.Contains(s.known, e) {
 			s.known = append(s.known, e)
 		}
@@ -83,25 +84,6 @@ func (s *Set) AddLogin(login string) {
 	s.Add(login)
 	if _, password, ok := strings.Cut(login, ":"); ok {
 		s.Add(password)
-	}
-}
-
-// secretOption matches an option of an address that holds a secret. Unlike in a text, only the next option ends it.
-var secretOption = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`([?&][\w-]*` + names + `=)([^&]+)`) })
-
-// AddEndpoint adds the user information of a server address, and the secrets in its options.
-func (s *Set) AddEndpoint(endpoint string) {
-	for _, match := range secretOption().FindAllStringSubmatch(endpoint, -1) {
-		s.Add(match[2])
-	}
-	_, login, _ := Split(endpoint)
-	if login == "" {
-		return
-	}
-	s.add(login+"@", Mask+"@", true)
-	s.AddLogin(login)
-	if decoded, err := unescape(login); err == nil {
-		s.AddLogin(decoded)
 	}
 }
 
@@ -223,30 +205,3 @@ type redactedError struct {
 
 func (e *redactedError) Error() string { return e.message }
 func (e *redactedError) Unwrap() error { return e.err }
-
-// Endpoint returns a server address with its user information and tokens replaced by [Mask].
-func Endpoint(endpoint string) string {
-	if scheme, login, address := Split(endpoint); login != "" {
-		endpoint = scheme + Mask + "@" + address
-	}
-	return new(Set).Redact(secretOption().ReplaceAllString(endpoint, "${1}"+Mask))
-}
-
-// WithoutLogin returns a server address without its user information and query.
-func WithoutLogin(endpoint string) string {
-	scheme, _, address := Split(endpoint)
-	address, _, _ = strings.Cut(address, "?")
-	return scheme + address
-}
-
-// Split divides an endpoint of the form [scheme://][login@]address. Unlike url.Parse, it accepts any
-// character in the login, because an invalid endpoint appears in error messages.
-func Split(endpoint string) (scheme, login, address string) {
-	if i := strings.Index(endpoint, "://"); i >= 0 && !strings.Contains(endpoint[:i], ":") {
-		scheme, endpoint = endpoint[:i+3], endpoint[i+3:]
-	}
-	if login, host, found := strings.CutLast(endpoint, "@"); found {
-		return scheme, login, host
-	}
-	return scheme, "", endpoint
-}

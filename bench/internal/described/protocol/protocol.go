@@ -28,25 +28,15 @@ type Protocol struct {
 	// The caller closes the socket after an error.
 	Connect func(context.Context, *Socket, *Login) (Session, error)
 
-	// Schemes has the schemes that an address of --endpoints may begin with, and the use of TLS that each implies.
-	// DefaultPort is the port of such an address if it has none.
-	Schemes     map[string]TLSMode
+	// DefaultPort is the port of a URL in --endpoints that has none. Package dialect has the schemes and the options.
 	DefaultPort string
-
-	// Options has the options that such an address may have, by their names in lower case and without - and _.
-	Options map[string]Option
-
-	// VerifyOption is the option that verifies the authority and the name of the server.
-	VerifyOption string
-
-	// NameCheckers are the drivers, as in mysql+pymysql://, that verify the name of the server if they get an authority.
-	NameCheckers []string
 
 	// BareLoginIsPassword is set if the usual drivers take a login without a colon for a password, and not for a user.
 	BareLoginIsPassword bool
 
-	// PrimaryOption is the option without which the usual drivers take the first host of a list that answers.
-	PrimaryOption string
+	// RetriesLogin is set if a server may accept with TLS a login that it rejects without, or the reverse, and the usual
+	// drivers then try both if TLS is optional.
+	RetriesLogin bool
 
 	// Greeting is a harmless request that needs no login, and a reply to it begins with one of the bytes in FirstBytes.
 	// They show that a port has no TLS if its server does not react to a handshake.
@@ -106,6 +96,7 @@ type Login struct {
 	TLS            *tls.Config // nil for plain text
 
 	TLSIsOptional       bool // the session may use plain text if the server has no TLS; only for SQL
+	PrefersPlainText    bool // if TLS is optional, the first attempt is without it; only for PostgreSQL
 	NeedsChannelBinding bool // the login must be tied to the TLS connection; only for PostgreSQL
 
 	Insecure bool // the user allows a password in clear text, whatever the server is

@@ -109,7 +109,7 @@ func (r *Running) checkLogins(d *described.Description) error {
 	if err != nil {
 		return err
 	}
-	const toEncrypt = "add --cacert FILE, or put tls:// before the address if this machine trusts its authority"
+	toEncrypt := d.EncryptionAdvice()
 	return cmp.Or(r.config.CheckPlainLogin(exposure.Unencrypted, toEncrypt), r.config.CheckUnverifiedLogin(exposure.Unverified))
 }
 

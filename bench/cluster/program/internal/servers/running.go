@@ -402,7 +402,7 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 			", which may keep the data of run ID "+c.RunID+" unless it rejoins as a follower")
 	}
 	c.warnOfFormerServer(o)
-	o.Warn(result.WarnFirstHost, standbyComesFirst(o.EndState, d.MissingPrimaryOption()))
+	o.Warn(result.WarnFirstHost, driverMissesPrimary(o.EndState, d.HostChoice()))
 	if c.failedEarly.Load() {
 		o.Warn(result.WarnUnverifiedFault, "requests failed during the warm-up, and an outage at that time is in no figure; "+
 			"cause a failover only once consbench is measuring")
@@ -415,19 +415,6 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 		o.Warn(result.WarnRemark, fmt.Sprintf("%s of the requests got no reply, and each held its connection for %s; "+
 			"a client that gives up sooner may see an outage that is shorter by up to that time", workload.Count(n), limit))
 	}
-}
-
-// standbyComesFirst returns a warning if a driver without the given option would connect to a standby at the end.
-func standbyComesFirst(end *result.EndState, option string) string {
-	if option == "" || end == nil || len(end.Leaders()) == 0 {
-		return ""
-	}
-	first := lists.Find(end.Nodes, func(n result.NodeState) bool { return n.State != result.NodeDown && n.State != result.NodeSilent })
-	if first.State == result.NodeLeads {
-		return ""
-	}
-	return fmt.Sprintf("an application with this connection string could not write at the end, because its driver takes "+
-		"the first host that answers, and %s is a standby; add %s to the string", first.Name(), option)
 }
 
 // warnOfFormerServer says what is known about a server to which the only address no longer leads.

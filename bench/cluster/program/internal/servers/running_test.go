@@ -31,19 +31,23 @@ func TestTimeoutChangesTheLimitOfARequest(t *testing.T) {
 }
 
 func TestADriverThatTakesTheFirstHost(t *testing.T) {
+	libpq, connectorJ := described.HostChoice{TakesFirst: true}, described.HostChoice{TakesFirst: true, NeedsFirst: true}
 	for _, tc := range []struct {
 		first  result.Condition // the second node leads
-		option string
+		choice described.HostChoice
 		warns  bool
 	}{
-		{result.NodeFollows, "missing", true},
-		{result.NodeNotJoined, "missing", true},
-		{result.NodeFollows, "", false},
-		{result.NodeSilent, "missing", false},
-		{result.NodeLeads, "missing", false},
+		{result.NodeFollows, libpq, true},
+		{result.NodeNotJoined, libpq, true},
+		{result.NodeFollows, described.HostChoice{}, false},
+		{result.NodeDown, connectorJ, true},
+		{result.NodeFollows, connectorJ, true},
+		{result.NodeLeads, connectorJ, false},
+		{result.NodeSilent, libpq, false},
+		{result.NodeLeads, libpq, false},
 	} {
 		end := &result.EndState{Nodes: []result.NodeState{{Node: 1, State: tc.first}, {Node: 2, State: result.NodeLeads}}}
-		if text := standbyComesFirst(end, tc.option); (text != "") != tc.warns {
+		if text := driverMissesPrimary(end, tc.choice); (text != "") != tc.warns {
 			t.Errorf("%+v: the warning is %q", tc, text)
 		}
 	}

@@ -31,7 +31,6 @@ var Protocol = &protocol.Protocol{
 		"headers": `{"description": "The headers of an HTTP request.", "type": "object", "additionalProperties": {"type": ["string", "number"]}}`,
 	},
 	Compile: compile, Connect: connect,
-	Schemes:  map[string]protocol.TLSMode{"http": protocol.TLSUnstated, "https": protocol.TLSVerifyFull},
 	Greeting: "OPTIONS * HTTP/1.0\r\n\r\n", FirstBytes: "H",
 	HasLogin: true, HasTokens: true,
 }

@@ -25,44 +25,14 @@ var Protocol = &protocol.Protocol{
 	Key: "mysql", Title: "MySQL's protocol",
 	Schema:  map[string]string{"mysql": sqlclient.Schema},
 	Compile: compile, Connect: connect,
-	Schemes:     map[string]protocol.TLSMode{"mysql": protocol.TLSPreferred, "mariadb": protocol.TLSPreferred},
-	DefaultPort: "3306", Options: options,
-	VerifyOption: "ssl-mode=VERIFY_IDENTITY", NameCheckers: []string{"pymysql"},
-	HasLogin: true, HasDatabases: true, IsSQL: true, ListSessions: listSessions,
+	DefaultPort: "3306",
+	HasLogin:    true, HasDatabases: true, IsSQL: true, ListSessions: listSessions,
 }
 
 func listSessions(word string) protocol.Message {
 	return &sqlclient.Statement{
 		Text: "SELECT id FROM information_schema.processlist WHERE id <> CONNECTION_ID() AND info LIKE '%" + word + "%'",
 	}
-}
-
-// options are those of MySQL's own clients, and the most common ones of JDBC, PyMySQL, Prisma and the driver for Go.
-var options = map[string]protocol.Option{
-	"user": protocol.UserOption, "password": protocol.PasswordOption,
-	"sslca": protocol.CAOption, "sslcert": protocol.CertOption, "sslkey": protocol.KeyOption,
-	"sslmode": protocol.ModeOption(map[string]protocol.TLSMode{
-		"disabled": protocol.TLSDisabled, "preferred": protocol.TLSPreferred, "required": protocol.TLSRequired,
-		"verify_ca": protocol.TLSVerifyCA, "verify_identity": protocol.TLSVerifyFull,
-	}),
-	"tls": protocol.ModeOption(map[string]protocol.TLSMode{
-		"false": protocol.TLSDisabled, "preferred": protocol.TLSPreferred, "skip-verify": protocol.TLSRequired,
-		"true": protocol.TLSVerifyFull,
-	}),
-	"sslverifycert": verifyAuthority, "sslverifyidentity": protocol.NameOption("true", "false"),
-	"sslcheckhostname": protocol.NameOption("true", "false"), "sslaccept": protocol.NameOption("strict", "accept_invalid_certs"),
-
-	"charset": protocol.Harmless, "collation": protocol.Harmless, "characterencoding": protocol.Harmless,
-	"useunicode": protocol.Harmless, "parsetime": protocol.Harmless, "loc": protocol.Harmless,
-	"servertimezone": protocol.Harmless,
-}
-
-// verifyAuthority is a switch of PyMySQL, which can only make the use of TLS stricter.
-func verifyAuthority(o *protocol.Options, value string) error {
-	if strings.EqualFold(value, "true") {
-		o.TLSMode = max(o.TLSMode, protocol.TLSVerifyCA)
-	}
-	return protocol.Only("true", "false")(o, value)
 }
 
 func compile(s protocol.Source) protocol.Message {

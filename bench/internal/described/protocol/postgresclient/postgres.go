@@ -12,6 +12,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -26,10 +27,7 @@ var Protocol = &protocol.Protocol{
 	Key: "postgres", Title: "PostgreSQL's protocol",
 	Schema:  map[string]string{"postgres": sqlclient.Schema},
 	Compile: compile, Connect: connect,
-	VerifyOption:  "sslmode=verify-full",
-	PrimaryOption: "target_session_attrs=read-write",
-	Schemes:       map[string]protocol.TLSMode{"postgres": protocol.TLSPreferred, "postgresql": protocol.TLSPreferred},
-	DefaultPort:   "5432", Options: options,
+	DefaultPort: "5432", RetriesLogin: true,
 	HasLogin: true, HasDatabases: true, IsSQL: true, ListSessions: listSessions,
 }
 
@@ -43,20 +41,26 @@ func compile(s protocol.Source) protocol.Message {
 	return sqlclient.Compile(s, "postgres", func(number int) string { return "$" + strconv.Itoa(number) })
 }
 
-// postgresDefaults is computed while the program is initialized, when no goroutine can use the environment yet.
-var postgresDefaults, errPostgresDefaults = parseWithoutEnvironment()
+// postgresDefaults is needed because pgx accepts only a configuration that it has parsed.
+var postgresDefaults, errPostgresDefaults = ParseKeywords("")
 
-// parseWithoutEnvironment returns a configuration that depends on no variable and no file. pgx accepts only one that it
-// has parsed, and its parser always reads the PG* variables, so they are hidden meanwhile. The values that are given
+// environment serializes the changes that [ParseKeywords] makes to the variables.
+var environment sync.Mutex
+
+// ParseKeywords returns pgx's configuration for a string in libpq's keyword form, without the influence of a variable or
+// a file. pgx always reads the PG* variables, so they are hidden meanwhile, and no command may be starting. The defaults
 // keep it from reading the password file and the certificates.
-func parseWithoutEnvironment() (*pgconn.Config, error) {
+func ParseKeywords(text string) (*pgconn.Config, error) {
+	const defaults = "host=127.0.0.1 user=unused password=unused sslmode=disable sslrootcert='' sslcert='' sslkey='' "
+	environment.Lock()
+	defer environment.Unlock()
 	for _, variable := range os.Environ() {
 		if name, value, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "PG") {
 			os.Unsetenv(name)
 			defer os.Setenv(name, value)
 		}
 	}
-	return pgconn.ParseConfig("host=127.0.0.1 user=unused password=unused sslmode=disable sslrootcert='' sslcert='' sslkey=''")
+	return pgconn.ParseConfig(defaults + text)
 }
 
 type postgresConn struct {

@@ -64,7 +64,7 @@ func TestEnvironmentIsIgnored(t *testing.T) {
 	} {
 		t.Setenv(name, value)
 	}
-	postgresDefaults, errPostgresDefaults = parseWithoutEnvironment()
+	postgresDefaults, errPostgresDefaults = ParseKeywords("")
 	if os.Getenv("PGPORT") != port {
 		t.Error("the environment has not been restored")
 	}

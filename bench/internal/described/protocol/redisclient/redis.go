@@ -19,22 +19,9 @@ var Protocol = &protocol.Protocol{
 		"redis": `{"description": "A Redis command, as words or as a list of arguments.", ` + protocol.WordsSchema + `}`,
 	},
 	Compile: compile, Connect: connect,
-	Schemes:     map[string]protocol.TLSMode{"redis": protocol.TLSUnstated, "rediss": protocol.TLSVerifyFull},
-	DefaultPort: "6379", Options: options,
-	VerifyOption: "ssl_cert_reqs=required", BareLoginIsPassword: true,
+	DefaultPort: "6379", BareLoginIsPassword: true,
 	Greeting: "PING\r\n", FirstBytes: "+-",
 	HasLogin: true, HasDatabases: true, NamesShards: true,
-}
-
-// options are those of redis-py, whose URLs other drivers follow.
-var options = map[string]protocol.Option{
-	"username": protocol.UserOption, "password": protocol.PasswordOption,
-	"sslcacerts": protocol.CAOption, "sslcertfile": protocol.CertOption, "sslkeyfile": protocol.KeyOption,
-	"sslcertreqs": protocol.ModeOption(map[string]protocol.TLSMode{
-		"none": protocol.TLSRequired, "cert_none": protocol.TLSRequired,
-		"required": protocol.TLSVerifyFull, "cert_required": protocol.TLSVerifyFull,
-	}),
-	"clientname": protocol.Harmless, "decoderesponses": protocol.Harmless, "protocol": protocol.Harmless,
 }
 
 const endOfLine = "\r\n"
