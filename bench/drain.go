@@ -116,12 +116,31 @@ func (r *runner) withGracePeriod(ctx context.Context) (context.Context, context.
 			if r.options.Announce != nil && !isTerminated(ctx) {
 				r.options.Announce("the load has ended, and the checks and the cleanup follow; another Ctrl-C would skip them")
 			}
+			r.skipChecksInOutage(late, cancel)
 			return
 		}
 		async.Sleep(late, grace)
 		cancel()
 	})
 	return late, func() { stop(); cancel() }
+}
+
+// outageGrace is how long the checks of an interrupted run wait for a cluster that is out of service.
+const outageGrace = 5 * time.Second
+
+// skipChecksInOutage calls skip if the outage in which a run was interrupted goes on. Each check would otherwise wait for
+// its own time limit. It returns when checks has ended.
+func (r *runner) skipChecksInOutage(checks context.Context, skip func()) {
+	watcher, ok := r.system.(cluster.OutageWatcher)
+	for pause := outageGrace; ok && async.Sleep(checks, pause); pause = time.Second {
+		if watcher.Unserved() < smr.Time(outageGrace) {
+			continue
+		}
+		if r.options.Announce != nil {
+			r.options.Announce("the cluster is still out of service, so the checks are skipped")
+		}
+		skip()
+	}
 }
 
 // settle heals all faults and reports whether the replicas then applied the same entry.

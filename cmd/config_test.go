@@ -212,7 +212,8 @@ func checkReruns(t *testing.T, seed uint64, n int) {
 // TestOptionsCoverConfig finds fields of the configuration that no flag sets.
 func TestOptionsCoverConfig(t *testing.T) {
 	fixed := map[string]bool{"Drain": true, "BatchBytes": true, "Matrix": true, "Evidence": true, "Transcript": true, "CostModel": true, "SyncFile": true, "RateReading": true, "Meter": true, "Watch": true, "Witnesses": true}
-	fixed["NoFailover"] = true // It follows from --fault none together with --endpoints.
+	fixed["StatesUsualTimeout"] = true // It follows from --timeout together with --endpoints.
+	fixed["NoFailover"] = true         // It follows from --fault none together with --endpoints.
 
 	fixed["CutsClients"], fixed["FormerFaults"] = true, true // They describe a stored file.
 	changed := map[string]bool{}

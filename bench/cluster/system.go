@@ -172,6 +172,13 @@ type Leaver interface {
 	Leave() result.Health
 }
 
+// OutageWatcher is implemented by a system that may stay out of service, because consbench does not control its faults.
+type OutageWatcher interface {
+	// Unserved returns for how long the system has served none of the requests of the load or of the final checks. It is
+	// safe for concurrent use.
+	Unserved() smr.Time
+}
+
 // InterimReporter is implemented by a system whose final checks can take long.
 type InterimReporter interface {
 	// ReportInterim calls use with what is known when the clients have been silenced. The system keeps running, but

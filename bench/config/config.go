@@ -199,6 +199,9 @@ type Config struct {
 
 	// NoFailover is set by --fault none for a running cluster, whose user would otherwise be expected to cause one.
 	NoFailover bool `json:"no_failover,omitempty"`
+	// StatesUsualTimeout is set if the user of a running cluster has given --timeout with its default value; see
+	// [Config.ApplicationTimeout].
+	StatesUsualTimeout bool `json:"states_usual_timeout,omitempty"`
 	// NoConnectProbe leaves out the new connections that measure connect.unavailable in a running cluster.
 	NoConnectProbe bool `json:"no_connect_probe,omitempty"`
 

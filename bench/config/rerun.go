@@ -90,6 +90,8 @@ func (c *Config) mustState(name string, so *Config) bool {
 		return c.Rate == 0 && so.Rate > 0 || c.saturatesExistingCluster()
 	case "q2": // A command that names both sizes is clearer.
 		return c.Q2 != 0
+	case "timeout":
+		return c.StatesUsualTimeout
 	case "packets":
 		return c.needsPacketsChoice()
 	}

@@ -48,6 +48,7 @@ func (in *Input) Resolve() (Config, []error) {
 		c.addProtocol(smr.ExecName, in.IsSet)
 	}
 	c.NoFailover = c.IsRunning() && in.IsSet("fault") && len(c.Faults) == 0
+	c.StatesUsualTimeout = c.IsRunning() && in.IsSet("timeout") && c.Timeout == usualTimeout
 	if len(c.Protocols) == 1 {
 		c = c.WithClientsOf(c.Protocols[0])
 	}

@@ -547,8 +547,9 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 	},
 	{
 		Name: "timeout", Group: "Workload", Key: "workload.timeout",
-		Help:    "longest acceptable response time. Slower commands count as late and are left out of the goodput metric",
-		Example: "1s", Default: "1s",
+		Help: "longest acceptable response time. Slower commands count as late and are left out of the goodput metric. " +
+			"With --server and --endpoints, giving it also states the request timeout of your application",
+		Example: "1s", Default: usualTimeout.String(),
 		Field:  func(c *Config) any { return &c.Timeout },
 		Needs:  needsNothing,
 		Except: except(idleTrials),

@@ -3,6 +3,7 @@ package config
 import (
 	"math"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/capability"
 	"github.com/consbench/consbench/bench/workload"
@@ -10,6 +11,18 @@ import (
 
 // IsRunning reports whether the run uses described servers that consbench does not start: --server with --endpoints.
 func (c *Config) IsRunning() bool { return len(c.RunningEndpoints()) > 0 }
+
+// usualTimeout is the default of --timeout.
+const usualTimeout = time.Second
+
+// ApplicationTimeout returns the request timeout that --timeout states for the clients of a running cluster, or 0 if the
+// user has not given that flag.
+func (c *Config) ApplicationTimeout() time.Duration {
+	if c.Timeout == usualTimeout && !c.StatesUsualTimeout {
+		return 0
+	}
+	return c.Timeout
+}
 
 // RunningEndpoints returns the addresses of the described servers, or nil if consbench starts them.
 func (c *Config) RunningEndpoints() []string {

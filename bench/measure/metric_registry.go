@@ -200,9 +200,9 @@ var entries = slices.Concat(
 	inTable("new connections",
 		define("connect.unavailable", Nanoseconds, Lower, Other, Detail, OfOutages,
 			"The longest time in which a running cluster failed [new connections](../your-system/running-clusters.md#new-connections), "+
-				"from the start of the first failed attempt to the start of the next successful one. There are two attempts per "+
-				"second. It is a [lower bound](#lower-bounds) if a failure lasted until the end of the load, or ended while "+
-				"consbench was backing off.",
+				"from the start of the first failed attempt to the start of the next successful one. An attempt that takes a second "+
+				"or more counts as failed until it ends. There are two attempts per second. It is a [lower bound](#lower-bounds) if a "+
+				"failure lasted until the end of the load, or ended while consbench was backing off.",
 		).needing(capability.Drills).since(10),
 	),
 	inTable("lost writes",

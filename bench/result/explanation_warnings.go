@@ -367,6 +367,16 @@ var warningRows = []Explanation{
 			"follows the primary. Then repeat the test.",
 	},
 	{
+		Code: WarnHungRequests, Category: CategoryOwnSystem, Severity: SeverityQualifies,
+		CannotFlatter: anything &^ (measure.OfOutages | measure.OfFailures),
+		Doubt:         "requests hung, so the outage depends on the request timeout of the application",
+		OpensBefore:   FindingLivelock,
+		Meaning: "Requests to a running cluster hung, and the outage ended only because the clients of consbench went on " +
+			"without their replies. An application that waits for its reply has a longer outage, or never recovers.",
+		Advice: "Give your application [a request timeout](../your-system/running-clusters.md#timeouts), and state it with " +
+			"`--timeout` or in the connection string. Or let a proxy close the connections to a server that has failed.",
+	},
+	{
 		Code: WarnNewConnections, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything &^ measure.OfOutages,
 		Doubt:         "new connections failed for longer",

@@ -14,11 +14,37 @@ type Running struct {
 	Undisturbed bool `json:"undisturbed,omitempty"`
 	// NoFailoverExpected is set by --fault none.
 	NoFailoverExpected bool `json:"no_failover_expected,omitempty"`
+	// RequestTimeout is that of the application, which the clients have kept to. It is 0 if the user has not stated it.
+	RequestTimeout int64 `json:"request_timeout_ns,omitempty"`
+	// HungRequests is nil if no request has hung.
+	HungRequests *HungRequests `json:"hung_requests,omitempty"`
 	// SilentHostWait is the time that the application's driver spends on a silent host of its connection string before it
-	// tries the next one. It is 0 unless the clients met such a host. They did not wait for it.
+	// tries the next one. It is 0 unless the clients had to reconnect in a run with such a host. They did not wait for it.
 	SilentHostWait int64 `json:"silent_host_wait_ns,omitempty"`
+	// SilentHostBlocks takes the place of SilentHostWait if no timeout of the driver ends that wait.
+	SilentHostBlocks bool `json:"silent_host_blocks,omitempty"`
 	// NewConnections is nil if they were not tried, or if a login or a quota ended the attempts.
 	NewConnections *NewConnections `json:"new_connections,omitempty"`
+}
+
+// HungRequests sums up the requests to which a server neither replied nor closed the connection in time.
+type HungRequests struct {
+	// GivenUp is the number of those that the clients gave up.
+	GivenUp uint64 `json:"given_up"`
+	// Excess is an upper bound of how much longer than the clients the application would have waited in total. It is 0 if
+	// giving up has not shortened any outage.
+	Excess int64 `json:"excess_ns,omitempty"`
+	// Unanswered says that such a wait had not ended when the run did, so that Excess is no bound.
+	Unanswered bool `json:"unanswered,omitempty"`
+}
+
+// ExcessWait returns at most how much longer than the clients the application would have waited for hung requests and for
+// silent hosts. isBounded is false if that is unknown. r may be nil.
+func (r *Running) ExcessWait() (excess int64, isBounded bool) {
+	if r == nil || r.HungRequests == nil {
+		return 0, false
+	}
+	return r.HungRequests.Excess + r.SilentHostWait, !r.HungRequests.Unanswered && !r.SilentHostBlocks
 }
 
 // NewConnections sums up the attempts to connect, log in and read in the measured period.

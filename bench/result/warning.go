@@ -57,6 +57,7 @@ const (
 	WarnConnections     WarningCode = "connections"
 	WarnFirstHost       WarningCode = "first_host"
 	WarnNewConnections  WarningCode = "new_connections"
+	WarnHungRequests    WarningCode = "hung_requests"
 	WarnGuessedLeader   WarningCode = "guessed_leader"
 	WarnSameVersion     WarningCode = "same_version"
 	WarnLagUnknown      WarningCode = "lag_unknown"

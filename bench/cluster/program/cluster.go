@@ -101,6 +101,7 @@ type runningAbilities interface {
 	cluster.Disconnector
 	cluster.InterimReporter
 	cluster.Leaver
+	cluster.OutageWatcher
 	Supports(cluster.FaultKind) bool
 	Inject(cluster.Fault) error
 	Heal(cluster.Fault) error

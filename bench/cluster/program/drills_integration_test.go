@@ -164,7 +164,7 @@ func TestRaceDrillFreesTheConnectionsOfANewLeader(t *testing.T) {
 			s.n2.leads, s.n2.trouble = true, healthy
 		}
 	}
-	r := s.drill(t, 2, allowLoss, "duration=6s")
+	r := s.drill(t, 2, allowLoss, noTimeout, "duration=6s")
 	if s.held < connections || r.UnavailableAtLeast || r.LostWrites.Takeovers != 1 {
 		t.Errorf("n2 held %d requests, and the run has the gaps %+v and the losses %+v", s.held, r.Gaps, r.LostWrites)
 	}

@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -156,6 +157,9 @@ func (s *standIn) admits(n *standInNode, w http.ResponseWriter, r *http.Request)
 	return false
 }
 
+// noTimeout is the setting of a run whose user states no request timeout.
+const noTimeout = "timeout="
+
 // drill runs a load of 50 writes per second on the first nodes of s. The timeout is too long for a busy machine to reach.
 func (s *standIn) drill(t *testing.T, nodes int, settings ...string) *result.Run {
 	t.Helper()
@@ -178,6 +182,9 @@ func (s *standIn) drill(t *testing.T, nodes int, settings ...string) *result.Run
 	}
 	for _, setting := range append(usual, settings...) {
 		name, value, _ := strings.Cut(setting, "=")
+		if name == "timeout" && slices.Contains(settings, noTimeout) {
+			continue
+		}
 		in.AssignFlag(name, value)
 	}
 	cfg, err := in.Config(known)

@@ -18,12 +18,22 @@ const (
 	// cleanupLimit is how long the cleanup waits for a cluster that does not serve it, and for each reply.
 	cleanupLimit = 30 * time.Second
 
+	// outageCleanupLimit takes its place with [Visit.IsOutOfService].
+	outageCleanupLimit = 10 * time.Second
+
 	// lateWrites is how long the cleanup waits after a write that has got no reply, and so may still arrive.
 	lateWrites = time.Second
 
 	// replicationLimit is how long a follower may take to apply the cleanup before it is reported.
 	replicationLimit = 2 * time.Second
 )
+
+func (v *Visit) cleanupLimit() time.Duration {
+	if v.IsOutOfService {
+		return outageCleanupLimit
+	}
+	return cleanupLimit
+}
 
 // CleanupRequests returns the requests of the section cleanup as a person could send them, one in each line and
 // without passwords.
@@ -122,7 +132,7 @@ func (v *Visit) cleanPatiently(ctx context.Context, servers []*Server, steps []c
 		}
 		limit := MistakeLimit
 		if f != nil && f.Passing {
-			limit = cleanupLimit
+			limit = v.cleanupLimit()
 		}
 		if f == nil || f.Final || time.Since(progressed) > limit || !async.Sleep(ctx, time.Second/4) {
 			return f
@@ -160,7 +170,7 @@ func (v *Visit) cleanLeaders(ctx context.Context, servers []*Server, steps []cle
 func (s *Server) clean(ctx context.Context, steps []cleanupStep, next int) (done int, _ *Failure) {
 	send := func(r *request, key string) Answer {
 		s.visit.AwaitTurn(ctx)
-		limited, cancel := context.WithTimeout(ctx, cleanupLimit)
+		limited, cancel := context.WithTimeout(ctx, s.visit.cleanupLimit())
 		defer cancel()
 		return s.ask(limited, r, Operands{Key: key})
 	}

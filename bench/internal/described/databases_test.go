@@ -47,13 +47,6 @@ func findProgram(t *testing.T, name, debianPattern string) string {
 	return path
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // startDatabase starts an SQL database, and waits until it answers.
 func startDatabase(t *testing.T, protocol, script string) *database {
 	db := startServer(t, protocol, script)

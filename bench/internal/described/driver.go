@@ -24,19 +24,30 @@ func (d *Description) HostChoice() HostChoice {
 	return HostChoice{TakesFirst: true, NeedsFirst: c.driver.NeedsFirstHost, PrimaryOption: c.driver.PrimaryOption}
 }
 
-// SilentHostWait returns how long the application's driver waits for a silent host before it tries the next one. It
-// returns 0 unless the addresses are a connection string whose driver tries them in turn.
-func (d *Description) SilentHostWait() time.Duration {
-	const kernelLimit = 127 * time.Second // Linux retries a connection for this long.
+// RequestTimeout returns how long the connection string lets the application wait for a reply, or 0 if it does not say.
+func (d *Description) RequestTimeout() time.Duration { return d.flags().connection.RequestTimeout }
+
+// ConnectLimit returns how long a running server may take to accept a connection and a login.
+func (d *Description) ConnectLimit() time.Duration {
+	return cmp.Or(d.flags().connection.ConnectTimeout, connectLimit)
+}
+
+// TriesHostsInOrder reports whether the addresses are a connection string whose driver begins each new connection at the
+// first host. wait is how long that driver waits for a silent host. It is 0 if the wait has no bound, because the kernel
+// of a frozen server still completes the TCP handshake.
+func (d *Description) TriesHostsInOrder() (wait time.Duration, inOrder bool) {
 	c := d.flags().connection
 	if c.protocol == nil || !c.protocol.IsSQL {
-		return 0
+		return 0, false
 	}
-	wait := cmp.Or(c.ConnectTimeout, c.driver.DefaultConnectTimeout, kernelLimit)
-	if c.driver.LoginIsRequest {
-		wait = max(wait, cmp.Or(c.RequestTimeout, kernelLimit))
+	wait = cmp.Or(c.ConnectTimeout, c.driver.DefaultConnectTimeout)
+	switch {
+	case !c.driver.LoginIsRequest:
+		return wait, true
+	case c.RequestTimeout == 0:
+		return 0, true
 	}
-	return wait
+	return max(wait, c.RequestTimeout), true
 }
 
 // TimeoutOptions returns the names that the application's driver has for the options that limit a new connection and a

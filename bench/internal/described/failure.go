@@ -14,7 +14,7 @@ type Failure struct {
 	Node           smr.NodeID
 	Origin         string // the place of the request in the file
 	What           string // what the node did, as a predicate
-	Request, Reply string // they may contain any bytes
+	Request, Reply string // they may contain any bytes; Request is empty if it has nothing to do with the failure
 
 	// Earlier has the first attempts that got other replies. A repetition of a request that has had an effect often
 	// fails for that reason alone.
@@ -49,6 +49,9 @@ func (s *Server) failure(a *Answer, what string) *Failure {
 	f := &Failure{
 		Node: s.ID, Origin: a.request.origin, What: what, Request: a.request.describe(a.operands), Reply: a.Text(),
 		Passing: (a.err != nil || a.Outcome == Refused) && !a.cause().WrongLogin, server: s, answer: a,
+	}
+	if s.visit != nil && errors.Is(a.err, protocol.ErrNotSent) {
+		f.Request = ""
 	}
 	if s.Description.isBuiltin() {
 		f.adviseForBuiltin()

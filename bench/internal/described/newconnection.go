@@ -1,6 +1,10 @@
 package described
 
-import "context"
+import (
+	"context"
+
+	"github.com/consbench/consbench/bench/internal/described/protocol"
+)
 
 // Admission is what has become of an attempt to use a new connection.
 type Admission uint8
@@ -13,25 +17,63 @@ const (
 	LoginRejected // because of the login or of a quota, so that further attempts could harm the account or other users
 )
 
+// Attempt is the result of trying a new connection.
+type Attempt struct {
+	Admission    Admission
+	Reply        string          // empty if it was admitted
+	SessionEnded <-chan struct{} // see [Answer.SessionEnded]
+}
+
 // HasConnections reports whether the reads of the server use connections, and not commands.
 func (s *Server) HasConnections() bool { return s.read.pool != nil }
 
-// TryNewConnection connects, logs in, reads a key that has no value, and closes the connection in good order. Unless that
-// succeeds, it also returns the reply, and any [Answer.SessionEnded].
-func (s *Server) TryNewConnection(ctx context.Context) (_ Admission, reply string, sessionEnded <-chan struct{}) {
+// BlocksHosts reports whether the server may block a host that often abandons a handshake.
+func (s *Server) BlocksHosts() bool { return s.read.protocol.BlocksHosts }
+
+// TryNewConnection connects, logs in, reads a key that has no value, and closes the connection in good order.
+func (s *Server) TryNewConnection(ctx context.Context) Attempt {
 	read := s.read.alone()
 	read.pool.connectLimit = s.read.pool.connectLimit
 	ctx, cancel := context.WithTimeout(ctx, read.pool.connectLimit+connectLimit) // The read gets some time too.
 	defer cancel()
 	defer read.pool.close()
 	a := s.ask(ctx, read, trialOperands(0))
-	switch cause := a.cause(); {
-	case a.Outcome == Done || a.Outcome == Absent:
-		return Admitted, "", nil
-	case cause.WrongLogin || cause.WrongCertificate || cause.TooManyConnections:
-		return LoginRejected, a.Text(), a.SessionEnded
-	case isTimeout(a.err) || ctx.Err() != nil:
-		return AdmissionTimedOut, a.Text(), a.SessionEnded
+	if a.Outcome == Done || a.Outcome == Absent {
+		return Attempt{Admission: Admitted}
 	}
-	return NotAdmitted, a.Text(), a.SessionEnded
+	return failedAttempt(ctx, &a)
+}
+
+// TryLogin connects, logs in and closes the connection, as a driver does at a host that precedes the primary in its
+// connection string. It waits as long as that driver would; see [Description.TriesHostsInOrder].
+func (s *Server) TryLogin(ctx context.Context) Attempt {
+	read := s.read.alone()
+	read.pool.connectLimit, _ = s.Description.TriesHostsInOrder()
+	conn, err := read.pool.open(ctx)
+	if err != nil {
+		return failedAttempt(ctx, &Answer{request: read, err: protocol.NotSent(err)})
+	}
+	read.pool.discard(conn)
+	return Attempt{Admission: Admitted}
+}
+
+func failedAttempt(ctx context.Context, a *Answer) Attempt {
+	attempt := Attempt{Admission: NotAdmitted, Reply: a.Text(), SessionEnded: a.SessionEnded}
+	switch cause := a.cause(); {
+	case cause.WrongLogin || cause.WrongCertificate || cause.OverQuota:
+		attempt.Admission = LoginRejected
+	case isTimeout(a.err) || ctx.Err() != nil:
+		attempt.Admission = AdmissionTimedOut
+	}
+	return attempt
+}
+
+// LookUpBeforeConnecting makes the clients call lookUp before each new connection, which fails if that returns an error.
+// [Server.Reconnect] ends this, so that the final checks and the cleanup do not depend on it.
+func (s *Server) LookUpBeforeConnecting(lookUp func(context.Context) error) {
+	for _, p := range []*pool{s.write.pool, s.read.pool} {
+		if p != nil {
+			p.lookUp.Store(&lookUp)
+		}
+	}
 }

@@ -33,6 +33,8 @@ type pool struct {
 	oldest              *protocol.Conn // of the retired ones; nil if none is kept
 	isSealed            bool           // it opens no connection
 
+	lookUp atomic.Pointer[func(context.Context) error] // see [Server.LookUpBeforeConnecting]; may be nil
+
 	hasShakenHands atomic.Bool   // a TLS handshake has succeeded
 	handshakes     chan struct{} // has an item for each one that a request has begun; nil for SQL and without TLS
 }
@@ -130,6 +132,11 @@ var dial = dialName
 func (p *pool) open(ctx context.Context) (*protocol.Conn, error) {
 	if p.isSealed {
 		return nil, errSealed
+	}
+	if lookUp := p.lookUp.Load(); lookUp != nil {
+		if err := (*lookUp)(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if err := p.logins.admit(); err != nil {
 		return nil, err

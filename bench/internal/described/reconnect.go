@@ -17,6 +17,7 @@ import (
 func (s *Server) Reconnect() {
 	s.logins.allowAnother()
 	for _, p := range s.pools {
+		p.lookUp.Store(nil)
 		p.retire(p == s.write.pool && len(s.visit.Endpoints) == 1)
 	}
 }

@@ -17,10 +17,13 @@ import (
 
 // Sentinels are the addresses of a running Redis that name its primary. The methods are safe for concurrent use.
 type Sentinels struct {
-	Name  string // under which they monitor the primary
-	nodes []Endpoint
-	all   []*sentinel
-	first atomic.Int32 // the index of the one that has last named a primary
+	Name   string   // under which they monitor the primary
+	Silent []string // the addresses of those that did not answer at the start
+
+	nodes   []Endpoint
+	all     []*sentinel
+	unknown []*sentinel  // the addresses among the nodes that did not answer, and so may be Sentinels
+	first   atomic.Int32 // the index of the one that has last named a primary
 }
 
 // sentinel is the connection to an address that may be a Sentinel.
@@ -72,7 +75,9 @@ func (d *Description) FindSentinels(ctx context.Context, endpoints []Endpoint) (
 			f.What = f.explainLogin()
 			return nil, nil, f
 		}
-		if a.err != nil { // The start explains why, and accepts no Sentinel as a node.
+		if isTimeout(a.err) || isDialError(a.err) {
+			s.unknown = append(s.unknown, candidate)
+		} else if a.err != nil { // The start explains why, and accepts no Sentinel as a node.
 			s.nodes = append(s.nodes, endpoints[i:]...)
 			break
 		}
@@ -85,7 +90,8 @@ func (d *Description) FindSentinels(ctx context.Context, endpoints []Endpoint) (
 	if s.all == nil {
 		return endpoints, nil, nil
 	}
-	return s.nodes, s, s.choosePrimary(ctx)
+	err := s.choosePrimary(ctx) // It may take further Sentinels out of the nodes.
+	return s.nodes, s, err
 }
 
 // askRole sets the primaries if the address is a Sentinel. It logs in only if it must, because Sentinels often need no
@@ -189,9 +195,13 @@ func (s *Sentinels) choosePrimary(ctx context.Context) error {
 			members = append(members, instancesIn(&a)...)
 		}
 		choice := s.complete(ctx, name, members)
-		switch hasGivenNode := len(choice.Given) > len(s.all); {
+		hasGivenNode := len(choice.Given) > len(s.all)
+		silent := lists.Filter(s.unknown, func(u *sentinel) bool { return !slices.Contains(choice.Given, u.Address()) })
+		choice.Given = append(choice.Given, lists.Map(silent, (*sentinel).Address)...)
+		switch {
 		case hasGivenNode && choice.Missing == nil:
 			s.Name = name
+			s.adopt(silent)
 			return nil
 		case hasGivenNode:
 			return &MissingNodesError{Choices: []Choice{choice}}
@@ -202,6 +212,16 @@ func (s *Sentinels) choosePrimary(ctx context.Context) error {
 		return fmt.Errorf("%s is a Sentinel that monitors no primary; correct --endpoints", first.Name)
 	}
 	return missing
+}
+
+// adopt takes silent addresses that belong to no node of the primary for Sentinels. They get the login of the first one.
+func (s *Sentinels) adopt(silent []*sentinel) {
+	first := &s.all[0].pool.login
+	for _, each := range silent {
+		each.pool.login.User, each.pool.login.Password = first.User, first.Password
+		s.all, s.Silent = append(s.all, each), append(s.Silent, each.Address())
+		s.nodes = slices.DeleteFunc(s.nodes, func(e Endpoint) bool { return e.Address() == each.Address() })
+	}
 }
 
 // complete returns the addresses that the clients may need. members are a primary and its replicas.

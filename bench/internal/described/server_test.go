@@ -31,6 +31,13 @@ func at(addresses ...string) *Layout {
 	return l
 }
 
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 func serve(t *testing.T, handler http.HandlerFunc) (address string) {
 	s := httptest.NewServer(handler)
 	t.Cleanup(s.Close)

@@ -26,6 +26,9 @@ func (f *Failure) endsAtOnce(ctx context.Context) bool {
 	if what != "" {
 		f.What, f.Passing, f.Final = what, false, true
 	}
+	if what != "" && !f.answer.cause().Forbidden { // Any request would have failed.
+		f.Request = ""
+	}
 	return f.Final
 }
 

@@ -25,6 +25,9 @@ type Visit struct {
 	// CheckRoom, unless it is nil, is called for each server before the first write. An error ends the start.
 	CheckRoom func(context.Context, *Server) error
 
+	// IsOutOfService makes [Visit.CleanUp] give up sooner, because the cluster has not served the checks either.
+	IsOutOfService bool
+
 	// FoundFormer is set by [Visit.CleanUp] if a connection of the clients led to another server than their address did.
 	FoundFormer bool
 

@@ -72,11 +72,15 @@ func (l metLimit) hiddenOutage() string {
 	ofWrites, hasWrites := values.Of(l.Run, "write.unavailable")
 	name, region := measure.SplitRegion(l.Metric.Name)
 	coversWriters := slices.Contains([]string{"downtime", "unavailable", "write.unavailable"}, name)
+	reconnects := l.Run.Running != nil && name != "connect.unavailable" // That metric includes the wait for a silent host.
 	switch {
 	case l.Run.Running != nil && l.Metric.Name == "unavailable" && hasWrites && !ofWrites.Meets(l.Threshold):
 		return "only the reads were served, and write.unavailable exceeds the limit" // before metric definitions 13
-	case l.Run.Running != nil && !l.holdsAt(l.observed+float64(l.Run.Running.SilentHostWait)):
-		return "a host was silent, and a driver also waits for its connect_timeout there; lower that in the connection string"
+	case reconnects && l.Run.Running.SilentHostBlocks:
+		return "a host was silent, and a driver would wait for it indefinitely; " +
+			"give the connection string the timeouts of its driver, such as connect_timeout or socketTimeout"
+	case reconnects && !l.holdsAt(l.observed+float64(l.Run.Running.SilentHostWait)):
+		return "a host was silent, and a driver also waits for its timeout there; lower that in the connection string"
 	case coversWriters && l.Run.Latency.Commit.Count > 0 && !l.holdsAt(float64(longestCutOff(l.Run, region))):
 		return "some clients were cut off for longer, and sent too few commands to show it; raise the load of their region"
 	case l.Run.Commands.Errors > 0 && l.pauseEndedOutage():

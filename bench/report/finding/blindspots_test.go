@@ -24,6 +24,8 @@ func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
 		r.Running.SilentHostWait = wait
 		return r
 	}
+	blocked := writesWait(second)
+	blocked.Running.SilentHostBlocks = true
 	cutOff := result.Run{Measured: 10 * second, Faults: []result.Fault{{Until: new(3 * second), CutOff: []string{"a"}}}}
 	cutOff.Latency.Commit.Count = 1
 	for name, test := range map[string]struct {
@@ -36,6 +38,7 @@ func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
 		"writes wait for longer":     {writesWait(3 * second), "unavailable<=2s", true},
 		"writes meet the limit too":  {writesWait(second), "unavailable<=2s", false},
 		"a long connect_timeout":     {silentHost(10 * second), "write.unavailable<=5s", true},
+		"no connect_timeout":         {blocked, "write.unavailable<=1h", true},
 		"a short one":                {silentHost(2 * second), "write.unavailable<=5s", false},
 		"an idle region is cut off":  {cutOff, "unavailable<=2s", true},
 		"a limit of that region":     {cutOff, "downtime@a<=2s", true},
@@ -49,6 +52,30 @@ func TestLoadDoesNotHideAnOutageFromALimit(t *testing.T) {
 		observed, _ := values.OfRun(&test.run, limit.Metric.Name)
 		if reason := (metLimit{limit, &cfg, &test.run, observed}).hiddenOutage(); (reason != "") != test.doubted {
 			t.Errorf("%s: the doubt is %q", name, reason)
+		}
+	}
+}
+
+func TestHungRequestsMakeThresholdsInconclusive(t *testing.T) {
+	const second = int64(1e9)
+	for _, test := range []struct {
+		hung      result.HungRequests
+		threshold string
+		isMet     bool
+	}{
+		{result.HungRequests{Excess: second, Unanswered: true}, "unavailable<=1h", false},
+		{result.HungRequests{Excess: 8 * second}, "unavailable<=10s", false},
+		{result.HungRequests{Excess: 6 * second}, "unavailable<=10s", true},
+	} {
+		limit, err := stat.ParseLimit(test.threshold)
+		if err != nil {
+			t.Fatal(err)
+		}
+		run := result.Run{Running: &result.Running{HungRequests: &test.hung}}
+		met := metLimit{limit, new(config.Config), &run, float64(3 * second)}
+		row, _ := result.WarnHungRequests.Explain()
+		if isMet := !met.mayBeFlatteredBy(row) || met.holdsDespite(Finding{Code: row.Code}); isMet != test.isMet {
+			t.Errorf("with %+v, %s is met: %t", test.hung, test.threshold, isMet)
 		}
 	}
 }

@@ -120,6 +120,9 @@ func (l metLimit) holdsDespite(f Finding) bool {
 	case result.WarnTimers: // The note on leases is about safety, and the others are about elections.
 		hadNoElection := len(l.Run.Faults)+len(l.Run.Operations)+len(l.Run.Elections) == 0
 		return hadNoElection || f.Detail == l.Config.LeaseNote()
+	case result.WarnHungRequests:
+		excess, isBounded := l.Run.Running.ExcessWait()
+		return isBounded && l.Metric.Unit == measure.Nanoseconds && l.holdsAt(l.observed+float64(excess))
 	case result.WarnNewConnections:
 		wait, known := values.Of(l.Run, "connect.unavailable")
 		return known && wait.Meets(l.Threshold)

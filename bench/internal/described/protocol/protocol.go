@@ -52,6 +52,9 @@ type Protocol struct {
 	// HasTokens is set if the session sends [Call.Token]. The section of its login then has the key login.
 	HasTokens bool
 
+	// BlocksHosts is set if a server may block a host that often abandons a handshake.
+	BlocksHosts bool
+
 	// NamesShards is set if a reply can have [Cause.OtherShard].
 	NamesShards bool
 

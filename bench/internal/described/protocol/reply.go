@@ -55,6 +55,7 @@ type Cause struct {
 	MayNeedLogin, MayNeedTLS, MayNeedCertificate bool
 
 	TooManyConnections bool
+	OverQuota          bool // the account has used up its connections or requests for this hour
 	MissingTable       bool
 	OtherShard         bool // another shard serves the key
 }

@@ -17,7 +17,8 @@ import (
 
 // Running are the options of described servers that consbench does not start.
 type Running struct {
-	Pace float64 // see [config.Config.Pace]
+	Pace    float64       // see [config.Config.Pace]
+	Timeout time.Duration // see [config.Config.ApplicationTimeout]
 
 	NoFailover        bool // see [config.Config.NoFailover]
 	AwaitsNodes       bool // see [config.Service.AwaitsNodes]
@@ -50,6 +51,7 @@ func RunningOf(c *config.Config) *Running {
 	s := &c.Service
 	r := &Running{Pace: c.Pace(), NoFailover: c.NoFailover, addresses: c.Endpoints, config: c}
 	r.Writes, r.HasStorageLimit = c.PlannedWrites(), s.StorageLimit > 0
+	r.Timeout = c.ApplicationTimeout()
 	r.ProbesConnections, r.AwaitsNodes = !c.NoConnectProbe, s.AwaitsNodes
 	r.access = described.Access{CA: s.CACert, Cert: s.Cert, Key: s.Key, SkipVerify: s.SkipVerify}
 	r.access.IsLocal, r.access.Insecure = config.IsLocalHost, c.AllowsPlainLogin()

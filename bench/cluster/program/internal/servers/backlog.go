@@ -17,8 +17,7 @@ func (b *backlog) begin(now time.Time) { b.lastTrouble.Store(&now) }
 // noteIdleServer records that a request has found all connections to its server free. Soon after a failure, that does
 // not end the backlog, because the waiting clients have yet to turn to that server, and other requests may still hang.
 func (b *backlog) noteIdleServer(now time.Time) {
-	const usualLimit = 2 * time.Second // see [Running.runningLimit]
-	if last := b.lastTrouble.Load(); last != nil && now.Sub(*last) > usualLimit {
+	if last := b.lastTrouble.Load(); last != nil && now.Sub(*last) > usualRequestLimit {
 		b.lastTrouble.CompareAndSwap(last, nil)
 	}
 }

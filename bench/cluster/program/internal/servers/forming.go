@@ -65,7 +65,7 @@ func (c *Cluster) form(start startFunc, explain func(*described.Failure) error) 
 	err := start(founders, p)
 	if f, ok := errors.AsType[*described.Failure](err); ok && c.lifetime.Err() == nil {
 		if _, advice, _ := strings.Cut(f.What, ";"); f.Rejected {
-			c.Refuse("%v replied: %s\nTo fix this,%s.\nRequest: %s", f.Node, c.quote(f.Reply), advice, c.quote(f.Request))
+			c.Refuse("%v replied: %s\nTo fix this,%s.%s", f.Node, c.quote(f.Reply), advice, c.requestLine(f))
 		} else {
 			c.Refuse("%w", explain(f))
 		}
@@ -148,9 +148,17 @@ func (c *Cluster) quote(text string) string {
 	return strings.TrimPrefix(phrase.BothEnds(secrets.Redact(" "+text)), " ") // Redact needs a space in the text.
 }
 
+// requestLine returns the line that shows the request of a failure, or "" if it has none.
+func (c *Cluster) requestLine(f *described.Failure) string {
+	if f.Request == "" {
+		return ""
+	}
+	return "\nRequest: " + c.quote(f.Request)
+}
+
 // exchange returns the lines that show the request and the replies of a failure, without secrets.
 func (c *Cluster) exchange(f *described.Failure) string {
-	text := "\nRequest: " + c.quote(f.Request) + "\nReply:   " + c.quote(f.Reply)
+	text := c.requestLine(f) + "\nReply:   " + c.quote(f.Reply)
 	for _, earlier := range f.Earlier {
 		text += fmt.Sprintf("\nEarlier at %v: %s", earlier.Node, c.quote(earlier.Reply))
 	}

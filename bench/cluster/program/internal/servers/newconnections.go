@@ -21,8 +21,8 @@ import (
 const (
 	connectInterval = smr.Time(500 * time.Millisecond)
 
-	// mostTimeouts is the number of consecutive timeouts after which the probe waits for the clients to recover. MySQL blocks
-	// a host for interrupted handshakes.
+	// mostTimeouts is the number of consecutive timeouts after which the probe waits for the clients to recover, if the
+	// server blocks a host for interrupted handshakes.
 	mostTimeouts = 5
 
 	// clearExcess is the least time by which the figure must exceed the outage for a mention, in addition to a tenth.
@@ -73,6 +73,26 @@ type connectLog struct {
 	// The present failure. from is 0 if the latest attempt has succeeded.
 	from, until smr.Time
 	reply       string
+
+	attemptSince smr.Time // when the attempt in progress began; 0 if there is none
+}
+
+// slowReply stands for the reply of an attempt that has taken too long.
+const slowReply = "no reply for a second"
+
+// begin takes the start of an attempt.
+func (l *connectLog) begin(now smr.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.attemptSince = now
+}
+
+// fail records that new connections have failed between two times. The caller holds the lock.
+func (l *connectLog) fail(began, ended smr.Time, reply string) {
+	if l.from == 0 {
+		l.from, l.reply = began, reply
+	}
+	l.until = ended
 }
 
 // add takes an attempt that lasted from began to ended.
@@ -80,21 +100,22 @@ func (l *connectLog) add(began, ended smr.Time, admission described.Admission, r
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.figures.Attempts++
+	l.attemptSince = 0
 	switch admission {
 	case described.LoginRejected:
 		l.rejection = reply
 	case described.Admitted:
 		isExact := began-l.until <= connectInterval*3/2 // Otherwise the probe has backed off.
-		if isExact {
+		if ended-began >= hangTime {
+			l.fail(began, ended, slowReply)
+			isExact = true
+		} else if isExact {
 			l.until = began
 		}
 		l.figures, l.from = l.withPresentFailure(!isExact), 0
 	default:
 		l.figures.Failed++
-		if l.from == 0 {
-			l.from, l.reply = began, reply
-		}
-		l.until = ended
+		l.fail(began, ended, reply)
 	}
 }
 
@@ -118,10 +139,13 @@ func (l *connectLog) withPresentFailure(mayBeLonger bool) result.NewConnections 
 	return figures
 }
 
-// report adds the figures and their warnings to a result whose measured period began at start.
-func (l *connectLog) report(o *cluster.Outcome, run *result.Run, start smr.Time) {
+// report adds the figures and their warnings to a result whose measured period lasted from start to end.
+func (l *connectLog) report(o *cluster.Outcome, run *result.Run, start, end smr.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.attemptSince != 0 && end-l.attemptSince >= hangTime {
+		l.fail(l.attemptSince, end, slowReply)
+	}
 	if l.rejection != "" {
 		o.Warn(result.WarnRemark, fmt.Sprintf("connect.unavailable is unknown, because consbench stopped opening new connections "+
 			"when one was rejected with \"%s\"", l.rejection))
@@ -178,20 +202,21 @@ func (c *Running) probeNode(t *connectTarget) (isRejected bool) {
 			continue
 		}
 		c.recovery.forget()
-		admission, reply, sessionEnded := t.node.server.TryNewConnection(t.ctx)
+		c.connects.begin(began)
+		a := c.attemptConnection(t)
 		if c.lifetime.Err() != nil {
 			return false
 		}
-		if admission != described.Admitted {
-			reply = c.quote(reply)
+		if a.Admission != described.Admitted {
+			a.Reply = c.quote(a.Reply)
 		}
-		c.connects.add(began, c.Now(), admission, reply)
+		c.connects.add(began, c.Now(), a.Admission, a.Reply)
 		switch {
-		case admission == described.LoginRejected:
+		case a.Admission == described.LoginRejected:
 			return true
-		case sessionEnded != nil:
-			c.awaitSession(t.ctx, sessionEnded)
-		case admission == described.AdmissionTimedOut:
+		case a.SessionEnded != nil:
+			c.awaitSession(t.ctx, a.SessionEnded)
+		case a.Admission == described.AdmissionTimedOut && t.node.server.BlocksHosts():
 			timeouts++
 			c.backOff(t.ctx, timeouts)
 		default:
@@ -200,6 +225,28 @@ func (c *Running) probeNode(t *connectTarget) (isRejected bool) {
 		}
 	}
 	return false
+}
+
+// attemptConnection connects as the application's driver would. That asks any Sentinels for the primary, or tries the
+// hosts of its connection string in their order.
+func (c *Running) attemptConnection(t *connectTarget) described.Attempt {
+	if c.options.Sentinels != nil {
+		named, err := c.askSentinels(t.ctx)
+		if err != nil {
+			return described.Attempt{Admission: described.NotAdmitted, Reply: err.Error()}
+		}
+		return named.server.TryNewConnection(t.ctx)
+	}
+	if wait, inOrder := c.description.TriesHostsInOrder(); inOrder {
+		for _, earlier := range c.nodes[:t.node.ID-1] {
+			a := earlier.server.TryLogin(t.ctx)
+			isStuck := a.Admission == described.AdmissionTimedOut && wait == 0
+			if isStuck || a.Admission == described.LoginRejected {
+				return a
+			}
+		}
+	}
+	return t.node.server.TryNewConnection(t.ctx)
 }
 
 // awaitSession waits until the session of an attempt has ended. Another attempt would meanwhile hang like that one, so the

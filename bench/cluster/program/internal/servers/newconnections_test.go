@@ -16,9 +16,27 @@ func TestNewConnectionsAreComparedWithTheOpenOnes(t *testing.T) {
 	var log connectLog
 	log.add(1, outage, described.AdmissionTimedOut, "")
 	o := new(cluster.Outcome)
-	log.report(o, &result.Run{Running: new(result.Running), Unavailable: int64(outage)}, 0)
+	log.report(o, &result.Run{Running: new(result.Running), Unavailable: int64(outage)}, 0, outage)
 	if len(o.Warnings) > 0 {
 		t.Errorf("got the warnings %v, although the clients waited for as long", o.Warnings)
+	}
+}
+
+// A driver that waits for a silent host before it reaches the primary gets no error.
+func TestSlowConnectionsCount(t *testing.T) {
+	const wait = 12 * hangTime
+	for _, hasEnded := range []bool{true, false} {
+		var log connectLog
+		log.add(hangTime, hangTime, described.Admitted, "")
+		log.begin(2 * hangTime)
+		if hasEnded {
+			log.add(2*hangTime, 2*hangTime+wait, described.Admitted, "")
+		}
+		run := &result.Run{Running: new(result.Running)}
+		log.report(new(cluster.Outcome), run, 0, 2*hangTime+wait)
+		if got := run.Running.NewConnections; got.Unavailable != int64(wait) || got.AtLeast == hasEnded {
+			t.Errorf("if the attempt has ended (%t), the result is %+v", hasEnded, got)
+		}
 	}
 }
 
@@ -74,7 +92,7 @@ func TestFailuresOfNewConnections(t *testing.T) {
 			}
 		}
 		o, run := new(cluster.Outcome), &result.Run{Running: new(result.Running), Unavailable: tc.outage}
-		log.report(o, run, start)
+		log.report(o, run, start, smr.Never)
 		isMentioned := slices.ContainsFunc(o.Warnings, func(w result.Warning) bool { return w.Code == result.WarnNewConnections })
 		if got := run.Running.NewConnections; !reflect.DeepEqual(got, tc.want) || isMentioned != tc.isMentioned {
 			t.Errorf("%q: got %+v and the warnings %v, want %+v", tc.attempts, got, o.Warnings, tc.want)

@@ -142,12 +142,17 @@ func (c *Running) protect(n *node) {
 	}
 }
 
-// leastConnections returns how many connections the writes have, or the stale reads if those have their own.
+// leastConnections returns how many abandoned sessions take up the connections of the writes, or those of the stale reads
+// if they have their own. Watched requests without a timeout keep the others.
 func (c *Running) leastConnections() int {
+	count := c.description.Connections
 	if c.ObservedStale {
-		return max(c.description.Connections/2, 1)
+		count = max(count/2, 1)
 	}
-	return c.description.Connections
+	if c.statedTimeout() == 0 && count > watchedPerNode {
+		count -= watchedPerNode
+	}
+	return count
 }
 
 // pollRoom asks a node for its room, and stops the load if too little is left.

@@ -36,8 +36,11 @@ type Running struct {
 	protection protection
 
 	backlog     backlog
-	failedEarly atomic.Bool   // a request of the warm-up has failed
-	timeouts    atomic.Uint64 // the clients' requests that were sent and got no reply
+	failedEarly atomic.Bool // a request of the warm-up has failed
+
+	hangs         hangLog
+	hadSilentHost atomic.Bool  // a poll has timed out
+	unservedSince atomic.Int64 // see [Running.Unserved]; 0 if the latest request was served
 
 	lostConnection atomic.Bool // a server has closed an idle connection of the clients
 
@@ -101,6 +104,7 @@ func NewRunning(h *host.Host) (*Running, error) {
 	}
 	o := h.Opts.Running
 	c := &Running{Cluster: shared, Visit: described.NewVisit(o.Endpoints, o.Pace), options: o}
+	c.hangs.setNodes(len(c.nodes))
 	c.recovery.signal = make(chan struct{}, 1)
 	c.protection.guards, c.CheckRoom = make([]atomic.Pointer[room.Guard], len(c.nodes)), c.checkRoom
 	c.faults = hooks.NewLedger(o.Commands(), c)
@@ -113,6 +117,9 @@ func NewRunning(h *host.Host) (*Running, error) {
 		n.layout = c.Layout()
 		if n.server, err = c.description.Server(&n.layout, n.ID); err != nil {
 			return nil, err
+		}
+		if o.Sentinels != nil {
+			n.server.LookUpBeforeConnecting(runningNode{n, c}.lookUp)
 		}
 	}
 	if o.Announce != nil {
@@ -177,22 +184,9 @@ const (
 	slowRequest = 500 * time.Millisecond
 )
 
-// runningLimit returns how long a running server may take to reply. A database keeps the session of a statement that
-// its client has abandoned, so a short limit would use up the connections of its other users.
-func (c *Running) runningLimit() time.Duration {
-	const defaultTimeout, least = time.Second, 2 * time.Second
-	if c.description.UsesSQL {
-		return c.requestLimit()
-	}
-	timeout := time.Duration(c.Opts.Clients.Timeout)
-	if timeout < defaultTimeout { // The user has asked for a client that gives up sooner.
-		return timeout
-	}
-	return max(least, timeout)
-}
-
 func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	c := n.owner
+	c.noteService(j, false)
 	if j.isBarred {
 		async.Sleep(j.ctx, failurePause)
 		return notNamed
@@ -203,15 +197,22 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	if j.isFinal && !c.AwaitTurn(s.ctx) || !c.acquireGently(s, j) {
 		return noConnection
 	}
-	isGuarded := j.isClient && j.op != command.Read && j.op != command.Get
+	if !n.awaitApplication(j) {
+		releaseConnection(s, s.connectionsFor(j), nil)
+		return noConnection
+	}
+	isGuarded := j.isClient && !j.isRead()
 	if isGuarded && !c.protection.admitWrite() {
 		<-s.connectionsFor(j)
 		return withheld
 	}
-	began := time.Now() // A request that had little time left would only be abandoned.
-	a := w.caller.Do(j.ctx, began.Add(c.runningLimit()), n.server, j.op, j.operands)
+	began := time.Now()
+	a := n.call(s, w, j)
 	took := time.Since(began)
 	hasFailed := a.Outcome == described.Refused || a.Outcome == described.Unknown
+	if !hasFailed {
+		c.noteService(j, true)
+	}
 	if isGuarded && a.Outcome == described.Refused {
 		c.protection.refundWrite()
 	}
@@ -236,10 +237,6 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	}
 	if j.isClient && hasFailed && j.due < c.Opts.Measured.From() {
 		c.failedEarly.Store(true)
-	}
-	wasGivenUp := took > slowRequest && j.ctx.Err() != nil && s.ctx.Err() == nil // See [session.freeConnections].
-	if j.isClient && a.Outcome == described.Unknown && (took >= c.runningLimit() || wasGivenUp) {
-		c.timeouts.Add(1)
 	}
 	n.countConnection(j, &a)
 	return answerOf(a)
@@ -266,7 +263,7 @@ func (c *Running) acquireGently(s *session, j *job) bool {
 		return true
 	default:
 	}
-	acquired := awaitConnection(j.ctx, connections, time.Now().Add(c.runningLimit()))
+	acquired := awaitConnection(j.ctx, connections, time.Now().Add(c.limitOf(j)))
 	if isMeasured && acquired && !c.backlog.exists() {
 		c.connections.queued.Add(1)
 	}
@@ -306,6 +303,7 @@ func (c *Running) health() result.Health { return slices.Concat(c.faults.Unheale
 
 func (c *Running) cleanUp() {
 	servers := lists.Map(c.nodes, func(n *node) *described.Server { return n.server })
+	c.IsOutOfService = c.Unserved() > hangTime
 	endProgress := c.announceCleanup(servers)
 	f := c.Visit.CleanUp(context.Background(), servers)
 	endProgress()
@@ -388,7 +386,7 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 		o.PresumedLeader = true
 		o.Setup = append(o.Setup, "the nodes behind the address, their leader and their end state are unknown")
 	}
-	o.Setup = append(o.Setup, "the servers' CPU time, memory and syncs are unknown")
+	o.Setup = append(o.Setup, c.describeTimeouts(), "the servers' CPU time, memory and syncs are unknown")
 	if text := d.Unverified(); text != "" {
 		o.Warn(result.WarnExternalCluster, text)
 	}
@@ -406,14 +404,6 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 	if c.failedEarly.Load() {
 		o.Warn(result.WarnUnverifiedFault, "requests failed during the warm-up, and an outage at that time is in no figure; "+
 			"cause a failover only once consbench is measuring")
-	}
-	if n := c.timeouts.Load(); n > 0 && d.FindsLeader { // The polls have moved the clients on.
-		o.Warn(result.WarnRemark, fmt.Sprintf("%s of the requests got no reply, and the clients gave them up; an application "+
-			"waits for its own timeouts, also when it connects to the silent node again", workload.Count(n)))
-	} else if n > 0 {
-		limit := workload.FormatDuration(c.runningLimit())
-		o.Warn(result.WarnRemark, fmt.Sprintf("%s of the requests got no reply, and each held its connection for %s; "+
-			"a client that gives up sooner may see an outage that is shorter by up to that time", workload.Count(n), limit))
 	}
 }
 
@@ -441,9 +431,7 @@ func (c *Running) AddFacts(o *cluster.Outcome, run *result.Run) {
 	c.Cluster.AddFacts(o, run)
 	facts := &result.Running{RunID: c.RunID, Leftover: c.leftover}
 	facts.Undisturbed, facts.NoFailoverExpected = c.wasUndisturbed(), c.options.NoFailover
-	if c.timeouts.Load() > 0 && len(c.nodes) > 1 {
-		facts.SilentHostWait = int64(c.description.SilentHostWait())
-	}
+	c.reportHangs(o, facts)
 	start, former := c.Opts.Measured.From(), smr.None
 	for _, s := range c.successions {
 		if former != smr.None && s.seen > start {
@@ -453,5 +441,5 @@ func (c *Running) AddFacts(o *cluster.Outcome, run *result.Run) {
 		former = s.leader
 	}
 	run.Running, run.Health = facts, c.health()
-	c.connects.report(o, run, start)
+	c.connects.report(o, run, start, min(c.Now(), c.Opts.Measured.To()))
 }

@@ -28,14 +28,18 @@ var numbersWithoutEffect = []uint16{
 	9007, // TiDB: a write conflict in TiKV
 }
 
+// userLimitReached is the error of an account's limit on open connections, and of its limits per hour.
+const userLimitReached = 1226
+
 func serverError(e *mysql.MySQLError) *protocol.ServerError {
 	const noSuchTable, databaseDenied, tableDenied, columnDenied, privilegeMissing = 1146, 1044, 1142, 1143, 1227
 	isForbidden := slices.Contains([]uint16{databaseDenied, tableDenied, columnDenied, privilegeMissing}, e.Number)
+	isOverQuota := e.Number == userLimitReached && !strings.Contains(e.Message, "max_user_connections")
 	state := strings.TrimRight(string(e.SQLState[:]), "\x00") // An error before the handshake has none.
 	return &protocol.ServerError{
 		Text:     fmt.Sprintf("ERROR %d (%s): %s", e.Number, cmp.Or(state, "HY000"), e.Message),
 		NoEffect: slices.Contains(numbersWithoutEffect, e.Number),
-		Cause:    protocol.Cause{MissingTable: e.Number == noSuchTable, Forbidden: isForbidden},
+		Cause:    protocol.Cause{MissingTable: e.Number == noSuchTable, Forbidden: isForbidden, OverQuota: isOverQuota},
 	}
 }
 
@@ -50,7 +54,7 @@ func statementError(err error) error {
 // loginError is like [statementError] for a login.
 func loginError(err error, login *protocol.Login) error {
 	const accessDenied, secureTransportRequired = 1045, 3159
-	const tooManyConnections, tooManyOfUser, userLimitReached = 1040, 1203, 1226
+	const tooManyConnections, tooManyOfUser = 1040, 1203
 	const unknownVariable, onlyGlobal, readOnly, readOnlyInSession = 1193, 1229, 1238, 1621
 	e, ok := errors.AsType[*mysql.MySQLError](err)
 	switch {
@@ -71,10 +75,10 @@ func loginError(err error, login *protocol.Login) error {
 		cause.MayNeedTLS = true
 	case secureTransportRequired:
 		cause.NeedsTLS = true
-	case tooManyConnections, tooManyOfUser:
-		cause.TooManyConnections = true
-	case userLimitReached: // The limits per hour have the same number.
-		cause.TooManyConnections = strings.Contains(e.Message, "max_user_connections")
+	case tooManyConnections, tooManyOfUser, userLimitReached: // The last two have the state of a wrong login.
+		if !cause.OverQuota {
+			*cause = protocol.Cause{TooManyConnections: true}
+		}
 	case unknownVariable, onlyGlobal, readOnly, readOnlyInSession:
 		converted.ImpossibleSetting = sqlclient.LongestSettingIn(e.Message, login.Settings)
 	}

@@ -26,7 +26,7 @@ var Protocol = &protocol.Protocol{
 	Schema:  map[string]string{"mysql": sqlclient.Schema},
 	Compile: compile, Connect: connect,
 	DefaultPort: "3306",
-	HasLogin:    true, HasDatabases: true, IsSQL: true, ListSessions: listSessions,
+	HasLogin:    true, HasDatabases: true, IsSQL: true, BlocksHosts: true, ListSessions: listSessions,
 }
 
 func listSessions(word string) protocol.Message {

@@ -88,9 +88,12 @@ func (conn *session) Exchange(c *protocol.Call, m protocol.Message) (reusable bo
 		hasCode := func(code string) bool { return bytes.HasPrefix(c.Reply.Body, []byte(code)) }
 		c.Reply.Cause = protocol.Cause{
 			NeedsLogin: hasCode("NOAUTH"), Forbidden: forbidden.Match(c.Reply.Body), OtherShard: hasCode("MOVED "),
+			TooManyConnections: hasCode("ERR max number of clients"),
 		}
 	}
-	return true, nil
+	// A full server sends that error without reading the request, and closes the connection.
+	c.Reply.NoEffect = c.Reply.Cause.TooManyConnections
+	return !c.Reply.Cause.TooManyConnections, nil
 }
 
 // encode returns a command as an array of bulk strings. It is valid until the next call.
