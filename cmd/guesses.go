@@ -32,6 +32,11 @@ var guesses = []struct {
 	{[]string{"record-size", "fieldlength"}, []string{"size"}},
 	{[]string{"time", "runtime", "time-limit", "maxexecutiontime"}, []string{"duration"}},
 	{[]string{"total", "requests", "operationcount", "iterations"}, []string{"duration, which limits a run by time", "trials"}},
+	{
+		[]string{"max-inflight", "max-in-flight", "max-inflight-msgs", "max-rpcs-in-flight"},
+		[]string{"pipeline, which limits the append requests in flight to each follower, or --inflight for the commands of a client"},
+	},
+	{[]string{"linger", "linger-ms", "batch-delay", "batch-timeout", "flush-delay"}, []string{"batch-wait"}},
 	{[]string{"nemesis"}, []string{"fault"}},
 	{[]string{"bin"}, []string{"exec"}},
 	{[]string{"live", "real", "real-time"}, []string{"network tcp"}},

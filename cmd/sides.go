@@ -163,8 +163,8 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	chosePause := slices.ContainsFunc(fresh, setsPause) || stored != nil
 	config.ShareWorkload(fresh, stored)
 	if !chosePause && slices.ContainsFunc(fresh, setsPause) {
-		c.warn("all sides get --think-time " + config.IndependentClients + ", because one has syncs that take time " +
-			"or --batch 1; their figures may differ from those of consbench run")
+		c.warn("all sides get --think-time " + config.IndependentClients + ", because that is the default of one of them; " +
+			"their figures may differ from those of consbench run")
 	}
 	c.noEffect = config.NoEffect(c.protocols, fresh...)
 	if len(fresh) == 0 {

@@ -34,6 +34,8 @@ type progress struct {
 	matchEnd  uint64 // raftLog.end of match at the last reply, or of held; the entry may have been released since
 	announced uint64 // the highest commit index that the peer can learn from the appends sent so far
 
+	pipeline flow.Pipeline // empty unless smr.Config.Pipeline is set
+
 	replies   uint64   // see smr.ProgressReporter
 	repliedAt smr.Time // when the peer last replied, or when this server was elected
 

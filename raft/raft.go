@@ -25,6 +25,7 @@ var Protocol = smr.Protocol{
 	Describe:    describe,
 	Label:       label,
 
+	LimitsPipeline: true,
 	DescribeRecord: describeRecord,
 	Guide:          guide,
 	Rules:          rules,

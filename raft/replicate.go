@@ -65,7 +65,11 @@ func (c *core) sendAppends(now smr.Time, rd *smr.Ready) (more bool) {
 		switch {
 		case p.state == replicate:
 			budget := c.sendMissing(now, rd, p, maxReady)
-			budget = c.sendNew(now, rd, p, budget)
+			if c.cfg.Pipeline == 0 {
+				budget = c.sendNew(now, rd, p, budget)
+			} else {
+				budget = c.sendRequests(now, rd, p, budget)
+			}
 			more = more || budget <= 0
 		case p.state == probing && !p.probed:
 			p.probed = true

@@ -178,6 +178,16 @@ var (
 	Batching = define(Cores|Library|startedPrograms,
 		ignored(External|RunningServers, "forms its own batches"))
 
+	// BatchWait is the wait of a proposer for more commands.
+	BatchWait = define(Cores,
+		skipped(Library|Programs|External, "decides itself when to send a batch"))
+
+	// Pipeline is the limit on the append requests in flight to each follower.
+	Pipeline = define(Cores|Library,
+		skipped(Programs|External, "decides itself how many requests are in flight"),
+	).onlyIf(hasLeader, Skipped, "has no leader that sends append requests").
+		onlyIf(func(p *smr.Protocol) bool { return p.LimitsPipeline }, Skipped, "limits its requests in flight only by --window")
+
 	// BufferLimits bound the entries in flight and the retained log.
 	BufferLimits = define(Cores|Library,
 		skipped(Programs, "manages its own buffers"),

@@ -134,6 +134,9 @@ type Config struct {
 	Window     int `json:"window"`      // maximum bytes of entries in flight at a leader
 	Retain     int `json:"retain"`      // bytes of committed entries kept for lagging followers
 
+	BatchWait time.Duration `json:"batch_wait_ns,omitempty"` // longest time for which a leader holds a batch that is not full
+	Pipeline  int           `json:"pipeline,omitempty"`      // maximum append requests in flight to each follower; 0 means no limit
+
 	Delay  time.Duration `json:"delay_ns"` // one way
 	Jitter time.Duration `json:"jitter_ns"`
 	Loss   float64       `json:"loss"`

@@ -260,6 +260,8 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Needs:  needs(capability.Batching),
 		Except: except(idleTrials),
 	},
+	batchWaitSetting,
+	pipelineSetting,
 	{
 		Name: "window", Group: "Cluster", Key: "cluster.window",
 		Help:    "upper bound on the bytes of entries that a leader has in flight. Flow control keeps fewer in flight if a link is congested. With --groups, it is the budget of a node, which the active groups share equally",

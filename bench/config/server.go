@@ -194,9 +194,13 @@ func (c *Config) ClientTrip(m *topology.Matrix, client, replica int) smr.Time {
 	return m.OneWay(client, replica) + m.OneWay(replica, client)
 }
 
-// ExtraWait returns how much the model of the server can add to the response time of a cluster that keeps up.
+// ExtraWait returns how much the model of the server, a batch wait and a limited pipeline can add to the response time
+// of a cluster that keeps up.
 func (c *Config) ExtraWait() time.Duration {
-	wait := c.LocalTrip()
+	wait := c.LocalTrip() + c.BatchWait
+	if c.Pipeline > 0 { // The command waits for the response to an earlier request.
+		wait += c.Trip() + c.SlowSync()
+	}
 	if c.BlockingSync { // The command waits for the previous sync, and its acknowledgements wait for the next one.
 		wait += 2 * c.SlowSync()
 	}

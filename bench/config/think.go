@@ -21,7 +21,7 @@ var thinkSetting = Setting{
 		"response time. Without it, clients that are answered together also send together",
 	Kind: "time|range", Example: "1ms-5ms", Default: "0s",
 	DefaultHelp: "0s; " + IndependentClients + " with --fsync always, a simulated --batch 1, " +
-		"or simulated syncs that take time and a fixed number of clients",
+		"or a fixed number of simulated clients and --batch-wait, --pipeline or syncs that take time",
 	Field: func(c *Config) any { return &workload.Range{Min: &c.ThinkMin, Max: &c.ThinkMax} },
 	Needs: needsNothing,
 	Derive: func(c *Config, _ IsSet) {
@@ -43,13 +43,14 @@ func (c *Config) closedLoop() bool { return c.Rate == 0 && c.RateTrace == nil &&
 // PausesByDefault reports whether the default of --think-time is [IndependentClients]. Simultaneous clients would wait
 // for one simulated sync, whereas real ones also wait for the sync in progress. With --fsync always, they would share
 // one entry and its sync, whereas real ones each need their own. With --batch 1, their entries would still share
-// messages, so a protocol with one leader would seem to send far fewer than the others.
+// messages, so a protocol with one leader would seem to send far fewer than the others. With --batch-wait or
+// --pipeline, they would already form one batch, so neither setting would seem to save anything.
 func (c *Config) PausesByDefault() bool {
 	waitsForBlockingSyncs := c.BlockingSync && c.closedLoop() && c.SyncsTakeTime()
 	simulatesSeveralClients := c.Network == NetworkSim && c.hasConcurrentClients()
 	// At a peak, queues separate the clients. Pauses would only make the search go on to counts that cannot be sustained.
-	sharesSyncs := c.SyncsTakeTime() && !c.Saturate
-	wouldSendInStep := simulatesSeveralClients && (sharesSyncs || c.Batch == 1)
+	sharesWaits := (c.SyncsTakeTime() || c.delaysCommands()) && !c.Saturate
+	wouldSendInStep := simulatesSeveralClients && (sharesWaits || c.Batch == 1)
 	return waitsForBlockingSyncs || c.clientsCompeteForSyncs() || wouldSendInStep
 }
 

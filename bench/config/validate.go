@@ -155,6 +155,7 @@ func (c *Config) validateWorkload(v *validation) {
 	v.refuseRange(c.OutageLimit != 0 && c.OutageLimit < time.Millisecond, "outage-limit",
 		"%v is too short; use at least 1ms, or omit it to derive the limit from the response times", duration(c.OutageLimit))
 	v.refuseRange(c.Batch < 1 || c.Batch > maxBatchCommands, "batch", "%d is out of range: use 1 (no batching) to %d commands", c.Batch, maxBatchCommands)
+	c.validateReplication(v)
 	v.refuseRange(c.Retain < 0 || int64(c.Retain) > 8<<30, "retain", "%v is out of range: use 0B to 8GiB", workload.Size(c.Retain))
 }
 

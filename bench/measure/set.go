@@ -46,6 +46,10 @@ const (
 	TimeWaiting    // from reaching the node until the core accepted them
 	TimeCommitting // from then until they were known to be committed
 	TimeExecuting  // from then until they were answered
+	TimeInPipeline // the part of TimeCommitting before they were sent to a quorum; 0 without smr.Config.Pipeline
+
+	ExpiredBatches // batches that a proposer has held for the whole batch wait
+	BatchLateness  // nanoseconds by which it held them longer
 
 	// The sums of netsim.TCPStats over the links of a host.
 	TCPSegments
@@ -83,7 +87,8 @@ var Histograms = [numHistograms]Definition{
 	CommitLatency: {
 		Name: "commit", Dedicated: true,
 		Doc: "The time from when the proposing replica took a command from its queue until that replica learned that " +
-			"the command was committed. It covers the commands that were taken in the measured period.",
+			"the command was committed. It covers the commands that were taken in the measured period. It includes " +
+			"`--batch-wait`, of which each command counts the mean wait in its batch.",
 	},
 	ExecutionLatency: {
 		Name: "execution", Dedicated: true,
@@ -125,6 +130,10 @@ var Counters = [numCounters]Definition{
 	TimeWaiting:    {Name: "time_waiting", Dedicated: true},
 	TimeCommitting: {Name: "time_committing", Dedicated: true},
 	TimeExecuting:  {Name: "time_executing", Dedicated: true},
+	TimeInPipeline: {Name: "time_in_pipeline", Dedicated: true},
+
+	ExpiredBatches: {Name: "expired_batches", Dedicated: true},
+	BatchLateness:  {Name: "batch_lateness", Dedicated: true},
 
 	TCPSegments:      {Name: "tcp_segments", Dedicated: true},
 	TCPRetransmitted: {Name: "tcp_retransmitted", Dedicated: true},

@@ -24,6 +24,7 @@ const (
 	ResourceRate      Resource = "rate"           // the offered rate of an open loop
 	ResourceClients   Resource = "clients"        // the commands that the clients may have in flight
 	ResourceWindow    Resource = "window"         // the bytes that a proposer may have in flight
+	ResourcePipeline  Resource = "pipeline"       // the append requests that a leader may have in flight to a follower
 	ResourceLink      Resource = "link"           // the bandwidth of a link between replicas
 	ResourceDisk      Resource = "disk"           // the log devices of a quorum
 	ResourceApply     Resource = "apply"          // the state machine
@@ -66,9 +67,9 @@ type Bottleneck struct {
 	Bypassed int `json:"bypassed,omitempty"` // the number of saturated followers that a quorum does not need, which are left out
 
 	// Only Limit has these fields. Its shares are those of the time outside outages.
-	Amount  float64  `json:"amount,omitempty"`   // the commands per second, the clients, the bytes of the window or the bytes per second of a link or disk, if known
+	Amount  float64  `json:"amount,omitempty"`   // the commands per second, the clients, the requests of the pipeline, the bytes of the window or the bytes per second of a link or disk, if known
 	Busy    float64  `json:"busy,omitempty"`     // utilization of the resource; if there is a Busiest, of that
-	Waiting float64  `json:"waiting,omitempty"`  // the share of the time in which a proposer held commands back for the resource
+	Waiting float64  `json:"waiting,omitempty"`  // the share of the time in which a proposer held commands back for the resource; for the pipeline, its share of the time from proposal to commit
 	Busiest Resource `json:"busiest,omitempty"`  // if the limit is the load or unknown, the resource with the highest utilization
 	FreeCPU bool     `json:"free_cpu,omitempty"` // the run was simulated, and work took no time
 
@@ -86,7 +87,8 @@ type Bottleneck struct {
 	BusyAtMost bool `json:"busy_at_most,omitempty"`
 
 	// Batches is set if the resource, or else Busiest, is a CPU that would do less work per command under more
-	// load. Its utilization then does not show how much room is left.
+	// load. Its utilization then does not show how much room is left. It is also set for a pipeline whose requests
+	// would grow under more load.
 	Batches bool `json:"batches,omitempty"`
 	// SyncBound is set if the load was the limit, and syncs made up most of the response time of writes.
 	SyncBound bool `json:"sync_bound,omitempty"`
@@ -165,6 +167,14 @@ func (b *Bottleneck) Name() string {
 			return "the window"
 		}
 		return fmt.Sprintf("the window of %v", workload.Size(b.Amount))
+	case ResourcePipeline:
+		switch b.Amount {
+		case 0:
+			return "the pipeline"
+		case 1:
+			return "the pipeline of 1 request"
+		}
+		return fmt.Sprintf("the pipeline of %.0f requests", b.Amount)
 	case ResourceLink:
 		if b.Amount == 0 {
 			return whose + " link"
@@ -219,6 +229,8 @@ func (b *Bottleneck) String() string {
 		return fmt.Sprintf("%s (%.0f%%; CPU %.0f%%)", b.Name(), 100*b.Interface, 100*b.CPU)
 	case b.isModelled():
 		return fmt.Sprintf("%s (%.0f%%; interface %.0f%%)", b.Name(), 100*b.CPU, 100*b.Interface)
+	case b.Resource == ResourcePipeline:
+		return fmt.Sprintf("%s (entries waited for it %.0f%% of their time to commit)", b.Name(), 100*b.Waiting)
 	case b.Resource.IsTCP():
 		return fmt.Sprintf("%s (data waited %.0f%% of the time)", b.Name(), 100*b.Busy)
 	case b.Busy == 0:

@@ -71,6 +71,8 @@ func (c *Config) Validate() error {
 		return configError("with Config.Reconfigures, Config.Peers must be numbered from 1 without gaps")
 	case c.Alpha < 0:
 		return configError("Config.Alpha must not be negative")
+	case c.Pipeline < 0:
+		return configError("Config.Pipeline must not be negative")
 	case q1 < 1 || q2 < 1 || q1 > c.InitialVoters() || q2 > c.InitialVoters():
 		return configError("quorum sizes must be between 1 and the number of members")
 	case q1+q2 <= c.InitialVoters():

@@ -115,6 +115,11 @@ type Config struct {
 	// committed. Propose returns ErrFull when this limit is reached.
 	Inflight int
 
+	// Pipeline limits the append requests in flight to each follower. Zero means no limit. A request carries all
+	// entries that wait for the follower, possibly in several messages, and is in flight until the follower has
+	// acknowledged them as durable. Heartbeats and retransmissions do not count. See [Protocol.LimitsPipeline].
+	Pipeline int `json:",omitempty"`
+
 	// Bandwidth is the nominal capacity of the link to each peer in bytes per second, or 0 if
 	// it is unknown. Flow control uses it to limit the size of messages and the first
 	// window, which are sent before anything has been measured.
@@ -298,6 +303,9 @@ type Protocol struct {
 
 	// Flexible is true if the protocol honours Config.Q1 and Config.Q2.
 	Flexible bool
+
+	// LimitsPipeline is true if the protocol honours Config.Pipeline. Its cores should then implement [Pipeliner].
+	LimitsPipeline bool
 
 	// IgnoresCheckQuorum is true if Config.CheckQuorum has no effect on the protocol.
 	IgnoresCheckQuorum bool
@@ -502,6 +510,14 @@ type Pacer interface {
 	// may still be larger. If Room returns 0, the replica waits and asks again after the next
 	// input. A core that would return ErrNotLeader must not return 0.
 	Room() int
+}
+
+// Pipeliner is an optional interface for a Core that honours Config.Pipeline. It lets a run tell whether the
+// pipeline limited its throughput.
+type Pipeliner interface {
+	// Unsent returns how many entries at the end of a leader's log have not been sent to a quorum yet. It returns 0
+	// on other replicas.
+	Unsent() int
 }
 
 // Promiser is an optional interface for a Core that makes a separate Paxos promise for each

@@ -339,6 +339,9 @@ func (w *walk) cell(t *testing.T, r row) {
 	if interceptsSyncs && w.backend.In(capability.LiveProgram|capability.DescribedServers|capability.StartedServers) && runtime.GOOS != "linux" {
 		t.Skip("this fault needs Linux")
 	}
+	if r.needs == capability.Pipeline && w.backend == capability.Library { // It is an option of the TCP transport.
+		r.flags += " --network tcp"
+	}
 	args, in := w.command(r.flags)
 	c, _ := in.Resolve()
 	if c.SystemOf(w.system.Protocol).Backend != w.backend {

@@ -77,7 +77,7 @@ func (o *Options) actors() int {
 
 // preciseReplicas reports whether the replicas of a live cluster need precise timers.
 func (o *Options) preciseReplicas() bool {
-	return o.TakesTime() || o.Links != nil || o.Replica.ApplyLatency > 0
+	return o.TakesTime() || o.Links != nil || o.Replica.NeedsPreciseTimers()
 }
 
 // preciseClients reports whether the clients of a live cluster need precise timers.

@@ -191,7 +191,7 @@ func (n *remoteNode) open() (reply any, err error) {
 		return nil, err
 	}
 	clock := clusterClock(cfg.Clock, control.Now)
-	n.driver = driver.NewLive(clock, 1, func(int) bool { return cfg.Hardware.TakesTime() || cfg.Replica.ApplyLatency > 0 })
+	n.driver = driver.NewLive(clock, 1, func(int) bool { return cfg.Hardware.TakesTime() || cfg.Replica.NeedsPreciseTimers() })
 	if n.network, err = tcp.New(tcp.Options{
 		Cluster: cfg.Cluster, Protocol: cfg.Protocol, Addrs: cfg.Addrs, Local: []smr.NodeID{n.id()},
 		Seed: cfg.Seed, Link: cfg.Hardware.Link, MaxFrame: cfg.Replica.Core.MaxFrame, Report: n.networkError, TLS: n.place.tls,

@@ -73,8 +73,9 @@ func against(c *result.Comparison, base, side int) result.Against {
 		a.Workload = append(a.Workload, "fault")
 	}
 	reads := b.offers(0, "read") && b.offers(1, "read")
+	batchingCosts := finding.BatchingCosts(c.Sides)
 	isKey := func(d *paired.Ranking) bool {
-		isAsked := slices.Contains(c.Metrics, d.Metric)
+		isAsked := slices.Contains(c.Metrics, d.Metric) || slices.Contains(batchingCosts, d.Metric)
 		showsDowntime := d.Metric == "downtime" && finding.ShowsDowntime(c)
 		return isAsked || showsDowntime || d.Region != "" || measure.IsKeyFor(d.Metric, reads) || slices.Contains(result.OutageTails, d.Metric)
 	}

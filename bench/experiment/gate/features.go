@@ -38,6 +38,8 @@ var features = []feature{
 	{name: "disk", workload: "disk", usedBy: usesDisk, internal: true},
 	{name: "regions", workload: "regions", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.Regions() > 0 }},
 	{name: "out-of-order commit", workload: "out-of-order", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.OutOfOrder }},
+	{name: "batch wait", workload: "batch-wait", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.BatchWait > 0 }},
+	{name: "limited pipeline", workload: "stop-and-wait", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.Pipeline > 0 }},
 	{name: "overload", workload: "overload", usedBy: overloaded},
 }
 

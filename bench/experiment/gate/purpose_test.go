@@ -96,6 +96,9 @@ var purposes = map[string][]purpose{
 	"lost-log":         {losesLog},
 	"group-commit":     {has("records/sync>=1"), has("response.p50<=20ms")},
 	"small-window":     {limitedBy(result.ResourceWindow)},
+	"stop-and-wait":    {limitedBy(result.ResourcePipeline)},
+	"lossy-pipeline":   {dropsMessages, answersAll},
+	"batch-wait":       {has("commands/sync>=2"), answersAll},
 	"busy-apply":       {limitedBy(result.ResourceApply)},
 	"busy-disk":        {limitedBy(result.ResourceDisk)},
 	"like-etcd":        {has("response.p50>=10ms")},
@@ -162,6 +165,7 @@ func TestEachBottleneckLimitsAWorkload(t *testing.T) {
 		result.ResourceRate:       "group-commit",
 		result.ResourceClients:    "disk",
 		result.ResourceWindow:     "small-window",
+		result.ResourcePipeline:   "stop-and-wait",
 		result.ResourceLink:       "group-overload",
 		result.ResourceDisk:       "no-batching",
 		result.ResourceApply:      "busy-apply",
@@ -191,6 +195,8 @@ func TestEachOptionIsOnAndOff(t *testing.T) {
 		capability.OutOfOrderCommit: func(c *bench.Config) any { return c.OutOfOrder },
 		capability.ManyProposers:    func(c *bench.Config) any { return c.Proposers },
 		capability.Alpha:            func(c *bench.Config) any { return c.Alpha },
+		capability.BatchWait:        func(c *bench.Config) any { return c.BatchWait },
+		capability.Pipeline:         func(c *bench.Config) any { return c.Pipeline },
 		capability.SleepingGroups:   func(c *bench.Config) any { return c.Sleep },
 	}
 	for _, p := range builtin.Protocols() {

@@ -71,6 +71,11 @@ var featureWorkloads = []Workload{
 		flags: "--packets cubic --size 2KiB --rate 500/s --arrival constant --duration 3s --fault delay 60ms all at 100ms",
 	},
 	{Name: "no-batching", flags: "--batch 1 --fsync always --clients 16 --think-time 0s --duration 1s" + onDisk},
+	{Name: "batch-wait", flags: "--batch-wait 1ms --batch 8 --rate 5k/s --duration 1s" + onDisk},
+	{
+		Name: "lossy-pipeline", faults: smr.Losses,
+		flags: "--pipeline 2 --loss 1% --rate 2k/s --duration 2s" + onDisk,
+	},
 	{Name: "uneven-syncs", flags: "--sync-latency 100us-5ms --rate 2k/s --duration 1s"},
 	{Name: "like-etcd", flags: "--like etcd --sync-latency 1ms-10ms --client-delay 200us --rate 1k/s --duration 2s"},
 	{Name: "independent-clients", flags: "--like etcd --sync-latency 5ms --clients 16 --think-time 0s-1ms --duration 1s"},
@@ -98,6 +103,7 @@ var featureWorkloads = []Workload{
 	// A cost model reaches a steady state within milliseconds.
 	{Name: "group-commit", flags: "--storage disk --sync-latency 1ms --rate 5k/s --duration 1s"},
 	{Name: "small-window", flags: "--window 256KiB --size 4KiB --delay 10ms --clients 512 --duration 1s"},
+	{Name: "stop-and-wait", flags: "--pipeline 1 --duration 1s"},
 	{Name: "busy-apply", flags: "--apply-latency 100us --clients 256 --duration 1s"},
 	{Name: "busy-disk", flags: "--disk-bandwidth 2MB/s --size 1KiB --duration 1s" + onDisk},
 	{Name: "busy-cpu", flags: "--clients 32 --delay 10us --warmup 10ms --duration 30ms" + modelled},

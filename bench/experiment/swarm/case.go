@@ -51,6 +51,9 @@ type Case struct {
 	Sync     Time `json:"sync"`      // sync latency of the log device
 	Files    bool `json:"files"`     // the log is in segment files, with checksums, on a simulated device
 
+	BatchWait Time `json:"batch_wait,omitempty"` // how long a proposer holds a batch that is not full
+	Pipeline  int  `json:"pipeline,omitempty"`   // append requests in flight to each follower; 0 = no limit
+
 	DelayMin  Time    `json:"delay_min"` // one way
 	DelayMax  Time    `json:"delay_max"`
 	Loss      float64 `json:"loss"` // like Duplicate and Reorder, applies until all faults are healed
@@ -152,6 +155,8 @@ func (c *Case) Validate() error {
 		return bad("throttle", "at least 0")
 	case c.Batch < 1 || c.Batch > 1<<16:
 		return bad("batch", "between 1 and 65536")
+	case c.BatchWait < 0 || c.BatchWait > maxSpan || c.Pipeline < 0:
+		return bad("batch_wait and pipeline", "in range: batch_wait from 0 to an hour, pipeline not negative")
 	case c.Sessions < 1 || c.Sessions > 1<<16 || c.Open < 1 || c.Open > 64:
 		return bad("sessions and open", "in range: sessions from 1 to 65536, open from 1 to 64")
 	case c.Size < 0 || c.Size > maxPayload || c.Keys < 0 || c.Keys > 1<<16:
@@ -209,7 +214,7 @@ func (c *Case) core() smr.Config {
 		Peers:       cluster.Members(min(c.Nodes, maxNodes)),
 		Seed:        c.Seed,
 		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
-		MaxFrame: c.MaxFrame, Inflight: c.Inflight, Retain: c.Retain, Bandwidth: c.Bandwidth,
+		MaxFrame: c.MaxFrame, Inflight: c.Inflight, Pipeline: c.Pipeline, Retain: c.Retain, Bandwidth: c.Bandwidth,
 		PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2, OutOfOrder: c.OutOfOrder,
 		ReadMode: c.KeyValue.ReadMode, MaxClockDrift: c.KeyValue.MaxClockDrift,
 		Reconfigures: c.Reconfigures, Spares: c.Spares, Alpha: c.Alpha,

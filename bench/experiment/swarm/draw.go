@@ -93,6 +93,7 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 		d.mixedSizes()
 	}
 	c.drawTrace()
+	c.drawReplication(&p)
 	c.exclude(p.CannotSurvive)
 	slices.SortStableFunc(c.Faults, func(a, b Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.SortStableFunc(c.Operations, func(a, b Operation) int { return cmp.Compare(a.At, b.At) })

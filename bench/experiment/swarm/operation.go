@@ -124,6 +124,12 @@ func (c *Case) supportedBy(p smr.Protocol) error {
 	if gap := system.Gap(capability.MembershipChanges); gap != nil && c.Reconfigures {
 		return fmt.Errorf("case: %v", gap)
 	}
+	if gap := system.Gap(capability.BatchWait); gap != nil && c.BatchWait > 0 {
+		return fmt.Errorf("case: batch_wait: %v", gap)
+	}
+	if gap := system.Gap(capability.Pipeline); gap != nil && c.Pipeline > 0 {
+		return fmt.Errorf("case: pipeline: %v", gap)
+	}
 	if !system.Has(capability.Internals) && len(c.Trials) > 0 {
 		return errors.New("case: a program does not support trials")
 	}

@@ -55,6 +55,8 @@ func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add(sleepingGroups, hostsGroups(p) && supports(p, capability.SleepingGroups), c.Sleep)
 	add("small host limits", core, c.Limits != replica.Limits{})
 	add("large entries", core, 2*c.Batch*command.Size(c.Size) > c.MaxFrame)
+	add("batch wait", supports(p, capability.BatchWait), c.BatchWait > 0)
+	add("limited pipeline", supports(p, capability.Pipeline), c.Pipeline > 0)
 	add("mixed sizes", core, c.Sizes != "")
 	add("smallest window", core, c.Inflight == c.MaxFrame)
 	add("no retained log", core, c.Retain == 0)

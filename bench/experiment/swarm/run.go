@@ -288,7 +288,7 @@ func (r *run) options() local.Options {
 				Protocol: r.wrap(r.protocol), Core: core, Sessions: sessions, Keys: c.Keys,
 				Batch: c.Batch, BatchBytes: max(command.Size(c.Size), c.MaxFrame-smr.Overhead), Compact: c.Compact,
 				KeyValue: c.KeyValue.ReadMode != "", ValueSize: c.Size, ApplyLatency: smr.Time(c.KeyValue.ApplyLatency),
-				SyncEach: c.Storage.SyncEach, Mixed: replica.MixedSizes{Sizes: sizes, Seed: c.Seed},
+				BatchWait: smr.Time(c.BatchWait), SyncEach: c.Storage.SyncEach, Mixed: replica.MixedSizes{Sizes: sizes, Seed: c.Seed},
 			},
 			Clients: client.Options{
 				Workers: 1, Sessions: c.Sessions, Inflight: c.Open, Size: c.Size, Sizes: sizes, Keys: c.Keys, Seed: c.Seed,

@@ -121,6 +121,8 @@ func unusual(c *Case) (words []string) {
 	add(c.Storage.Uneven, "a sync may take as little as %v", c.Sync/10)
 	add(c.Storage.Blocking, "a replica handles no input and no timer while its log syncs")
 	add(c.Storage.Database > 0, "the state machine commits its database every %v", c.Storage.Database)
+	add(c.BatchWait > 0, "a batch that is not full waits for up to %v", c.BatchWait)
+	add(c.Pipeline > 0, "the pipeline to each follower has a depth of %d", c.Pipeline)
 	add(c.PreVote, "pre-vote is on")
 	add(c.CheckQuorum, "check-quorum is on")
 	add(c.OutOfOrder, "out-of-order commit is on")

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/experiment/compare"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -18,6 +19,7 @@ func judge(s *result.Sweep, also []measure.Metric) {
 	for _, group := range groups {
 		sides := lists.Map(group, func(at result.SweepPlace) result.Side { return s.Point(at).Side() })
 		c := newComparison(s.Exact, len(groups), sides)
+		also := slices.Concat(also, finding.MetricsNamed(finding.BatchingCosts(sides)...))
 		c.Metrics = lists.Map(also, func(m measure.Metric) string { return m.Name })
 		compare.Judge(c)
 		for i, at := range group[1:] {

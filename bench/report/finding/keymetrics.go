@@ -25,6 +25,7 @@ func usualLines(c *result.Comparison) func(*result.Against, *result.Line) bool {
 	lacksOutages := slices.ContainsFunc(c.Against, func(a result.Against) bool { return len(a.Lines) > 0 && !hasOutages(a) })
 	showsDowntime := ShowsDowntime(c)
 	showsRisk := lagging || faults && slices.ContainsFunc(c.Against, differsInRisk)
+	batchingCosts := BatchingCosts(c.Sides)
 	changesAllMessages := map[string]bool{} // by metric; it does so notably on some side
 	for _, a := range c.Against {
 		for _, l := range lists.Pointers(a.Lines) {
@@ -54,7 +55,7 @@ func usualLines(c *result.Comparison) func(*result.Against, *result.Line) bool {
 		case l.Metric == "unavailable":
 			// The outages of elections leave out the runs in which the leader was not hit.
 			isKey = isKey && faults && (lacksOutages || clustered)
-		case changesAllMessages[l.Metric]:
+		case changesAllMessages[l.Metric], slices.Contains(batchingCosts, l.Metric):
 			isKey = true
 		case l.Metric == "read.unavailable", l.Metric == "write.unavailable": // without faults, these are ordinary pauses
 			isKey = isKey && faults

@@ -103,6 +103,9 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 			return c.RanksThroughput() || c.Saturate || plainClosedLoop
 		})
 		metrics = f.usualMetrics(s, limited || configs == nil)
+		if len(s.Objective) == 0 {
+			metrics = append(metrics, measuredIn(s, BatchingCosts(sides)...)...)
+		}
 		if slices.ContainsFunc(configs, func(c config.Config) bool { return len(c.Faults) > 0 }) && len(s.Objective) == 0 {
 			metrics = append(metrics, MetricsNamed("response.max", "unavailable")...) // an outage may affect too few commands for the p99
 			if (&result.Comparison{Sides: sides}).HasRegionalOutage() {

@@ -52,6 +52,14 @@
 // of the log. Retransmissions count against the same window as new data, and they back off
 // exponentially if the same gap is reported again and again.
 //
+// # Requests in flight
+//
+// With smr.Config.Pipeline, a leader also counts its append requests to each follower ([Pipeline]). A real library
+// puts all waiting entries into its next request. Messages here are small, so the messages that leave together count
+// as one request, up to [FullRequest] bytes. An echo does not end a request, because the reply to a heartbeat can
+// overtake the follower's sync. Heartbeats and retransmissions are exempt, so the next heartbeat reveals a lost
+// request or replaces a lost reply.
+//
 // # Links that groups share
 //
 // The followers of one group hear nothing while the messages of other groups occupy the link, and even

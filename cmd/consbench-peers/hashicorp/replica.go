@@ -28,6 +28,7 @@ var Protocol = smr.Protocol{
 	Library: newCluster,
 
 	IgnoresCheckQuorum: true, // A leader without a quorum always steps down.
+	LimitsPipeline:     true, // It is MaxRPCsInFlight, which is 2 by default.
 
 	ReadModes: []smr.ReadMode{smr.ReadIndex, smr.ReadStale},
 	Setup: []string{
@@ -45,6 +46,7 @@ const (
 type cluster struct {
 	smr.LibraryConfig
 	members raft.Configuration
+	stream  func(net.Listener) raft.StreamLayer
 
 	mu     sync.Mutex
 	kept   map[smr.NodeID]*stores
@@ -61,8 +63,16 @@ type stores struct {
 }
 
 func newCluster(c smr.LibraryConfig) (smr.StartReplica, error) {
+	return newClusterOver(c, func(l net.Listener) raft.StreamLayer { return streamLayer{l} })
+}
+
+// newClusterOver returns a cluster whose TCP connections come from stream.
+func newClusterOver(c smr.LibraryConfig, stream func(net.Listener) raft.StreamLayer) (smr.StartReplica, error) {
+	if c.Pipeline > 0 && c.Network != "tcp" {
+		return nil, errors.New("--pipeline needs --network tcp, because the library's in-memory transport has a fixed depth")
+	}
 	all := &cluster{
-		LibraryConfig: c, kept: map[smr.NodeID]*stores{},
+		LibraryConfig: c, stream: stream, kept: map[smr.NodeID]*stores{},
 		direct: map[raft.ServerID]*raft.InmemTransport{}, addrs: map[raft.ServerID]raft.ServerAddress{},
 	}
 	for _, id := range c.Peers {
@@ -172,7 +182,8 @@ func (c *cluster) connect(id raft.ServerID) (raft.Transport, error) {
 			return nil, err
 		}
 		t := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-			Stream: streamLayer{l}, ServerAddressProvider: c, MaxPool: 3, Timeout: 10 * time.Second, Logger: hclog.NewNullLogger(),
+			Stream: c.stream(l), ServerAddressProvider: c, MaxPool: 3, Timeout: 10 * time.Second, Logger: hclog.NewNullLogger(),
+			MaxRPCsInFlight: c.Pipeline,
 		})
 		c.addrs[id] = t.LocalAddr()
 		return t, nil

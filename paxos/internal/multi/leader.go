@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/flow"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/smr/window"
 	"github.com/consbench/consbench/paxos/internal/codec"
@@ -52,6 +53,8 @@ type progress struct {
 	// backlog is the commit index when the peer was last found to have missed something. Sending
 	// it the slots up to there counts as catch-up. It affects only the statistics.
 	backlog uint64
+
+	pipeline flow.Pipeline // empty unless smr.Config.Pipeline is set
 
 	status  peerStatus // what the leader sends to the peer
 	logged  uint64     // the peer's last commit index whose epoch it durably knew to be in force

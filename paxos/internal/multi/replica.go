@@ -26,6 +26,7 @@ var Protocol = smr.Protocol{
 	Transfers: true,
 	Sleeps:    true,
 
+	LimitsPipeline: true,
 	ReadModes:      []smr.ReadMode{smr.ReadIndex, smr.ReadLease, smr.ReadFollower, smr.ReadStale},
 	DescribeTerm:   roles.DescribeBallot,
 	DescribeRecord: describeRecord,

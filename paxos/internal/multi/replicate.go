@@ -57,7 +57,11 @@ func (m *MultiPaxos) sendAccepts(now smr.Time, rd *smr.Ready) {
 		if !absent && !p.snapshot && p.status != joining {
 			m.sendInherited(now, rd, p)
 			m.fillGaps(now, rd, p)
-			m.sendNew(now, rd, p)
+			if m.cfg.Pipeline == 0 {
+				m.sendNew(now, rd, p, math.MaxUint64)
+			} else {
+				m.sendRequests(now, rd, p)
+			}
 			if m.cfg.AnnouncesCommits() && !silent && p.announced < min(m.commit, p.next-1) {
 				p.heartbeatDue = true
 			}
@@ -90,10 +94,11 @@ func (m *MultiPaxos) sendInherited(now smr.Time, rd *smr.Ready, p *peer) {
 }
 
 // sendNew pipelines the slots that the peer has not been sent yet, as far as the window allows.
-// The slots above the peer's first gap are limited too, because it must keep them in memory.
-func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer) {
+// The slots above the peer's first gap are limited too, because it must keep them in memory. It stops
+// when p.sentEnd has reached until.
+func (m *MultiPaxos) sendNew(now smr.Time, rd *smr.Ready, p *peer, until uint64) {
 	limit := max(m.cfg.Inflight, p.link.Window())
-	for p.next <= m.last {
+	for p.next <= m.last && p.sentEnd < until {
 		if m.probes(p) && p.next > m.base+1 {
 			return
 		}

@@ -27,7 +27,7 @@ func (g *Group) Unfinished(up func(smr.NodeID) bool) string {
 		return "an outgoing snapshot"
 	case g.state.openStreams() > streams:
 		return "a snapshot stream that nothing reads"
-	case len(g.inbound) > 0 || g.reader != nil && len(g.reader.writes) > 0:
+	case len(g.inbound) > 0 || g.reader != nil && len(g.reader.writes) > 0 || g.waiter != nil && len(g.waiter.held) > 0:
 		return "commands that it has not proposed"
 	case g.reader != nil && g.reader.requested.Len()+g.reader.confirmed.Len() > 0:
 		return "reads that it has not answered"

@@ -35,6 +35,9 @@
 // wait too. Responses, repeated reads and messages between replicas are dropped if their queue is full. A result
 // counts those in totals.overflowed.
 //
+// With Options.BatchWait, a proposer holds its commands until they fill a batch or the first has waited that long
+// (batch_wait.go). Reads that bypass the log do not wait, and neither do the commands of a follower.
+//
 // Retries of queued or applied commands are filtered out (retries.go). They never reach the log, so they do not
 // count as ignored duplicates.
 //

@@ -20,6 +20,8 @@ type Options struct {
 	Batch      int // the maximum commands per entry; 1 turns batching off
 	BatchBytes int // the maximum bytes per entry, unless a single command is larger
 	Compact    int // the minimum log growth in bytes between snapshots; 0 means 1 MiB
+	// BatchWait is how long a proposer holds commands that do not fill a batch.
+	BatchWait smr.Time `json:",omitempty"`
 	// InMemory is set if the log is kept in memory. Snapshots are then taken more often,
 	// because they need no disk write and a shorter log fits the CPU cache better.
 	InMemory bool
@@ -54,6 +56,9 @@ type Options struct {
 
 	Limits Limits `json:",omitzero"`
 }
+
+// NeedsPreciseTimers reports whether a live replica has waits that may be shorter than a millisecond.
+func (o *Options) NeedsPreciseTimers() bool { return o.ApplyLatency > 0 || o.BatchWait > 0 }
 
 // Commands is a replica's queue of client commands. Swap returns the encoded commands that
 // have arrived since the previous call. The slice is valid until the next call.
@@ -144,6 +149,8 @@ type Group struct {
 	membership membership
 	catchUp    *catchUp // nil unless it leads a cluster with learners
 
+	waiter     *batchWaiter    // nil unless BatchWait is set
+	pipeline   *pipelineTimer  // nil unless Core.Pipeline is set
 	contention *contention     // nil unless the protocol has a partial order
 	early      *earlyResponder // nil unless Core.OutOfOrder is set
 
@@ -217,6 +224,10 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	if g.Core.ReadMode.OutsideLog() {
 		g.reader, err = newReader(g)
 	}
+	if g.BatchWait > 0 { // It must wrap the queue last, so that it holds only commands that will be proposed.
+		g.waiter = newBatchWaiter(g)
+	}
+	g.pipeline = newPipelineTimer(g)
 	return recovery, err
 }
 

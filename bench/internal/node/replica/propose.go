@@ -24,6 +24,9 @@ func (g *Group) propose(now smr.Time) {
 				g.offer.queued = 0
 			}
 			g.taken = g.Clock() // Some commands may have arrived after the iteration began.
+			if g.waiter != nil {
+				g.taken = g.waiter.taken
+			}
 			g.inbound = g.admit(g.inbound)
 			if len(g.inbound) == 0 {
 				continue

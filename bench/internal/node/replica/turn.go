@@ -125,6 +125,9 @@ func (g *Group) advance() bool {
 		g.core.Tick(now)
 	}
 	g.drain(now)
+	if g.pipeline != nil {
+		g.pipeline.record(now)
+	}
 	if g.sleep != nil {
 		g.sleep.review(now, timersRun)
 	}
@@ -135,6 +138,9 @@ func (g *Group) advance() bool {
 	g.wake = min(g.send(now), g.durable.Next)
 	if now < g.deadline || !g.timersWait() {
 		g.wake = min(g.wake, g.deadline)
+	}
+	if g.waiter != nil {
+		g.wake = min(g.wake, g.waiter.deadline)
 	}
 	elected := !led && g.rd.Leader == g.id
 	hasRoomAgain := g.stalled && (elected || g.state.applied() > applied) // for the queued commands

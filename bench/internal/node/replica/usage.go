@@ -46,6 +46,37 @@ func (g *Group) waitInMux() measure.CounterID {
 	return measure.LinkWait
 }
 
+// pipelineTimer measures how long commands wait in the leader's log until they are sent to a quorum.
+type pipelineTimer struct {
+	g    *Group
+	core smr.Pipeliner
+	next smr.Tag // the first proposal whose wait is not recorded yet
+}
+
+// newPipelineTimer returns nil unless the core limits its requests in flight, and reports the entries that wait.
+func newPipelineTimer(g *Group) *pipelineTimer {
+	core, reports := smr.As[smr.Pipeliner](g.core)
+	if g.Core.Pipeline == 0 || !reports {
+		return nil
+	}
+	return &pipelineTimer{g: g, core: core}
+}
+
+// record ends the waits of the proposals that the core has just sent. It takes the unsent entries to be the latest
+// proposals, because a leader's other entries are rare.
+func (t *pipelineTimer) record(now smr.Time) {
+	g := t.g
+	t.next = max(t.next, g.tags.first)
+	if t.next == g.tags.next {
+		return
+	}
+	for unsent := smr.Tag(t.core.Unsent()); t.next+unsent < g.tags.next; t.next++ {
+		if p := g.tags.find(t.next); p != nil && p.taken >= g.Measured.From() {
+			g.Recorded.Counters[measure.TimeInPipeline] += uint64(p.commands) * uint64(max(now-p.proposed, 0))
+		}
+	}
+}
+
 // usageInterval is how often a host samples its usage. A crash loses at most one interval.
 const usageInterval = smr.Time(20 * time.Millisecond)
 

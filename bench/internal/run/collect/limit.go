@@ -176,6 +176,8 @@ func (d *diagnosis) decide() result.Bottleneck {
 	case openLoop && !d.overloaded && !clientsFull: // The period ended while many commands were on their way.
 		return besidesBusiest(result.ResourceRate, d.Config.Rate)
 	case d.tcp().Busy >= heldBack: // Lossy connections stall in turn, so more clients may only wait longer.
+	case d.clientsWaitForPipeline():
+		return d.pipeline()
 	case (!openLoop || clientsFull) && d.seesAllResources():
 		return besidesBusiest(result.ResourceClients, float64(d.Config.Clients))
 	}
@@ -252,6 +254,8 @@ func (d *diagnosis) heldCommands() (b result.Bottleneck, held bool) {
 	switch {
 	case window+link+apply < heldBack:
 		return b, false
+	case window >= max(link, apply) && d.pipeline().Waiting >= pipelineShare: // The window is full of unsent entries.
+		return d.pipeline(), true
 	case window >= max(link, apply):
 		return result.Bottleneck{Resource: result.ResourceWindow, Amount: float64(d.Config.Window), Waiting: window}, true
 	case link >= apply && d.tcp().Busy >= heldBack && d.link().Busy < dominant:

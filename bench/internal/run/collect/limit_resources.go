@@ -181,6 +181,9 @@ func (d *diagnosis) batches(resource result.Resource) bool {
 	if _, held := d.heldCommands(); held || d.overloaded {
 		return false
 	}
+	if resource == result.ResourcePipeline {
+		return !d.fillsRequests()
+	}
 	if d.modelled == nil {
 		return isCPU || resource == result.ResourceGenerator
 	}
@@ -278,7 +281,8 @@ func (d *diagnosis) usersBehind(b *result.Bottleneck) *result.CPUUsers {
 // spinsForTimers reports whether the event loops need precise timers. They use CPU time while they wait for those.
 func (r *Run) spinsForTimers() bool {
 	c := r.Config
-	return len(r.Outcome.Hosts) > 0 && (c.Rate > 0 || c.Trip() > 0 || c.Bandwidth > 0 || c.SyncLatency > 0 || c.ApplyLatency > 0)
+	replicasWait := c.SyncLatency > 0 || c.ApplyLatency > 0 || c.BatchWait > 0
+	return len(r.Outcome.Hosts) > 0 && (c.Rate > 0 || c.Trip() > 0 || c.Bandwidth > 0 || replicasWait)
 }
 
 // startedPrograms returns the share of the CPUs that replicas in other programs used. Unless the operating system

@@ -211,6 +211,7 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	}
 	r.warnOfEdges(run, l)
 	run.Warn(result.WarnSuspended, r.suspensions(r.gaps[allClients].Longest())...)
+	run.Warn(result.WarnImprecise, r.lateBatches())
 	run.Warn(result.WarnLateFault, r.lateFaults())
 	run.Warn(result.WarnSaturated, r.saturation(run))
 	run.Warn(result.WarnLinkOrder, r.ordering()...)

@@ -94,6 +94,7 @@ func (run *Setup) clusterOptions() cluster.Options {
 			Sample:   cfg.Network != config.NetworkSim && !cfg.VerifyAll,
 			SyncEach: cfg.Storage == config.StorageDisk && cfg.Policy() == wal.Always,
 
+			BatchWait:  smr.Time(cfg.BatchWait),
 			Operations: slices.ContainsFunc(run.Schedule, func(f fault.Fault) bool { return f.Verb.Operation() }),
 			Divided:    cfg.Divided(),
 		},

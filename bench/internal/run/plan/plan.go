@@ -66,7 +66,7 @@ func (c Plan) CoreConfig() smr.Config {
 		Peers: cluster.Members(layout.Replicas), Spares: layout.Replicas - c.Nodes, Reconfigures: layout.Changes, Alpha: c.Alpha,
 		Seed:        c.Seed,
 		ElectionMin: smr.Time(c.ElectionMin), ElectionMax: smr.Time(c.ElectionMax), Heartbeat: smr.Time(c.Heartbeat),
-		MaxFrame: c.MaxMessage(), Inflight: c.Window, Bandwidth: c.LinkCapacity(), Retain: c.Retain,
+		MaxFrame: c.MaxMessage(), Inflight: c.Window, Pipeline: c.Pipeline, Bandwidth: c.LinkCapacity(), Retain: c.Retain,
 		Prefault: c.Network != config.NetworkSim, OverTCP: c.OverTCP(),
 		PreVote: c.PreVote, CheckQuorum: c.CheckQuorum, Q1: c.Q1, Q2: c.Q2, OutOfOrder: c.OutOfOrder,
 		SingleVoteRequest: c.SingleVoteRequest, AdvanceFirstTimeout: c.AdvanceFirstTimeout,

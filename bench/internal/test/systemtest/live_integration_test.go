@@ -245,3 +245,26 @@ func TestIntegrationLibraryReadsAreResentAfterARestart(t *testing.T) {
 		t.Errorf("%d of %d commands were answered", n.Acknowledged, n.Offered)
 	}
 }
+
+// TestIntegrationBatchWaitAndPipelineOnLiveNetworks checks bounds that hold on a machine of any speed.
+func TestIntegrationBatchWaitAndPipelineOnLiveNetworks(t *testing.T) {
+	for _, network := range []string{bench.NetworkInproc, bench.NetworkTCP} {
+		for _, p := range withPipeline {
+			c := steadyLinks(p)
+			c.Network, c.Delay, c.Clients, c.BatchWait = network, 0, 1, 500*time.Microsecond
+			if r := run(t, c); time.Duration(*r.Latency.Response.Min) < c.BatchWait {
+				t.Errorf("%s, %s: a command took only %v", p, network, time.Duration(*r.Latency.Response.Min))
+			}
+
+			c = atRate(steadyLinks(p), 5000, "constant")
+			c.Network, c.Pipeline, c.BatchWait = network, 1, 300*time.Microsecond
+			c.Delay, c.Duration = 5*time.Millisecond, 400*time.Millisecond
+			r := run(t, c)
+			// Without the limit, each batch would need four messages. A request can take two at the end of a block of memory.
+			rounds := float64(c.Duration/(2*c.Delay)) + 2
+			if messages := r.PerCommit.Messages * float64(r.Totals.Commits); messages > 2*4*rounds {
+				t.Errorf("%s, %s: %.0f messages in %.0f round trips", p, network, messages, rounds)
+			}
+		}
+	}
+}

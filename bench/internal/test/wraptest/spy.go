@@ -111,6 +111,12 @@ func (s *Spy) Vote() (uint64, smr.NodeID) {
 	return 11, 2
 }
 
+// Unsent implements [smr.Pipeliner].
+func (s *Spy) Unsent() int {
+	s.record("Unsent", 0)
+	return 3
+}
+
 // Room implements [smr.Pacer].
 func (s *Spy) Room() int {
 	s.record("Room", 0)

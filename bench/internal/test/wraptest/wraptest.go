@@ -13,7 +13,8 @@ import (
 
 // optional lists every optional interface of a core. [Spy] must implement all of them.
 var optional = []capability{
-	of[smr.Gatherer](), of[smr.Inspector](), of[smr.Leaseholder](), of[smr.Pacer](), of[smr.ProgressReporter](), of[smr.Promiser](),
+	of[smr.Gatherer](), of[smr.Inspector](), of[smr.Leaseholder](), of[smr.Pacer](), of[smr.Pipeliner](),
+	of[smr.ProgressReporter](), of[smr.Promiser](),
 	of[smr.Reader](), of[smr.ReadIndexer](), of[smr.Reconfigurer](), of[smr.Sleeper](), of[smr.Transferer](), of[smr.Voter](),
 }
 

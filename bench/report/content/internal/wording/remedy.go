@@ -15,6 +15,7 @@ var remedies = []struct {
 }{
 	{result.ResourceElections, nil, "raise --election-timeout"},
 	{result.ResourceWindow, nil, "raise --window"},
+	{result.ResourcePipeline, nil, "raise --pipeline"},
 	{result.ResourceLink, func(c *config.Config) bool { return c.Bandwidth > 0 }, "raise --bandwidth, or lower --size"},
 	{result.ResourceLink, nil, "use a faster link, or a smaller --size"},
 	{result.ResourceInterface, nil, "raise --interface, or lower --size"},
@@ -67,6 +68,8 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 		return useDiagnose
 	case hasOtherCandidate:
 		return "use compare to test which change helps"
+	case b.Batches && resource == result.ResourcePipeline:
+		return "raise --pipeline, or add clients to make its requests larger"
 	case b.Batches && !c.Saturate:
 		return "more load may still raise the throughput, because batches grow, so " + moreLoad(c)
 	}

@@ -36,7 +36,7 @@ var settingNames = map[string]string{
 	"nodes": "cluster size", "size": "command size", "rate": "offered rate", "delay": "network delay",
 	"batch": "batch size", "clients": "number of clients", "groups": "number of groups",
 	"inflight": "commands in flight per client", "heartbeat": "heartbeat interval",
-	"pre-vote": "use of pre-vote", "check-quorum": "use of check-quorum",
+	"pipeline": "pipeline depth", "pre-vote": "use of pre-vote", "check-quorum": "use of check-quorum",
 }
 
 // SettingOnChart returns the name of a setting for a title, such as "election timeout".
