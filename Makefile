@@ -7,9 +7,7 @@ COMMIT  := $(shell git describe --always --dirty --exclude '*' 2>/dev/null)
 VERSION ?= $(RELEASE)$(if $(filter %-dev,$(RELEASE)),$(COMMIT:%=-g%))
 LDFLAGS := -s -w -X github.com/consbench/consbench/bench.Version=$(VERSION)
 FUZZTIME ?= 60s
-FAILOVER ?= # flags of cmd/consbench-peers/places, such as -elections 20
 DIST    ?= # flags of tools/dist, such as -only linux/amd64
-CELLS   ?= # flags of cmd/consbench-peers/cells, such as -only disk
 PREFIX  ?= /usr/local
 TRIAL   ?= # arguments of tools/gatetrial, such as -short
 TIME    ?= # a time limit for make soak, such as 10m
@@ -26,7 +24,7 @@ export CGO_ENABLED ?= 0
 
 .PHONY: help run build install check test docs nightly speed prerelease soak fuzz kill conformance accuracy everywhere vuln
 .PHONY: gate-trial exec-trial library-trial live-trial table reference pictures pages dist clean
-.PHONY: bench peers failover etcd groups disk program figures figures-unchanged
+.PHONY: bench results program figures figures-unchanged
 
 # The comment of a target starts with its group, as in "## slow: ...". Those without a group are the everyday ones.
 help:
@@ -143,51 +141,39 @@ docs: reference pictures ## regenerate the reference, output and pictures in the
 pages: ## other: build the lessons as a static site in pages/
 	$(GO) run ./cmd/consbench explain --pages pages
 
-peers: ## results: regenerate results/peers.md (100 minutes on a quiet machine)
-	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers . && \
-	$(GO) run ./cells -program ../../bin/consbench-peers -o ../../results/peers.md $(CELLS)
+# These pages of results/ have live tables. The most important come first.
+RESULTS := capacity peers failover etcd groups
 
-failover: ## results: regenerate results/failover.md (7 minutes on a quiet machine)
-	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
-	-cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3 # or that on PATH
-	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./places -program ../../bin/consbench-peers -o ../../results/failover.md $(FAILOVER)
-
-etcd: ## results: regenerate the tables in results/etcd.md (23 minutes on a quiet Linux machine; ONLY=disks, prefer, quorums, regions or restarts)
-	cd cmd/consbench-peers && $(GO) build -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
-	cd tools/servers && $(GO) build -o ../../bin/etcd go.etcd.io/etcd/server/v3
-	cd cmd/consbench-peers && PATH="$(CURDIR)/bin:$$PATH" $(GO) run ./predictions -program ../../bin/consbench-peers -o ../../results/etcd.md -only '$(ONLY)'
+results: program ## results: measure the live tables in results/ (18 minutes on a quiet machine; ONLY='peers etcd' selects pages)
+	$(GO) build -C cmd/consbench-peers -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
+	PATH="$(CURDIR)/bin:$$PATH" $(GO) test -vet=off -tags long -count=1 -timeout 1h -v ./bench/support/repotest \
+	  -run TestMeasureResults -results '$(or $(strip $(ONLY)),$(RESULTS))'
 
 program:
-	$(GO) build -o bin/consbench ./cmd/consbench
+	$(GO) build -ldflags '$(LDFLAGS)' -o bin/consbench ./cmd/consbench
 
-FIGURES := excerpts figure16 protocols packets disk groups libraft
-generate = cd tools/protocols && $(GO) run . -program ../../bin/consbench -root ../..
-update-excerpts = $(GO) test -vet=off -tags long -count=1 ./cmd/consbench -update
+FIGURES := excerpts claims libraft
+update-excerpts = $(GO) test -vet=off -tags long -count=1 -timeout 1h ./cmd/consbench -update -docs.slow
 
-figures: $(addprefix figures-,$(or $(strip $(ONLY)),$(FIGURES))) ## results: regenerate the simulated figures in results/ (11 CPU minutes; ONLY='packets disk' selects some)
+figures: $(addprefix figures-,$(or $(strip $(ONLY)),$(FIGURES))) ## results: regenerate the simulated output in results/, and test its claims (ONLY='protocols claims' selects some)
 
 figures-excerpts:
 	$(update-excerpts) -run TestLongDocs/results
 
-figures-figure16:
-	$(update-excerpts) -run TestLongDocs/results/elections/figure16 -docs.slow
+figures-claims:
+	$(GO) test -vet=off -tags long -count=1 -timeout 1h -v ./bench/internal/test/claims -claims
 
 figures-libraft: program bin/libraft-node
 	python3 examples/libraft/results.py
 
-figures-%: program
-	$(generate) -only '^$*$$'
+figures-%: results/%.md
+	$(update-excerpts) -run 'TestLongDocs/$<'
 
+# The description of a chart names the machine.
 figures-unchanged:
 	$(MAKE) figures ONLY=
-	@changed=$$(git status --porcelain results) || exit; \
+	@changed=$$(git status --porcelain results ':!*.svg') || exit; \
 	  test -z "$$changed" || { echo "these figures differ from the committed ones:"; echo "$$changed"; exit 1; }
-
-groups: program ## results: measure the live figures of results/groups.md (10 minutes on a quiet machine; ONLY='cpu|idle' selects some)
-	$(generate) -target groups -commit '$(COMMIT)' -only '$(ONLY)'
-
-disk: program ## results: measure the live figures of results/disk.md (a minute on a quiet machine; needs fio)
-	$(generate) -target disk -commit '$(COMMIT)'
 
 pictures: ## results: retake outdated screenshots (skipped without a browser)
 	cd tools/browser && $(GO) test -count=1 -run Pictures -pictures ../../results/pictures .

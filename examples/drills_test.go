@@ -175,7 +175,7 @@ exec redis-server $DIR/sentinel.conf --sentinel --dir $DIR`
 	}
 }
 
-// TestDrillsAgreeWithRealDrivers logs the figures of results/lost-writes.md.
+// TestDrillsAgreeWithRealDrivers logs the figures of results/servers.md.
 func TestDrillsAgreeWithRealDrivers(t *testing.T) {
 	if !*runsSQLClusters {
 		t.Skip("make conformance runs this test, which takes three minutes")

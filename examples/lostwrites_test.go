@@ -119,7 +119,7 @@ func TestIntegrationRedisCountsLostWrites(t *testing.T) {
 	redisKeys.verify(t, &ordinaryUser{}, r)
 }
 
-// TestLostWritesOfClusters logs the figures of results/lost-writes.md.
+// TestLostWritesOfClusters logs the figures of results/servers.md.
 func TestLostWritesOfClusters(t *testing.T) {
 	if !*runsSQLClusters {
 		t.Skip("make conformance runs this test, which takes two minutes")

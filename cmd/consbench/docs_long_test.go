@@ -7,6 +7,7 @@ import (
 	"flag"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,10 +24,10 @@ import (
 //	```
 var shown = regexp.MustCompile("(?m)^<!-- consbench (.*?): from (.*?)(?: until (.*?))? -->\n```\n(?s:.*?)^```$")
 
-// slowPage has output that takes too long for CI. make figures regenerates it, and make nightly checks it.
-const slowPage = "results/elections/figure16.md"
+// slowPages have output that takes too long for CI. make figures regenerates it, and make nightly checks it.
+var slowPages = []string{"results/groups.md", "results/papers.md", "results/protocols.md", "results/slow-hardware.md"}
 
-var slowDocs = flag.Bool("docs.slow", false, "include "+slowPage+" in TestLongDocs")
+var slowDocs = flag.Bool("docs.slow", false, "include the slow pages of results/ in TestLongDocs")
 
 // TestLongDocs checks that the output in the documentation matches what simulated runs print, except
 // for machine-dependent figures. make docs regenerates it. Output in results/ must have no such figures, so that
@@ -46,13 +47,13 @@ func TestLongDocs(t *testing.T) {
 		}
 		return printed[command]
 	}
-	for _, path := range repotest.FindPages(t, "*.md", "docs/*.md", "docs/*/*.md", "results/*.md", "results/*/*.md") {
+	for _, path := range repotest.FindPages(t, "*.md", "docs/*.md", "docs/*/*.md", "results/*.md") {
 		t.Run(path, func(t *testing.T) {
 			page := repotest.ReadPage(t, path)
 			if strings.Count(page, "\n<!-- consbench ") != len(shown.FindAllString(page, -1)) {
 				t.Error(`some output is not checked: its comment needs ": from TEXT", and a fenced block must follow`)
 			}
-			if path == slowPage && !*slowDocs {
+			if slices.Contains(slowPages, path) && !*slowDocs {
 				t.Skip("needs -docs.slow")
 			}
 			updatePage(t, path, shown.ReplaceAllStringFunc(page, func(block string) string {

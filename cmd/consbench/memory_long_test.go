@@ -13,7 +13,7 @@ import (
 	"github.com/consbench/consbench/bench/support/nightly"
 )
 
-// TestLongSimulationMemory checks the peak memory of the two runs in results/profiles.md.
+// TestLongSimulationMemory checks the peak memory of a large cluster, and of a run with many restarts.
 func TestLongSimulationMemory(t *testing.T) {
 	nightly.Only(t)
 	program := built(t, "")

@@ -74,5 +74,5 @@
 // # Raft and Multi-Paxos
 //
 // Trial i of a seed uses the same random number generators for every protocol, so the protocols can
-// be compared trial by trial. results/elections/raft-multipaxos.md explains the differences.
+// be compared trial by trial. results/raft-or-multipaxos.md explains the differences.
 package elections

@@ -2,7 +2,6 @@ package web
 
 import (
 	"cmp"
-	"io"
 	"regexp"
 	"slices"
 
@@ -46,16 +45,3 @@ var elaboration = regexp.MustCompile(`\. [A-Z]|[;:] (add|use|set|see|try|pass|ra
 
 // firstStatement returns a warning without the explanation and the advice that follow it.
 func firstStatement(text string) string { return elaboration.Split(text, 2)[0] }
-
-// FigureSVG writes f with its title as an SVG file.
-func FigureSVG(w io.Writer, f *doc.Figure) error { return writeSVG(w, figure.Draw(f, "figure")) }
-
-// ChartSVG is like [FigureSVG] for the chart of a table, which must have values.
-func ChartSVG(w io.Writer, t *doc.Table) error {
-	return writeSVG(w, figure.Chart([]*doc.Table{t}, "chart"))
-}
-
-func writeSVG(w io.Writer, d figure.Drawing) error {
-	_, err := w.Write(svgFile(d.Standalone(figure.Texts{})))
-	return err
-}

@@ -54,10 +54,10 @@ var (
 
 func TestManualIndexesListEveryPage(t *testing.T) {
 	t.Chdir(root)
-	for _, dir := range []string{"docs/", "results/"} {
+	for dir, patterns := range map[string][]string{"docs/": {"docs/*.md", "docs/*/*.md"}, "results/": {"results/*.md"}} {
 		indexPath := dir + "README.md"
 		index := ReadPage(t, indexPath)
-		for _, path := range FindPages(t, dir+"*.md", dir+"*/*.md") {
+		for _, path := range FindPages(t, patterns...) {
 			listed := strings.Contains(index, "]("+strings.TrimPrefix(path, dir)+")")
 			if !listed && path != indexPath {
 				t.Errorf("%s does not link to %s", indexPath, path)

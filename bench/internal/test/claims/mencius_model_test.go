@@ -1,4 +1,6 @@
-package main
+//go:build long
+
+package claims
 
 import (
 	"math/rand/v2"
@@ -18,7 +20,14 @@ const modelWarmup = 2 * time.Second
 
 // menciusModel describes a simulation of sections 4.3 to 5 of the Mencius paper (Mao, Junqueira
 // and Marzullo, OSDI 2008) without failures. It is a reference for the core and the simulator, so
-// it must not share code with them.
+// it must not share code with them. Where the paper leaves a choice, it assumes the following:
+//
+//   - Arrivals are a Poisson process with equal shares in all regions, and each command has its own slot.
+//   - Servers take turns in the order of the topology's regions, and accept their own suggestions at once.
+//   - A message takes half of the round trip, also between a client and its local server. Processing takes no time.
+//   - A LEARN carries no skips, and an ACCEPT carries only those below the accepted slot.
+//   - α and τ apply to each peer separately, and τ starts at the oldest deferred skip.
+//   - With out-of-order commit, an earlier slot still blocks until its suggestion or skip arrives.
 type menciusModel struct {
 	roundTrips [][]time.Duration // [from][to]; the diagonal is between a server and its clients
 	rate       float64           // Poisson arrivals per second, in equal shares at all servers
