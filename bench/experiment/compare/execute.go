@@ -60,7 +60,7 @@ func (r *runner) sampler(label func(pair int) string) *paired.Sampler {
 			})
 		})
 		if side.Source != nil {
-			source = side.Source
+			source = side.Source.Checked()
 		}
 		if side.File != nil || abandoned(&r.c.Sides[i]) {
 			source = nil

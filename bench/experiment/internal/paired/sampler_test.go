@@ -49,6 +49,20 @@ func TestSamplerLeavesOutTheRunsThatASideHas(t *testing.T) {
 	}
 }
 
+func TestCheckedSourceDiscardsTheRunOfAnotherSeed(t *testing.T) {
+	alwaysFirst := Source(func(ctx context.Context, cfg bench.Config) (*result.File, error) {
+		cfg.Seed = 10
+		return counting(ctx, cfg)
+	})
+	s := Sampler{Sides: []Side{sideOf(alwaysFirst.Checked())}}
+	for run := range s.Runs(t.Context(), 0, 2) {
+		isDiscarded := errors.Is(run.Err, ErrWrongSeed) && run.Result() == nil
+		if isDiscarded != (run.Pair == 1) {
+			t.Errorf("pair %d has the error %v", run.Pair, run.Err)
+		}
+	}
+}
+
 func TestSamplerStopsASideThatHasEnough(t *testing.T) {
 	s := Sampler{Sides: []Side{sideOf(counting), sideOf(counting)}}
 	s.Sides[0].Wants = 1
