@@ -57,11 +57,13 @@ func kindOfNote(text string) EventKind {
 
 // outageWatch decides which gaps are reported as outages while the run lasts.
 type outageWatch struct {
-	gaps     *cluster.GapWatch // nil if there is nobody to report to
+	gaps     *cluster.GapWatch // nil if nothing needs the outages before the end
 	least    smr.Time          // the length of the shortest outage
 	previous measure.Gap       // the latest gap since the latest fault or operation
 	ended    []measure.Gap     // the outages
 	typical  smr.Time          // the lowest median response time of any second; 0 unless a [Follower] has got one
+
+	scheduledUntil smr.Time // a gap that begins earlier may be due to the latest fault or operation
 }
 
 // ordinaryWithin is the time within which a similar gap without a new fault shows that such gaps are ordinary, as they
@@ -71,9 +73,11 @@ const ordinaryWithin = smr.Time(10 * time.Second)
 // note records the start or the end of a fault or an operation.
 func (r *runner) note(at smr.Time, format string, args ...any) {
 	r.evidence.Note(at, format, args...)
-	if r.options.wantsEvents() {
+	if r.options.wantsEvents() || r.cfg.UntilRecovered {
 		r.reportOutages()
 		r.outages.previous = measure.Gap{}
+		r.outages.scheduledUntil = at - r.measured.From() + smr.Time(outage.BusyPause)
+		r.recovery.noteDisruption(at - r.measured.From())
 		text := fmt.Sprintf(format, args...)
 		r.emit(r.event(kindOfNote(text), at-r.measured.From(), text))
 	}
@@ -104,7 +108,7 @@ func (r *runner) emit(e Event) {
 // lasts three round trips with a sync, and 100 ms or half the minimum election timeout. The measured limit of an outage
 // is known only after the run.
 func (r *runner) watchOutages() {
-	if !r.options.wantsEvents() {
+	if !r.options.wantsEvents() && !r.cfg.UntilRecovered {
 		return
 	}
 	const responseTrips = 3
@@ -128,12 +132,16 @@ func (r *runner) watchOutages() {
 func (r *runner) reportOutages() {
 	if w := &r.outages; w.gaps != nil {
 		r.reportGaps(w.gaps.Poll(r.clients.Now() - r.measured.From()))
+		r.reportChanges()
 	}
 }
 
 // isOutage judges a gap that follows all those that have been reported.
 func (r *runner) isOutage(gap measure.Gap) bool {
 	w := &r.outages
+	if _, isRunning := r.system.(cluster.DisruptionWatcher); isRunning { // A second outage may follow the first at once.
+		return gap.Length() >= w.least && !r.isStall(gap)
+	}
 	isOrdinary := gap.From-w.previous.To < ordinaryWithin && gap.Length() <= 2*w.previous.Length()
 	if w.typical > 0 { // This is close to the rule of the report, which also counts outages that repeat.
 		isOrdinary = gap.Length() <= outage.Responses*w.typical
@@ -158,6 +166,7 @@ func (r *runner) reportGaps(gaps []measure.Gap) {
 			continue
 		}
 		w.ended = append(w.ended, gap)
+		r.recovery.noteDisruption(gap.To)
 		length := time.Duration(gap.Length()).Round(time.Millisecond).String()
 		if r.clients.Remote != nil {
 			length = "about " + time.Duration(gap.Length()).Round(time.Duration(step)).String()

@@ -38,6 +38,7 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 	run.Heap = r.heap.Result()
 	r.catchUps.Store(run.Totals.Recoveries, p.from)
 	run.Warn(result.WarnRemark, warnings...)
+	r.warnUnlessRecovered(run, p)
 	if f := r.clients.Frozen(); f != nil {
 		run.Warn(result.WarnSuspended, "a process froze, and the figures may include the time in which it was silent: "+f.Error())
 	}

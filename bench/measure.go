@@ -181,6 +181,9 @@ func (r *runner) followSchedule(ctx context.Context, p *period) error {
 			p.to = min(p.to, now+afterHealing)
 			r.measured.Set(p.from, p.to)
 		}
+		if r.cfg.UntilRecovered {
+			r.endIfRecovered(p, now)
+		}
 		next := min(p.to, r.faults.Next(), r.operator.Next(), r.nextProposal(), p.nextStep(), now+step)
 		done := countEnded
 		if done == nil {

@@ -57,6 +57,7 @@ type runner struct {
 	sampler   *activitySampler // set when the measured period begins
 	lags      lagSampler       // likewise
 	outages   outageWatch
+	recovery  recoveryWatch
 	following following
 	catchUps  collect.CatchUps
 	proposals []workload.Proposal // remaining --propose values, in time order

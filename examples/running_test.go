@@ -175,7 +175,9 @@ func wantOutageAround(t *testing.T, r *result.Run, from, until time.Time) {
 func testOneAddress(t *testing.T, u *ordinaryUser) {
 	primary, replica := startRedisPair(t, u)
 	name := newForwarder(t, primary)
-	run := u.launch(t, "--server=redis", "--endpoints="+name.address, "--allow-lost-writes", "--read-ratio=0%", "-d=10m")
+	time.Sleep(olderThanItsError)
+	run := u.launch(t, "--server=redis", "--endpoints="+name.address, "--allow-lost-writes", "--read-ratio=0%", "--until-recovered",
+		"--threshold=lost.writes<=100000", "--threshold=unavailable<=5m")
 	replica.mustRun(redisCLI + " REPLICAOF NO ONE")
 	kept := redisCount(replica)
 	eventually(t, "writes that the replica lacks", func() bool { return redisCount(primary) > kept+20 })
@@ -184,9 +186,11 @@ func testOneAddress(t *testing.T, u *ordinaryUser) {
 	time.Sleep(time.Second)
 	moved := time.Now()
 	name.target.Store(replica)
-	eventually(t, "writes at the new primary", func() bool { return redisCount(replica) > kept+20 })
 
-	r := run.interrupt()
+	r := run.result(0)
+	if changes := r.Running.LeaderChanges; len(changes) != 1 {
+		t.Errorf("the server has changed like this: %+v", changes)
+	}
 	wantOutageAround(t, r, demoted, moved)
 	if !r.Verdict.Correct || !r.LostWrites.Complete() || r.LostWrites.Worst().Lost != uint64(lost) {
 		t.Errorf("the run has the verdict %+v and the losses %+v, want %d lost writes", r.Verdict, r.LostWrites, lost)

@@ -66,6 +66,8 @@ type Outcome struct {
 
 	SecondLeader *result.SecondLeader // see [result.Run.SecondLeader]
 
+	Disruptions *Disruptions // nil unless the system is a [DisruptionWatcher]
+
 	// LostWrites is nil unless the run allows lost writes. The clients then keep no history, and Omissions says so.
 	LostWrites *result.LostWrites
 

@@ -205,6 +205,8 @@ type Config struct {
 	// StatesUsualTimeout is set if the user of a running cluster has given --timeout with its default value; see
 	// [Config.ApplicationTimeout].
 	StatesUsualTimeout bool `json:"states_usual_timeout,omitempty"`
+	// UntilRecovered ends a run on a running cluster [RecoveryTime] after its failover. Duration is then the maximum.
+	UntilRecovered bool `json:"until_recovered,omitempty"`
 	// NoConnectProbe leaves out the new connections that measure connect.unavailable in a running cluster.
 	NoConnectProbe bool `json:"no_connect_probe,omitempty"`
 

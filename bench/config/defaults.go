@@ -111,6 +111,9 @@ func defaultDuration(c *Config, isSet IsSet) {
 	if hasEnoughWrites && simulatesRegions && closedLoop && c.Cost == "" {
 		c.Duration = regionalDuration
 	}
+	if c.UntilRecovered && !c.LoadVaries() {
+		c.Duration = failoverWait
+	}
 	if c.Count > 0 && !c.LoadVaries() {
 		c.Duration = cmp.Or(c.timeForCount(), countLimit)
 	}

@@ -519,10 +519,11 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Except: except(idleTrials),
 	},
 	countSetting,
+	untilRecoveredSetting,
 	{
 		Name: "duration", Short: "d", Group: "Workload", Key: "workload.duration",
 		Help:    "length of the measured period, excluding the warm-up",
-		Example: "10s", Default: "5s", DefaultHelp: "5s; 1m for a simulated closed loop with --topology, a key-value workload of at most 95% reads, and no --cost; with --count, the time that it takes, up to 1h in a closed loop",
+		Example: "10s", Default: "5s", DefaultHelp: "5s; 1m for a simulated closed loop with --topology, a key-value workload of at most 95% reads, and no --cost; with --count, the time that it takes, up to 1h in a closed loop; 10m with --until-recovered",
 		Replaces: []string{"count"},
 		Field:    func(c *Config) any { return &c.Duration },
 		Needs:    needsNothing,

@@ -102,6 +102,7 @@ func (c *Config) validateRunning(v *validation) {
 	}
 	c.validatePairs(v)
 	c.validateClients(v)
+	c.validateUntilRecovered(v)
 	v.refuse(len(c.Protocols) > 1, "protocol", "cannot be combined with a running cluster; run the two separately")
 	v.refuse(c.Nodes != c.servers(), "nodes", "--endpoints gives the number of nodes of a running cluster; remove this setting")
 	v.refuse(c.Rate == 0 && !c.Saturate, "rate", "%s", whyRateIsRequired("a running"))

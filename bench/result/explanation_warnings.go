@@ -386,6 +386,33 @@ var warningRows = []Explanation{
 		Advice: "If your application opens connections while it runs, take `connect.unavailable` for its outage.",
 	},
 	{
+		Code: WarnUnconfirmedFailover, Category: CategoryOwnSystem, Severity: SeverityQualifies,
+		CannotFlatter: anything,
+		OpensBefore:   FindingSkippedFault,
+		Meaning: "The clients of a single address were disturbed, but no " +
+			"[identity](../your-system/running-clusters.md#the-identity-of-the-server) showed whether another server took over.",
+		Advice: "Check the logs of the servers. To confirm the next failover, give the address of each node, or add the " +
+			"section `identity` to the server config.",
+	},
+	{
+		Code: WarnWarmupOutage, Category: CategoryOwnSystem, Severity: SeverityQualifies,
+		CannotFlatter: anything &^ (measure.OfOutages | measure.OfFailures),
+		Doubt:         "an outage in the warm-up was not measured",
+		OpensBefore:   FindingLivelock,
+		Meaning: "During the warm-up of a running cluster, the server changed, a request failed, or one waited for a " +
+			"second. The metrics of outages cover only the measured period.",
+		Advice: "Cause the failover only once consbench is measuring.",
+	},
+	{
+		Code: WarnNoRecovery, Category: CategoryOwnSystem, Severity: SeverityQualifies,
+		CannotFlatter: anything &^ (measure.OfOutages | measure.OfFailures),
+		Doubt:         "--until-recovered saw no complete recovery",
+		OpensBefore:   FindingSkippedFault,
+		Meaning: "A run with `--until-recovered` reached `--duration`. Either it had no outage and no change of server, " +
+			"or service had not been back for ten seconds.",
+		Advice: "Cause the failover earlier, or raise `--duration`.",
+	},
+	{
 		Code: WarnTwoLeaders, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AboutEndState | AffectsCheck, OpensBefore: FindingLostWrites,
 		Meaning: "[Several described servers still claimed to " +

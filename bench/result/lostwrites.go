@@ -55,6 +55,15 @@ type LostAt struct {
 	Spans int   `json:"spans,omitempty"`
 	From  int64 `json:"from_ns,omitempty"`
 	Until int64 `json:"until_ns,omitempty"`
+
+	// BySpan has each span of a running cluster, in order of time. Older files lack it.
+	BySpan []LostSpan `json:"by_span,omitempty"`
+}
+
+// LostSpan is one span of lost writes.
+type LostSpan struct {
+	Until int64  `json:"until_ns"` // its last acknowledgement
+	Lost  uint64 `json:"lost"`
 }
 
 // Window returns the length of the longest span of lost writes in nanoseconds.
@@ -123,13 +132,17 @@ func (f *Fault) callsForFailover(nodes int) bool {
 }
 
 // LacksFailover reports whether the lost writes of a running cluster were counted although its user was to cause a
-// failover, and none was seen. With one address, any disturbance counts as one.
+// failover, and none was seen. Behind a single address whose server has no identity, any disturbance counts as one.
 func (r *Run) LacksFailover() bool {
 	hasFault := slices.ContainsFunc(r.Faults, func(f Fault) bool { return f.Skipped == "" })
-	if r.Running == nil || r.Running.NoFailoverExpected || hasFault || !r.LostWrites.Counted() {
+	switch {
+	case r.Running == nil || r.Running.NoFailoverExpected || !r.LostWrites.Counted():
 		return false
-	}
-	if r.Nodes == 1 {
+	case r.Running.Identified: // A scheduled command may have failed to cause one.
+		return len(r.Running.LeaderChanges) == 0
+	case hasFault:
+		return false
+	case r.Nodes == 1:
 		const leastSwitchover = time.Second // A pooler can hold the requests meanwhile, so that none fails.
 		return r.Running.Undisturbed && r.LongestOutage < int64(leastSwitchover)
 	}

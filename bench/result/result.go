@@ -149,7 +149,7 @@ type Run struct {
 	Service     bool     `json:"service,omitempty"` // an external cluster, which hides every [Aspect]
 	Hidden      Aspects  `json:"hidden,omitempty"`  // the aspects that any other system hides; see [Run.Covers]
 	Fingerprint string   `json:"fingerprint"`       // hash that is equal for comparable runs
-	Measured    int64    `json:"measured_ns"`       // length of the measured period; shorter than configured if interrupted
+	Measured    int64    `json:"measured_ns"`       // length of the measured period; shorter than configured if it ended early
 	Wall        int64    `json:"wall_ns"`           // wall-clock time from start to verdict
 	Interrupted bool     `json:"interrupted,omitempty"`
 	Error       string   `json:"error,omitempty"` // why the run failed before reaching a verdict

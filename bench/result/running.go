@@ -6,9 +6,11 @@ type Running struct {
 	RunID string `json:"run_id"`
 	// Leftover says what the run may have left in the cluster, and how to remove it. It is empty if the cleanup succeeded.
 	Leftover string `json:"leftover,omitempty"`
-	// LeaderChanges lists the changes that the polls showed after the measured period had begun, whatever caused them.
-	// With one address, or without a status that finds the leader, they are unknown.
+	// LeaderChanges lists the changes of server, whatever caused them. With several addresses, they need a status that
+	// finds the leader. With one address, they need Identified.
 	LeaderChanges []LeaderChange `json:"leader_changes,omitempty"`
+	// Identified says that the identity of the server behind a single address was followed throughout the run.
+	Identified bool `json:"identified,omitempty"`
 	// Undisturbed says that no request of the clients failed, that no server closed a connection, and that the clients'
 	// address did not move.
 	Undisturbed bool `json:"undisturbed,omitempty"`
@@ -59,8 +61,19 @@ type NewConnections struct {
 	AtLeast bool `json:"at_least,omitempty"`
 }
 
-// LeaderChange is a change of leader that a poll has shown.
+// LeaderChange is a change of leader that a poll has shown, or a change of the server behind a single address.
 type LeaderChange struct {
 	From uint32 `json:"from"` // the former leader
 	PolledLeader
+	// Former and Successor are the addresses of the two servers, or their identities behind a single address. Older files
+	// lack them.
+	Former    string `json:"former,omitempty"`
+	Successor string `json:"successor,omitempty"`
+	// Moved is when the clients left the former server, which may have kept serving them. Older files lack it.
+	Moved int64 `json:"moved_ns,omitempty"`
+	// InWarmup says that it happened before the measured period, so that its outage is unknown.
+	InWarmup bool `json:"in_warmup,omitempty"`
 }
+
+// Latest returns the time by which the change was complete.
+func (c LeaderChange) Latest() int64 { return max(c.Seen, c.Moved) }

@@ -55,6 +55,10 @@ type Downtime struct {
 	// BelowLimit is the part of Outages that counts only because a fault had stopped the leader or removed the quorum.
 	BelowLimit int `json:"below_limit,omitempty"`
 
+	// Omitted is what Total would gain from the gaps of a running cluster that exceed the limit, but are no outages because
+	// they are below a second, no request failed and the server did not change.
+	Omitted int64 `json:"omitted_ns,omitempty"`
+
 	// LongestUncounted is the longest gap below a measured limit, if faults or operations caused gaps that are far above
 	// the healthy ones and that outweigh Total. Otherwise it is 0.
 	LongestUncounted int64 `json:"longest_uncounted_ns,omitempty"`

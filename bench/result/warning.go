@@ -75,6 +75,10 @@ const (
 	WarnEmptyReads      WarningCode = "empty_reads"
 	WarnRemark          WarningCode = "remark"
 	WarnOther           WarningCode = "other"
+
+	WarnUnconfirmedFailover WarningCode = "unconfirmed_failover"
+	WarnWarmupOutage        WarningCode = "warmup_outage"
+	WarnNoRecovery          WarningCode = "no_recovery"
 )
 
 // Warning is something that may have distorted the results of a run. It does not make the run

@@ -99,6 +99,7 @@ type startedAbilities interface {
 type runningAbilities interface {
 	serverAbilities
 	cluster.Disconnector
+	cluster.DisruptionWatcher
 	cluster.InterimReporter
 	cluster.Leaver
 	cluster.OutageWatcher

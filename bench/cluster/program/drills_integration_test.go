@@ -72,6 +72,9 @@ func TestRaceDrillStaysWithTheOldPrimary(t *testing.T) {
 			if second := r.SecondLeader; second == nil || second.Node != 2 || !opensWith(r, result.FindingSecondLeader) {
 				t.Errorf("the second leader is %+v", second)
 			}
+			if c := r.Running.LeaderChanges; len(c) != 1 || c[0].Moved-c[0].Seen < r.LostWrites.Worst().Window()/2 {
+				t.Errorf("the change does not last until the clients have moved: %+v", c)
+			}
 			if r.Lag != nil {
 				t.Errorf("the positions in two different logs gave the lag %+v", r.Lag)
 			}

@@ -26,6 +26,7 @@ write: {http: "PUT /{run_id}/{key}/{value}"}
 read: {http: "GET /{run_id}/{key}"}
 cleanup: {http: "DELETE /{run_id}"}
 refused: 503
+identity: {http: GET /identity, id: .+}
 status: {http: GET /status, leads: $.leads, term: $.term, applied: $.applied}
 `
 
@@ -39,6 +40,8 @@ type standIn struct {
 	atEnd  func()         // is called before the write that follows the load; it may be nil
 	held   int            // the requests that a node holds without an answer
 	onHeld func()         // is called when a further one arrives; it may be nil
+
+	identity func() string // of the server behind a single address; it may be nil
 
 	events  []bench.Event
 	seconds []bench.Second
@@ -92,6 +95,11 @@ func (s *standIn) serve(n *standInNode) http.Handler {
 	}
 	handle("GET /status", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintf(w, `{"leads": %t, "term": %d, "applied": %d}`, n.leads, n.term, len(n.values))
+	})
+	handle("GET /identity", func(w http.ResponseWriter, _ *http.Request) {
+		if s.identity != nil {
+			fmt.Fprint(w, s.identity())
+		}
 	})
 	handle("PUT /{run}/{key}/{value}", func(w http.ResponseWriter, r *http.Request) {
 		s.advance(r.PathValue("key"))

@@ -31,7 +31,7 @@ var (
 		"ports", "peer-ports", "lists", "files", "unset", "start", "join", "restart", "start-timeout", "stop-timeout",
 		"setup", "joined", "status", "write", "read", "cas", "refused", "operations", "sql", "witnesses", "commands",
 		"quorum", staleRead, readMany,
-		"preflight", roomSection, "cleanup", "connections", "tls",
+		"preflight", roomSection, identitySection, "cleanup", "connections", "tls",
 	}, lists.Map(withLoginSection(), keyOf)...)
 	listKeys    = []string{"each", "of", "separator"}
 	requestKeys = append(protocolKeys(), "port", "ok")
@@ -51,6 +51,7 @@ var (
 		readMany:         {"item", "each", "entry-key", "entry-value", "decode"},
 		preflightSection: {"command", "user", "password", "database", "forbidden", "message", "repeat"},
 		roomSection:      roomKeys,
+		identitySection:  {"id", "uptime"},
 	}
 )
 

@@ -37,6 +37,7 @@
 //	builtin.go      those that are part of the program
 //	preflight.go    the requests that show whether a run would harm such a cluster
 //	room.go         asking it how much more it can take
+//	identity.go     asking which server is behind its address
 //	sessions.go     finding out when the sessions that a run has given up there have ended
 //	logingate.go    not repeating a login that it rejects
 //	visit.go        what one run has written to such a cluster

@@ -39,6 +39,7 @@ func (s *Server) TryNewConnection(ctx context.Context) Attempt {
 	defer read.pool.close()
 	a := s.ask(ctx, read, trialOperands(0))
 	if a.Outcome == Done || a.Outcome == Absent {
+		s.reportIdentity(ctx, read.pool)
 		return Attempt{Admission: Admitted}
 	}
 	return failedAttempt(ctx, &a)

@@ -45,7 +45,7 @@ func (d *decoder) declareRunning(top map[string]*yaml.Node) {
 			d.At(top[key], key, "applies only to servers that consbench starts; remove it, or replace cleanup with start")
 		}
 	}
-	for _, key := range []string{preflightSection, roomSection, "cleanup", "connections", readMany} {
+	for _, key := range []string{preflightSection, roomSection, identitySection, "cleanup", "connections", readMany} {
 		if top["start"] != nil && top[key] != nil {
 			d.At(top[key], key, "applies only to running servers, whose description has no key start (see %s)", runningGuide)
 		}
@@ -61,6 +61,7 @@ func (d *decoder) decodeRunning(top map[string]*yaml.Node, sqlConnections int) {
 	s := &d.server
 	d.decodePreflight(top[preflightSection])
 	d.decodeRoom(top[roomSection])
+	d.decodeIdentity(top[identitySection])
 	d.decodeBatchRead(top[readMany])
 	d.items(top["cleanup"], "cleanup", func(n *yaml.Node, path string) {
 		s.cleanup = append(s.cleanup, d.request(n, "cleanup", path, operandNames[:1]))

@@ -30,6 +30,8 @@ type Server struct {
 	staleRead             *request   // nil if read takes its place
 	batch                 *batchRead // nil if keys are read one at a time
 	preflight             []precondition
+	identity              []*request  // nil with several addresses
+	hidesIdentity         atomic.Bool // it has not answered those requests at the start
 	gauges                []gauge
 	room                  roomMemory
 	lingering             *lingering // nil unless it is a running database

@@ -28,6 +28,9 @@ type Visit struct {
 	// IsOutOfService makes [Visit.CleanUp] give up sooner, because the cluster has not served the checks either.
 	IsOutOfService bool
 
+	// OnIdentity gets each answer to the section identity after the start. It must be set if there is such a section.
+	OnIdentity func(Identity)
+
 	// FoundFormer is set by [Visit.CleanUp] if a connection of the clients led to another server than their address did.
 	FoundFormer bool
 
@@ -77,6 +80,8 @@ func (v *Visit) admit(s *Server) {
 	s.visit = v
 	if len(v.Endpoints) == 1 {
 		s.status, s.joined = nil, nil
+	} else {
+		s.identity = nil
 	}
 	s.trackSessions()
 	for _, p := range s.pools {
@@ -96,7 +101,7 @@ func (r *request) usesKey() bool { return r.uses(operandNames[0]) }
 // note takes the answer of a server to any request of the visit.
 func (v *Visit) note(s *Server, a Answer) {
 	r := a.request
-	if r.section == "status" || r.section == "joined" || r.section == preflightSection || r.section == roomSection {
+	if slices.Contains([]string{"status", "joined", preflightSection, roomSection, identitySection}, r.section) {
 		return
 	}
 	// The address may lead to another server by now, while the open connections stay with a demoted primary.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/measure"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/result/values"
@@ -23,6 +24,7 @@ var blindSpots = []struct {
 	reason   func(metLimit) string // returns "" if the run has no such spot, or if the limit has room for it
 }{
 	{measure.OfOutages, 0, metLimit.hiddenOutage},
+	{measure.OfOutages, 0, metLimit.omittedGaps},
 	{measure.Sampled, 0, metLimit.hiddenSlowness},
 	{measure.OfLatency, 0, metLimit.nearStep},
 	{measure.OfStaleness, 0, metLimit.hiddenStaleness},
@@ -87,6 +89,17 @@ func (l metLimit) hiddenOutage() string {
 		return "commands still failed when the load paused, so the end of that outage was not observed"
 	}
 	return ""
+}
+
+// omittedGaps returns the reason why the downtime of a running cluster may meet a threshold only because it leaves out
+// short gaps, or "".
+func (l metLimit) omittedGaps() string {
+	d := l.Run.Downtime
+	if l.Metric.Name != "downtime" || d == nil || l.holdsAt(l.observed+float64(d.Omitted)) {
+		return ""
+	}
+	return "it leaves out " + doc.Duration(float64(d.Omitted)) + " of gaps below 1s in which no request failed; " +
+		"to say which gaps count, use --outage-limit"
 }
 
 // hiddenSlowness returns the reason why a closed loop may have missed a slow time that no finding names, or "". The

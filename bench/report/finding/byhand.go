@@ -42,7 +42,11 @@ func TimeOfDay(r *result.Run, at int64) string {
 	return r.TimeOfDay(at).UTC().Format("15:04:05.000")
 }
 
-// LeaderChangeIn returns the first change of leader in a running cluster that may have happened during a gap, or nil.
-func LeaderChangeIn(r *result.Run, g result.Gap) *result.LeaderChange {
-	return lists.Find(r.Running.LeaderChanges, func(c result.LeaderChange) bool { return c.Earliest <= g.Until && g.From <= c.Seen })
+// OutageOf returns the longest of some outages during which a change of server may have happened, or nil.
+func OutageOf(c result.LeaderChange, outages []result.Gap) *result.Gap {
+	during := lists.Filter(outages, func(g result.Gap) bool { return c.Earliest <= g.Until && g.From <= c.Latest() })
+	if c.InWarmup || len(during) == 0 {
+		return nil
+	}
+	return new(outage.Longest(during))
 }

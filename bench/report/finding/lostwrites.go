@@ -114,11 +114,17 @@ func untestedLoss(_ *config.Config, r *result.Run) []Finding {
 }
 
 // noFailover finds a count of a drill in which nothing happened.
-func noFailover(_ *config.Config, r *result.Run) []Finding {
+func noFailover(c *config.Config, r *result.Run) []Finding {
 	if !r.LacksFailover() || !r.LostWrites.Complete() {
 		return nil
 	}
-	text := "no failover was seen, so the run does not show what one loses; if you expected none, add --fault none"
+	text := "no failover was seen, so the run does not show what one loses"
+	if r.Running.Identified && !r.Running.Undisturbed {
+		text = "no other server was seen to take over, so the run does not show what a failover loses"
+	}
+	if len(c.Faults) == 0 {
+		text += "; if you expected none, add --fault none"
+	}
 	if r.LostWrites.Worst().Lost == 0 {
 		text = noneLost(r.LostWrites) + ", but " + text
 	}

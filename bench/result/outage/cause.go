@@ -33,7 +33,7 @@ type effect struct {
 func NewCauses(c *config.Config, r *result.Run) *Causes {
 	aftermath := int64(c.ElectionMax)
 	if r.Network != config.NetworkSim {
-		aftermath = max(aftermath, int64(busyPause))
+		aftermath = max(aftermath, int64(BusyPause))
 	}
 	var effects []effect
 	var cuts []int

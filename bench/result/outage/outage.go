@@ -22,8 +22,8 @@ const (
 	MinRetransmission = 200 * time.Millisecond
 	// maxBackoff is the longest silence after a cut, if dead connections are replaced after five seconds.
 	maxBackoff = 3 * time.Second
-	// busyPause is the time for which a busy machine may stop a live run. A shorter outage needs no other explanation.
-	busyPause = time.Second
+	// BusyPause is the time for which a busy machine may stop a live run. A shorter outage needs no other explanation.
+	BusyPause = time.Second
 )
 
 // Of returns the outages of a run. It leaves out one of some clients that only repeats one of a larger set of clients.

@@ -66,6 +66,12 @@ cleanup:
   ok: $.header
 refused: [too many requests, raft proposal dropped, not supported for learner]
 
+# This is used only with one address. Every member forwards the writes to the leader, so the ID of that member counts.
+identity:
+  http: POST /v3/maintenance/status
+  body: "{}"
+  id: $.leader
+
 # The rest is used only with several addresses.
 status:
   http: POST /v3/maintenance/status

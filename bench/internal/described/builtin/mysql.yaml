@@ -67,6 +67,14 @@ refused: ^ERROR 1690
 cleanup:
   mysql: DROP TABLE IF EXISTS consbench_{run_id}
 
+# This is used only with one address. The nodes of Galera may share their server_id, and containers their host name. A
+# container may also get a new name when it restarts, which the uptime shows.
+identity:
+  - mysql: SELECT CONCAT(@@global.hostname, ':', @@global.port, '/', @@global.server_id) FROM DUAL FOR UPDATE
+    id: .+
+  - mysql: SHOW GLOBAL STATUS LIKE 'Uptime'
+    uptime: \|(\d+)
+
 # The rest is used only with several addresses. It has no key joined, because the state of a replica needs a privilege.
 status:
   mysql: SELECT @@global.read_only, @@global.innodb_read_only

@@ -84,6 +84,16 @@ cleanup:
   # A statement that waits for a lock blocks each new dump, and keeps waiting after its client has gone.
   postgres: DO 'BEGIN SET LOCAL lock_timeout = 1000; DROP TABLE IF EXISTS consbench_{run_id}; END'
 
+# This is used only with one address. Each promotion begins a new timeline. Patroni also promotes a primary that it has
+# restarted, which the uptime shows. Aurora rejects functions about the log, so it has no identity.
+identity:
+  postgres: >
+    SELECT CASE WHEN NOT pg_is_in_recovery() AND to_regproc('aurora_version') IS NULL
+    THEN 'timeline ' || ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int END,
+    extract(epoch FROM clock_timestamp() - pg_postmaster_start_time())::bigint
+  id: ^timeline \d+
+  uptime: \|(\d+)
+
 # The rest is used only with several addresses.
 status:
   # The timeline of a primary, which rises with each promotion, or 0 at a standby. Aurora's nodes share their storage,
@@ -94,6 +104,9 @@ status:
   leads: ^[1-9]
   term: \d+
 joined:
-  postgres: > # An ordinary user sees the row of a connected standby, but its status is NULL.
+  # An ordinary user sees the row of a connected standby, but its status is NULL. A standby that has diverged from the
+  # primary connects too. It receives the log only up to the point where they parted, and has replayed its own beyond that.
+  postgres: >
     SELECT 1 WHERE CASE WHEN NOT pg_is_in_recovery() OR to_regproc('aurora_version') IS NOT NULL THEN true
-    ELSE EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming' OR status IS NULL) END
+    ELSE EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming' OR status IS NULL)
+    AND pg_last_wal_receive_lsn() >= pg_last_wal_replay_lsn() END

@@ -76,6 +76,12 @@ cleanup:
   redis: UNLINK consbench:{run_id}
 refused: [READONLY You, ^LOADING, ^MASTERDOWN, ^NOREPLICAS, ^CLUSTERDOWN, ^MOVED]
 
+# This is used only with one address. run_id also changes when the server restarts, which the uptime shows.
+identity:
+  redis: [EVAL, "return redis.call('INFO')", 1, "consbench:{run_id}"]
+  id: \nrun_id:(\w\w\w\w\w\w\w\w)
+  uptime: \nuptime_in_seconds:(\d+)
+
 # The rest is used only with several addresses.
 status:
   redis: ROLE

@@ -22,6 +22,7 @@ type service struct {
 	stops      []measure.Gap // the outages without those that are only the start of slow service
 	unfinished bool          // the last outage had not ended
 	belowLimit int           // the outages that count only because of an interruption
+	omitted    smr.Time      // see [result.Downtime.Omitted]
 }
 
 func (s *service) downtime() smr.Time { return totalLength(s.outages) }
@@ -40,10 +41,16 @@ func (r *Run) judgeGaps() (all []service) {
 			gaps := outage.Joined(slices.Clone(byGroup[group])) // Those of separate processes can overlap.
 			certain := longestIn(interrupted.of(clients, group), gaps)
 			stalls := r.stalls(gaps)
+			unexplained := unexplainedShortGaps(gaps, r.Outcome.Disruptions)
 			s := service{clients: clients, group: group}
 			for _, g := range gaps {
 				hadStopped := certain[g] || r.underLoad(g) > r.gapLimits.of(g)
 				isOutage := r.counts(g, hadStopped || stalls[g])
+				isScheduled := certain[g] || stalls[g]
+				if isOutage && unexplained[g] && !isScheduled && r.Config.OutageLimit == 0 && !o.IsUnfinished(g) {
+					s.omitted += g.Length()
+					continue
+				}
 				if isOutage {
 					s.outages = append(s.outages, g)
 				}
@@ -95,16 +102,19 @@ func (r *Run) downtimeOf(whole clientSet) *result.Downtime {
 	// A gap that only the healing of the faults has ended is unfinished even if it is still below its limit.
 	d := &result.Downtime{AtLeast: r.endsWithFault() && slices.ContainsFunc(sets, r.endsInGap)}
 	var worst service
+	var withOmitted smr.Time
 	for _, s := range r.services {
 		if !slices.Contains(sets, s.clients) {
 			continue
 		}
 		d.AtLeast = d.AtLeast || s.unfinished // These clients may yet become the worst-served ones.
+		withOmitted = max(withOmitted, s.downtime()+s.omitted)
 		if s.downtime() > worst.downtime() {
 			worst = s
 		}
 	}
 	d.Total, d.Outages = int64(worst.downtime()), len(worst.outages)
+	d.Omitted = int64(withOmitted) - d.Total
 	if d.Outages > 0 {
 		d.Clients = new(r.describe(worst.clients))
 		if r.Groups.Many() {

@@ -18,7 +18,9 @@ func conditionsOfFiles(files []RunFile) (blocks []doc.Block) {
 		}
 		all := conditions(f)
 		main := wording.ShortTexts(all)
-		if f.config.Count == 0 {
+		if f.config.UntilRecovered {
+			main = append(main, "at most "+doc.Short(int64(f.config.Duration)))
+		} else if f.config.Count == 0 {
 			main = append(main, doc.Short(int64(f.config.Duration)))
 		}
 		blocks = append(blocks, doc.Text(nameOfFile(f, files)+doc.List(main...)))

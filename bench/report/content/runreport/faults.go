@@ -259,6 +259,9 @@ func gapsAbove(c *config.Config, d *result.Downtime) string {
 	case lowest != highest:
 		text = "gaps above a limit of " + lowest + " to " + highest + " that follows the response time of the slowest clients"
 	}
+	if d.Omitted > 0 {
+		text += ", except " + doc.Duration(float64(d.Omitted)) + " of gaps below 1s without a failed request"
+	}
 	if d.BelowLimit > 0 {
 		text += ", and shorter ones without a leader or a quorum"
 	}

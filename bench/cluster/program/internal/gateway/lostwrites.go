@@ -45,7 +45,11 @@ func (c *Gateway) LostWrites() *result.LostWrites {
 		l.LastTakeover = &result.Takeover{Node: uint32(k.writer.ID), At: int64(k.tookOverAt - c.Opts.Measured.From())}
 	}
 	for _, g := range k.readings() {
-		l.Leaders = append(l.Leaders, k.lostAt(g, c.Opts.Measured.From()))
+		at := k.lostAt(g, c.Opts.Measured.From())
+		if c.Opts.Running == nil { // Only its report has a row for each failover.
+			at.BySpan = nil
+		}
+		l.Leaders = append(l.Leaders, at)
 	}
 	return l
 }
@@ -63,8 +67,12 @@ func (k *newKeys) lostAt(g *reading, origin smr.Time) result.LostAt {
 		w := k.writeOf(key)
 		if at.Spans == 0 || interrupted && w.at > until+spanGap {
 			at.Spans++
+			at.BySpan = append(at.BySpan, result.LostSpan{})
 			from = w.at
 		}
+		span := &at.BySpan[at.Spans-1]
+		span.Until = int64(w.at - origin)
+		span.Lost++
 		until, interrupted = w.at, false
 		if int64(until-from) >= at.Window() {
 			at.From, at.Until = int64(from-origin), int64(until-origin)

@@ -33,10 +33,11 @@ type Running struct {
 	options *options.Running
 	faults  *hooks.Ledger
 
-	protection protection
+	protection  protection
+	disruptions disruptionLog
+	identities  identities
 
-	backlog     backlog
-	failedEarly atomic.Bool // a request of the warm-up has failed
+	backlog backlog
 
 	hangs         hangLog
 	hadSilentHost atomic.Bool  // a poll has timed out
@@ -106,7 +107,8 @@ func NewRunning(h *host.Host) (*Running, error) {
 	c := &Running{Cluster: shared, Visit: described.NewVisit(o.Endpoints, o.Pace), options: o}
 	c.hangs.setNodes(len(c.nodes))
 	c.recovery.signal = make(chan struct{}, 1)
-	c.protection.guards, c.CheckRoom = make([]atomic.Pointer[room.Guard], len(c.nodes)), c.checkRoom
+	c.protection.guards, c.CheckRoom = make([]atomic.Pointer[room.Guard], len(c.nodes)), c.prepareServer
+	c.OnIdentity = c.noteIdentity
 	c.faults = hooks.NewLedger(o.Commands(), c)
 	c.usualPoll, c.urgentPoll = smr.Time(100*time.Millisecond), smr.Time(25*time.Millisecond) // The servers have other users.
 	c.OnMove, c.MayMoveTo = c.clientsMoved, c.mayUse
@@ -157,6 +159,7 @@ func (c *Running) Statuses() []cluster.ReplicaStatus {
 func (c *Running) clientsMoved(from, to *gateway.Node) {
 	c.Cluster.clientsMoved(from, to)
 	if from != nil {
+		c.noteSuccession(from.ID)
 		c.backlog.begin(time.Now()) // The commands that have waited for a leader are sent now.
 		c.nodes[from.ID-1].session.freeConnections()
 		c.nodes[to.ID-1].session.freeConnections()
@@ -235,8 +238,8 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	if j.isClient && a.FoundClosed {
 		c.lostConnection.Store(true)
 	}
-	if j.isClient && hasFailed && j.due < c.Opts.Measured.From() {
-		c.failedEarly.Store(true)
+	if j.isClient {
+		c.noteRequest(j, took, hasFailed)
 	}
 	n.countConnection(j, &a)
 	return answerOf(a)
@@ -359,6 +362,7 @@ func (c *Running) noteLeftover(reason string) (problem string) {
 func (c *Running) ReportInterim(use func(*cluster.Outcome)) {
 	c.Do(func() {
 		o := &cluster.Outcome{LostWrites: c.LostWrites(), QuorumRule: c.quorumRule(), PresumedLeader: len(c.nodes) == 1}
+		o.Disruptions = new(c.Disruptions())
 		c.noteLeftover("the cleanup had not begun when this result was saved")
 		o.Warn(result.WarnExternalCluster, strings.Join(strings.Fields(c.leftover), " "))
 		c.reportLeaders(o)
@@ -380,6 +384,7 @@ func (c *Running) Report(o *cluster.Outcome) { c.report(o, c.reportRunning) }
 func (c *Running) reportRunning(o *cluster.Outcome) {
 	d := c.description
 	o.Files = map[string]string{cluster.DescriptionFile: d.Text()}
+	o.Disruptions = new(c.Disruptions())
 	c.reportFaults(o)
 	c.reportSentinels(o)
 	if len(c.nodes) == 1 {
@@ -401,10 +406,6 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 	}
 	c.warnOfFormerServer(o)
 	o.Warn(result.WarnFirstHost, driverMissesPrimary(o.EndState, d.HostChoice()))
-	if c.failedEarly.Load() {
-		o.Warn(result.WarnUnverifiedFault, "requests failed during the warm-up, and an outage at that time is in no figure; "+
-			"cause a failover only once consbench is measuring")
-	}
 }
 
 // warnOfFormerServer says what is known about a server to which the only address no longer leads.
@@ -414,7 +415,7 @@ func (c *Running) warnOfFormerServer(o *cluster.Outcome) {
 	case c.FoundFormer:
 		o.Warn(result.WarnExternalCluster, "the address led to another server at the end, while open connections stayed with the "+
 			"former one, which still served them; the final reads went to the new server, and the cleanup to both")
-	case !c.wasUndisturbed():
+	case !c.wasUndisturbed() && !c.keptItsServer():
 		o.Warn(result.WarnExternalCluster, "the cleanup reached only the server that is now behind the address; "+
 			"any former one may keep the data of run ID "+c.RunID+" unless it rejoins as a follower")
 	}
@@ -432,14 +433,7 @@ func (c *Running) AddFacts(o *cluster.Outcome, run *result.Run) {
 	facts := &result.Running{RunID: c.RunID, Leftover: c.leftover}
 	facts.Undisturbed, facts.NoFailoverExpected = c.wasUndisturbed(), c.options.NoFailover
 	c.reportHangs(o, facts)
-	start, former := c.Opts.Measured.From(), smr.None
-	for _, s := range c.successions {
-		if former != smr.None && s.seen > start {
-			seen := result.PolledLeader{Node: uint32(s.leader), Earliest: int64(max(s.earliest-start, 0)), Seen: int64(s.seen - start)}
-			facts.LeaderChanges = append(facts.LeaderChanges, result.LeaderChange{From: uint32(former), PolledLeader: seen})
-		}
-		former = s.leader
-	}
 	run.Running, run.Health = facts, c.health()
-	c.connects.report(o, run, start, min(c.Now(), c.Opts.Measured.To()))
+	c.reportFailovers(o, run)
+	c.connects.report(o, run, c.Opts.Measured.From(), min(c.Now(), c.Opts.Measured.To()))
 }

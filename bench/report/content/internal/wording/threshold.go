@@ -1,6 +1,8 @@
 package wording
 
 import (
+	"math"
+
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -10,6 +12,9 @@ import (
 // show that: 199.2ms for a limit of 199ms.
 func Judged(metric, threshold string, value float64, met bool) string {
 	unit := doc.Unit(measure.Lookup(metric).Unit)
+	if unit == doc.One && value >= 0 && value == math.Trunc(value) {
+		return doc.Whole.Format(value)
+	}
 	t, err := stat.ParseLimit(threshold)
 	if err != nil || met {
 		return unit.Format(value)
