@@ -137,9 +137,9 @@ type failureTest struct {
 // inFlightShare is the share of a short run's commands whose failure a fault explains without an outage.
 const inFlightShare = 0.05
 
-// outageShare returns the longest outage of a run of c, as a share of the measured period.
-func outageShare(c *bench.Config, r *result.Run) float64 {
-	return values.LongestOutage(r).Value / float64(max(c.Duration, 1))
+// outageShare returns the longest outage of a run, as a share of the measured period.
+func outageShare(r *result.Run) float64 {
+	return values.LongestOutage(r).Value / float64(max(r.Measured, 1))
 }
 
 // explained returns by how much the share of failed commands of one side may exceed that of the other.
@@ -155,7 +155,7 @@ func (t *failureTest) observe(side int, run Program) Program {
 	return func(ctx context.Context, c bench.Config) (*result.File, error) {
 		file, err := run(ctx, c)
 		if err == nil && len(file.Runs) == 1 {
-			t.outage[side] = outageShare(&c, &file.Runs[0])
+			t.outage[side] = outageShare(&file.Runs[0])
 			t.add(side, failuresOf(&file.Runs[0]))
 		}
 		return file, err

@@ -121,11 +121,12 @@ func (o *FileOptions) checkMachines(g *ledger) error {
 // checkSameLoad refuses runs whose loads or faults differ. Any other setting may be the change under test, so it
 // only gets a warning.
 func (p *filePair) checkSameLoad(g *ledger) error {
-	load := config.WorkloadDifferences(p.configs[0], p.configs[1])
+	load := slices.DeleteFunc(config.WorkloadDifferences(p.configs[0], p.configs[1]), p.setsLengthOfFailoverTest)
 	var refused, others []string
 	for _, d := range config.Differences(*p.configs[0], *p.configs[1]) {
 		text := fmt.Sprintf("--%s (%s and %s)", d.Name, cmp.Or(d.Old, "none"), cmp.Or(d.New, "none"))
 		switch {
+		case p.setsLengthOfFailoverTest(d.Name):
 		case slices.Contains(load, d.Name), d.Name == "fault", d.Name == "duration", d.Name == "count": // Totals depend on these.
 			refused = append(refused, text)
 		case d.Name != "seed" && d.Name != "repeat":

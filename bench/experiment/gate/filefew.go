@@ -108,12 +108,15 @@ func (p *filePair) breaksLimit(l stat.Threshold) bool {
 
 // shownMetrics returns the metrics that describe undecided runs. The maximum stands in for a p99 that a file lacks.
 func (p *filePair) shownMetrics() []string {
+	outage := p.outageLimit().Metric
+	if p.areFailoverTests() {
+		return []string{outage.Name}
+	}
 	tail := "response.p99"
 	if !p.figures(measure.Lookup(tail)).bothKnown() {
 		tail = "response.max"
 	}
 	names := []string{"throughput", "response.p50", tail}
-	outage := mustParse(outageLimitOf(p.configs[0]))[0].Metric
 	c := p.newCheck(outage)
 	hasOutage := c.bothKnown() && max(c.old.Value, c.new.Value) > float64(c.ordinaryGap)
 	if hasOutage || len(p.configs[0].Faults) > 0 {

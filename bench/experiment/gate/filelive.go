@@ -30,6 +30,9 @@ func (p *filePair) wasDisturbed() bool {
 
 // driftLimits returns the default limits of live runs.
 func (p *filePair) driftLimits() []stat.Threshold {
+	if p.areFailoverTests() {
+		return []stat.Threshold{p.outageLimit()}
+	}
 	c := p.configs[0]
 	limits := mustParse(buildDriftLimits...)
 	if c.RunsProgram() {
@@ -41,8 +44,8 @@ func (p *filePair) driftLimits() []stat.Threshold {
 		limit.Metric = regional
 		limits = append(limits, limit)
 	}
-	if len(c.Faults) > 0 || p.hasFailoversByHand() {
-		limits = append(limits, mustParse(outageLimitOf(c))...)
+	if len(c.Faults) > 0 {
+		limits = append(limits, p.outageLimit())
 	} else if c.RunsProgram() {
 		limits = append(limits, mustParse(tailLimits...)...)
 	}

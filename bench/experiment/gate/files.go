@@ -189,11 +189,15 @@ func (p *filePair) judge(g *ledger) error {
 	if err := p.checkAllow(g); err != nil {
 		return err
 	}
+	if err := p.checkFailoverThresholds(); err != nil {
+		return err
+	}
 	p.countWarnings(g)
 	g.add(p.missedExpectations()...)
 	g.add(p.unexercisedSettings()...)
 	p.judgeGuarantees(g)
 	p.judgeLosses(g)
+	p.judgeUnmeasuredFailovers(g)
 	g.AdvisedRepeat = max(g.AdvisedRepeat, p.advisedRepeat())
 	hasStatistics := p.Pairs() >= stat.MinPairs
 	switch {
@@ -331,10 +335,10 @@ func (c *check) withholdPass(note string) {
 // failureChecks returns the check of the commands that failed, if their share may have risen. Errors can make a
 // system look fast, so this does not depend on the thresholds.
 func (p *filePair) failureChecks() []*check {
-	test := failureTest{afterFault: len(p.configs[0].Faults) > 0 || p.hasFailoversByHand()}
+	test := failureTest{afterFault: len(p.configs[0].Faults) > 0 || p.areFailoverTests()}
 	for i := range p.Pairs() {
 		for side, runs := range p.Runs {
-			test.outage[side] = outageShare(p.configs[side], runs[i])
+			test.outage[side] = outageShare(runs[i])
 			test.add(side, failuresOf(runs[i]))
 		}
 	}

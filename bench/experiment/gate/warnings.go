@@ -31,7 +31,7 @@ func expectedWarnings(s *Source, run *result.Run) []result.WarningCode {
 	// Clients never resend a write to a program, so an outage leaves some unanswered. Those were in flight but add
 	// nothing to the throughput, so Little's law does not hold either.
 	hasOutage := s.Config.RunsProgram() && len(s.Config.Faults) > 0
-	if hasOutage && failuresOf(run).share() <= inFlightShare+outageShare(&s.Config, run) {
+	if hasOutage && failuresOf(run).share() <= inFlightShare+outageShare(run) {
 		return append(slices.Clone(suiteWarnings), result.WarnUnanswered, result.WarnLittlesLaw)
 	}
 	return slices.Concat(suiteWarnings, w.warnings)
