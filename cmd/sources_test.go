@@ -26,7 +26,7 @@ var measuringCommands = []struct {
 	// others are the settings that the rows allow, but that this command line must refuse or list.
 	others string
 }{
-	{"run cluster.yaml", 0, ""},
+	{"run cluster.yaml", 0, "until-recovered"},
 	{"compare cluster.yaml cluster.yaml --pairs 1", config.InCompare, "count"},
 	{"sweep cluster.yaml --over gogc=100", config.InSweep, ""},
 	{"gate --save baselines cluster.yaml", config.InGate, "count network processes keep maelstrom server allow-lost-writes"},

@@ -20,6 +20,8 @@ func TestJudgedShowsEveryMiss(t *testing.T) {
 		{"throughput", ">=1236.8/s", 1236.7, false, "1,236.7/s"},
 		{"messages/commit", "<=4", 4.0004, false, "4.0004"},
 		{"retried", "<=1000", 1001, false, "1,001"},
+		{"lost.writes", "<=0", 97, false, "97"},
+		{"lost.writes", "<=100", 97, true, "97"},
 		{"wire_bytes/commit", "<=300B", 300.4, false, "300.4B"},
 		{"availability", ">=99.9%", 0.998996, false, "99.89%"},
 		{"availability", "<=50%", 0.5006, false, "50.06%"},
