@@ -40,12 +40,13 @@ var (
 
 // FormOf returns the form of a value, which need not be valid.
 func FormOf(value string) Form {
+	isDSN := goAddress().MatchString(value) && !strings.HasPrefix(value, "mysql://") // Its password may begin with //.
 	switch {
-	case urlScheme().MatchString(value):
+	case urlScheme().MatchString(value) && !isDSN:
 		return List
 	case twoKeywords().MatchString(value) && libpqKeyword().MatchString(value):
 		return Keywords
-	case goAddress().MatchString(value):
+	case isDSN:
 		return GoDSN
 	case adoHost().MatchString(value):
 		return ADO

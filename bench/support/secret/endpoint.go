@@ -106,6 +106,7 @@ func WithoutLogin(endpoint string) string {
 // character in the login, because an invalid endpoint appears in error messages.
 func Split(endpoint string) (scheme, login, address string) {
 	before, after, hasScheme := strings.Cut(endpoint, "://")
+	hasScheme = hasScheme && connstring.FormOf(endpoint) != connstring.GoDSN
 	if hasScheme && (!strings.Contains(before, ":") || jdbcScheme().MatchString(before)) {
 		scheme, endpoint = before+"://", after
 	}
