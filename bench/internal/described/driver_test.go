@@ -32,7 +32,7 @@ func TestTimeoutsOfEachDriver(t *testing.T) {
 		{"postgresql+asyncpg://a?command_timeout=1.5", 0, 3 * s / 2, " command_timeout"},
 		{"jdbc:postgresql://a/?connectTimeout=1&socketTimeout=4&loginTimeout=9", s, 4 * s, "connectTimeout socketTimeout"},
 		{"jdbc:mysql://a/?connectTimeout=1000&socketTimeout=4000", s, 4 * s, "connectTimeout socketTimeout"},
-		{"mysql://a?read_timeout=4", 0, 0, " "},
+		{"mysql://a?connect_timeout=1&read_timeout=4", 0, 0, " "},
 		{"mysql+pymysql://a?read_timeout=4", 0, 4 * s, "connect_timeout read_timeout"},
 		{"tcp(a)/?timeout=1s&readTimeout=4s", s, 4 * s, "timeout readTimeout"},
 		{"redis://a?db=1", 0, 0, " "},

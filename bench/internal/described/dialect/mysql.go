@@ -33,25 +33,27 @@ var mysqlOptions = []option{
 	{"ssl-mode ssl_mode sslmode tls", mysqlModes.or(goModes).choose}, {"ssl", nodeModes.raise},
 	{"ssl_verify_cert", ifTrue(protocol.TLSVerifyCA).raise},
 	{"ssl_verify_identity", checkName("true", "false")}, {"ssl_check_hostname", checkName("true", "false")},
-	{"connect_timeout", connectTimeout(seconds)},
 }
 
 const mysqlHarmless = "charset collation use_unicode binary_prefix write_timeout"
 
-// mysqlURL stands for the many drivers that share the scheme mysql://. They do not agree on the effect of read_timeout,
-// which MySQL's client library may wait for three times, so that is no statement of the application's timeout.
+// mysqlURL stands for the many drivers that share the scheme mysql://. Some of them ignore connect_timeout and
+// read_timeout, so those are no evidence of the application's timeouts.
 var mysqlURL = &Dialect{
 	Name: "a MySQL URL", Protocol: mysqlclient.Protocol, NeedsFirstHost: true,
-	Advice:   Advice{VerifyOption: "ssl-mode=VERIFY_IDENTITY"},
-	options:  slices.Concat(mysqlOptions, []option{{"sslaccept", checkName("strict", "accept_invalid_certs")}}),
-	harmless: mysqlHarmless + " read_timeout pool encoding reconnect timezone connectionLimit parseTime loc serverTimezone",
+	Advice:  Advice{VerifyOption: "ssl-mode=VERIFY_IDENTITY"},
+	options: slices.Concat(mysqlOptions, []option{{"sslaccept", checkName("strict", "accept_invalid_certs")}}),
+	harmless: mysqlHarmless + " connect_timeout read_timeout pool encoding reconnect timezone connectionLimit " +
+		"parseTime loc serverTimezone",
 }
 
 var pyMySQL = &Dialect{
 	Name: "PyMySQL", Protocol: mysqlclient.Protocol, NeedsFirstHost: true,
 	Advice:                Advice{ConnectOption: "connect_timeout", RequestOption: "read_timeout", VerifyOption: "ssl_verify_identity=true"},
 	DefaultConnectTimeout: 10 * time.Second, LoginIsRequest: true,
-	options:  slices.Concat(mysqlOptions, []option{{"read_timeout", requestTimeout(seconds)}}),
+	options: slices.Concat(mysqlOptions, []option{
+		{"connect_timeout", connectTimeout(seconds)}, {"read_timeout", requestTimeout(seconds)},
+	}),
 	harmless: mysqlHarmless, caVerifiesName: true,
 }
 
