@@ -80,7 +80,7 @@ func (l metLimit) hiddenOutage() string {
 		return "only the reads were served, and write.unavailable exceeds the limit" // before metric definitions 13
 	case reconnects && l.Run.Running.SilentHostBlocks:
 		return "a host was silent, and a driver would wait for it indefinitely; " +
-			"give the connection string the timeouts of its driver, such as connect_timeout or socketTimeout"
+			"give the connection string the timeouts of its driver"
 	case reconnects && !l.holdsAt(l.observed+float64(l.Run.Running.SilentHostWait)):
 		return "a host was silent, and a driver also waits for its timeout there; lower that in the connection string"
 	case coversWriters && l.Run.Latency.Commit.Count > 0 && !l.holdsAt(float64(longestCutOff(l.Run, region))):

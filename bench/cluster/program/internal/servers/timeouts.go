@@ -115,6 +115,12 @@ func (c *Running) reportHangs(o *cluster.Outcome, facts *result.Running) {
 	if wait, inOrder := c.description.TriesHostsInOrder(); inOrder && hadToReconnect && c.hadSilentHost.Load() {
 		facts.SilentHostWait, facts.SilentHostBlocks = int64(wait), wait == 0
 	}
+	if connect, request := c.description.TimeoutOptions(); facts.SilentHostBlocks && connect != "" {
+		if request != "" {
+			connect += " and " + request
+		}
+		o.Warn(result.WarnRemark, "to limit the driver's wait for a silent host, give the connection string "+connect)
+	}
 	switch hung := facts.HungRequests; {
 	case hung == nil:
 	case hung.Excess > 0:
