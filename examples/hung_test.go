@@ -235,6 +235,10 @@ func TestDrillsWithHungServers(t *testing.T) {
 			test.run(t, u)
 		})
 	}
+	t.Run("a stated timeout with SQL", func(t *testing.T) {
+		t.Parallel()
+		testStatedSQLTimeout(t, u)
+	})
 	t.Run("Ctrl-C in an endless outage", func(t *testing.T) {
 		t.Parallel()
 		testInterruptedOutage(t, u)
@@ -301,6 +305,21 @@ func watchDriver(t *testing.T, driver *exec.Cmd) (longestWait func() time.Durati
 	return func() time.Duration {
 		kill()
 		return <-longest
+	}
+}
+
+// The standby leads after about 3 s, and the default timeout is 10 s. psycopg2 has no such timeout, so it is no reference.
+func testStatedSQLTimeout(t *testing.T, u *ordinaryUser) {
+	const timeout = 7 * time.Second
+	primary, standby := startPostgresPair(t, u)
+	flags := []string{"--allow-lost-writes", "-d=15s", "--timeout=" + timeout.String(), "--threshold=unavailable<=12s"}
+	run := u.launch(t, append(postgresFlags("&connect_timeout=2", primary, standby), flags...)...)
+	freezeAndPromote(primary, standby)()
+	r := run.result(0)
+	outage := time.Duration(r.Unavailable)
+	t.Logf("the outage was %v", outage)
+	if (outage - timeout).Abs() > 1500*time.Millisecond {
+		t.Errorf("the outage is not the timeout of %v", timeout)
 	}
 }
 

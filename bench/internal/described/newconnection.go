@@ -2,6 +2,8 @@ package described
 
 import (
 	"context"
+	"errors"
+	"time"
 
 	"github.com/consbench/consbench/bench/internal/described/protocol"
 )
@@ -77,4 +79,24 @@ func (s *Server) LookUpBeforeConnecting(lookUp func(context.Context) error) {
 			p.lookUp.Store(&lookUp)
 		}
 	}
+}
+
+// lookUpError is the error of such a look-up.
+type lookUpError struct{ error }
+
+// awaitsOpenConnection waits for a connection that is in use if a look-up has prevented a further one, and reports whether
+// to try again. An application that needs no further connection stays with its server, even if that is no longer named
+// as the primary, and so loses the most writes.
+func (p *pool) awaitsOpenConnection(ctx context.Context, err error) bool {
+	const lookUpPause = 100 * time.Millisecond
+	if _, isLookUp := errors.AsType[lookUpError](err); !isLookUp || p.opened.Load() == 0 {
+		return false
+	}
+	select {
+	case <-p.freed:
+	case <-time.After(lookUpPause):
+	case <-ctx.Done():
+		return false
+	}
+	return true
 }

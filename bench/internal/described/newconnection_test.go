@@ -1,13 +1,17 @@
 package described
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/gomodule/redigo/redis"
+
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 )
 
 // runningRedis returns a running server that gives the same reply to every command. login precedes its address.
@@ -52,6 +56,29 @@ func TestOnlyARejectedLoginStopsTheProbe(t *testing.T) {
 		if got := runningRedis(t, tc.login, tc.reply).TryNewConnection(t.Context()); got.Admission != tc.want {
 			t.Errorf("%+v: got %+v", tc, got)
 		}
+	}
+}
+
+func TestANewConnectionNeedsItsLookUp(t *testing.T) {
+	s := runningRedis(t, "", "$-1")
+	read := func() Outcome { return s.Do(t.Context(), command.Read, trialOperands(0)).Outcome }
+	inUse, err := s.read.pool.open(t.Context())
+	must(t, err)
+	endRequest := sync.OnceFunc(func() { s.read.pool.put(inUse) })
+	s.LookUpBeforeConnecting(func(context.Context) error {
+		endRequest()
+		return errors.New("no primary")
+	})
+	if got := read(); got != Absent {
+		t.Errorf("a read that could wait for an open connection has the outcome %d", got)
+	}
+	s.Disconnect()
+	if got := read(); got != Refused {
+		t.Errorf("a read without an open connection has the outcome %d", got)
+	}
+	s.Reconnect()
+	if got := read(); got != Absent {
+		t.Errorf("a read of the final checks has the outcome %d", got)
 	}
 }
 

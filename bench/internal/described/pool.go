@@ -107,6 +107,9 @@ func (p *pool) await(ctx context.Context, a *Answer) (*protocol.Conn, error) {
 		if err == nil {
 			a.Opening = time.Since(began)
 		}
+		if p.awaitsOpenConnection(ctx, err) {
+			continue
+		}
 		if !protocol.CauseOf(err).TooManyConnections {
 			return conn, err
 		}
@@ -135,7 +138,7 @@ func (p *pool) open(ctx context.Context) (*protocol.Conn, error) {
 	}
 	if lookUp := p.lookUp.Load(); lookUp != nil {
 		if err := (*lookUp)(ctx); err != nil {
-			return nil, err
+			return nil, lookUpError{err}
 		}
 	}
 	if err := p.logins.admit(); err != nil {
