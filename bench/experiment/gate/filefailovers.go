@@ -52,9 +52,13 @@ func (p *filePair) checkFailoverThresholds() error {
 }
 
 // judgeUnmeasuredFailovers makes the gate inconclusive if a new run may have missed a part of its outage. A relative
-// threshold would take that for an improvement.
+// threshold would take that for an improvement. An absolute one is left to [doubtsOf].
 func (p *filePair) judgeUnmeasuredFailovers(g *ledger) {
-	for _, code := range []result.WarningCode{result.WarnWarmupOutage, result.WarnNoRecovery} {
+	isRelative := func(t stat.Threshold) bool { return t.Relative && t.Metric.Has(measure.OfOutages) }
+	if p.isReplaced(p.outageLimit().Metric) && !slices.ContainsFunc(p.Thresholds, isRelative) {
+		return
+	}
+	for _, code := range []result.WarningCode{result.WarnWarmupOutage, result.WarnNoRecovery, result.WarnHungRequests} {
 		if !slices.ContainsFunc(p.Runs[1], func(r *result.Run) bool { return r.Warned(code) }) {
 			continue
 		}
