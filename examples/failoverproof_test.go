@@ -223,3 +223,16 @@ func TestIntegrationDivergedStandbyDoesNotFollow(t *testing.T) {
 		t.Errorf("the end state is %+v", r.EndState)
 	}
 }
+
+// Two Redis primaries stand in for the nodes of Galera, which all accept writes.
+func TestIntegrationSeveralWritableNodesGetAdvice(t *testing.T) {
+	nightly.Only(t)
+	t.Parallel()
+	u := newOrdinaryUser(t)
+	start := func() string { return u.newServer(t).start(startRedis, redisCLI+" PING").address }
+	run := u.begin(t, "--server=redis", "--endpoints="+start()+","+start())
+	run.wait(1)
+	if !strings.Contains(run.stderr.String(), "proxy") {
+		t.Errorf("the refusal does not advise one node or the proxy:\n%s", &run.stderr)
+	}
+}

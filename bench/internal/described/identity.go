@@ -45,7 +45,7 @@ func (s *Server) Identify(ctx context.Context) { s.reportIdentity(ctx, s.read.po
 
 // reportIdentity asks for the identity over a connection of a pool, and passes it to [Visit.OnIdentity].
 func (s *Server) reportIdentity(ctx context.Context, over *pool) {
-	if !s.HasIdentity() {
+	if !s.HasIdentity() || s.visit.OnIdentity == nil {
 		return
 	}
 	if identity, reply := s.askIdentity(ctx, over); reply == "" {

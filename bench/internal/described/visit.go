@@ -28,7 +28,7 @@ type Visit struct {
 	// IsOutOfService makes [Visit.CleanUp] give up sooner, because the cluster has not served the checks either.
 	IsOutOfService bool
 
-	// OnIdentity gets each answer to the section identity after the start. It must be set if there is such a section.
+	// OnIdentity, unless it is nil, gets each answer to the section identity after the start.
 	OnIdentity func(Identity)
 
 	// FoundFormer is set by [Visit.CleanUp] if a connection of the clients led to another server than their address did.
