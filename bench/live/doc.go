@@ -1,5 +1,10 @@
 // Package live publishes the figures of runs while they last: as lines of JSON (--live), and as a page for Prometheus
 // (--metrics-listen). Both are a [bench.Follower], and neither lets a reader delay a run.
+//
+// # Outages
+//
+// Without --outage-limit, a gap counts as an outage if it lasts five times the lowest median response time of any
+// second so far, three round trips with a sync, and 100 ms or half the minimum election timeout.
 package live
 
 import "github.com/consbench/consbench/bench"

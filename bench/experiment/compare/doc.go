@@ -24,4 +24,30 @@
 // files contain the individual values, each election phase gets a Mann-Whitney test, with Holm's
 // correction across the phases. Live trials were not interleaved, so they get confidence intervals
 // but no verdict.
+//
+// # Statistics
+//
+// "same" requires each end of the interval to be within 2% of the ratio or of 1, or equal values in every pair. Live
+// runs use means and Fieller's method if a fault hit the leader in only some of them. Simulated failovers are compared
+// in pairs, because both sides draw the same timeouts. Live failovers are independent samples (Mann-Whitney test), and
+// the intervals of their p90 and p99 come from bootstrap resampling.
+//
+// Simulations compare their allocations only with --all or --pairs, or if --metrics names them, because they must then
+// run one at a time. Allocations count as tests in Holm's correction, but their p-values do not affect those of other
+// metrics.
+//
+// The execution latency of Raft and Multi-Paxos is their commit latency.
+//
+// Metric.IsOutcome defines what clients observe. The key metrics and the regions get 80% of the significance level, and
+// the other outcomes get 20%, each with Holm's correction. The report also shows any other outcome that differs
+// significantly, unless a key metric already tells the same: it measures the same quantity, has the same verdict, and
+// changed by at least half the factor. A report does not rank gaps that are too short to be outages, although the JSON
+// has their verdicts.
+//
+// A side is overloaded if most of its runs are. In simulation, two seeds are enough if they are over a tenth of all
+// seeds. Its throughput and outages are still ranked.
+//
+// Each row of a table of scenarios is an ordinary comparison. [Table] judges its samples again at the significance
+// level divided by the number of rows that ran. The verdict "same" uses the level of one look, divided by that number.
+// Short runs (failover_only) are used only if the first seed has the same outage in a short run as in a whole one.
 package compare

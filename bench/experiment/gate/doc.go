@@ -70,4 +70,38 @@
 // # Self-test
 //
 // The self-test injects known regressions (see [Flaw]) and checks that both layers detect them.
+//
+// # Statistics of simulated runs
+//
+// The test is the paired t-test of compare, after 6, 16 and 32 seeds. Holm's correction applies within a run, and all
+// runs and all tests share a significance level of 5%. A harm within the margin is inconclusive if it is significant at
+// 0.5% within its run. After a regression, only the four runs that look worst with the first seed are sure to get
+// further seeds.
+//
+// A run that is still inconclusive gets a last test, with 128 seeds. If a baseline stores further seeds for that, the
+// second and third tests use half and all of them. With --seeds above 32, a baseline stores all seeds.
+//
+// A workload with message loss or a failover gets at least 32 seeds in its baseline. A workload with faults, message
+// loss or an election counts as unchanged if four seeds have their old figures. One seed is enough for any other
+// workload. A baseline of run --repeat must match in all of its runs. A changed workload usually stops as soon as its
+// metrics are within their margins. With --seeds, it continues while a harm is still possible.
+//
+// Thresholds get their seeds before the default limits. A relative one stops after 6 or 16 seeds if the 98% interval of
+// the change lies on one side of the limit. Otherwise the mean of all seeds decides.
+//
+// The old code may already get stuck in some seeds of a workload. A harmless change shifts the random numbers, so the
+// new code can get stuck in different seeds without being worse. In such a workload, the gate ignores stuck seeds,
+// except that a stuck first seed makes it inconclusive.
+//
+// A rise in a cost is minor only if the protocol has more than one workload, and the cost rises in only one, or in
+// less than a tenth of them.
+//
+// Election trials are judged without further runs, by the unpaired tests in trialsample.go. The margin is 15%, or five
+// standard errors of the change if that is more. Only the old trials determine it. Holm's correction applies within a
+// setting. All settings share a significance level of 5%, and none gets more than 0.5%.
+//
+// Instructions are counted in steady and in every run that executes a changed function, or in all runs if a type, a
+// constant, a dependency or the compiler has changed. A protocol is left out if only the packages of other protocols
+// have changed. So is a run with faults or loss whose figures differ, because the two builds did different work in it.
+// In other runs that differ, the limit grows with the simulated events per command.
 package gate

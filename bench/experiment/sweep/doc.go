@@ -91,4 +91,10 @@
 // [FindCapacities] is the search of --clients max, which a sweep also runs for each of its points.
 // docs/experiments/capacity.md describes the method. The manual and the reports call its short runs
 // search runs, and the code calls them probes.
+//
+// # Seeds and bounds
+//
+// All points get the client regions of the first one. A mean is a lower bound if the value of any run is one. The
+// bounds of a random simulation get at least as many seeds as --repeat asks for. A result that fails three tests on
+// fresh seeds is reported as not confirmed.
 package sweep

@@ -52,4 +52,25 @@
 //   - If the packet device was more than 70% busy, it is named instead of TCP.
 //   - A faster CPU is advised only if commands were already queueing, or if a cost model charged less than a fifth of
 //     its time for work that commands can share.
+//
+// # Bottlenecks of periods
+//
+//   - Backlogs. In an open loop, the times with a backlog are diagnosed first, so that a ramp, a burst or the recovery
+//     from an outage is not averaged away. A backlog consists of commands that take longer than three round trips and
+//     the resolution.
+//   - Gaps. In a simulation, a gap is attributed to a resource that was busy for half of it, unless a fault stopped
+//     replicas, syncs or messages. A large batch causes such a gap.
+//   - Catch-ups. If commits waited for a replica to catch up, the gap is attributed to such a resource even after one
+//     of those faults. The time of any other catch-up is left out of the utilization of a cluster that keeps up,
+//     because a catch-up uses whatever capacity is left.
+//   - Runs without periods. Such a run names an outage only if it stalled, or if it had an unscheduled outage and no
+//     resource was nearly exhausted.
+//   - Harm is the total response time of a period's commands, less 90% of what they would have taken in the fastest
+//     period. The rate of an open loop, or the clients of a closed one, are named only if they limited every period. In
+//     a closed loop, any other known limit comes before an unknown one. If the limit is an outage, otherwise names that
+//     of the remaining periods.
+//   - Resolution. A period has no bottleneck, except an outage, if it is shorter than 50 ms (200 ms in a live run) or
+//     three of the shortest response times. Utilizations are interpolated between samples, which are taken when a fault
+//     or phase changes and up to 1,024 times in between. With --processes or --cluster, that of a load generator is the
+//     mean of the run.
 package collect
