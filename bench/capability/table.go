@@ -223,6 +223,16 @@ var (
 		skipped(Programs, "decides which nodes propose"),
 	).onlyIf(func(p *smr.Protocol) bool { return !hasLeader(p) }, Skipped, "lets only its leader propose")
 
+	// Forwarding lets clients send to a follower, which forwards their commands to the leader.
+	Forwarding = define(Cores,
+		skipped(Library, "has followers that consbench does not let forward commands"),
+		skipped(Programs|External, "decides itself whether its followers forward commands"),
+	).onlyIf(hasLeader, Skipped, "has no leader to which a replica could forward commands")
+
+	// NoForwarding is the guarantee that no follower forwards a command.
+	NoForwarding = define(Cores|Library,
+		ignored(Programs|External, "decides itself whether its followers forward commands"))
+
 	// Alpha is the number of slots after which a membership change takes effect.
 	Alpha = define(Cores,
 		skipped(Library|Programs|External, "does not delay membership changes by a number of slots"),

@@ -23,6 +23,7 @@ type clientLinks struct {
 	distance Distance
 	cuttable bool // even a replica at no distance has links
 	regions  *CrossRegion
+	tells    bool // the clients learn when a cut begins and ends
 	actor    int
 	wake     netsim.Waker
 	seed     uint64
@@ -53,6 +54,7 @@ type clientLink struct {
 
 	blocked bool // commands are due, but the replica has no room for them
 	cuts    int  // the number of active faults that cut it
+	down    bool // of responses: the worker was told that the replica is unreachable
 
 	announcements map[int][]byte // by group: the latest notice that the replica leads, if a cut has lost it
 }
@@ -73,6 +75,7 @@ func (l *Clients) Connect(o *Options, targets []client.Target, distance Distance
 		distant = &clientLinks{
 			distance: distance, cuttable: l.Cuttable, nodes: o.Nodes, actor: last, wake: l.driver.Waker(last), seed: o.Clients.Seed,
 			answerBound: max(4*CommandBound, AnswerBound(&o.Clients)), regions: l.CrossRegion,
+			tells: o.Clients.Forward == client.ForwardAuto,
 		}
 	}
 	l.links = distant
@@ -143,7 +146,7 @@ func (l *clientLinks) add(name ClientLink, target, bound int, to BoxSender) *mai
 }
 
 // Disconnect cuts links. They lose the data that is on its way, and all data that is sent until [Clients.Reconnect].
-// Neither end is told. Cuts of the same link accumulate.
+// Only clients with [client.ForwardAuto] are told. Cuts of the same link accumulate.
 func (l *Clients) Disconnect(links []ClientLink) {
 	if len(links) > 0 {
 		l.driver.Do(l.links.actor, func() { l.links.cut(links) })
@@ -171,6 +174,31 @@ func (l *clientLinks) cut(links []ClientLink) {
 			k.blocked = false
 		}
 	}
+	l.tellClients()
+}
+
+// tellClients sends a notice for each connection that has become blocked in either direction, or free in both.
+func (l *clientLinks) tellClients() {
+	if !l.tells {
+		return
+	}
+	blocked := map[ClientLink]bool{}
+	for _, k := range l.links {
+		if k.cuts > 0 {
+			blocked[ClientLink{Worker: k.Worker, Node: k.Node, Responses: true}] = true
+		}
+	}
+	for _, k := range l.links {
+		if !k.Responses || k.loop != 0 || k.down == blocked[k.ClientLink] {
+			continue
+		}
+		k.down = !k.down
+		notice := command.Answer{Status: command.Reachable, From: uint32(k.Node)}
+		if k.down {
+			notice.Status = command.Unreachable
+		}
+		k.to.Send(notice.Append(nil))
+	}
 }
 
 func (l *clientLinks) mend(now smr.Time, links []ClientLink) {
@@ -185,6 +213,7 @@ func (l *clientLinks) mend(now smr.Time, links []ClientLink) {
 			k.greet(now)
 		}
 	}
+	l.tellClients()
 }
 
 // lose discards data that meets a cut.

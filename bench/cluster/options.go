@@ -92,3 +92,16 @@ func (o *Options) NewHistogram() *measure.Histogram {
 	}
 	return measure.NewPagedHistogram()
 }
+
+// SetForwarding makes the clients send commands through followers, and the replicas forward them. Call it after the
+// sessions and the groups are set.
+func (o *Options) SetForwarding(when client.Forwarding) {
+	if when == client.ForwardNever {
+		return
+	}
+	o.Clients.Forward = when
+	o.Replica.Forward = replica.Forwarding{Window: o.Clients.Inflight, Always: when == client.ForwardAlways}
+	if o.Clients.Groups.Many() {
+		_, o.Replica.Forward.Window = o.Clients.PerGroup()
+	}
+}

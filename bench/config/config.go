@@ -14,6 +14,7 @@
 //	workload.go       gives the variants of an experiment the same workload
 //	migrations.go     lists the defaults that have changed, so that stored results keep their meaning
 //	region_cuts.go    checks the faults that cut off regions, and keeps the meaning that they have in older files
+//	forward.go        holds the setting that lets followers forward commands
 //	server.go         holds the settings that model a real server, and the defaults of --like
 //	exec.go           holds the settings of runs whose nodes are other programs
 //	json.go           encodes the configuration for result files
@@ -162,6 +163,8 @@ type Config struct {
 	Q2          int           `json:"q2"`
 	Alpha       int           `json:"alpha,omitempty"` // Multi-Paxos: slots until a membership change takes effect; 0 means smr.DefaultAlpha
 	Proposers   string        `json:"proposers"`       // one or all
+
+	Forward string `json:"forward,omitempty"` // when followers forward commands: auto or always; empty means never
 
 	OutOfOrder bool `json:"out_of_order,omitempty"` // Mencius: answer a command before earlier ones that cannot affect it are chosen
 

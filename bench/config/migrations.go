@@ -35,6 +35,7 @@ var migrations = []migration{
 	{name: "sync-latency", former: "0s", changed: (*Config).syncsSimulatedDisk},
 	{name: "leader", former: "1", changed: (*Config).leadsAwayFromNodeOne},
 	{name: "think-time", former: "0s", changed: (*Config).PausesByDefault},
+	{name: "forward", former: forwardNever, changed: (*Config).CutsRegions},
 }
 
 // lacksRegionalRate reports whether c has a topology, but another default load than [RegionalRate].

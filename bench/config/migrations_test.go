@@ -183,11 +183,12 @@ func TestMigrations(t *testing.T) {
 		"sync-latency=2ms":                       "think-time=0s",
 		"like=etcd":                              "sync-latency=0s",
 		"sync-latency=1ms-5ms":                   "think-time=0s",
-		"storage=disk fsync=always sync-latency=1ms": "think-time=0s",
-		crash + "batch=1 loss=1%":                    "clients=64 packets=none think-time=0s",
-		crash + "rate=1k/s batch=1":                  "",
-		"topology=wan5":                              "clients=64",
-		"fault=delay_5ms_all_at_1s":                  "clients=64",
+		"storage=disk fsync=always sync-latency=1ms":                   "think-time=0s",
+		crash + "batch=1 loss=1%":                                      "clients=64 packets=none think-time=0s",
+		crash + "rate=1k/s batch=1":                                    "",
+		"topology=wan5":                                                "clients=64",
+		"topology=wan5 rate=1k/s fault=isolate_region_us-east-1_at_1s": "forward=never",
+		"fault=delay_5ms_all_at_1s":                                    "clients=64",
 	} {
 		stored, _ := inputOf(settings + " " + pins).Resolve()
 		texts := func(flags []Flag) string {

@@ -252,6 +252,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Needs:  []Need{{Capability: capability.ManyProposers, Value: "all"}},
 		Except: except(simpleTrials, chosenByAdvise),
 	},
+	forwardSetting,
 	{
 		Name: "batch", Group: "Cluster", Key: "cluster.batch",
 		Help: "maximum number of commands per log entry; 1 disables batching, but a message can still carry several entries. epaxos may use smaller entries to keep conflicting commands apart",

@@ -49,6 +49,7 @@ func (c *Config) Validate(known []smr.Protocol) error {
 		c.validatePackets(&v, known)
 	}
 	c.validateCluster(&v)
+	c.validateForward(&v)
 	c.validateMachines(&v, known)
 	c.validateCount(&v)
 	c.validateWorkload(&v)

@@ -65,6 +65,8 @@ const (
 	SlowestCongestion
 	SlowestSendBuffer
 	SlowestReceiveWindow
+
+	ForwardedCommands // the commands that followers have forwarded to a leader, including retries
 	numCounters
 )
 
@@ -116,6 +118,8 @@ var Counters = [numCounters]Definition{
 	BundledMessages: {Name: "bundled_messages", Dedicated: true},
 
 	ProbingMicroseconds: {Name: "probing_microseconds", Dedicated: true},
+
+	ForwardedCommands: {Name: "forwarded_commands", Dedicated: true},
 
 	WindowWait:        {Name: "window_wait", Dedicated: true},
 	LinkWait:          {Name: "link_wait", Dedicated: true},

@@ -137,6 +137,9 @@ type Run struct {
 
 	ClientRouting ClientRouting `json:"client_routing,omitempty"`
 
+	// Forwarded counts the commands that followers forwarded to a leader in the measured period, including retries.
+	Forwarded uint64 `json:"forwarded,omitempty"`
+
 	DataDir string `json:"data_dir,omitempty"` // where --keep or an INCORRECT run has left the nodes' data directories
 
 	// PresumedLeader says that the servers do not name a leader and may have none. The node that counts as the leader

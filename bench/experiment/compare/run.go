@@ -313,6 +313,7 @@ func (r *runner) add(i int, s result.Sample, run *result.Run) {
 	if run != nil {
 		side.Setup, side.Nearest = run.Setup, side.Nearest || run.Nearest
 		side.ClientRouting = cmp.Or(side.ClientRouting, run.ClientRouting)
+		side.Forwards = side.Forwards || run.Forwarded > 0
 		side.NoConflicts = side.NoConflicts || run.Warned(result.WarnNoConflicts)
 	}
 	switch s.Status {

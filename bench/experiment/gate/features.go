@@ -40,6 +40,7 @@ var features = []feature{
 	{name: "out-of-order commit", workload: "out-of-order", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.OutOfOrder }},
 	{name: "batch wait", workload: "batch-wait", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.BatchWait > 0 }},
 	{name: "limited pipeline", workload: "stop-and-wait", usedBy: func(c *bench.Config, _ *result.Run) bool { return c.Pipeline > 0 }},
+	{name: "forwarding", workload: "forward-always", usedBy: func(_ *bench.Config, r *result.Run) bool { return r.Forwarded > 0 }},
 	{name: "overload", workload: "overload", usedBy: overloaded},
 }
 

@@ -87,6 +87,15 @@ var featureWorkloads = []Workload{
 		Name: "region-cut-off", faults: smr.Cuts,
 		flags: "--topology wan5 --mix ycsb-a --size 100B --rate 200/s --duration 10s --fault isolate region us-east-1 at 1s for 6s",
 	},
+	{ // The clients in us-east-1 lose their connection to the leader, and send through a follower.
+		Name: "forward-auto", faults: smr.Cuts,
+		flags: "--forward auto --topology wan5 --leader eu-west-1 --rate 200/s --duration 6s " +
+			"--fault partition region us-east-1 | region eu-west-1 at 1s for 3s",
+	},
+	{
+		Name: "forward-always", faults: smr.LeaderCrashes,
+		flags: "--forward always --mix ycsb-a --size 100B --rate 2k/s --duration 3s --fault crash leader at 1s for 1s",
+	},
 	{Name: "out-of-order", flags: "--out-of-order true --topology wan5 --mix ycsb-a --size 100B --rate 1k/s --duration 2s"},
 	{Name: "proposers", flags: "--proposers all --clients 16 --loss 2% --duration 3s", faults: smr.Losses},
 	{

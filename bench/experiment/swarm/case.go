@@ -33,6 +33,8 @@ type Case struct {
 	Q2          int  `json:"q2"`
 	OutOfOrder  bool `json:"out_of_order,omitempty"`
 
+	Forward bool `json:"forward,omitempty"` // clients use all replicas, and followers forward their commands
+
 	IdleGroups  int            `json:"idle_groups,omitempty"` // how many of the last groups have no sessions and no keys
 	Storage     Storage        `json:"storage,omitzero"`
 	Connections bool           `json:"connections,omitempty"` // hosts learn at once that a peer has crashed or restarted

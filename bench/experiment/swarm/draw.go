@@ -24,6 +24,10 @@ const streamDraw = 0x5ca1ab1e
 // eventsPerNode bounds the phase with faults.
 const eventsPerNode = 1200
 
+// forwardEvery is the interval of the seeds whose followers forward commands. That takes no random number, so it
+// changes nothing else in a case.
+const forwardEvery = 10
+
 // drawer draws one case.
 type drawer struct {
 	*rand.Rand
@@ -92,6 +96,7 @@ func Draw(p smr.Protocol, seed uint64) *Case {
 		d.server(&p)
 		d.mixedSizes()
 	}
+	c.Forward = seed%forwardEvery == 0 && supports(&p, capability.Forwarding)
 	c.drawTrace()
 	c.drawReplication(&p)
 	c.exclude(p.CannotSurvive)

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/local"
 	"github.com/consbench/consbench/bench/internal/encoding/command"
+	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
@@ -104,6 +105,9 @@ func (r *run) withHost(o local.Options) local.Options {
 		if len(r.Trials)+len(r.Lasting) > 0 {
 			o.Replica.Sessions++ // see everyGroupServes
 		}
+	}
+	if r.Forward {
+		o.SetForwarding(client.ForwardAlways)
 	}
 	if r.FewResults {
 		o.Replica.Inflight = window

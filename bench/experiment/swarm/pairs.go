@@ -65,6 +65,7 @@ func features(p *smr.Protocol, c *Case, o *Outcome) (all []feature) {
 	add("closed loop", true, c.Rate == 0)
 	add("one key", true, c.Keys == 1)
 	add(outOfOrderCommit, supports(p, capability.OutOfOrderCommit), c.OutOfOrder)
+	add("forwarding", supports(p, capability.Forwarding), c.Forward)
 	add(slowApply, supports(p, capability.ApplyLatency), c.KeyValue.ApplyLatency > 0)
 	add("blocking syncs", core && Pause.suits(p), c.Storage.Blocking)
 	add(database, core && Loss.suits(p), c.Storage.Database > 0)

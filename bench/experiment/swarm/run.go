@@ -136,6 +136,9 @@ func (rn *Runner) perform(ctx context.Context, p smr.Protocol, c *Case, record *
 	if c.OutOfOrder && !p.CommitsOutOfOrder {
 		return nil, fmt.Errorf("case: %s does not support out_of_order", p.Name)
 	}
+	if c.Forward && !supports(&p, capability.Forwarding) {
+		return nil, fmt.Errorf("case: %s does not support forward", p.Name)
+	}
 	if err := c.supportedBy(p); err != nil {
 		return nil, err
 	}

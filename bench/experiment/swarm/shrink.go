@@ -312,6 +312,7 @@ var options = []func(*Case){
 	func(c *Case) { c.OutOfOrder = false },
 	func(c *Case) { c.BatchWait = 0 },
 	func(c *Case) { c.Pipeline = 0 },
+	func(c *Case) { c.Forward = false },
 	func(c *Case) { c.Batch = 1 },
 	func(c *Case) { c.Spread = false },
 	func(c *Case) { c.DelayMin = c.DelayMax },

@@ -126,6 +126,7 @@ func unusual(c *Case) (words []string) {
 	add(c.PreVote, "pre-vote is on")
 	add(c.CheckQuorum, "check-quorum is on")
 	add(c.OutOfOrder, "out-of-order commit is on")
+	add(c.Forward, "followers forward commands")
 	add(c.Q1 > 0 || c.Q2 > 0, "the election quorum is %d and the replication quorum is %d", c.Q1, c.Q2)
 	add(c.RateTrace != nil, "until the faults are healed, the commands per second change %v", c.RateTrace)
 	add(c.Bandwidth > 0, "each link carries %d bytes per second, and %g commands of %d bytes arrive per second", c.Bandwidth, c.Rate, c.Size)

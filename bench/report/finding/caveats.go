@@ -39,6 +39,7 @@ const (
 	MessageLoss                            // the links of --network inproc lose whole messages instead of packets
 	OnlyCubic                              // the links lose packets, and the simulation has no other congestion control
 	ConnectedClients                       // a partition of nodes in regions spares the links of the clients
+	InstantDetour                          // the clients of the sides notice at once that they are cut off from the leader
 	LocalClients                           // most reads of a side take no time, because the clients are next to the replicas
 	InstantRestarts                        // a simulated restart has no duration
 	HiddenByLightLoad                      // the load limits all sides, which differ in a setting for capacity
@@ -166,6 +167,7 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	allSpread := !slices.ContainsFunc(c.Sides, func(s result.Side) bool { return s.Good > 0 && s.ClientRouting != result.RoutingSpread })
 	sides(SpreadClients, func(_ int, s *result.Side) bool { return s.ClientRouting == result.RoutingSpread && !allSpread })
 	sides(LeaderClients, func(_ int, s *result.Side) bool { return s.ClientRouting.UsesLeader() && anyNearest(c) })
+	sides(InstantDetour, func(i int, s *result.Side) bool { return s.Forwards && configs[i].Forward == config.ForwardAuto })
 	sides(ElectedLeader, func(i int, s *result.Side) bool {
 		return s.ClientRouting.UsesLeader() && configs[i].Topology != "" && configs[i].Leader == ""
 	})

@@ -17,7 +17,7 @@ func (k CaveatKind) LimitsModel() bool {
 		IndependentSyncs, DrawnSyncs, SpreadSyncs, FreeWork, FreeGroupWork, FreeBandwidth, HiddenByLightLoad,
 		HiddenDisk, SimultaneousClients, LiveOnlySetting, NoPauses, NoFailover, NoConflicts, MessageLoss, OnlyCubic,
 		EmptySnapshots, InstantRestarts, ConnectedClients, SharedEntries, DefaultPause, SeparateLinks, QueuedEntries,
-		LocalClients,
+		LocalClients, InstantDetour,
 	}, k)
 }
 

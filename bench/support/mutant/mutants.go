@@ -295,6 +295,8 @@ var (
 		"omits from a streamed snapshot a write to a key that the stream has already passed", dissertation+"5.1.1: snapshotting concurrently")
 	SessionReadsEarly = session.only("raft multipaxos").needingKeys().declare("session-reads-early",
 		"serves a read before its read index is applied", dissertation+"6.4")
+	SessionForwardedTwice = session.only("raft multipaxos").declare("session-forwarded-twice",
+		"applies a retried command again if a follower has forwarded it", dissertation+"6.2 and 6.3", "replica/duplicate")
 	SessionDrop = session.oneShot().declare("drop",
 		"one replica skips one command", "")
 	SessionDouble = session.oneShot().declare("double",

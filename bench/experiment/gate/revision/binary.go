@@ -215,6 +215,16 @@ func (b *Binary) runUnder(ctx context.Context, command, env, named []string, cfg
 		}
 		args[slices.Index(args, "--rate-file="+trace)] = "--rate-file=" + path
 	}
+	file, err := b.runWith(ctx, command, env, args, floors, cfg)
+	predatesForwarding := err != nil && strings.Contains(err.Error(), "unknown flag --forward")
+	if i := slices.Index(args, "--forward=never"); i >= 0 && predatesForwarding { // Such a build never forwards.
+		return b.runWith(ctx, command, env, slices.Delete(args, i, i+1), floors, cfg)
+	}
+	return file, err
+}
+
+// runWith is [Binary.runUnder] with the arguments for cfg, and the hardware floors as JSON.
+func (b *Binary) runWith(ctx context.Context, command, env, args []string, floors []byte, cfg bench.Config) (*result.File, error) {
 	wrapped := command != nil || env != nil
 	command = slices.Concat(command, []string{b.Path, "run", "--format=json", "--quiet"}, args)
 	c := exec.CommandContext(ctx, command[0], command[1:]...)

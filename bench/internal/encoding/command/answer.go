@@ -27,6 +27,11 @@ const (
 	// Reconnected says that the connection to From works again after a cut, which may have lost any request, response
 	// or notice. It applies to all groups of the worker loop whose first group it names.
 	Reconnected
+
+	// Unreachable says that a cut has begun to block the connection to From, in either direction, and Reachable that
+	// it has ended. They apply to all groups, and only clients that can send through a follower get them.
+	Unreachable
+	Reachable
 )
 
 // Answer is a replica's response to a client.

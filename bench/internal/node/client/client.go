@@ -50,6 +50,7 @@ type Options struct {
 	Routing smr.Routing
 	First   smr.NodeID // the initial replica with smr.ToAny; None means the first
 	Spread  bool       // with smr.ToAny, distribute the sessions over all replicas
+	Forward Forwarding `json:",omitzero"` // with smr.ToLeader
 
 	// Divided is the length of the measured period in a run that faults, operations or phases divide into
 	// periods, and otherwise 0. The worker then keeps single response times.
@@ -67,7 +68,7 @@ type Options struct {
 
 // UsesAllReplicas reports whether the clients send their commands to all replicas instead of to one.
 func (o *Options) UsesAllReplicas() bool {
-	return o.Routing == smr.ToNearest || (o.Routing == smr.ToAny && o.Spread)
+	return o.Routing == smr.ToNearest || (o.Routing == smr.ToAny && o.Spread) || o.Forward == ForwardAlways
 }
 
 // clients returns the number of clients that this worker owns.
@@ -217,6 +218,8 @@ type Worker struct {
 	ledger   Ledger
 	sums     *measure.IntervalSums
 	members  members
+
+	unreachable smr.Set // with ForwardAuto: the replicas whose connection is cut
 
 	mixer    *mixer // nil unless the workload is a key-value workload
 	kinds    *Kinds // nil unless the workload has Gets

@@ -41,6 +41,16 @@
 //   - If the protocol sets Nearest, they start at the nearest replica, spread evenly over equally near ones. The
 //     next replica is the next by distance.
 //
+// # Forwarding
+//
+// The clients of a leader can mark their commands, so that a follower forwards them and responds in its own name
+// (forward.go). The rules for retries then apply to that follower.
+//
+//   - With ForwardAlways, they mark all commands, and route them like the clients of the nearest replica.
+//   - With ForwardAuto, they mark them while the connection to the replica that was last named as the leader is cut. They
+//     learn of a cut at once. They then probe all replicas that they can reach, every T/4, and move to the first that
+//     answers. They return to the leader when the cut ends.
+//
 // # Retries
 //
 // One retry policy serves all protocols. A command is resent only if there is evidence that it is not merely

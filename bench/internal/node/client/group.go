@@ -9,7 +9,7 @@ import (
 // group is a worker's state for one consensus group. Its sessions exist only in that group.
 type group struct {
 	number   int      // of the consensus group
-	tag      uint64   // its index among the groups of its worker loop, shifted by command.GroupShift
+	tag      uint64   // its index among the groups of its worker loop, shifted by command.GroupShift; see also command.MayForwardTag
 	replicas []Target // replica n is at n-1
 	touched  []bool   // by replica: its part of Worker.unwoken
 
@@ -31,6 +31,8 @@ type group struct {
 	staying  *route        // the route that still reads from an earlier leader, or nil; see staysForLease
 
 	electedIn uint64 // the highest term whose winner has announced its election; it may not serve yet
+
+	detour *detour // nil unless Forward is ForwardAuto
 
 	// These fields are used only with several groups.
 	stats  GroupStats
@@ -70,6 +72,12 @@ func (w *Worker) newGroup(number, n int, firstSession uint32) *group {
 	if w.Groups.Many() && w.Workers > 1 {
 		g.shared = w.Control.gaps.of(number, w.Groups.Active)[:len(w.classGaps)]
 	}
+	switch w.Forward {
+	case ForwardAuto:
+		g.detour = &detour{probedAt: -smr.Never}
+	case ForwardAlways:
+		g.tag |= command.MayForwardTag
+	}
 	w.addRoutes(g)
 	return g
 }
@@ -79,6 +87,9 @@ func (w *Worker) retry(g *group, now smr.Time) {
 	if g.staying != nil && now >= g.graceEnd() {
 		w.moveToLeader(g, now, g.staying, g.leader)
 		g.staying = nil
+	}
+	if g.detour != nil {
+		w.reviewDetour(g, now)
 	}
 	if now >= g.scanAt {
 		w.scan(g, now)
@@ -97,10 +108,14 @@ func (w *Worker) nextRetry(g *group, now smr.Time) smr.Time {
 	if g.scanAt == smr.Never {
 		g.scanAt = now + w.RetryAfter/4
 	}
+	next := g.scanAt
 	if g.staying != nil {
-		return min(g.scanAt, g.graceEnd())
+		next = min(next, g.graceEnd())
 	}
-	return g.scanAt
+	if g.detour != nil {
+		next = min(next, w.nextDetourProbe(g, now))
+	}
+	return next
 }
 
 // waits reports whether a command in one of the slots has no response.

@@ -74,6 +74,9 @@ func (w *Worker) learnMembers(g *group, now smr.Time, a *command.Answer, data []
 	}
 	if m.readers != before.readers {
 		w.rerouteGets(g, now)
+		if w.Forward == ForwardAlways {
+			w.keepWritesAtMembers(g, now)
+		}
 	}
 	if m.Membership != before.Membership {
 		w.requeueIf(g, func(_ int, o *slot) bool { return !m.has(o.to) })
@@ -97,7 +100,7 @@ func (w *Worker) findLeader(g *group, now smr.Time, leader uint16) {
 func (w *Worker) rerouteGets(g *group, now smr.Time) {
 	first := len(g.routes)
 	previous := make(map[uint16]route)
-	for ; first > 0 && g.routes[first-1].nearest != nil; first-- {
+	for ; first > 0 && g.routes[first-1].gets && g.routes[first-1].nearest != nil; first-- {
 		rt := g.routes[first-1]
 		previous[rt.nearest.order[0]] = rt
 	}

@@ -33,6 +33,8 @@ type route struct {
 	askedAgain uint16   // the one of them that was last probed out of turn
 	askAt      smr.Time // the earliest time of the next such probe
 
+	askedAllAt smr.Time // when it began to look for a follower that reaches the leader, or 0; see [detour]
+
 	retries *retries // shared by the routes of the group that have the same value of gets
 	gets    bool     // the route sends Gets that bypass the log
 	nearest *nearest // nil unless the route prefers the nearest replica; see also [Worker.proposerRoute]
@@ -73,7 +75,7 @@ func newNearest(order []uint16) *nearest { return &nearest{order: order, triedAt
 func (w *Worker) addRoutes(g *group) {
 	writes := g.sessions[:g.own]
 	switch {
-	case w.Routing == smr.ToNearest:
+	case w.Routing == smr.ToNearest || w.Forward == ForwardAlways:
 		g.addNearestRoutes(route{retries: g.retries}, w.members.Voters)
 		w.spread(g, writes, 0)
 	case w.Routing == smr.ToAny && w.Spread:
@@ -139,7 +141,7 @@ func (w *Worker) routeGets(g *group) {
 	}
 	first := len(g.routes)
 	rt := route{retries: newRetries(&w.Options, len(g.replicas)), gets: true}
-	if w.ReadMode.AnyReplica() || w.Sticky {
+	if w.ReadMode.AnyReplica() || w.Sticky || w.Forward == ForwardAlways {
 		g.addNearestRoutes(rt, w.members.readers)
 	} else {
 		g.routes = append(g.routes, rt)
@@ -187,7 +189,9 @@ func preferences(replicas []Target, readers smr.Set) (orders [][]uint16) {
 
 // readsAnywhere reports whether a route sends Gets that may leave a replica which has not refused them.
 // Such a route prefers the nearest replica.
-func (w *Worker) readsAnywhere(rt *route) bool { return rt.gets && rt.nearest != nil && !w.Sticky }
+func (w *Worker) readsAnywhere(rt *route) bool {
+	return rt.gets && w.ReadMode.AnyReplica() && !w.Sticky
+}
 
 // readsFromAllVoters reports whether all workers together have a route of Gets for each voter.
 func (w *Worker) readsFromAllVoters(g *group) bool {
@@ -270,12 +274,13 @@ func (g *group) followedElection(rt *route, leader uint16, term uint64) bool {
 
 // followsLeader reports whether a route moves to a newly announced leader. A route that uses the
 // nearest replica does so only if it is looking for a replica that works, or if its own is the
-// previous leader and needs a quorum to serve reads. It returns through [Worker.tryOthers].
+// previous leader and needs a quorum to serve it. It returns through [Worker.tryOthers].
 func (w *Worker) followsLeader(g *group, rt *route) bool {
 	if rt.nearest == nil || rt.searching() {
 		return true
 	}
-	return rt.to == g.leader && w.ReadMode.NeedsIndex() && !w.Sticky
+	needsQuorum := !rt.gets || w.ReadMode.NeedsIndex() && !w.Sticky
+	return rt.to == g.leader && needsQuorum
 }
 
 // leaseGrace is how long a Get waits for the previous leader once a new one is announced.

@@ -56,9 +56,13 @@ func (w *Worker) beginStreak(g *group, now smr.Time, from uint16, rt *route, o *
 	if by := cmp.Or(from, o.to); int(by) < len(g.unserved) {
 		w.acknowledged(g, now, rt, by, o)
 		w.recordMove(now, rt, by)
-		if g.unserved[by] != 0 && !rt.gets {
-			g.terms = append(g.terms, FirstCommit{Term: g.unserved[by], Leader: smr.NodeID(by), At: now})
-			g.unserved[by] = 0
+		leader := by
+		if w.Forward == ForwardAlways && g.unserved[by] == 0 { // A follower passes on the responses of the leader.
+			leader = g.leader
+		}
+		if g.unserved[leader] != 0 && !rt.gets {
+			g.terms = append(g.terms, FirstCommit{Term: g.unserved[leader], Leader: smr.NodeID(leader), At: now})
+			g.unserved[leader] = 0
 		}
 	}
 }

@@ -29,6 +29,8 @@ func (g *Group) Unfinished(up func(smr.NodeID) bool) string {
 		return "a snapshot stream that nothing reads"
 	case len(g.inbound) > 0 || g.reader != nil && len(g.reader.writes) > 0 || g.waiter != nil && len(g.waiter.held) > 0:
 		return "commands that it has not proposed"
+	case g.forwarder.waits() || g.forwarder != nil && len(g.forwarder.queue) > 0:
+		return "commands to forward, or from a follower"
 	case g.reader != nil && g.reader.requested.Len()+g.reader.confirmed.Len() > 0:
 		return "reads that it has not answered"
 	case len(g.answers) > 0:
@@ -87,7 +89,7 @@ func (g *Group) dueBefore(wake smr.Time) string {
 		return "reads to serve"
 	case m == nil:
 		return ""
-	case len(m.queues[g.index].in) > 0 && !g.stalled:
+	case len(m.queues[g.index].in) > 0 && !g.stalled && !g.forwarder.waits():
 		return "commands to propose"
 	case g.index == 0 && m.resumeAt() < wake:
 		return "room on a link that a group waits for"

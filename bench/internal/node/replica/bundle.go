@@ -85,6 +85,13 @@ func (m *mux) startBundle(now smr.Time, to smr.NodeID, size int) {
 	}
 }
 
+// sendBundles sends the messages that are queued for all peers.
+func (m *mux) sendBundles() {
+	for to := range m.bundles {
+		m.sendBundle(m.now, smr.NodeID(to), nil, arena.Place{})
+	}
+}
+
 // sendBundle sends the messages that are queued for a peer. body is the rest of the last one.
 func (m *mux) sendBundle(now smr.Time, to smr.NodeID, body []byte, at arena.Place) {
 	if b := m.bundles[to]; len(b) > 0 {

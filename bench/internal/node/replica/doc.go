@@ -51,6 +51,19 @@
 // replica writes it into a block that its core keeps as part of the log. On the in-process network, the followers keep
 // the same block. If the logs are in memory too, only the entries in the verified sample get a checksum.
 //
+// # Forwarding
+//
+// With Options.Forward, a follower sends the commands that their clients have marked (command.Via) to its leader, and
+// passes the responses back (forward.go). It refuses them if it knows no leader. A replica never forwards a command
+// that it got from another. Follower reads and stale reads stay where they arrive.
+//
+// A follower keeps no copy and never retries. If its leader changes, or a gap shows that a message was lost, it tells
+// its clients, which resend. The leader proposes a forwarded command like any other (forward_leader.go), so the session
+// table ignores duplicates whichever path they took. It returns the response on each of those paths.
+//
+// A window limits the bytes that the leader has not taken from its queue yet. While it is full, all commands wait in the
+// follower's mailbox.
+//
 // # Several groups
 //
 // With several groups, steps 2 to 7 run only for those that have input or an expired timer (mux.go).

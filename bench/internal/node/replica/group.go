@@ -47,6 +47,8 @@ type Options struct {
 	// Divided is the length of the measured period if faults, operations or phases divide it into periods, and
 	// otherwise 0. The replica then keeps single commit latencies.
 	Divided smr.Time
+	// Forward lets followers forward the commands of clients that ask for it; see forward.go.
+	Forward Forwarding `json:",omitzero"`
 
 	// With several Groups, Sessions is the number in each group; see also [Options.ForGroup].
 	Groups command.Groups
@@ -140,6 +142,7 @@ type Group struct {
 	tags       tagRing      // the proposals that are neither applied nor lost
 	retries    *retryFilter // the commands that were queued, so that their retries are not proposed
 	reader     *reader      // nil unless Gets bypass the log
+	forwarder  *forwarder   // nil unless followers forward commands
 	slow       *slowApplier // nil without ApplyLatency and a Database
 	sleep      *sleep       // nil unless Groups.Sleep is set
 	answers    []byte       // the encoded responses that are not sent yet
@@ -221,6 +224,9 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 		g.early = newEarlyResponder(g)
 	}
 	g.retries = &retryFilter{sessions: make([]admitted, o.Sessions), competes: o.Protocol.Routing() == smr.ToAny}
+	if g.Forward.Window > 0 && g.Sessions > 0 {
+		g.forwarder = newForwarder(g)
+	}
 	if g.Core.ReadMode.OutsideLog() {
 		g.reader, err = newReader(g)
 	}
@@ -247,7 +253,7 @@ func (g *Group) start(now smr.Time) {
 			g.deadline = g.yields
 		}
 	}
-	if g.restarted && !g.Protocol.Routing().HasLeader() {
+	if g.restarted && (!g.Protocol.Routing().HasLeader() || g.Forward.Always) {
 		// No new leader will prompt the clients to resend the commands that the crash has lost.
 		// A real client would learn of the crash from its connection.
 		g.notify(command.Answer{Status: command.Lost, From: uint32(g.id)})

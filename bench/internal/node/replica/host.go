@@ -41,6 +41,7 @@ type Host struct {
 	usage       usage
 	syncing     []*Group // with Devices.Blocking, the groups whose syncs the host waits for
 	blocked     bool     // the last iteration has only waited for them
+	forwarded   bool     // a [forwarder] has sent a message in this iteration
 }
 
 // NewHost creates an incarnation of a node and recovers its groups from the log. Incarnations are
@@ -149,6 +150,9 @@ func (h *Host) Turn(now smr.Time) (wake smr.Time) {
 			wake = g.respond(h.now)
 		}
 	}
+	if h.forwarded {
+		h.flushReplies()
+	}
 	switch {
 	case h.Stopped():
 		return smr.Never
@@ -156,6 +160,15 @@ func (h *Host) Turn(now smr.Time) (wake smr.Time) {
 		return h.now
 	}
 	return min(wake, h.devices.Port.Due(), database.wake())
+}
+
+// flushReplies sends the responses to forwarded commands, which groups produce after their other messages have left.
+func (h *Host) flushReplies() {
+	h.forwarded = false
+	if h.mux != nil {
+		h.mux.sendBundles()
+	}
+	h.devices.Port.Flush(h.now)
 }
 
 // mailPerTurn limits the bytes of inbound messages processed in one iteration. A replica

@@ -100,9 +100,7 @@ func (m *mux) turn() (wake smr.Time) {
 	if m.err != nil {
 		return smr.Never
 	}
-	for to := range m.bundles {
-		m.sendBundle(m.now, smr.NodeID(to), nil, arena.Place{})
-	}
+	m.sendBundles()
 	m.devices.Port.Flush(m.now)
 	for _, g := range m.ran {
 		m.agenda.Set(g.index, m.align(g, g.respond(m.now)))

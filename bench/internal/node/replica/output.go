@@ -69,6 +69,9 @@ func (g *Group) drain(now smr.Time) {
 			for _, tag := range rd.Lost {
 				g.tags.end(tag)
 			}
+			if g.forwarder != nil {
+				g.forwarder.dropped()
+			}
 			g.notify(command.Answer{Status: command.Lost, From: uint32(g.id)})
 		}
 		if len(rd.Reads) > 0 {

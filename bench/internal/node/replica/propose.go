@@ -161,7 +161,15 @@ func (g *Group) refuse() {
 	for len(g.inbound) > 0 {
 		g.inbound = g.Commands.Swap()
 	}
-	g.notify(command.Answer{Status: command.NotLeader, From: uint32(g.id), Node: uint32(g.rd.Leader)})
+	refusal := command.Answer{Status: command.NotLeader, From: uint32(g.id), Node: uint32(g.rd.Leader)}
+	if f := g.forwarder; f != nil {
+		f.dropped()
+		if f.leader != smr.None {
+			f.refuse(refusal)
+			return
+		}
+	}
+	g.notify(refusal)
 }
 
 // answer queues an answer for the client that it belongs to.
@@ -186,22 +194,34 @@ func (g *Group) flushAnswers() {
 	if len(g.answers) == 0 {
 		return
 	}
-	command.SetGroup(g.answers, g.Number)
-	if i, n := g.firstClient(g.answers); n == len(g.answers) {
-		g.Clients[i].Send(g.answers)
-	} else {
-		for rest := g.answers; len(rest) > 0; rest = rest[n:] {
-			i, n = g.firstClient(rest)
-			g.sorted[i] = append(g.sorted[i], rest[:n]...)
-		}
-		for i, a := range g.sorted {
-			if len(a) > 0 {
-				g.Clients[i].Send(a)
-				g.sorted[i] = a[:0]
-			}
+	if g.forwarder != nil {
+		g.answers = g.forwarder.divert(g.answers)
+	}
+	g.sendAnswers(g.answers)
+	g.answers = g.answers[:0]
+}
+
+// sendAnswers sends each client its own responses.
+func (g *Group) sendAnswers(answers []byte) {
+	if len(answers) == 0 {
+		return
+	}
+	command.SetGroup(answers, g.Number)
+	i, n := g.firstClient(answers)
+	if n == len(answers) {
+		g.Clients[i].Send(answers)
+		return
+	}
+	for rest := answers; len(rest) > 0; rest = rest[n:] {
+		i, n = g.firstClient(rest)
+		g.sorted[i] = append(g.sorted[i], rest[:n]...)
+	}
+	for i, a := range g.sorted {
+		if len(a) > 0 {
+			g.Clients[i].Send(a)
+			g.sorted[i] = a[:0]
 		}
 	}
-	g.answers = g.answers[:0]
 }
 
 // firstClient returns the client of the first answer, and the size of its consecutive answers.

@@ -257,7 +257,7 @@ func (rr *reader) note(get read, version uint64) {
 	rr.event.Reads = append(rr.event.Reads, watch.Read{})
 	noted := &rr.event.Reads[len(rr.event.Reads)-1]
 	noted.Session = get.session
-	noted.Seq = get.seq
+	noted.Seq = command.WithoutVia(get.seq)
 	noted.Key = get.key
 	noted.Version = version
 	if version != 0 {

@@ -18,6 +18,9 @@ const (
 
 	channelLiveness = 6 // the heartbeat of a whole host; see [liveness]
 	channelSleep    = 7 // a [sleepMessage]
+
+	channelForward = 8 // commands that a follower forwards; see [forwardHeader]
+	channelReply   = 9 // their responses; see [replyHeader]
 )
 
 // deliver processes an inbound message.
@@ -53,6 +56,10 @@ func (g *Group) deliver(m *netsim.Mail) {
 		ok = g.sleep != nil && g.sleep.step(m.From, m.Data)
 	case channelSignal:
 		ok = g.signalled(m.From, m.Data)
+	case channelForward:
+		ok = g.forwarder != nil && g.forwarder.receive(m.From, m.Data)
+	case channelReply:
+		ok = g.forwarder != nil && g.forwarder.replied(m.From, m.Data)
 	default:
 		ok = false
 	}
@@ -142,6 +149,9 @@ func (g *Group) advance() bool {
 	if g.waiter != nil {
 		g.wake = min(g.wake, g.waiter.deadline)
 	}
+	if g.forwarder != nil {
+		g.wake = min(g.wake, g.forwarder.advance(now))
+	}
 	elected := !led && g.rd.Leader == g.id
 	hasRoomAgain := g.stalled && (elected || g.state.applied() > applied) // for the queued commands
 	if more || hasRoomAgain || (g.reader != nil && g.reader.resumes()) {
@@ -158,6 +168,9 @@ func (g *Group) respond(now smr.Time) (wake smr.Time) {
 	}
 	more := g.reader != nil && g.reader.serve()
 	g.flushAnswers()
+	if g.forwarder != nil {
+		g.forwarder.reply()
+	}
 	g.publish()
 	switch {
 	case more:

@@ -7,6 +7,7 @@ import (
 	"sort"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/inject"
 	"github.com/consbench/consbench/bench/internal/node/client"
 	"github.com/consbench/consbench/bench/measure"
@@ -72,8 +73,9 @@ func (r *Run) findInterruptions() *interruptions {
 		in.noQuorum = append(in.noQuorum, lost)
 	}
 	for _, op := range r.Operations {
-		// A leader hands over before its restart. Without a leader, the clients of the replica must fail over.
-		if op.Restart != nil && op.Restart.Down > 0 && !r.Protocol.Routing().HasLeader() {
+		// A leader hands over before its restart. Clients that do not follow a leader must fail over.
+		followsLeader := r.Protocol.Routing().HasLeader() && !r.forwardsAlways()
+		if op.Restart != nil && op.Restart.Down > 0 && !followsLeader {
 			down := measure.Gap{From: smr.Time(op.Restart.Stopped()), To: smr.Time(op.Restart.Started)}
 			in.stops = append(in.stops, stop{Gap: down, nodes: []smr.NodeID{smr.NodeID(op.Node)}})
 		}
@@ -172,10 +174,10 @@ func (r *Run) regionOf(clients clientSet) string {
 // group until then.
 func (in *interruptions) stoppedServerOf(clients clientSet, s stop, earlier []leadership) bool {
 	switch routing := in.Protocol.Routing(); {
-	case clients.replica != smr.None:
-		return in.stoppedReplicaInUse(clients, clients.replica, s)
-	case routing == smr.ToNearest:
-		return clients.region != anyRegion && in.stoppedReplicaInUse(clients, in.nearestReplica(clients.region-1), s)
+	case in.forwardsAlways() && in.stoppedOwnReplica(clients, s):
+		return true
+	case routing == smr.ToNearest || clients.replica != smr.None && !in.forwardsAlways():
+		return in.stoppedOwnReplica(clients, s)
 	case routing == smr.ToAny && in.Config.Proposers == "all":
 		return false
 	case len(earlier) > 0:
@@ -183,6 +185,17 @@ func (in *interruptions) stoppedServerOf(clients clientSet, s stop, earlier []le
 	}
 	return s.hadLeader && !in.Groups.Many()
 }
+
+// stoppedOwnReplica is [interruptions.stoppedReplicaInUse] for clients that prefer one replica, or else the nearest.
+func (in *interruptions) stoppedOwnReplica(clients clientSet, s stop) bool {
+	if clients.replica != smr.None {
+		return in.stoppedReplicaInUse(clients, clients.replica, s)
+	}
+	return clients.region != anyRegion && in.stoppedReplicaInUse(clients, in.nearestReplica(clients.region-1), s)
+}
+
+// forwardsAlways reports whether the clients send to the nearest replica, which forwards their commands to the leader.
+func (r *Run) forwardsAlways() bool { return r.Config.ForwardOf(r.Protocol) == config.ForwardAlways }
 
 // stoppedReplicaInUse reports whether s stopped the replica that the clients prefer, or the one that they had failed over to.
 func (in *interruptions) stoppedReplicaInUse(clients clientSet, preferred smr.NodeID, s stop) bool {

@@ -25,6 +25,7 @@ type obstacles struct {
 	cut     map[fault.Link]bool
 
 	disconnected map[connection]bool // in one direction or in both
+	forwards     bool                // a follower can forward the commands of clients
 
 	slowed map[smr.NodeID]smr.Time // the longest time that a fault adds to its syncs
 }
@@ -42,7 +43,7 @@ func (r *Run) obstaclesAt(at smr.Time) obstacles {
 		voters: lists.Filter(cluster.Members(len(r.Replicas)), voters.Has), quorum: max(voters.Q1, voters.Q2),
 		down: map[smr.NodeID]bool{}, stalled: map[smr.NodeID]bool{}, cut: map[fault.Link]bool{},
 		slowed: map[smr.NodeID]smr.Time{}, rule: r.Outcome.QuorumRule, witnesses: r.votingWitnesses(),
-		disconnected: map[connection]bool{},
+		disconnected: map[connection]bool{}, forwards: r.Config.ForwardOf(r.Protocol) != "",
 	}
 	for _, s := range r.events().inForce.At(at) {
 		impact := s.Action.Fault.Verb.Impact()
@@ -93,11 +94,14 @@ func (o *obstacles) electorate() (nodes []smr.NodeID, needed int) {
 	return o.voters, o.quorum
 }
 
+// reaches reports whether a replica that is up could exchange messages with another.
+func (o *obstacles) reaches(id, other smr.NodeID) bool {
+	return !o.down[other] && !o.cut[fault.Link{From: id, To: other}] && !o.cut[fault.Link{From: other, To: id}]
+}
+
 // reachesQuorum reports whether a replica could exchange messages with a quorum.
 func (o *obstacles) reachesQuorum(id smr.NodeID) bool {
-	reaches := func(other smr.NodeID) bool {
-		return !o.down[other] && !o.cut[fault.Link{From: id, To: other}] && !o.cut[fault.Link{From: other, To: id}]
-	}
+	reaches := func(other smr.NodeID) bool { return o.reaches(id, other) }
 	electorate, needed := o.electorate()
 	return !o.down[id] && lists.Count(electorate, reaches) >= needed
 }
@@ -110,11 +114,16 @@ func (o *obstacles) hub() smr.NodeID {
 	return smr.None
 }
 
-// cutsOff reports whether some voters could exchange messages with a quorum, but the clients of a region with none of them.
+// cutsOff reports whether some voters could exchange messages with a quorum, but the clients of a region with none of them,
+// not even through a follower.
 func (o *obstacles) cutsOff(region string) bool {
 	serving := lists.Filter(o.voters, o.reachesQuorum)
 	isConnected := func(id smr.NodeID) bool { return !o.disconnected[connection{region, id}] }
-	return len(serving) > 0 && !slices.ContainsFunc(serving, isConnected)
+	isReached := func(id smr.NodeID) bool {
+		canForward := func(follower smr.NodeID) bool { return isConnected(follower) && o.reaches(id, follower) }
+		return isConnected(id) || o.forwards && slices.ContainsFunc(o.voters, canForward)
+	}
+	return len(serving) > 0 && !slices.ContainsFunc(serving, isReached)
 }
 
 // cutOffBy returns [result.Fault.CutOff].

@@ -13,6 +13,7 @@ func addRecorded(run *result.Run, s *measure.Set) {
 		return
 	}
 	run.Latency.Commit = latency(s.Histograms[measure.CommitLatency])
+	run.Forwarded = s.Counters[measure.ForwardedCommands]
 	if c := &s.Counters; s.HasDecisions() {
 		run.Latency.Execution = new(latency(s.Histograms[measure.ExecutionLatency]))
 		run.Decisions = &result.Decisions{

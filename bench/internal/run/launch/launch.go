@@ -111,6 +111,7 @@ func (run *Setup) clusterOptions() cluster.Options {
 	if o.Replica.InMemory && !cfg.Processes && len(cfg.Cluster) == 0 { // Snapshots never leave this process.
 		o.Replica.Inflight = window
 	}
+	o.SetForwarding(cfg.Forwarding(p))
 	if cfg.Keys > 0 {
 		o.Histories = min(histories, allHistories/cfg.Workers())
 		o.CheckAll = cfg.Network == config.NetworkSim

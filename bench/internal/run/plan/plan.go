@@ -125,6 +125,17 @@ func (c Plan) ClientOptions(p *smr.Protocol) client.Options {
 	return o
 }
 
+// Forwarding returns when the clients of protocol p send their commands through a follower.
+func (c Plan) Forwarding(p *smr.Protocol) client.Forwarding {
+	switch c.ForwardOf(p) {
+	case config.ForwardAuto:
+		return client.ForwardAuto
+	case config.ForwardAlways:
+		return client.ForwardAlways
+	}
+	return client.ForwardNever
+}
+
 // FirstCandidate returns the replica whose timers expire first, or None. If all replicas have the same
 // role, an early timeout would only make that replica suspect the others. Several groups designate
 // their first leaders themselves.

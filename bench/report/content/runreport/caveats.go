@@ -16,7 +16,7 @@ func caveats(files []RunFile, runs []namedRun) doc.Section {
 	configs := lists.Map(files, func(f RunFile) config.Config { return f.config })
 	return section("", slices.Concat(
 		followed(files), differences(files), machineDifferences(files), definitionDifferences(files),
-		wording.LinkModel(configs...), emptySnapshots(runs), models(runs), understatedDowntime(runs),
+		wording.LinkModel(configs...), instantDetour(runs), emptySnapshots(runs), models(runs), understatedDowntime(runs),
 		wording.LabeledLines("Note", doc.Plain, notes(runs)), warnings(runs, isImportant),
 	))
 }

@@ -2,6 +2,7 @@ package runreport
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -22,8 +23,20 @@ func distanceHeading(r *result.Run) string {
 	return "round\u00a0trip to\u00a0leader"
 }
 
-// routing says where the clients of a protocol without a leader send their commands.
+// instantDetour says that the clients had no delay before they turned to a follower, if they did so.
+func instantDetour(runs []namedRun) doc.Facts {
+	tookDetour := func(r namedRun) bool { return r.Forwarded > 0 && r.file.config.Forward == config.ForwardAuto }
+	if !slices.ContainsFunc(runs, tookDetour) {
+		return nil
+	}
+	return wording.LabeledLines("Model", doc.Doubt, []string{"Clients " + wording.InstantDetour})
+}
+
+// routing says where the clients send their commands, unless that is only the leader.
 func routing(r *result.Run) (out doc.Facts) {
+	if r.Forwarded > 0 {
+		out.Add("Routing", "followers forwarded "+doc.Count(r.Forwarded)+" commands to the leader, including retries")
+	}
 	if hasOwnClients(r) {
 		where := "clients are spread evenly over the replicas"
 		if len(r.Regions) > 0 {

@@ -59,6 +59,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.SeparateLinks:        SeparateLinks,
 	finding.MessageLoss:          "Whole messages are lost here. Packet loss can cost TCP far more; use --network sim, or --packets cubic with real TCP.",
 	finding.OnlyCubic:            "This models Linux's default TCP, CUBIC. BBR suffers much less from random loss; measure it with run --network tcp --packets bbr.",
+	finding.InstantDetour:        "In {sides}, clients " + InstantDetour,
 	finding.ConnectedClients:     "Only nodes are cut off here, and their clients still reach all regions. To cut off the clients too, name a region, as in --fault 'isolate region NAME at 5s'.",
 	finding.InstantRestarts:      "A simulated shutdown and start take no time here. To keep a node down, add a duration, as in --fault 'restart all in turn at 2s for 3s'.",
 	finding.HiddenByLightLoad:    "This load is too light to show the effect of --{setting}, because it stays below the capacity of every side. Use a higher --rate, or --clients max.",
@@ -88,6 +89,9 @@ var caveats = map[finding.CaveatKind]string{
 	finding.ElectedLeader:        "The leader of {sides} cannot be placed, so its region varies between runs and sides. Latencies can therefore differ by chance.",
 	finding.OwnLoads:             "The numbers of clients differ, so response times, costs and small differences in throughput are not ranked. Use --rate to compare at equal load.",
 }
+
+// InstantDetour continues a sentence about the clients of --forward auto.
+const InstantDetour = "that are cut off from the leader notice it at once, and try the followers. Real clients first wait for a timeout."
 
 // LinkModel says what the links of the configurations leave out. It is empty if they need no caveat.
 func LinkModel(configs ...config.Config) doc.Facts {
