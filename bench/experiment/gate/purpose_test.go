@@ -98,7 +98,7 @@ var purposes = map[string][]purpose{
 	"small-window":     {limitedBy(result.ResourceWindow)},
 	"stop-and-wait":    {limitedBy(result.ResourcePipeline)},
 	"lossy-pipeline":   {dropsMessages, answersAll},
-	"batch-wait":       {has("commands/sync>=2"), answersAll},
+	"batch-wait":       {has("commands/sync>=1.5"), answersAll},
 	"busy-apply":       {limitedBy(result.ResourceApply)},
 	"busy-disk":        {limitedBy(result.ResourceDisk)},
 	"like-etcd":        {has("response.p50>=10ms")},

@@ -112,7 +112,7 @@ var featureWorkloads = []Workload{
 	// A cost model reaches a steady state within milliseconds.
 	{Name: "group-commit", flags: "--storage disk --sync-latency 1ms --rate 5k/s --duration 1s"},
 	{Name: "small-window", flags: "--window 256KiB --size 4KiB --delay 10ms --clients 512 --duration 1s"},
-	{Name: "stop-and-wait", flags: "--pipeline 1 --duration 1s"},
+	{Name: "stop-and-wait", flags: "--pipeline 1 --think-time 0s-10us --duration 1s"},
 	{Name: "busy-apply", flags: "--apply-latency 100us --clients 256 --duration 1s"},
 	{Name: "busy-disk", flags: "--disk-bandwidth 2MB/s --size 1KiB --duration 1s" + onDisk},
 	{Name: "busy-cpu", flags: "--clients 32 --delay 10us --warmup 10ms --duration 30ms" + modelled},

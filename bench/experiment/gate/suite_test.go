@@ -66,7 +66,7 @@ func TestOmittedFeatures(t *testing.T) {
 		t.Errorf("a steady load omits only %v", featureNames(got))
 	}
 	used = usedIn(t, o, steady, "log-catch-up", "regions", "disk")
-	want := []string{"stale reads", "failover", "snapshot catch-up", "overload"}
+	want := []string{"stale reads", "failover", "snapshot catch-up", "batch wait", "overload"}
 	if got := featureNames((suite{o}).omittedFeatures([]string{"epaxos"}, used)); !slices.Equal(got, want) {
 		t.Errorf("omitted for epaxos: %v, want %v", got, want)
 	}

@@ -18,10 +18,8 @@ type Pipeline struct {
 // InFlight returns the number of requests that await their acknowledgement. The follower has made the entries up to
 // acked durable, and next is the first entry of the next request.
 func (p *Pipeline) InFlight(acked, next uint64) int {
-	if p.ends.Len() > 0 && *p.ends.Back() >= next { // The leader has given up these requests, and sends them again.
-		p.ends.Clear()
-	}
-	for p.ends.Len() > 0 && *p.ends.Front() <= acked {
+	givenUp := p.ends.Len() > 0 && *p.ends.Back() >= next // The leader has gone back, and sends these entries again.
+	for p.ends.Len() > 0 && (givenUp || *p.ends.Front() <= acked) {
 		p.ends.Drop(1)
 	}
 	return p.ends.Len()
