@@ -261,7 +261,7 @@ if NEW is worse or promises less. Save both with the same load and --repeat 10,
 or --repeat 30 for a simulation with faults. One simulated run is enough if it
 has thousands of commands, and neither faults nor loss. Other single runs need a
 --threshold. Live results have wider default limits than --against, because a
-machine drifts (see docs/experiments/gate-files.md).
+machine drifts (see docs/experiments/gate.md).
 
 In any language, save baselines once with --save and commit them. Check each
 change with --baseline, and accept an intended one with --update. --against is

@@ -63,6 +63,10 @@ func followGuide(t *testing.T, path string) {
 		t.Fatal("a guide must have commands, and each of its blocks must be fenced as sh or marked as output")
 	}
 	dir := t.TempDir()
+	// The reader follows a guide in a clone, of which it needs only the examples.
+	if err := os.Symlink(filepath.Join(os.Getenv("CHECKOUT"), "examples"), filepath.Join(dir, "examples")); err != nil {
+		t.Fatal(err)
+	}
 	var output string
 	updatePage(t, path, guideBlock.ReplaceAllStringFunc(page, func(block string) string {
 		m := guideBlock.FindStringSubmatch(block)
@@ -83,6 +87,20 @@ var onLabFixture = strings.NewReplacer(
 	"check --exec './lab-node", "check --seeds 1 --nodes 3 --exec './lab-node",
 )
 
+// gateInOwnRepository is the command that a reader runs in their own repository.
+const gateInOwnRepository = "consbench gate --against main --build make --exec ./my-node"
+
+// inFixtureRepository runs that command in a new repository with the example node. It simulates one short workload,
+// because live runs take minutes and depend on the machine.
+var inFixtureRepository = strings.NewReplacer(gateInOwnRepository, `mkdir own
+cd own
+cp "$CHECKOUT"/examples/python/raft.py my-node
+echo 'all:' > Makefile
+git init -q -b main
+git add .
+git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm node
+`+gateInOwnRepository+" --network sim --rate 50/s -d 1s")
+
 // runGuideCommands runs one block of commands in dir, and returns their standard output.
 func runGuideCommands(t *testing.T, dir, commands string) string {
 	t.Helper()
@@ -93,8 +111,9 @@ func runGuideCommands(t *testing.T, dir, commands string) string {
 	// No guide shows output that depends on the number of seeds in a baseline, and the default takes minutes.
 	commands = strings.NewReplacer("gate --save", "gate --seeds 6 --save", " --update", " --update --seeds 6").Replace(commands)
 	commands = onLabFixture.Replace(commands)
+	commands = inFixtureRepository.Replace(commands)
 	// The verdict on two live results would depend on the other tests that use the machine.
-	commands = strings.ReplaceAll(commands, "--network tcp -d 300ms", "--network sim -d 300ms")
+	commands = strings.ReplaceAll(commands, "--network tcp -d 2s --repeat", "--network sim -d 300ms --warmup 100ms --repeat")
 	var messages strings.Builder
 	shell := exec.Command("sh", "-ec", strings.ReplaceAll(commands, "~/.local/share/consbench", `"$CHECKOUT"`))
 	shell.Dir = dir

@@ -16,8 +16,14 @@
 //     responses were late.
 //   - Throughput, if the clients limited the slower side.
 //   - The overall latencies of a closed loop, if the shares of the regions differ by more than 5% between the sides.
+//   - Everything, if the shares of skipped faults differ by more than two percentage points, because one side then had
+//     less to survive.
 //
-// A percentile that lies between two clusters of response times has no ratio (see clusters.go).
+// A percentile that lies between two clusters of response times has no ratio (see clusters.go). Nor has a lower bound.
+// Its side is ranked worse if even the bound is worse than the other side's value, and is never ranked better.
+//
+// If an outage decides a row of scenarios but neither side had one, response.mean decides instead. A shorter outage
+// makes a protocol without a leader the better side only if its response.max is better too.
 //
 // [Elections] compares result files of consbench elections. Simulated trials with the same seed
 // and count are compared exactly. Trials with different seeds are independent samples: if both

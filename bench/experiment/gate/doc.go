@@ -67,6 +67,22 @@
 //
 // [CheckFiles] judges a saved result against another one, with the limits of both layers. It runs nothing.
 //
+//   - Simulated files have no limit on heap.growth, because only a longer run can confirm a leak.
+//   - If the machine was busy in either live file, a metric is inconclusive if its interval includes the limit.
+//   - A rise in failed commands fails only with eight runs in each file, and is inconclusive with fewer.
+//   - An absolute threshold on lost writes limits each run, and a relative one their median.
+//
+// # Rules of all modes
+//
+// A simulated metric without a threshold is skipped if it is the same lower bound as in the baseline, and any other
+// lower bound counts as a change. Live runs are inconclusive if some value above the bound would change the outcome.
+//
+// If live runs have too few commands for a p99, a relative limit applies to the commands of all runs together. One stall
+// can decide that value, so it passes or fails only if its whole confidence interval does.
+//
+// In live runs with a fault, the share of failed commands may rise by five percentage points, plus the share of the run
+// by which the outage grew.
+//
 // # Self-test
 //
 // The self-test injects known regressions (see [Flaw]) and checks that both layers detect them.

@@ -86,6 +86,10 @@
 // with longer runs. It cannot lengthen them if the user has set the duration, or if there are faults or
 // a limit on a total. If something kept growing, it then lowers the answer until a long run holds.
 //
+// The mean of a random simulation must meet the objective by two standard errors. The long run must meet it too, unless
+// its length alone would change the value: that of a total, or of a run with a fault that then affects a smaller share.
+// With --packets, the long run lasts at least 60 simulated seconds, because TCP's throughput can drop after tens of seconds.
+//
 // # Capacity
 //
 // [FindCapacities] is the search of --clients max, which a sweep also runs for each of its points.
