@@ -56,7 +56,7 @@ jobs:
         run: |
           sudo apt-get update -qq
           sudo apt-get install -qq -y --no-install-recommends patroni etcd-server python3-etcd mariadb-server galera-4 \
-            repmgr haproxy pgbouncer python3-psycopg2 python3-redis prometheus rsync \
+            repmgr haproxy pgbouncer python3-psycopg2 python3-redis prometheus rsync procps \
             lsof wine wine64 binutils-mingw-w64-x86-64 qemu-user
       - name: Nightly checks
         if: env.NIGHTLY == 'true'
