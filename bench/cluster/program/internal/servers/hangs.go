@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -10,16 +11,17 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// If a server hangs, the outage of an application depends on its request timeout. At each node, one write and one read at
-// a time therefore stand for the application, and are called watched.
+// If a server hangs, the outage of an application depends on its request timeout. At each node, the oldest write and the
+// oldest read in progress therefore stand for the application.
 //
-// If the user has stated that timeout, the other requests wait while a watched one hangs. Otherwise a watched request has
-// no timeout, and the others go on. If they are served while it still hangs, only giving up has ended their outage.
+// If the user has stated that timeout, new requests wait while such a one hangs. Otherwise one write and one read at a time
+// have no timeout, and are called patient. If other requests are served while the application would still wait, only giving
+// up has ended their outage.
 
 // hangTime is how long a request must have waited to count as hung.
 const hangTime = smr.Time(time.Second)
 
-// hangLog follows the watched requests. It is safe for concurrent use.
+// hangLog follows the requests of the clients. It is safe for concurrent use.
 type hangLog struct {
 	mu      sync.Mutex
 	watches []watch // two for each node
@@ -32,23 +34,27 @@ type watch struct {
 	node   smr.NodeID
 	isRead bool
 
-	since     smr.Time      // when the watched request began
-	ended     chan struct{} // is closed when it ends; nil unless another request waits for that
-	hasFailed bool          // the latest watched request has failed
-	servedAt  smr.Time      // when a request last succeeded
+	inProgress []smr.Time    // when each request began, in ascending order
+	hasPatient bool          // one of them is patient
+	ended      chan struct{} // is closed when the oldest one ends; nil unless another request waits for that
+	hasFailed  bool          // the oldest one has failed when it last ended
+	servedAt   smr.Time      // when a request last succeeded
 
 	givenUpSince smr.Time // the start of the first request that was given up after answeredAt
-	answeredAt   smr.Time // when a slow watched request last ended as it would for the application
+	answeredAt   smr.Time // when a hang last ended as it would for the application
 	overtakenAt  smr.Time // when any node first served a request of this kind, although one hung here
 }
 
-// hungSince returns since when the application would have been waiting, or 0.
-func (w *watch) hungSince() smr.Time {
-	if w.givenUpSince != 0 {
-		return w.givenUpSince
+// oldest returns when the oldest request in progress began, or 0.
+func (w *watch) oldest() smr.Time {
+	if len(w.inProgress) == 0 {
+		return 0
 	}
-	return w.since
+	return w.inProgress[0]
 }
+
+// hungSince returns since when the application would have been waiting, or 0.
+func (w *watch) hungSince() smr.Time { return cmp.Or(w.givenUpSince, w.oldest()) }
 
 func (l *hangLog) setNodes(count int) {
 	for i := range count {
@@ -68,17 +74,16 @@ func (l *hangLog) watchOf(node smr.NodeID, isRead bool) *watch {
 type sentRequest struct {
 	watch     *watch
 	began     smr.Time
-	isWatched bool
+	isPatient bool // it may go without a timeout
 }
 
-// begin records a request, which is watched unless another one is.
+// begin records a request.
 func (l *hangLog) begin(w *watch, now smr.Time) sentRequest {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	r := sentRequest{watch: w, began: now, isWatched: w.since == 0}
-	if r.isWatched {
-		w.since = now
-	}
+	r := sentRequest{watch: w, began: now, isPatient: !w.hasPatient}
+	position, _ := slices.BinarySearch(w.inProgress, now)
+	w.inProgress, w.hasPatient = slices.Insert(w.inProgress, position, now), true
 	return r
 }
 
@@ -105,12 +110,16 @@ func (l *hangLog) end(r sentRequest, now smr.Time, how requestEnd) {
 	if how == endAbandoned && isSlow && w.givenUpSince == 0 && r.began > w.answeredAt {
 		w.givenUpSince = r.began
 	}
-	if r.isWatched {
-		if isSlow && how != endUnsent && how != endAbandoned {
+	if r.isPatient {
+		w.hasPatient = false
+	}
+	if position, isFound := slices.BinarySearch(w.inProgress, r.began); isFound {
+		endsHang := isSlow && how != endUnsent && how != endAbandoned && r.began-w.hungSince() < hangTime
+		if endsHang {
 			l.excess += w.excessAt(now)
-			w.givenUpSince, w.answeredAt = 0, now
+			w.givenUpSince, w.answeredAt, w.overtakenAt = 0, now, 0
 		}
-		w.release(how != endServed)
+		w.remove(position, how)
 	}
 	if how == endServed {
 		w.servedAt = now
@@ -118,12 +127,19 @@ func (l *hangLog) end(r sentRequest, now smr.Time, how requestEnd) {
 	}
 }
 
-// release ends the watched request.
-func (w *watch) release(hasFailed bool) {
-	w.since, w.hasFailed = 0, hasFailed
-	if w.givenUpSince == 0 {
+// remove takes a request out of those in progress. After its timeout, the application no longer waits for the others.
+func (w *watch) remove(position int, how requestEnd) {
+	w.inProgress = slices.Delete(w.inProgress, position, position+1)
+	if how == endTimedOut {
+		w.inProgress = w.inProgress[:0]
+	}
+	if since := w.hungSince(); since == 0 || w.overtakenAt-since < hangTime {
 		w.overtakenAt = 0
 	}
+	if position > 0 && how != endTimedOut {
+		return
+	}
+	w.hasFailed = how != endServed
 	if w.ended != nil {
 		close(w.ended)
 		w.ended = nil
@@ -150,15 +166,15 @@ func (w *watch) excessAt(now smr.Time) smr.Time {
 	return now - w.overtakenAt + hangTime
 }
 
-// blocker returns the watched request for which a new request at own must wait, or nil. That is one at another node, or one
-// at a node that has stopped serving. The channel is closed when it ends.
+// blocker returns the watch for whose oldest request a new one at own must wait, or nil. That is one at another node, or
+// one at a node that has stopped serving. The channel is closed when that request ends.
 func (l *hangLog) blocker(own *watch, now smr.Time) (*watch, <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i := range l.watches {
 		w := &l.watches[i]
-		hasStopped := now-max(w.since, w.servedAt) >= hangTime
-		if w.isRead == own.isRead && w.since != 0 && (w != own || hasStopped) {
+		hasStopped := now-max(w.oldest(), w.servedAt) >= hangTime
+		if w.isRead == own.isRead && w.oldest() != 0 && (w != own || hasStopped) {
 			if w.ended == nil {
 				w.ended = make(chan struct{})
 			}
@@ -185,11 +201,13 @@ func (l *hangLog) awaitTurn(ctx context.Context, own *watch, now smr.Time) bool 
 	return !w.hasFailed
 }
 
-// hangsAt reports whether a watched request hangs at a node.
+// hangsAt reports whether a request hangs at a node.
 func (l *hangLog) hangsAt(node smr.NodeID, now smr.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.ContainsFunc(l.watches, func(w watch) bool { return w.node == node && w.since != 0 && now-w.since >= hangTime })
+	return slices.ContainsFunc(l.watches, func(w watch) bool {
+		return w.node == node && w.oldest() != 0 && now-w.oldest() >= hangTime
+	})
 }
 
 // summary returns nil if no request has hung.

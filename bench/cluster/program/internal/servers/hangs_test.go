@@ -28,11 +28,11 @@ func (s *hangScript) serve(node smr.NodeID, at smr.Time) { s.finish(s.write(node
 func TestWhetherGivingUpHasEndedAnOutage(t *testing.T) {
 	const second = int64(hangTime)
 	for name, tc := range map[string]struct {
-		play func(s *hangScript, watched, other sentRequest) // both were sent to n1 at 1 s
+		play func(s *hangScript, patient, other sentRequest) // both were sent to n1 at 1 s
 		want *result.HungRequests                            // at 20 s
 	}{
-		"a crash": {func(s *hangScript, watched, other sentRequest) {
-			s.finish(watched, 1, endFailed)
+		"a crash": {func(s *hangScript, patient, other sentRequest) {
+			s.finish(patient, 1, endFailed)
 			s.finish(other, 1, endFailed)
 			s.serve(2, 4)
 		}, nil},
@@ -43,40 +43,45 @@ func TestWhetherGivingUpHasEndedAnOutage(t *testing.T) {
 		"the same without a request that was given up": {func(s *hangScript, _, _ sentRequest) {
 			s.serve(2, 4)
 		}, &result.HungRequests{Excess: 17 * second, Unanswered: true}},
-		"the same if the watched request got no connection": {func(s *hangScript, watched, other sentRequest) {
+		"the same if the patient request got no connection": {func(s *hangScript, patient, other sentRequest) {
 			s.finish(other, 3, endAbandoned)
-			s.finish(watched, 3, endUnsent)
+			s.finish(patient, 3, endUnsent)
 			s.serve(1, 4)
 		}, &result.HungRequests{GivenUp: 1, Excess: 17 * second, Unanswered: true}},
-		"the server resumes": {func(s *hangScript, watched, other sentRequest) {
+		"the same if the other one is not given up": {func(s *hangScript, patient, _ sentRequest) {
+			s.finish(patient, 3, endUnsent)
+			s.serve(2, 4)
+		}, &result.HungRequests{Excess: 17 * second, Unanswered: true}},
+		"the server resumes": {func(s *hangScript, patient, other sentRequest) {
 			s.finish(other, 3, endAbandoned)
 			late := s.write(1, 4)
 			s.serve(1, 6)
-			s.finish(watched, 6, endServed)
+			s.finish(patient, 6, endServed)
 			s.finish(late, 6, endAbandoned)
 			s.serve(1, 9)
 		}, &result.HungRequests{GivenUp: 2}},
-		"a proxy closes the connection later": {func(s *hangScript, watched, other sentRequest) {
+		"a proxy closes the connection later": {func(s *hangScript, patient, other sentRequest) {
 			s.finish(other, 3, endAbandoned)
 			s.serve(1, 4)
-			s.finish(watched, 9, endFailed)
+			s.finish(patient, 9, endFailed)
 		}, &result.HungRequests{GivenUp: 1, Excess: 6 * second}},
-		"only reads are served": {func(s *hangScript, watched, _ sentRequest) {
+		"only reads are served": {func(s *hangScript, patient, other sentRequest) {
 			s.finish(s.begin(s.watchOf(1, true), 4*hangTime), 4, endServed)
-			s.finish(watched, 9, endServed)
+			s.finish(patient, 9, endServed)
+			s.finish(other, 9, endServed)
 		}, nil},
 		"the outage does not end": {func(s *hangScript, _, other sentRequest) {
 			s.finish(other, 3, endAbandoned)
 		}, &result.HungRequests{GivenUp: 1}},
-		"the stated timeout passes": {func(s *hangScript, watched, other sentRequest) {
-			s.finish(watched, 6, endTimedOut)
+		"the stated timeout passes": {func(s *hangScript, patient, other sentRequest) {
+			s.finish(patient, 6, endTimedOut)
 			s.finish(other, 6, endTimedOut)
 			s.serve(2, 7)
 		}, &result.HungRequests{GivenUp: 2}},
 	} {
 		s := newHangScript()
-		watched := s.write(1, 1)
-		tc.play(s, watched, s.write(1, 1))
+		patient := s.write(1, 1)
+		tc.play(s, patient, s.write(1, 1))
 		if got := s.summary(20 * hangTime); !reflect.DeepEqual(got, tc.want) {
 			t.Errorf("%s: got %+v, want %+v", name, got, tc.want)
 		}
@@ -91,12 +96,18 @@ func TestRequestsWaitForOneThatHangs(t *testing.T) {
 			t.Errorf("%s, a write to %v waits: %t", when, node, !want)
 		}
 	}
-	watched := s.write(1, 1)
+	patient := s.write(1, 1)
 	wantBlocked("at first", 1, 1, false)
 	wantBlocked("at first", 2, 1, true)
 	s.serve(1, 3)
 	wantBlocked("while the node is only slow", 1, 3, false)
 	wantBlocked("once it has stopped", 1, 5, true)
-	s.finish(watched, 6, endTimedOut)
-	wantBlocked("after the timeout", 2, 6, false)
+	second, third := s.write(1, 4), s.write(1, 5)
+	s.finish(patient, 6, endUnsent)
+	wantBlocked("if the oldest got no connection, but others hang", 2, 6, true)
+	s.finish(second, 9, endTimedOut)
+	wantBlocked("after the first timeout", 2, 9, false)
+	s.write(1, 9)
+	s.finish(third, 10, endTimedOut)
+	wantBlocked("while a later request hangs", 2, 10, true)
 }

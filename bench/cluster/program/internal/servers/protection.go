@@ -143,14 +143,14 @@ func (c *Running) protect(n *node) {
 }
 
 // leastConnections returns how many abandoned sessions take up the connections of the writes, or those of the stale reads
-// if they have their own. Watched requests without a timeout keep the others.
+// if they have their own. Patient requests keep the others.
 func (c *Running) leastConnections() int {
 	count := c.description.Connections
 	if c.ObservedStale {
 		count = max(count/2, 1)
 	}
-	if c.statedTimeout() == 0 && count > watchedPerNode {
-		count -= watchedPerNode
+	if c.statedTimeout() == 0 && count > patientPerNode {
+		count -= patientPerNode
 	}
 	return count
 }

@@ -111,7 +111,8 @@ func (n *node) openSession() {
 
 // freeConnections gives up on the present requests if they occupy all connections. It is called when the clients move to
 // or from the server. A follower may hold a request that it has forwarded to a dead leader until the time limit, which
-// would otherwise prolong the outage once that follower leads. Watched requests go on; see [hangLog].
+// would otherwise prolong the outage once that follower leads. Those that stand for the application go on;
+// see [hangLog].
 func (s *session) freeConnections() {
 	if len(s.connections) == cap(s.connections) {
 		s.giveUp()

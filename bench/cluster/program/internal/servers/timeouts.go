@@ -21,8 +21,8 @@ const (
 	usualSQLLimit     = 10 * time.Second
 )
 
-// watchedPerNode is the number of connections that watched requests without a timeout can keep; see [hangLog].
-const watchedPerNode = 2
+// patientPerNode is the number of connections that patient requests can keep; see [hangLog].
+const patientPerNode = 2
 
 // statedTimeout returns the request timeout of the application, or 0 if the user has not stated it. The connection
 // string comes first, because --timeout may only be meant as the deadline of the goodput.
@@ -66,9 +66,9 @@ func (n runningNode) call(s *session, w *worker, j *job) described.Answer {
 	}
 	isStated := c.statedTimeout() > 0
 	sent := c.hangs.begin(c.hangs.watchOf(n.ID, j.isRead()), c.Now())
-	if sent.isWatched && isStated {
+	if isStated {
 		ctx = s.ctx
-	} else if sent.isWatched && cap(s.connectionsFor(j)) > watchedPerNode {
+	} else if sent.isPatient && cap(s.connectionsFor(j)) > patientPerNode {
 		ctx, deadline = s.ctx, time.Time{}
 	}
 	a := w.caller.Do(ctx, deadline, n.server, j.op, j.operands)
@@ -79,7 +79,7 @@ func (n runningNode) call(s *session, w *worker, j *job) described.Answer {
 		how = endUnsent
 	case a.IsSilent() && isStated && isLate:
 		how = endTimedOut
-	case a.IsSilent() && !isStated && (isLate || ctx.Err() != nil), a.IsSilent() && s.ctx.Err() != nil:
+	case a.IsSilent() && (isLate || ctx.Err() != nil):
 		how = endAbandoned
 	case a.Outcome == described.Refused || a.Outcome == described.Unknown:
 		how = endFailed
@@ -88,7 +88,7 @@ func (n runningNode) call(s *session, w *worker, j *job) described.Answer {
 	return a
 }
 
-// Quiet is like [gateway.Gateway.Quiet], but does not wait for a watched request that hangs.
+// Quiet is like [gateway.Gateway.Quiet], but does not wait for a request that hangs.
 func (c *Running) Quiet() bool {
 	owesAnswer := func(n *node) bool { return n.OwesAnswer() && !c.hangs.hangsAt(n.ID, c.Now()) }
 	return c.Cluster.Quiet() || !slices.ContainsFunc(c.nodes, owesAnswer)
