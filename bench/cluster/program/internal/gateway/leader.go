@@ -25,6 +25,8 @@ type leadership struct {
 	OnMove func(from, to *Node)
 	// MayMoveTo reports whether the clients may follow the claim of another node. If it is nil, they always may.
 	MayMoveTo func(*Node) bool
+	// AwaitsReplies keeps the clients from giving up a write when they move. The adapter must then end each request itself.
+	AwaitsReplies bool
 
 	Termless bool // a status had no term, so the cluster numbers the leaders itself
 	Inferred bool // there are no status messages, but the traffic has shown a leader

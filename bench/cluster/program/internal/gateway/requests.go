@@ -167,6 +167,9 @@ func (c *Gateway) stalled(now smr.Time) bool {
 // hopeless reports whether a client that wants to resend a write should give up on it. An inferred change
 // of leader may be a mistake, so it counts only if the clients are stalled.
 func (c *Gateway) hopeless(now smr.Time, r *Request) bool {
+	if c.AwaitsReplies {
+		return false
+	}
 	crashed := r.to.Life != r.life || !r.to.Up()
 	// A restarted server takes writes before a poll shows that it still leads.
 	hasSameLeader := r.to == c.CurrentLeader && r.term >= c.ledSince

@@ -106,6 +106,7 @@ func NewRunning(h *host.Host) (*Running, error) {
 	o := h.Opts.Running
 	c := &Running{Cluster: shared, Visit: described.NewVisit(o.Endpoints, o.Pace), options: o}
 	c.hangs.setNodes(len(c.nodes))
+	c.AwaitsReplies = c.statedTimeout() > 0
 	c.recovery.signal = make(chan struct{}, 1)
 	c.protection.guards, c.CheckRoom = make([]atomic.Pointer[room.Guard], len(c.nodes)), c.prepareServer
 	c.OnIdentity = c.noteIdentity
