@@ -45,7 +45,8 @@ func (in *Input) Followed(c *Config) (all []Difference) {
 			return in.Settings.Find(a.Name).Overrides(s.Name)
 		})
 		carriesOpenLoop := c.Rate > 0 && (s.Name == "clients" || s.Name == "inflight")
-		if s.Derive == nil || s.Key == "" || isGiven || carriesOpenLoop {
+		hasOneDefault := s.Name == forwardSetting.Name // It is auto, but is stored only if it can have an effect.
+		if s.Derive == nil || s.Key == "" || isGiven || carriesOpenLoop || hasOneDefault {
 			continue
 		}
 		usual, value := s.Value(&plain).String(), s.Value(c).String()

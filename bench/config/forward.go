@@ -66,7 +66,7 @@ func (c *Config) validateForward(v *validation) {
 
 // ForwardOf returns [Config.Forward] if it has an effect on protocol p, and otherwise "".
 func (c *Config) ForwardOf(p *smr.Protocol) string {
-	isIdle := c.Forward == ForwardAuto && !c.CutsRegions()
+	isIdle := c.Forward == "" || c.Forward == ForwardAuto && !c.CutsRegions()
 	if isIdle || !c.SystemOf(p).Has(capability.Forwarding) {
 		return ""
 	}

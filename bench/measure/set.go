@@ -66,7 +66,7 @@ const (
 	SlowestSendBuffer
 	SlowestReceiveWindow
 
-	ForwardedCommands // the commands that followers have forwarded to a leader, including retries
+	ForwardedCommands // the commands that were answered through a follower, including retries
 	numCounters
 )
 

@@ -107,7 +107,7 @@ type Side struct {
 	Setup    []string     `json:"setup,omitempty"`   // as in [Run]
 	Nearest  bool         `json:"nearest,omitempty"` // as in [Run]
 
-	Forwards bool `json:"forwards,omitempty"` // followers forwarded commands in one of its runs
+	Forwards bool `json:"forwards,omitempty"` // commands were answered through a follower in one of its runs
 
 	ClientRouting ClientRouting `json:"client_routing,omitempty"` // as in [Run]
 	Capacity      *Capacity     `json:"capacity,omitempty"`       // as in [Run]

@@ -137,7 +137,7 @@ type Run struct {
 
 	ClientRouting ClientRouting `json:"client_routing,omitempty"`
 
-	// Forwarded counts the commands that followers forwarded to a leader in the measured period, including retries.
+	// Forwarded counts the commands that were answered through a follower in the measured period, including retries.
 	Forwarded uint64 `json:"forwarded,omitempty"`
 
 	DataDir string `json:"data_dir,omitempty"` // where --keep or an INCORRECT run has left the nodes' data directories

@@ -161,9 +161,6 @@ func (f *forwarder) forward(c []byte, op command.Op) {
 	if op == command.Get { // The window must also limit the values on the way back.
 		f.weighed += uint64(g.ValueSize)
 	}
-	if g.Measured.Has(g.host.now) {
-		g.Recorded.Counters[measure.ForwardedCommands]++
-	}
 }
 
 // bodyLimit returns the bytes of commands or responses that fit into a message, unless a single one is larger.
@@ -212,6 +209,9 @@ func (f *forwarder) replied(from smr.NodeID, data []byte) bool {
 	g.answers = append(g.answers, data[replyHeader:]...)
 	for rest := g.answers[start:]; len(rest) > 0; rest = rest[command.AnswerLen(rest):] {
 		command.SetFrom(rest, uint32(g.id))
+		if command.Status(rest[0]) != command.Refused && g.Measured.Has(g.host.now) {
+			g.Recorded.Counters[measure.ForwardedCommands]++
+		}
 	}
 	g.sendAnswers(g.answers[start:])
 	g.answers = g.answers[:start]

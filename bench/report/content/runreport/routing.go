@@ -35,7 +35,7 @@ func instantDetour(runs []namedRun) doc.Facts {
 // routing says where the clients send their commands, unless that is only the leader.
 func routing(r *result.Run) (out doc.Facts) {
 	if r.Forwarded > 0 {
-		out.Add("Routing", "followers forwarded "+doc.Count(r.Forwarded)+" commands to the leader, including retries")
+		out.Add("Routing", doc.Count(r.Forwarded)+" responses came through a follower that had forwarded the command")
 	}
 	if hasOwnClients(r) {
 		where := "clients are spread evenly over the replicas"
