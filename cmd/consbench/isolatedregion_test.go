@@ -83,7 +83,7 @@ func TestSidesOfARegionalOutage(t *testing.T) {
 		{"cut region {c,d} -> region a at 200ms for 1500ms", []string{"c", "d"}, nil},
 	} {
 		const cluster = " --topology 'a b 10ms; a c 10ms; b c 10ms; a d 10ms; b d 10ms; c d 10ms' --replica-regions a,b,c " +
-			"--client-regions all --leader a --rate 120/s -d 3s --quiet"
+			"--client-regions all --leader a --forward never --rate 120/s -d 3s --quiet"
 		run, _ := runWithReport(t, "--fault '"+test.fault+"'"+cluster)
 		sides := findingIn(run, result.FindingOutage).Sides
 		others := lists.Distinct(sides.Outside, func(g result.Gap) string { return g.Region })
