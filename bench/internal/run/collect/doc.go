@@ -2,6 +2,20 @@
 // run recorded. docs/reports/metrics.md defines the figures. Below, L is the length of the measured period, and S is
 // the shortest response time.
 //
+// # Gaps and outages
+//
+//   - If a command fails, and one that is due after that fails too, the gap lasts until the next acknowledgement,
+//     including the idle time between them. A single failure between two successes counts only for the time that its
+//     command waited, and a pause of the load does not count.
+//   - Unless the user sets the limit, the longest gap is an outage however short it is while a fault has stopped the
+//     leader or removed the quorum. The same holds for clients that are cut off from the quorum, and in a protocol
+//     without a leader for the clients of a stopped replica. It does not hold for stale reads.
+//   - The clients that prefer one replica count as writers, and also as readers unless reads bypass the log.
+//   - The gap of the reads or of the writes is a lower bound if all clients of a closed loop waited at once for longer
+//     than that gap, and for longer than one heartbeat interval.
+//   - Faults that begin together have the same longest gap. A gap that begins during a transfer or a named command
+//     belongs to that operation. While a region is cut off, a later fault or operation gets only the gaps of the others.
+//
 // # Outages that end a period
 //
 // An outage of the writes, or of all commands if they have no separate results, ends a period if it lasted at least 100 ms
@@ -45,7 +59,22 @@
 //
 // # Bottlenecks
 //
-// These rules complete docs/reports/bottlenecks.md:
+// The bottleneck is the first of these that applies:
+//
+//  1. An outage, even of only some clients, unless they only waited for an exhausted resource to finish a large batch.
+//  2. The offered rate, if the cluster kept up with an open loop, however busy it was.
+//  3. Needless elections, if several kept a link or an interface busy, and the acknowledged writes explain less than
+//     half of its utilization.
+//  4. A resource that was busy for at least 80% of the time. Of the disks, those of the fastest quorum count, and the
+//     leader's if it waits for its own. Of the links, the leader's busiest counts, but in a run with faults or
+//     operations only among those to the fastest quorum. With groups, the state machine is that of the busiest group.
+//  5. The window, a link or the state machine, if the leader held commands back for at least half of the time because
+//     one of them was full. The most frequent reason is named.
+//  6. The pipeline, if commands waited to be sent to a quorum for at least a fifth of the clients' time. It is also
+//     named instead of a full window if that wait was at least a fifth of the time from proposal to commit.
+//  7. The clients, if they had as many commands in flight as they may, and the measurements rule out every resource.
+//
+// Otherwise it is unknown. These rules complete the list:
 //
 //   - An open loop has kept up if it was not overloaded, and acknowledged at least 98% of its arrivals. In a period,
 //     the commands that can still be on their way at its end do not count.

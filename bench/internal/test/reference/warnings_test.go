@@ -1,40 +1,61 @@
 package reference
 
 import (
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
-	"github.com/consbench/consbench/bench/support/columns"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
 func TestFindingsAndWarnings(t *testing.T) {
-	promoted := columns.Wrap(codeList(finding.PromotedWarnings())+".", 120)
-	parts := map[string]string{
-		"warnings that are stated first": strings.Join(promoted, "\n") + "\n\n",
-		"inconclusive limits":            doubtTable(),
-		"severities":                     severityTable(),
+	var findings, warnings string
+	for _, group := range lists.GroupBy(result.Explanations(), groupOfCode) {
+		codes := lists.Map(group.Values, func(e result.Explanation) result.WarningCode { return e.Code })
+		line := "- " + group.Key + ": " + codeList(codes) + "\n"
+		if codes[0].IsFinding() {
+			findings += line
+		} else {
+			warnings += line
+		}
 	}
-	for _, group := range lists.GroupBy(result.Explanations(), tableOfCode) {
-		rows := lists.Map(group.Values, func(e result.Explanation) []string {
-			return []string{code(string(e.Code)), e.Meaning, e.Advice}
-		})
-		parts[group.Key] = table([]string{"Code", "Meaning", "What to do"}, rows)
-	}
-	checkPage(t, "reports/sections-and-warnings.md", parts)
+	checkPage(t, "reports/sections-and-warnings.md", map[string]string{
+		"findings":   findings + "\n",
+		"warnings":   warnings + "\n",
+		"severities": severityTable(),
+	})
 }
 
-// tableOfCode names the part of the page that lists a code.
-func tableOfCode(e result.Explanation) string {
+// TestExplanationsLinkToPages checks the pages that consbench help CODE names. The manual does not have the texts of
+// the explanations, so the test of its links does not cover them.
+func TestExplanationsLinkToPages(t *testing.T) {
+	linkedPage := regexp.MustCompile(`\]\(([^)#]+\.md)`)
+	links := 0
+	for _, e := range result.Explanations() {
+		for _, match := range linkedPage.FindAllStringSubmatch(e.Meaning+e.Advice, -1) {
+			links++
+			if _, err := os.Stat(filepath.Join("../../../../docs/reports", match[1])); err != nil {
+				t.Errorf("the explanation of %s: %v", e.Code, err)
+			}
+		}
+	}
+	if links == 0 {
+		t.Error("no explanation has a link")
+	}
+}
+
+// groupOfCode names the line of the page that lists a code.
+func groupOfCode(e result.Explanation) string {
 	switch {
 	case !e.Code.IsFinding():
 		return string(e.Category)
 	case e.Severity == result.SeverityMinor:
-		return "minor findings"
+		return "Minor findings"
 	}
-	return "serious findings"
+	return "Serious findings"
 }
 
 // severityTable lists the warnings by their severity. Most of them qualify a conclusion, so it does not name those.
@@ -56,18 +77,6 @@ func severityTable() string {
 		row(result.SeverityMinor, warningsWith(result.SeverityMinor)),
 		row(result.SeverityQualifies, "All others"),
 	})
-}
-
-// doubtTable lists the codes by the limits that they can make inconclusive.
-func doubtTable() string {
-	var rows [][]string
-	for _, group := range lists.GroupBy(result.Explanations(), finding.DoubtedLimits) {
-		if group.Key != "" {
-			codes := lists.Map(group.Values, func(e result.Explanation) result.WarningCode { return e.Code })
-			rows = append(rows, []string{codeList(codes), group.Key})
-		}
-	}
-	return table([]string{"Finding or warning", "Can make inconclusive"}, rows)
 }
 
 func codeList(codes []result.WarningCode) string {
