@@ -175,7 +175,7 @@ var warningRows = []Explanation{
 		Code: WarnLinkOrder, Category: CategoryNetwork, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: Noise | AboutFigures | InSuite,
 		Meaning: "Messages took longer than the configured delay, because [they waited for slower " +
-			"messages](limits.md#jitter) that were sent before them.",
+			"messages](../limitations.md#jitter) that were sent before them.",
 		Advice: "Lower `--jitter` if you did not intend that.",
 	},
 	{
