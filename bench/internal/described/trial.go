@@ -231,16 +231,17 @@ func (t *trial) findLeader(ctx context.Context) ([]*Server, error) {
 	}
 	what := fmt.Sprintf("is in a cluster in which %d nodes appear to lead, instead of one; "+
 		"correct the key leads or leader, or remove it if these servers have no leader, or correct the request", len(leaders))
-	if len(leaders) > 1 && t.Running {
-		what = fmt.Sprintf("is in a cluster in which %d nodes appear to lead, instead of one; if all of them accept writes, as "+
-			"in Galera, give --endpoints only the address that your application uses, which is that of one node or of the proxy; "+
-			"otherwise list only the nodes of one replicated group with one primary", len(leaders))
-	} else if len(leaders) > 1 {
+	if len(leaders) > 1 {
 		what += "; if each of them leads a shard: " + oneGroup
 	}
 	s := t.servers[0]
 	a := s.ask(ctx, s.status[slices.IndexFunc(s.status, (*request).findsLeader)], Operands{})
-	return nil, s.passing(&a, what)
+	f := s.passing(&a, what)
+	if len(leaders) > 1 && t.Running { // A built-in server config has replaced the advice above.
+		f.What += "; if all of them accept writes, as in Galera, give --endpoints only the address that your application " +
+			"uses, which is that of one node or of the proxy"
+	}
+	return nil, f
 }
 
 // write writes a new key, because an earlier attempt may still take effect.
