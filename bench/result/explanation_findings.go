@@ -33,7 +33,7 @@ var findingRows = []Explanation{
 		Code: FindingSecondLeader, Category: CategoryFindings, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AboutEndState,
 		Meaning: "A described server claimed to lead for at least half a second while another one kept serving " +
-			"[the clients](../your-system/server-description.md#which-node-the-clients-use).",
+			"[the clients](../your-system/server-config.md#which-node-the-clients-use).",
 		Advice: "Make the cluster stop or demote its old leader before it promotes a new one, and before the old " +
 			"one returns. Otherwise the writes to one of them can be lost.",
 	},

@@ -345,7 +345,7 @@ var warningRows = []Explanation{
 		Meaning: "A fault was aimed at a role such as `leader`, but neither a status nor the traffic showed which " +
 			"node led. The fault may have hit the wrong node.",
 		Advice: "Let your [program](../your-system/node-protocol.md#extensions) or " +
-			"[server](../your-system/server-description.md#the-status) report its status.",
+			"[server](../your-system/server-config.md#the-status) report its status.",
 	},
 	{
 		Code: WarnConnections, Category: CategoryOwnSystem, Severity: SeverityQualifies,
@@ -416,7 +416,7 @@ var warningRows = []Explanation{
 		Code: WarnTwoLeaders, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AboutEndState | AffectsCheck, OpensBefore: FindingLostWrites,
 		Meaning: "[Several described servers still claimed to " +
-			"lead](../your-system/server-description.md#two-leaders) after the faults, when the cluster had had its " +
+			"lead](../your-system/server-config.md#two-leaders) after the faults, when the cluster had had its " +
 			"time to settle. Clients of the old leader may read old values or lose writes.",
 		Advice: "Make the cluster stop or demote its old leader. If it only needs longer, raise `start-timeout`.",
 	},
@@ -426,7 +426,7 @@ var warningRows = []Explanation{
 		Meaning: "No described server claimed to lead after the faults. Some still ran when the cluster had had its " +
 			"time to settle, but each said that it did not lead.",
 		Advice: "If your system has no automatic failover, schedule [a " +
-			"command](../your-system/server-description.md#an-operators-commands) that promotes a standby.",
+			"command](../your-system/server-config.md#an-operators-commands) that promotes a standby.",
 	},
 	{
 		Code: WarnNotRejoined, Category: CategoryOwnSystem, Severity: SeverityQualifies,
@@ -435,7 +435,7 @@ var warningRows = []Explanation{
 		Roles:         FollowsFaults | AboutEndState | AffectsCheck,
 		OpensBefore:   FindingLivelock,
 		Meaning: "A described server was not in the cluster after the faults. It ran when the cluster had had [its " +
-			"time to settle](../your-system/server-description.md#the-end-state), but had not joined the cluster or " +
+			"time to settle](../your-system/server-config.md#the-end-state), but had not joined the cluster or " +
 			"did not answer.",
 		Advice: "Read its reply under END STATE. If it only needs longer, raise `start-timeout`.",
 	},
@@ -443,7 +443,7 @@ var warningRows = []Explanation{
 		Code: WarnCommandOutput, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AboutEndState, OpensBefore: FindingLivelock,
 		Meaning: "The cluster did not recover after [an operator's " +
-			"command](../your-system/server-description.md#an-operators-commands) that printed something and exited " +
+			"command](../your-system/server-config.md#an-operators-commands) that printed something and exited " +
 			"with status 0. With `--allow-lost-writes`, the warning also appears if no other node took over. It " +
 			"quotes the last line of the output, because some tools print an error and still exit with 0.",
 		Advice: "Correct the command if that line is an error.",
@@ -471,8 +471,8 @@ var warningRows = []Explanation{
 		Meaning: "The nodes that consbench started lack some environment variables, or are only process groups. " +
 			"consbench removes the variables that conflict with " +
 			"[`--start`](../your-system/etcd-zookeeper-nats.md#started-clusters) or are listed under " +
-			"[`unset`](../your-system/server-description.md#processes). If it [fell back to process " +
-			"groups](../your-system/server-description.md#what-a-fault-reaches), a fault reaches only the group of " +
+			"[`unset`](../your-system/server-config.md#processes). If it [fell back to process " +
+			"groups](../your-system/server-config.md#what-a-fault-reaches), a fault reaches only the group of " +
 			"each command.",
 		Advice: "Do not rely on the variables that the warning names. With process groups, keep each server in the " +
 			"group of its command.",

@@ -86,7 +86,7 @@ func (d *Description) checkCommand(f fault.Fault) error {
 		return nil
 	}
 	if len(d.commands) == 0 {
-		return fmt.Errorf("%s: %s lacks the key commands; add it with an entry %s (see docs/your-system/server-description.md)",
+		return fmt.Errorf("%s: %s lacks the key commands; add it with an entry %s (see docs/your-system/server-config.md)",
 			f, d.Path, f.Command)
 	}
 	return fmt.Errorf("%s: %s has no such entry under commands, only %s", f, d.Path, strings.Join(d.commands, ", "))

@@ -159,11 +159,11 @@ func (d *decoder) decode() {
 	top := d.fields(root, "", topKeys)
 	d.declareRunning(top)
 	if top["start"] == nil && !d.Running && root.Kind == yaml.MappingNode {
-		d.At(root, "", "the key start is missing, or cleanup if the servers are already running; see docs/your-system/server-description.md")
+		d.At(root, "", "the key start is missing, or cleanup if the servers are already running; see docs/your-system/server-config.md")
 	}
 	for _, key := range []string{"write", "read"} {
 		if top[key] == nil && root.Kind == yaml.MappingNode {
-			d.At(root, "", "the key %s is missing; see docs/your-system/server-description.md", key)
+			d.At(root, "", "the key %s is missing; see docs/your-system/server-config.md", key)
 		}
 	}
 	d.items(top["ports"], "ports", func(n *yaml.Node, path string) { d.addPort(&d.Ports, n, path) })

@@ -1,5 +1,5 @@
 // Package described reads the YAML files that describe servers (--server), and sends the requests that they define.
-// docs/your-system/server-description.md defines the format. Package program runs the processes, the clients and the checks.
+// docs/your-system/server-config.md defines the format. Package program runs the processes, the clients and the checks.
 //
 //	description.go  the file as a whole, and the addresses and placeholders of a cluster
 //	decode.go       the keys of the file

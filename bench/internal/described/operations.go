@@ -115,7 +115,7 @@ func (d *Description) CheckSchedule(schedule []fault.Fault, nodes int) error {
 			return fmt.Errorf("%s: the members of a cluster with witnesses cannot be changed; remove the operation, or the key witnesses in %s", f, d.Path)
 		}
 		if key := d.Lacks(f.Verb); key != "" {
-			return fmt.Errorf("%s: %s lacks the key %s; add it (see docs/your-system/server-description.md), or remove the operation", f, d.Path, key)
+			return fmt.Errorf("%s: %s lacks the key %s; add it (see docs/your-system/server-config.md), or remove the operation", f, d.Path, key)
 		}
 		id := f.Joins()
 		if id != smr.None && (int(id) <= nodes || slices.Contains(added, id)) {

@@ -92,10 +92,10 @@ func (c *Cluster) declareDescribed() {
 	switch {
 	case o.NeedsLeader && !d.FindsLeader && len(c.DataNodes()) > 1:
 		c.Refuse("%s does not say how to find the leader, so no fault can choose a leader or a follower; "+
-			"%s (see docs/your-system/server-description.md); otherwise use run with a fault such as 'crash node 1 at 2s'", d.Path, c.leaderAdvice())
+			"%s (see docs/your-system/server-config.md); otherwise use run with a fault such as 'crash node 1 at 2s'", d.Path, c.leaderAdvice())
 	case o.NeedsNetwork && !c.UsesCarrier():
 		c.RefuseLinks(d.Path+" does not use {peer.advertised}, so the proxy cannot delay or cut the connections of the servers",
-			"add --packets cubic, or use that placeholder (see docs/your-system/server-description.md)")
+			"add --packets cubic, or use that placeholder (see docs/your-system/server-config.md)")
 	default:
 		c.CheckTransport()
 	}

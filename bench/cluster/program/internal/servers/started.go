@@ -88,10 +88,10 @@ func (c *Started) Report(o *cluster.Outcome) {
 func (c *Started) dialAdvertised() string {
 	const others = "close any connection to another node's client port, such as one for joining, before the load"
 	if !c.description.Advertises {
-		return "a server must reach the others at their peer ports, and " + others + " (see docs/your-system/server-description.md)"
+		return "a server must reach the others at their peer ports, and " + others + " (see docs/your-system/server-config.md)"
 	}
 	return "a server must dial and announce only advertised addresses, such as {peer.advertised}, and " + others +
-		" (see docs/your-system/server-description.md)"
+		" (see docs/your-system/server-config.md)"
 }
 
 // describeNodes gives each node its commands, its requests and its files.
