@@ -104,6 +104,7 @@ func (a *Availability) Asking(now smr.Time, outstanding bool) {
 // Acknowledged records that at least one command was acknowledged at now.
 func (a *Availability) Acknowledged(now smr.Time) {
 	if now > 0 && now-max(a.last, 0) > min(a.dropped, a.limit) {
+		a.joinWaitAfterFailure(now)
 		if a.asking {
 			a.span(Gap{max(a.since, a.last), now})
 		}

@@ -65,6 +65,24 @@ func TestCommandsThatFailTogetherCountOnlyForTheirWait(t *testing.T) {
 	}
 }
 
+func TestGivingUpAllCommandsDoesNotSplitAGap(t *testing.T) {
+	for acknowledged, want := range map[smr.Time][]Gap{
+		7000 * ms: {{10 * ms, 7000 * ms}},
+		4011 * ms: {{10 * ms, 4000 * ms}}, // The next command did not wait, so service may have been back earlier.
+	} {
+		a := NewAvailability()
+		a.Asking(10*ms, true)
+		a.Failed(10*ms, 4000*ms, smr.Never)
+		a.Asking(4000*ms, false)
+		a.Asking(4010*ms, true)
+		a.Acknowledged(acknowledged)
+		a.Asking(acknowledged, false)
+		if got := NewOutages(Gap{To: 8000 * ms}, a).Gaps(2 * ms); !slices.Equal(got, want) {
+			t.Errorf("with an acknowledgement at %v, the gaps are %v, want %v", acknowledged, got, want)
+		}
+	}
+}
+
 func TestOnlyAnAcknowledgementEndsALiveGap(t *testing.T) {
 	for outcomes, want := range map[string][]Gap{
 		"+x":   nil,

@@ -91,6 +91,8 @@ var redefinitions = []redefinition{
 	// On the in-process network, the replicas share their entries instead of copying and verifying them.
 	{version: 14, affects: inFamily("throughput", "goodput", "floor", "cpu/commit", "cpu/op"), only: isInProcess},
 	{version: 14, affects: inFamily("response", "service", "commit", "execution", "read", "write"), only: isInProcess},
+	// A gap continues after a failure if the next command has to wait too.
+	{version: 14, affects: dependsOnGaps, only: mayHaveFailedCommands},
 }
 
 // Redefined reports whether a metric of r, which was recorded with the given version of
@@ -159,10 +161,14 @@ func mayHaveEventInOutage(r *result.Run) bool {
 	return len(r.Faults)+len(r.Operations) > 1 && !hadNoOutage
 }
 
-// mayHaveFailedInTurn reports whether several commands of r may have failed. Only programs and servers fail commands, and
+// mayHaveFailedCommands reports whether a command of r may have failed. Only programs and servers fail commands, and
 // consbench cannot see inside those.
+func mayHaveFailedCommands(r *result.Run) bool {
+	return r.Commands.Unknown > 0 && !r.Covers(result.AspectInternals)
+}
+
 func mayHaveFailedInTurn(r *result.Run) bool {
-	return r.Commands.Unknown > 1 && !r.Covers(result.AspectInternals)
+	return r.Commands.Unknown > 1 && mayHaveFailedCommands(r)
 }
 
 func isAvailability(metric string) bool { return metric == "availability" }
