@@ -181,9 +181,9 @@ var entries = slices.Concat(
 	),
 	inTable("a preferred leader",
 		define("leader.away", Nanoseconds, Lower, Other, Detail, OfElections|key|sideBySide,
-			"The total time in which no [preferred](../runs/preferred-leader.md) replica led, including the time "+
-				"without a leader. It has the resolution of the time series. Only a run with the operation `prefer` "+
-				"has a value.",
+			"The total time in which no [preferred](../runs/membership-and-upgrades.md#a-preferred-leader) replica "+
+				"led, including the time without a leader. It has the resolution of the time series. Only a run with "+
+				"the operation `prefer` has a value.",
 		).since(8),
 	),
 	inTable("the end state",

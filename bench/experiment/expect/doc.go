@@ -10,5 +10,13 @@
 //  3. It tries each limit that one simulation may have met by luck on other seeds. The limit is inconclusive unless
 //     all of them meet it.
 //
-// docs/runs/scenarios.md describes the limits.
+// A simulation is too short for its throughput if that may be off by more than 2%. It is not lengthened if it has
+// faults, operations, a varying load or a given length, or if it would take more than about a minute to simulate.
+//
+// A threshold may have been met by luck if one more election timeout of outage would break it. Under random loss, or a
+// delay fault of 200 ms or more, that also holds if it is met by less than a factor of four. Such a delay is also tried
+// with --packets cubic. A run with 20 faults or more needs no further seeds.
+//
+// Package finding has the other reasons for an inconclusive threshold, in blindspots.go and longqueue.go.
+// docs/runs/scenarios.md describes the syntax of thresholds.
 package expect
