@@ -70,7 +70,7 @@ const proofElections = 10
 
 // prove runs the final proof for as long as it makes progress, and updates end. The statistics must have been taken.
 func (r *runner) prove(ctx context.Context, prover cluster.Prover, end *ending) error {
-	r.evidence.Note(r.clients.Now(), "the final proof begins")
+	r.evidence.Note(r.clients.Now(), "the final health check begins")
 	done, err := r.awaitProgress(ctx, prover.Prove)
 	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		end.interrupted, end.settled = true, false

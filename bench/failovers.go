@@ -96,7 +96,7 @@ func (r *runner) awaitRest(ctx context.Context, rest smr.Time) (rested bool, err
 	}
 	setting := "--election-timeout"
 	if r.protocol.IsDescribed() {
-		setting = "start-timeout in the description"
+		setting = "start-timeout in the server config"
 	}
 	return false, fmt.Errorf("the cluster did not become complete and stable within %v; raise %s",
 		time.Duration(limit).Round(time.Second), setting)

@@ -40,7 +40,7 @@ func (r *runner) finish(p period, end ending) (*result.Run, error) {
 	run.Warn(result.WarnRemark, warnings...)
 	r.warnUnlessRecovered(run, p)
 	if f := r.clients.Frozen(); f != nil {
-		run.Warn(result.WarnSuspended, "a process froze, and the figures may include the time in which it was silent: "+f.Error())
+		run.Warn(result.WarnSuspended, "a process froze, and the results may include the time in which it was silent: "+f.Error())
 	}
 	r.saveEvidence(run, last)
 	if err := r.evidence.SaveTrace(&run.Verdict, p.from, p.to, last.faults); err != nil {

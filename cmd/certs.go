@@ -13,21 +13,21 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 )
 
-const certsAbout = `Create TLS certificates for a remote benchmark, and a certificate authority that
-signs them. Copy node/ to each node, and control/ to the machine that runs the
-benchmark. Nodes accept control requests, including fault injection, only with
-the certificate from control/. Existing files are never overwritten: running the
-command again with other --hosts creates node-2/, and so on.`
+const certsAbout = `Create TLS certificates for a remote benchmark, and a certificate authority (CA)
+that signs them. Copy node/ to each node, and control/ to the machine that runs
+the benchmark. Nodes accept control requests, including fault injection, only
+with the certificate from control/. Existing files are never overwritten:
+running the command again with other --hosts creates node-2/, and so on.`
 
 const certsExamples = `  consbench certs --hosts n1,n2,n3
   consbench certs --hosts 10.0.0.1,10.0.0.2,10.0.0.3 --days 7 --dir /tmp/certs
   consbench certs --hosts '*.consbench'`
 
 const certsEnding = `
-This certificate authority is meant for testing. Its key is stored unencrypted
-in ca/, and no node needs it. To use another authority, provide a directory with
-ca.crt, tls.crt and tls.key. The certificate must have the URI consbench:node or
-consbench:control among its subject alternative names.
+This CA is meant for testing. Its key is stored unencrypted in ca/, and no node
+needs it. To use another CA, provide a directory with ca.crt, tls.crt and
+tls.key. The certificate must have the URI consbench:node or consbench:control
+among its subject alternative names.
 `
 
 func (p program) certsCommand() command {
@@ -67,7 +67,7 @@ func (p program) certsCommand() command {
 
 // describeIssued says in a line what a directory is for.
 func describeIssued(one certs.Issued) string {
-	use := "certificate authority; keep ca.key private"
+	use := "CA; keep ca.key private"
 	switch one.Role {
 	case certs.Node:
 		const most = 5

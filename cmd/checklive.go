@@ -39,7 +39,7 @@ func liveFlags() config.Settings {
 		flag("election-timeout", "range of the nodes' election timeouts, to which the faults are scaled", "10 to 20 heartbeats"),
 		flag("heartbeat", "interval between the leader's heartbeats", "30ms, or a tenth of the shortest --election-timeout"),
 		flag("size", "size of the values, as in run", "8B with --exec, and otherwise 256B"),
-		flag("upgrade-to", "command or description of a new version, to which each case upgrades some nodes", "-"),
+		flag("upgrade-to", "command or server config of a new version, to which each case upgrades some nodes", "-"),
 		flag("maelstrom", "use Maelstrom's exact message format", ""),
 	}
 }

@@ -132,7 +132,7 @@ func (k *comparing) runSettings() config.Settings {
 			s.Help, s.DefaultHelp = "comma-separated protocols to run a scenario with", "from the scenario"
 		case "duration":
 			s.DefaultLive(pairDuration, hasSchedule)
-			s.DefaultHelp = "5s in simulation, or longer if a figure needs that; " + workload.FormatDuration(pairDuration) + " in live runs, or longer for slow links, a light load or slow servers"
+			s.DefaultHelp = "5s in simulation, or longer if a metric needs that; " + workload.FormatDuration(pairDuration) + " in live runs, or longer for slow links, a light load or slow servers"
 		case "warmup":
 			s.DefaultLive(pairWarmup, hasSchedule)
 		}
@@ -181,7 +181,7 @@ workload. If your settings give them different workloads, nothing is ranked.
 
 One run of each side makes a pair. Simulated pairs have different seeds. Live
 runs alternate between the sides after a warm-up. The report is a table with each
-side's figures, their change and a verdict: "better", "worse", "same" or "cannot
+side's values, their change and a verdict: "better", "worse", "same" or "cannot
 tell". Runs that are not CORRECT are left out, and the report says how many there
 were.`
 
@@ -203,7 +203,7 @@ Sides:
   raft:replica-regions=a,b,c   a setting may be a list
   'raft:fault=crash any at 1s' a side's own faults replace those of --fault
   exec=./my-node               your own implementation (see --exec)
-  server=my-server.yaml        a server that a file describes (see --server)
+  server=my-server.yaml        the server of this server config (see --server)
   leader-crash, mine.yaml      a built-in scenario or a scenario file
   mine.yaml:raft,batch=1       a scenario with another protocol or settings
   mine.yaml+leader-crash       a built-in scenario on the cluster of a file
@@ -323,7 +323,7 @@ func (k *comparing) annotate(ex *execution, c *invocation, sides []compare.Side,
 	}
 	file.Notes = append(file.Notes, ex.loops.notes()...)
 	for _, name := range lists.Unique(k.results) {
-		file.Notes = append(file.Notes, "The settings of "+name+" were run again; its saved figures are not used.")
+		file.Notes = append(file.Notes, "The settings of "+name+" were run again; its saved results are not used.")
 	}
 	file.Matched = k.matched
 	file.Rerun = ex.loops.appendFlag(k.rerun(c, sides))

@@ -113,7 +113,7 @@ func (k *electing) ownSettings() config.Settings {
 	}
 	threshold := k.limits.setting()
 	threshold.Example = trialLimit
-	threshold.Help = "limit that the trials of every setting must meet, such as '" + trialLimit + "' (repeatable)"
+	threshold.Help = "threshold that the trials of every setting must meet, such as '" + trialLimit + "' (repeatable)"
 	candidate := &workload.Range{Min: &e.CandidatePersistMin, Max: &e.CandidatePersistMax}
 	return config.Settings{
 		{

@@ -38,7 +38,7 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 	if settings.HasFlag("upgrade-to") {
 		program.Upgrade = given.UpgradeTo
 		if strings.TrimSpace(program.Upgrade) == "" { // An unset variable in a script must not skip the upgrade.
-			return &config.FieldError{Flag: "upgrade-to", Msg: "needs the command or the description of the new version"}
+			return &config.FieldError{Flag: "upgrade-to", Msg: "needs the command or the server config of the new version"}
 		}
 	}
 	if err := errors.Join(config.CheckUnmasked("exec", command), config.CheckUnmasked("upgrade-to", program.Upgrade)); err != nil {
@@ -120,7 +120,7 @@ func isDescribed(command string) bool {
 // describedSetting returns the setting --server for a command with [execSetting].
 func describedSetting(group string) config.Setting {
 	s := *config.RunSettings.Find("server")
-	s.Group, s.Help = group, "YAML file that describes a server (see docs/guides/server.md). It runs like a program of --exec, in real time"
+	s.Group, s.Help = group, "server config, as a YAML file (see docs/guides/server.md). It runs like a program of --exec, in real time"
 	return s
 }
 

@@ -72,7 +72,7 @@ func (o *outcome) requireValidRuns(failed []result.FailedRuns) {
 		if f.Status == result.Incorrect { // Otherwise, only a comparison of saved sweeps succeeds with such runs.
 			kind = result.OutcomeIncorrect
 		}
-		p.add(kind, "%s: %d of %d runs gave no valid figures", f.Name, f.Runs, f.Of)
+		p.add(kind, "%s: %d of %d runs gave no valid results", f.Name, f.Runs, f.Of)
 	}
 	o.status, o.messages = p.exit(0)
 }

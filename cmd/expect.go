@@ -35,7 +35,7 @@ func (v *limitsValue) Set(s string) error {
 func (v *limitsValue) setting() config.Setting {
 	return config.Setting{
 		Name: "threshold", Group: "Output", FlagOnly: true,
-		Help:    "limit that every run must meet, such as 'p99<=5ms' (repeatable); the exit status is 99 if one misses it, and 4 if a run cannot show that it holds",
+		Help:    "threshold that every run must meet, such as 'p99<=5ms' (repeatable); the exit status is 99 if one misses it, and 4 if a run cannot show that it holds",
 		Example: "p99<=5ms",
 		Var:     v,
 	}
@@ -86,7 +86,7 @@ func (in *invocation) explainBuiltinLimits(file *result.File) error {
 		return nil
 	}
 	limits := lists.Distinct(unmet, func(x result.Expectation) string { return x.Threshold })
-	return fmt.Errorf("%s expects %s with its own settings, which you have changed; to leave out its limits, add --no-expect",
+	return fmt.Errorf("%s expects %s with its own settings, which you have changed; to leave out its thresholds, add --no-expect",
 		in.scenario.Name, doc.And(limits))
 }
 
@@ -118,7 +118,7 @@ func (in *invocation) checkSomeLimitApplies(protocols []string, thresholds []sta
 		return nil
 	}
 	named := lists.Unique(lists.FlatMap(expected, func(e scenario.Expected) []string { return e.Protocols }))
-	return fmt.Errorf("%s has expectations only for %s, so none applies to %s; change --protocol, or add %s",
+	return fmt.Errorf("%s has thresholds only for %s, so none applies to %s; change --protocol, or add %s",
 		in.scenario.Name, doc.And(named), doc.And(protocols), flags)
 }
 

@@ -191,13 +191,13 @@ func (k *gating) settings() config.Settings {
 		},
 		{
 			Name:    "threshold",
-			Help:    "limit on a metric, such as 'p99<=+5%' or 'p99<=2ms' (repeatable). It replaces the default limit of its own metric, and the other default limits still apply. Add --threshold default to keep that limit too",
+			Help:    "threshold on a metric, such as 'p99<=+5%' or 'p99<=2ms' (repeatable). It replaces the default threshold of its own metric, and the other default thresholds still apply. Add --threshold default to keep the replaced one too",
 			Example: "p99<=+5%",
 			Var:     &gateThresholdsValue{(*thresholdsValue)(&k.options.Thresholds), &k.options.KeepDefaults},
 		},
 		{
 			Name: "allow",
-			Help: "accept a trade-off (repeatable): replace a default limit of live runs, or name a guarantee that may be weaker " +
+			Help: "accept a trade-off (repeatable): replace a default threshold of live runs, or name a guarantee that may be weaker " +
 				"in the second of two results: " + strings.Join(result.GuaranteeNames(), ", "),
 			Example: "unavailable<=+150%",
 			Var:     &allowValue{(*thresholdsValue)(&k.options.Allow), &k.allowWeaker},
@@ -213,7 +213,7 @@ func (k *gating) settings() config.Settings {
 		},
 		{
 			Name: "accept", FlagOnly: true,
-			Help: "with --against, accept the simulated figures that this baseline, or a baseline in this directory, records (repeatable)",
+			Help: "with --against, accept the simulated results that this baseline, or a baseline in this directory, records (repeatable)",
 			Kind: "file", Example: "results/baseline",
 			Var: &k.accept,
 		},
@@ -233,7 +233,7 @@ func (k *gating) settings() config.Settings {
 			"inject regressions and check that the gate detects them on this machine"),
 		{
 			Name: "inconclusive",
-			Help: "how to treat an inconclusive result: 'fail' exits with status 4, and 'warn' exits with status 0. If --budget was too short to compare the live runs of a protocol, or a simulated change is undecided, the status is always 4",
+			Help: "how to treat an inconclusive result: 'fail' exits with status 4, and 'warn' exits with status 0. If --budget was too short to compare the live runs of a protocol, or a simulated change is inconclusive, the status is always 4",
 			Kind: "fail|warn", Example: "warn", Default: "fail", Choices: []string{"fail", "warn"},
 			Var: &k.inconclusive,
 		},

@@ -24,7 +24,7 @@ func (v *allowValue) Set(s string) error {
 		*v.guarantees = append(*v.guarantees, name)
 		return nil
 	case !strings.ContainsAny(name, "<>="):
-		return fmt.Errorf("%q is neither a limit, such as 'p50<=+50%%', nor one of the guarantees %s", s, strings.Join(names, ", "))
+		return fmt.Errorf("%q is neither a threshold, such as 'p50<=+50%%', nor one of the guarantees %s", s, strings.Join(names, ", "))
 	}
 	return v.thresholdsValue.Set(s)
 }
@@ -37,7 +37,7 @@ func (k *gating) checkAllowApplies() (errs flagErrors) {
 	for _, t := range k.options.Allow {
 		hasThreshold := slices.ContainsFunc(k.options.Thresholds, func(own stat.Threshold) bool { return own.Metric == t.Metric })
 		errs.addIf(hasThreshold && !k.options.KeepDefaults, "allow",
-			"--threshold already replaces the default limit of %s; remove one of them", t.Metric.Name)
+			"--threshold already replaces the default threshold of %s; remove one of them", t.Metric.Name)
 	}
 	return errs
 }

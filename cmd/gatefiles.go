@@ -89,7 +89,7 @@ func notARun(path string) error {
 		return nil
 	}
 	if schema := result.SchemaOf(path); schema != "" && schema != result.Schema {
-		return fmt.Errorf("%s: has the schema %q, but the gate of two files needs results of consbench run", path, schema)
+		return fmt.Errorf("%s: has the schema %q, but the gate compares only results of consbench run", path, schema)
 	}
 	return nil
 }

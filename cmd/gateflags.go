@@ -85,7 +85,7 @@ func (k *gating) checkAllow(cfg *bench.Config) (errs flagErrors) {
 		"applies only to the live runs of --against; to accept a change in a baseline, use --update")
 	limited := gate.LiveMetrics(cfg.Exec != "")
 	for _, t := range k.options.Allow {
-		errs.addIf(!slices.Contains(limited, t.Metric.Name), "allow", "%s has no default limit in live runs; use one of %s",
+		errs.addIf(!slices.Contains(limited, t.Metric.Name), "allow", "%s has no default threshold in live runs; use one of %s",
 			t.Metric.Name, strings.Join(limited, ", "))
 	}
 	return append(errs, k.checkAllowedLimits()...)
@@ -139,7 +139,7 @@ func (k *gating) check(out *output) (bench.Config, error) {
 	errs.addIf(k.options.Update && k.options.Against != "", "update", "cannot be combined with --against, because it only updates baseline files")
 	errs.addIf(k.options.Update && len(k.options.Thresholds) > 0, "update", "cannot be combined with --threshold, because it accepts every change")
 	errs.addIf(k.options.SelfTest && (len(k.baselines) > 0 || k.options.Against != "" || k.options.Update), "self-test", "cannot be combined with --baseline, --against or --update")
-	errs.addIf(k.options.SelfTest && len(k.options.Thresholds) > 0, "self-test", "cannot be combined with --threshold, because it tests the default limits")
+	errs.addIf(k.options.SelfTest && len(k.options.Thresholds) > 0, "self-test", "cannot be combined with --threshold, because it tests the default thresholds")
 	errs.addIf(len(k.accept) > 0 && k.options.Against == "", "accept", "needs --against; to accept a change in a baseline, use --update")
 	validSeeds := k.options.Seeds == 1 || k.options.Seeds >= stat.MinPairs && k.options.Seeds <= gate.MaxSeeds
 	errs.addIf(k.IsSet("seeds") && !validSeeds, "seeds", "%d is out of range: use %d to %d, or 1 to detect changes without judging them",
@@ -208,7 +208,7 @@ func (v *thresholdsValue) Set(s string) error {
 	return nil
 }
 func (v *thresholdsValue) String() string  { return "" }
-func (*thresholdsValue) Type() string      { return "metric<=limit" }
+func (*thresholdsValue) Type() string      { return "metric<=value" }
 func (v *thresholdsValue) Texts() []string { return lists.Map(*v, stat.Threshold.String) }
 
 // defaultThreshold is the value of the gate's --threshold that keeps the default limits of the metrics with a threshold.
@@ -260,8 +260,8 @@ With two results of consbench run, OLD and NEW, the gate runs nothing, and fails
 if NEW is worse or promises less. Save both with the same load and --repeat 10,
 or --repeat 30 for a simulation with faults. One simulated run is enough if it
 has thousands of commands, and neither faults nor loss. Other single runs need a
---threshold. Live results have wider default limits than --against, because a
-machine drifts (see docs/experiments/gate.md).
+--threshold. Live results have wider default thresholds than --against, because
+a machine drifts (see docs/experiments/gate.md).
 
 In any language, save baselines once with --save and commit them. Check each
 change with --baseline, and accept an intended one with --update. --against is
@@ -274,8 +274,8 @@ by default, and --save writes it to a directory of baselines. --protocol and
 Longer timers lengthen its faults. A SCENARIO or any other flag that describes
 the load or the cluster replaces the suite. --save writes one baseline for each
 SCENARIO, and --against combines them as consbench run does. Such a baseline
-follows its scenario: an edit is judged like a change to the code, the
-expectations apply, and a missing file is an error.
+follows its scenario: an edit is judged like a change to the code, its
+thresholds apply, and a missing file is an error.
 
 --baseline repeats the simulated runs in a result file or directory, with their
 own settings. --protocol selects some of them, unless --against is set. Outside
@@ -285,7 +285,7 @@ Most simulated metrics depend only on the code and the seed. A workload in which
 one differs by more than 0.1% is compared on further seeds, and is then worse,
 better, equal within a margin, or inconclusive. It passes if it is better or
 equal. With --changes fail, any such difference fails the gate. Allocations and
-retained memory vary slightly, and have wider limits for an increase.
+retained memory vary slightly, and have wider thresholds for an increase.
 
 For a protocol in Go, --against and a saved suite also run the first cases of
 consbench check. A violation is INCORRECT, and the gate saves the shrunk case.
@@ -302,25 +302,25 @@ no run executed. A confirmed regression skips the slower checks that remain.
 
 For live runs, the two builds run alternately, and one run of each makes a pair.
 A metric from these runs fails if the difference between the builds is
-statistically significant and exceeds the limit (see --threshold). Before the
-gate reports such a failure, it confirms it with a second, independent set of
-pairs (see --pairs). If you give a SCENARIO, both builds run that scenario on
+statistically significant and exceeds its threshold (see --threshold). Before
+the gate reports such a failure, it confirms it with a second, independent set
+of pairs (see --pairs). If you give a SCENARIO, both builds run that scenario on
 the network that it specifies. Simulated runs must also meet the scenario's
-expectations. If the working tree differs from the revision only in comments,
-the gate checks only these expectations and absolute limits.
+thresholds. If the working tree differs from the revision only in comments,
+the gate checks only these and the absolute thresholds.
 
 --exec checks your own program, in any language, and needs no Go. With --against,
 the command starts in each checkout, after --build. The runs are live unless you
 add --network sim. By default they have --rate 200/s --delay 25ms --pairs 10, and
 further runs crash or isolate the leader. The gate drops the delay if it cannot
 carry the traffic of the nodes, and gives slow nodes longer runs and more time.
-The same applies to --server. The live limits cover the median, mean and p99 of
-the response time, messages, CPU time, memory, lag and the outage (see
+The same applies to --server. The live thresholds cover the median, mean and p99
+of the response time, messages, CPU time, memory, lag and the outage (see
 docs/experiments/gate.md). A --fault of your own replaces the gate's, and
 --fault none leaves them out. The gate always fails if
 significantly more commands fail than an outage explains. If --baseline or
 --accept names a saved suite, that suite judges the outages, and the live faults
-are skipped. --allow relaxes one live limit.
+are skipped. --allow relaxes one live threshold.
 
 --budget limits only the live runs. Builds, simulated runs and instruction
 counts may together take 30 minutes, or as long as --budget if that is longer.
@@ -340,7 +340,7 @@ const gateExamples = `  consbench gate old.json new.json
   consbench gate --against main --build make --exec ./my-node`
 
 const gateEnding = `
-By default, the live runs of --against have the limits throughput>=-3%,
+By default, the live runs of --against have the thresholds throughput>=-3%,
 response.p50<=+5% and response.p99<=+5%. Run consbench metrics to list the
 metrics that a threshold can use. With a topology, a threshold can name a
 region, as in 'p99@eu-west-1<=+5%'. With faults or phases, it can name a period,

@@ -27,7 +27,7 @@ var guesses = []struct {
 	{[]string{"disk"}, []string{"sync-latency, which sets how long the disk takes to sync"}},
 	{[]string{"stage", "stages"}, []string{"phase, as in --phase 'ramp 1k/s to 20k/s for 5s'"}},
 	{[]string{"consistency"}, []string{"read-mode, whose modes are linearizable except for stale"}},
-	{[]string{"expect", "slo", "threshold"}, []string{"threshold", "find-max, which searches for the highest value that meets a limit"}},
+	{[]string{"expect", "slo", "threshold"}, []string{"threshold", "find-max, which searches for the highest value that meets a threshold"}},
 	{[]string{"workload"}, []string{"mix"}},
 	{[]string{"record-size", "fieldlength"}, []string{"size"}},
 	{[]string{"time", "runtime", "time-limit", "maxexecutiontime"}, []string{"duration"}},

@@ -89,7 +89,7 @@ func kindOfCode(e result.Explanation) (kind, role string) {
 	isMinor := e.Severity == result.SeverityMinor
 	switch {
 	case e.Code.IsFinding() && isMinor:
-		const place = "A report states this finding after the main figures, and result files do not store it. "
+		const place = "A report states this finding after the main metrics, and result files do not store it. "
 		return "minor finding", place + ofFinding
 	case e.Code.IsFinding():
 		return "serious finding", "A report states this finding first. " + ofFinding
@@ -113,7 +113,7 @@ func pagesOfCode(e result.Explanation) []string {
 	return lists.Unique(pages)
 }
 
-const codesAbout = `A warning reports something that may have distorted the figures of a run, and a
+const codesAbout = `A warning reports something that may have distorted the results of a run, and a
 finding states a conclusion from them. A warning ends with its code in brackets.
 consbench help CODE explains a code and says what to do. In a result file, a run
 has its codes under warning_codes and findings.

@@ -153,7 +153,7 @@ again.`
 const historyLsAbout = `List each stored result with its git revision, its key metrics and the flags
 that differ from the defaults. A + after the revision means that the working
 tree had uncommitted changes. A mark such as x5 means that the result has five
-seeds, and that each figure is their median.`
+seeds, and that each value is their median.`
 
 const historyShowAbout = `Print the report of a result at the current terminal width. ID is the ID of a
 stored result, its path in the store, or the path of any result file.`

@@ -33,7 +33,7 @@ func (o *liveOutput) settings() config.Settings {
 		Kind: "file", Example: exampleLiveFile, Writes: true, Var: &o.path,
 	}, {
 		Name: "metrics-listen", Group: "Output", FlagOnly: true, Aside: true,
-		Help: "serve the figures to Prometheus at this address, while the run lasts",
+		Help: "serve the metrics to Prometheus at this address, while the run lasts",
 		Kind: "address", Example: exampleMetricsAddress, Var: &o.address,
 	}}
 }

@@ -148,7 +148,7 @@ prints INCORRECT if a command was lost or applied twice.`
 const examples = `  # Simulate three Raft replicas and crash the leader after two seconds:
   consbench run --fault 'crash leader at 2s for 1s'
 
-  # Measure your own server, which a short file describes:
+  # Measure your own server, with a short server config:
   consbench run --server examples/servers/etcd.yaml --rate 200/s -d 10s
 
   # Run Raft and Multi-Paxos over TCP at 10,000 commands per second:

@@ -46,7 +46,7 @@ var runBench = func(o bench.Options) benchFunc {
 
 const runAbout = `Run one or more protocols, one after another, with the same workload, seed and
 faults. The report shows latency, throughput, failover times and the result of
-the correctness checks. --verbose adds all other figures, such as the costs.
+the correctness checks. --verbose adds all other metrics, such as the costs.
 
 SCENARIO is a built-in scenario, a scenario file or a result that was saved with
 -o. Flags override its settings. If you give several, they are combined: a
@@ -63,8 +63,8 @@ const runExamples = `  consbench run
 const runEnding = `
 Write sizes, times and rates with a unit: 256B, 64KiB, 150ms, 2s, 10k/s.
 Exit status: 0 success, 1 the run failed, 2 usage error, 3 INCORRECT,
-4 the run cannot show that a limit holds, 5 a cluster was left unhealthy or its
-cleanup failed, 99 a threshold or an expectation was missed, 130 interrupted.
+4 the run cannot show that a threshold holds, 5 a cluster was left unhealthy or
+its cleanup failed, 99 a threshold was missed, 130 interrupted.
 `
 
 func (p program) runCommand() command {
@@ -74,7 +74,7 @@ func (p program) runCommand() command {
 	var live liveOutput
 	verboseFlag := verboseSetting(new(bool), "print the full report of each run, with its periods, its costs and the machine")
 	verboseFlag.Group = "Output"
-	noExpectFlag := switchSetting(&noExpect, "no-expect", "leave out the expectations of the scenario; --threshold still applies")
+	noExpectFlag := switchSetting(&noExpect, "no-expect", "leave out the thresholds of the scenario (expect:); --threshold still applies")
 	noExpectFlag.Group = "Output"
 	out := &output{hasPlots: true, hasCharts: true}
 	return command{

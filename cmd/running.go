@@ -29,15 +29,15 @@ func checkEndpointSource(settings *config.Input, given *config.Config) error {
 func missingDescription(settings *config.Input, flag, name string) error {
 	builtin := strings.TrimSuffix(name, ".yaml")
 	isNearBuiltin := flag == "server" && nodes.Builtin(builtin) != nil
-	fix := "give a description such as examples/servers/etcd.yaml"
+	fix := "give a server config such as examples/servers/etcd.yaml"
 	switch {
 	case isNearBuiltin && name == builtin && !takesEndpoints(settings):
 		return refuseRunning("server")
 	case isNearBuiltin && name == builtin:
-		return &config.FieldError{Flag: "endpoints", Msg: "is required, because the built-in description " + name +
+		return &config.FieldError{Flag: "endpoints", Msg: "is required, because the built-in server config " + name +
 			" is for a running cluster; give its address (see docs/guides/running.md)"}
 	case isNearBuiltin && settings.IsSet("endpoints"):
-		fix = fmt.Sprintf("use the built-in description with --server %s, or save that with: %s scenario server %[1]s > %[3]s",
+		fix = fmt.Sprintf("use the built-in server config with --server %s, or save that with: %s scenario server %[1]s > %[3]s",
 			builtin, config.Program(), name)
 	case settings.IsSet("endpoints"):
 		fix = "give one, or use --server " + strings.Join(nodes.BuiltinNames(), "|")
@@ -61,7 +61,7 @@ func refuseRunning(flag string) error {
 func builtinServerCommand() command {
 	names := nodes.BuiltinNames()
 	return command{
-		use: "server " + strings.Join(names, "|"), short: "print a built-in description of a running cluster, for --server",
+		use: "server " + strings.Join(names, "|"), short: "print a built-in server config of a running cluster, for --server",
 		completeArgs: cobra.FixedCompletions(names, cobra.ShellCompDirectiveNoFileComp),
 		run: func(in *invocation) error {
 			if len(in.args) != 1 || !slices.Contains(names, in.args[0]) {

@@ -35,7 +35,7 @@ func (in *invocation) warnOfResult(s *scenario.Scenario, settings *config.Input)
 	}
 	saved := s.Result
 	if saved.Version != bench.ProgramVersion() || saved.Definitions != measure.Definitions {
-		in.warn(fmt.Sprintf("%s was written by another build, consbench %s, so the figures may differ", s.Name, saved.Version))
+		in.warn(fmt.Sprintf("%s was written by another build, consbench %s, so the results may differ", s.Name, saved.Version))
 	}
 	if len(saved.Ignored) > 0 {
 		in.warn(fmt.Sprintf("%s has settings that this build cannot apply: %s", s.Name, strings.Join(saved.Ignored, ", ")))

@@ -164,7 +164,7 @@ func (k *comparing) sides(c *invocation) ([]compare.Side, error) {
 	config.ShareWorkload(fresh, stored)
 	if !chosePause && slices.ContainsFunc(fresh, setsPause) {
 		c.warn("all sides get --think-time " + config.IndependentClients + ", because that is the default of one of them; " +
-			"their figures may differ from those of consbench run")
+			"their results may differ from those of consbench run")
 	}
 	c.noEffect = config.NoEffect(c.protocols, fresh...)
 	if len(fresh) == 0 {
@@ -327,7 +327,7 @@ func (c *invocation) sideInput(n sideArg, seed uint64) (_ *config.Input, errs []
 		case name == "exec" && n.protocol != smr.ExecName:
 			errs = append(errs, errors.New("a program is a side of its own, such as exec=./my-node"))
 		case name == "server" && n.protocol != smr.ExecName:
-			errs = append(errs, errors.New("a described server is a side of its own, such as server=my-server.yaml"))
+			errs = append(errs, errors.New("a server of --server is a side of its own, such as server=my-server.yaml"))
 		case !valued && !s.IsSwitch():
 			errs = append(errs, fmt.Errorf("%s needs a value, such as %s=%s", name, name, s.Example))
 		case !valued:

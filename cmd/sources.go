@@ -69,7 +69,7 @@ func (in *invocation) readLowerSources(k *command) (err error) {
 		isForTrials := k.settingsUse == config.InElections && !in.scenario.Builtin && values.InTrials(e.Threshold.Metric.Name)
 		isUnused := k.settingsUse&withoutExpectations != 0 && !isForTrials
 		if isUnused {
-			in.unused = append(in.unused, "the expectation "+e.Threshold.String())
+			in.unused = append(in.unused, "the threshold "+e.Threshold.String())
 		}
 		return isUnused
 	})

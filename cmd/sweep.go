@@ -49,7 +49,7 @@ load at which latency starts to rise (the knee) and the load at which the
 cluster is overloaded. --verbose adds a plot and a table for each curve.
 
 With --find-max, the sweep instead searches for the highest value of one setting
-at which the run meets an objective, such as a latency limit. --find-min
+at which the run meets a threshold, such as one on latency. --find-min
 searches for the lowest value, such as the least bandwidth that is enough.
 
 SCENARIO is a scenario or a result of consbench run with the other settings.`
@@ -86,9 +86,9 @@ deterministic and run in parallel, and a search starts its likely next runs on
 idle CPUs. Live runs execute one at a time.
 
 Exit status: 0 success, 1 failure, 2 usage error, 3 a run was INCORRECT,
-4 the runs cannot show that the objective holds, 130 interrupted (completed runs
+4 the runs cannot show that the threshold holds, 130 interrupted (completed runs
 are kept). A sweep fails if all runs of a curve fail, or if no value meets the
-objective. Without an objective, it also fails if a run is UNDECIDED, which
+threshold. Without a threshold, it also fails if a run is UNDECIDED, which
 means that a correctness check could not be completed. With --fail-on-error, it
 fails if any run fails or is UNDECIDED.
 With an external cluster: 1 a run was ABORTED to protect the cluster, 5 a run
@@ -181,14 +181,14 @@ func (k *sweeping) settings() config.Settings {
 		},
 		{
 			Name: "find-max", FlagOnly: true,
-			Help: "find the highest value in the --over range that meets this objective, such as 'p99<=5ms' (repeat the flag to require several objectives)",
-			Kind: "metric<=limit", Example: "p99<=5ms",
+			Help: "find the highest value in the --over range that meets this threshold, such as 'p99<=5ms' (repeat the flag to require several)",
+			Kind: "metric<=value", Example: "p99<=5ms",
 			Var: &k.findMax,
 		},
 		{
 			Name: "find-min", FlagOnly: true,
 			Help: "like --find-max, but find the lowest value",
-			Kind: "metric<=limit", Example: "p99<=5ms",
+			Kind: "metric<=value", Example: "p99<=5ms",
 			Var: &k.findMin,
 		},
 		{
@@ -282,11 +282,11 @@ func judgeSweep(s *result.Sweep, signalled int) (int, []error) {
 			}
 		}
 		if doubts := c.Doubts(); len(doubts) > 0 {
-			inconclusive = append(inconclusive, fmt.Errorf("%s: the objective is inconclusive at %s %s, because %s",
+			inconclusive = append(inconclusive, fmt.Errorf("%s: the threshold is inconclusive at %s %s, because %s",
 				name, s.Over[0].Setting, c.Found.Value, doc.And(doubts)))
 		}
 		if c.Found != nil && c.Found.Value == "" && c.Found.Missed() != "" && c.Found.Unfinished == "" {
-			none = append(none, fmt.Errorf("%s: no tested value of %s meets the objective", name, s.Over[0].Setting))
+			none = append(none, fmt.Errorf("%s: no tested value of %s meets the threshold", name, s.Over[0].Setting))
 		} else if why := whyAllFailed(&c); why != "" {
 			none = append(none, fmt.Errorf("%s: all runs failed: %s", finding.CurveName(s, &c), why))
 		}

@@ -25,7 +25,7 @@ func newWordsTopic() *cobra.Command {
 		Short: "glossary: quorum, commit, and the labels of reports",
 		Aliases: []string{
 			"quorum", "quorums", "majority", "commit", "committed", "chosen", "leader", "follower", "election", "term", "ballot", "log", "entry", "slot", "replica", "node",
-			"conflict", "conflicts", "labels", "bottleneck",
+			"conflict", "conflicts", "labels", "bottleneck", "threshold", "thresholds", "regression", "inconclusive", "credentials",
 		},
 		Long: `replica   One of the servers (nodes) that keep a copy of the log.
 log       The sequence of commands that every replica applies in the same order.
@@ -53,12 +53,31 @@ Loads and simulation:
 open loop    Commands arrive at a rate (--rate), whether or not earlier ones were
              answered. poisson means at random times.
 closed loop  Each of the --clients waits for a response before it sends again.
-simulated    No real time passes, and a seed always gives the same figures. Work
+simulated    No real time passes, and a seed always gives the same results. Work
              takes no time unless --cost names a model of a CPU, such as epyc.
 cool-down    The wait for outstanding responses after the measured period.
 current      A replica is current if it runs and is not behind the others.
 
-The labels of reports (consbench help METRIC defines each figure):
+Judging a result:
+metric         A named quantity that a run measures, such as response.p99.
+               consbench metrics lists them all.
+threshold      A condition on a metric, such as p99<=5ms. It comes from
+               --threshold, from expect: in a scenario, or from the gate.
+regression     A change for the worse in a metric, between builds or results.
+inconclusive   The runs cannot show whether a threshold holds.
+
+Real servers:
+server config       The YAML file of --server. It says how to start and use a
+                    server.
+running cluster     A cluster that exists before the run (--endpoints).
+failover test       A run that measures the outage and the lost writes of a
+                    failover on a real cluster.
+final health check  A write and reads at the end of a run, which show that the
+                    cluster still works.
+credentials         The user and the password with which consbench connects.
+CA                  The certificate authority that signed a TLS certificate.
+
+The labels of reports (consbench help METRIC defines each metric):
 THROUGHPUT   Commands answered per second. failed ones were never answered, and
              goodput counts only those that were answered within --timeout.
 FAILOVER     The time from a fault until a new leader, and the outage.
@@ -70,11 +89,11 @@ AT RISK      The time in which one more failure would have stopped the cluster.
 LATENCY      response is what a client waits in all. service leaves out its wait
              before sending, and commit is the part spent on replication.
 COMMIT       The histogram of the commit times; RESPONSE is that of responses.
-PERIODS      The figures before, during and after each fault or phase.
+PERIODS      The metrics before, during and after each fault or phase.
 FAULTS       The time from each fault until the followers detected it, elected a
              leader, that leader announced itself, and it first committed.
 CORRECT      No command was lost or applied twice, and the replicas agree.
-WARNING      Something that may have distorted the figures. For the codes, run
+WARNING      Something that may have distorted the results. For the codes, run
              consbench help warnings. consbench help CODE explains one of them.
 EXPECTED     Whether each --threshold was met.
 BETTER,      The largest changes for the better and for the worse in a
@@ -131,7 +150,7 @@ Targets (selected when the fault is injected):
   region eu-west-1. After minority or majority, you can add "with leader" or
   "without leader". A LINK is written TARGET -> TARGET. follower, any, minority
   and majority choose among the voters that are running. witness is a node
-  without data, if the description of --server has one.
+  without data, if the server config (--server) has one.
   A target may list regions, as in region {us-west-1,us-west-2}. isolate,
   partition and cut take the clients of a region along, and keep the links
   within that target. No other fault or target affects the links of clients.
@@ -192,9 +211,9 @@ Operations (they run one at a time, and take "at" and "jitter"):
                                 once; also "node 2", "follower" or "any"
   restart all in turn at 2s     one node at a time, the leader last; takes "for"
                                 too; also "{1,2} in turn"; see --upgrade-to
-  run failover on node 2 at 9s  run this entry of "commands" in the description
-                                of --server, without waiting for anything; a
-                                crash without "for" is then never healed
+  run failover on node 2 at 9s  run this entry of "commands" in the server
+                                config, without waiting for anything; a crash
+                                without "for" is then never healed
   remove node 2 at 5s force     carry out any operation even if it depends on
                                 replicas that are unresponsive or behind;
                                 otherwise it waits or is refused
@@ -237,7 +256,7 @@ CLICOLOR, CLICOLOR_FORCE and COLUMNS have their usual meanings.`,
 func newScenariosTopic() *cobra.Command {
 	return &cobra.Command{
 		Use:   "scenarios",
-		Short: "scenario files: settings, faults and expectations in YAML",
+		Short: "scenario files: settings, faults and thresholds in YAML",
 		Long: `consbench run NAME runs a built-in scenario, and consbench run FILE runs a scenario
 from a YAML file such as this one:
 
@@ -276,7 +295,7 @@ value comes from, run consbench scenario explain NAME|FILE.
 run, compare, sweep, elections, advise and gate all take scenarios. Several are
 combined, as in consbench run cluster.yaml upgrade-in-turn. Among files, the
 later one wins. A built-in scenario adds what defines it, such as its faults and
-its duration, but not its cluster or its expectations.
+its duration, but not its cluster or its thresholds.
 
 Phases are an open-loop workload, and together they form the measured period. A
 ramp may start or end at 0/s. With --arrival constant, the k-th command arrives
@@ -284,10 +303,10 @@ exactly when the rate has added up to k commands; otherwise arrivals are a Poiss
 process with that rate. If a command cannot be sent on time, its latency is
 measured from the time at which it was due.
 
-Expectations are thresholds on metrics (see consbench metrics). They apply to
+expect lists thresholds on metrics (see consbench metrics). They apply to
 every protocol, or to those listed first (raft, multipaxos: election.rounds<=2).
 Every repetition must meet them, and a run that lacks the metric fails. The exit
-status is 99 if an expectation is missed, and 4 if the run cannot show that it
+status is 99 if a threshold is missed, and 4 if the run cannot show that it
 holds. With a topology, a metric can name a region, as in p99@eu-west-1<=250ms.
 With faults or phases, it can name a period, as in p50@after<=5ms. The periods
 are before, during, after, phase1 and so on.

@@ -220,7 +220,7 @@ func testRejectedLogin(t *testing.T, u *ordinaryUser) {
 	s.mustRun(redisCLI + " ACL SETUSER app resetpass '>password2'; " + redisCLI + " CLIENT KILL USER app")
 	r := run.result(5)
 	rejections := s.number(redisCLI + " ACL LOG | sed -n 2p")
-	if !strings.Contains(r.Aborted, "rejecting the login") || rejections > 5+drillConnections {
+	if !strings.Contains(r.Aborted, "rejecting the credentials") || rejections > 5+drillConnections {
 		t.Errorf("the server has rejected %d logins, and the run has the reason %q", rejections, r.Aborted)
 	}
 	t.Logf("the server has rejected %d logins", rejections)

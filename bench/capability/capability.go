@@ -176,7 +176,7 @@ func (s System) subject(g gap) string {
 	case SimulatedProgram, LiveProgram:
 		return "the program of --exec"
 	case DescribedServers:
-		return "a described server"
+		return "a server of --server"
 	case RunningServers:
 		return "a running cluster"
 	case StartedServers, ExistingServers:

@@ -336,7 +336,7 @@ var (
 	Transfers = define(Cores|Library|External|DescribedServers,
 		refused(execNodes, "does not support leadership transfer"),
 		refused(RunningServers, "gets no operations from consbench").
-			instead("put your switchover under commands in the description, and use 'run NAME on node 1'"),
+			instead("put your switchover under commands in the server config, and use 'run NAME on node 1'"),
 	).onlyIf(hasLeader, Refused, "has no leader").
 		onlyIf(transfers, Refused, "does not support leadership transfer")
 
@@ -351,7 +351,7 @@ var (
 
 	// NamedCommands are the shell commands that a description names.
 	NamedCommands = define(described,
-		refused(Cores|Library|execNodes|External, "has no description that could name a command").instead("use --server"))
+		refused(Cores|Library|execNodes|External, "has no server config that could name a command").instead("use --server"))
 )
 
 // What a run can observe. Package result derives from these rows what it stores about a backend.

@@ -13,9 +13,9 @@ import (
 // describedSetting is only a name for the command line. [Input.AssignFlag] turns it into exec.
 var describedSetting = Setting{
 	Name: "server", Group: "Cluster", FlagOnly: true,
-	Help: "YAML file that describes how to start a server and how to use it over HTTP, the Redis protocol or SQL " +
+	Help: "server config: a YAML file that says how to start a server and how to use it over HTTP, the Redis protocol or SQL " +
 		"(see docs/guides/server.md). It runs like a program of --exec, by default with --election-timeout 1s-2s --heartbeat 100ms. " +
-		"With --endpoints, nothing is started, and the built-in descriptions postgres, mysql, redis and etcd can take the place of a file",
+		"With --endpoints, nothing is started, and the built-in server configs postgres, mysql, redis and etcd can take the place of a file",
 	Kind: "file", Example: "my-server.yaml", DefaultHelp: "-",
 	Field:  func(*Config) any { return new(string) },
 	Needs:  needsNothing,

@@ -83,7 +83,7 @@ func (c *Config) validateDriverEndpoints(v *validation) {
 		scheme, login, address := secret.Split(endpoint)
 		address, _, _ = strings.Cut(address, "?")
 		if !driverAddress().MatchString(address) {
-			v.refuse(true, "endpoints", "entry %d is not an address; give only HOST:PORT, and the login with --user", i+1)
+			v.refuse(true, "endpoints", "entry %d is not an address; give only HOST:PORT, and the credentials with --user", i+1)
 			return
 		}
 		usesTLS := slices.Contains([]string{"https://", "tls://", "wss://"}, scheme) || hasTLSFlag && scheme != "http://"
@@ -95,7 +95,7 @@ func (c *Config) validateDriverEndpoints(v *validation) {
 			unverified = append(unverified, address)
 		}
 	}
-	const fix = "begin the address with https:// for etcd or with tls:// for the others, and add --cacert FILE for a private authority"
+	const fix = "begin the address with https:// for etcd or with tls:// for the others, and add --cacert FILE for a private CA"
 	if err := cmp.Or(c.CheckPlainLogin(unencrypted, fix), c.CheckUnverifiedLogin(unverified)); err != nil {
 		*v = append(*v, err)
 	}
@@ -114,7 +114,7 @@ func (c *Config) CheckPlainLogin(addresses []string, toEncrypt string) error {
 // CheckUnverifiedLogin is like [Config.CheckPlainLogin] for addresses whose names TLS does not verify.
 func (c *Config) CheckUnverifiedLogin(addresses []string) error {
 	return c.refuseExposedLogin(addresses, "although TLS does not verify that server; remove the flag or the option that "+
-		"turns off the verification, and add --cacert FILE for a private authority")
+		"turns off the verification, and add --cacert FILE for a private CA")
 }
 
 // refuseExposedLogin implements those two. why continues the message after the addresses.
@@ -127,7 +127,7 @@ func (c *Config) refuseExposedLogin(addresses []string, why string) error {
 	if c.Insecure {
 		ignored = "; " + Variable("insecure") + " does not allow that"
 	}
-	return wrong("endpoints", "the login would go to %s %s (--insecure would expose it to anybody on the path%s)",
+	return wrong("endpoints", "the credentials would go to %s %s (--insecure would expose them to anybody on the path%s)",
 		strings.Join(remote, ", "), why, ignored)
 }
 
@@ -149,5 +149,5 @@ func (in *Input) checkExistingLoad(c *Config, known []smr.Protocol) error {
 	if !c.saturatesExistingCluster() || in.HasFlag("clients") || !slices.ContainsFunc(c.Protocols, isService) {
 		return nil
 	}
-	return errors.New(whyRateIsRequired("an existing") + ", or add --clients N to send as fast as the cluster allows")
+	return errors.New(whyRateIsRequired("a running") + ", or add --clients N to send as fast as the cluster allows")
 }

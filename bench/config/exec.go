@@ -26,7 +26,7 @@ var execSetting = Setting{
 var upgradeSetting = Setting{
 	Name: "upgrade-to", Group: "Cluster", FlagOnly: true,
 	Help: "the new version that a node runs after the operation 'restart', with the same data and addresses: " +
-		"a shell command with --exec, or a description with --server",
+		"a shell command with --exec, or a server config with --server",
 	Kind: "command", Example: "./my-new-node", DefaultHelp: "-",
 	Field: func(c *Config) any { return &c.UpgradeTo },
 	Needs: needs(capability.Upgrades),

@@ -86,7 +86,7 @@ func (c *Config) missingFor(verb fault.Verb) string {
 	switch {
 	case needsNodes && c.IsRunning() && c.servers() == 1:
 		return "consbench cannot see the nodes behind one address; give --endpoints the address of each node, " +
-			"cause the failover by hand, or put its command into the description and use 'run NAME on node 1'"
+			"cause the failover by hand, or put its command into the server config and use 'run NAME on node 1'"
 	case needs == capability.Crashes && external && c.Service.Kill == "":
 		return needsCommands + "--kill 'docker kill {node}' --restart 'docker start {node}'"
 	case needs == capability.Pauses && external && c.Service.Pause == "":

@@ -308,7 +308,7 @@ func (c *Config) validateService(v *validation, known []smr.Protocol) bool {
 	}
 	v.refuse(c.ProbeInterval != 0 && c.ProbeInterval < time.Millisecond, "probe-interval", "%v is too short; use at least 1ms", c.ProbeInterval)
 	v.refuse(c.servers() == 0, "endpoints", "the server addresses are missing; give them, such as --endpoints 127.0.0.1:2379, or start local servers with --start %s:3", names[0])
-	v.refuse(c.Start != "" && len(c.Endpoints) > 0, "start", "%s starts new servers, but --endpoints names existing ones; use only one of the two", c.Start)
+	v.refuse(c.Start != "" && len(c.Endpoints) > 0, "start", "%s starts new servers, but --endpoints names running ones; use only one of the two", c.Start)
 	v.refuse(c.Start != "" && service.Server == nil, "start", "consbench cannot start servers of this system; start them yourself and use --endpoints")
 	if c.servers() == 0 {
 		return false // the remaining checks depend on the servers

@@ -83,7 +83,7 @@ func TestServiceMistakes(t *testing.T) {
 		`--endpoints: the server addresses are missing`:                                {"system", "etcd"},
 		`--endpoints: needs the name of the external system; add --system etcd`:        {"endpoints", "a:1"},
 		`--start: "x" is not a number of servers from 1 to 9, such as etcd:3`:          {"start", "etcd:x"},
-		`--start: etcd:3 starts new servers, but --endpoints names existing ones`:      {"start", "etcd:3", "endpoints", "a:1,b:1,c:1"},
+		`--start: etcd:3 starts new servers, but --endpoints names running ones`:       {"start", "etcd:3", "endpoints", "a:1,b:1,c:1"},
 		`--nodes: the external cluster has 3 servers; remove this setting`:             append(at, "nodes", "5"),
 		`--read: "stale" is not one of linearizable, serializable`:                     append(at, "read", "stale"),
 		`--key-prefix: "a/../b" is not a valid prefix`:                                 append(at, "key-prefix", "a/../b"),

@@ -155,10 +155,10 @@ func (p *parser) command() (name string, err error) {
 	t := p.next()
 	name = strings.ToLower(t.text)
 	if !IsCommandName(name) {
-		return "", p.errorAt(t, "expected a name from the key commands of the description, as in run failover on node 2")
+		return "", p.errorAt(t, "expected a name from the key commands of the server config, as in run failover on node 2")
 	}
 	if t := p.peek(); !p.accept("on") {
-		return "", p.errorAt(t, `expected "on" and a node, as in run %s on node 2; the command itself belongs in the description`, name)
+		return "", p.errorAt(t, `expected "on" and a node, as in run %s on node 2; the command itself belongs in the server config`, name)
 	}
 	return name, nil
 }

@@ -137,7 +137,7 @@ func (t Target) wrong(l Limits, layout Layout) string {
 	}
 	switch {
 	case t.Role == Witness && l.Witnesses == 0:
-		return "the cluster has no witness; only the description of --server can declare one"
+		return "the cluster has no witness; only a server config (--server) can declare one"
 	case t.Role == Minority && layout.MostVoters+l.Witnesses < 3:
 		return fmt.Sprintf("a cluster of %d has no minority", layout.MostVoters+l.Witnesses)
 	case t.Role == Follower && layout.MostVoters < 2:

@@ -15,7 +15,7 @@ const (
 		"not be read back, or if " +
 		"[no other node took over](../your-system/lost-writes.md#if-no-other-node-takes-over) from a failed leader."
 
-	worstOperation = "If several operations of a run have a figure, the metric is the highest of them. It is a " +
+	worstOperation = "If several operations of a run have a value, the metric is the highest of them. It is a " +
 		"[lower bound](#lower-bounds) if any operation is not done."
 
 	perCommit = "A name that ends in `/commit` divides the sum over all replicas by the number of distinct committed " +

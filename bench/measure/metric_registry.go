@@ -188,12 +188,12 @@ var entries = slices.Concat(
 	),
 	inTable("the end state",
 		define("end.leaders", Count, Neither, Other, Detail, OfEndState,
-			"The number of described servers that claimed to lead after all faults had healed and the cluster had had "+
+			"The number of servers of `--server` that claimed to lead after all faults had healed and the cluster had had "+
 				"its time to settle. It is a [lower bound](#lower-bounds) if a running node did not answer.",
 		).since(7),
 		define("end.missing", Count, Lower, Other, Detail, OfEndState,
-			"The number of described servers that ran after all faults had healed and the cluster had had its time to "+
-				"settle, but had not joined the cluster or did not answer. It is a lower bound if the description has "+
+			"The number of servers of `--server` that ran after all faults had healed and the cluster had had its time to "+
+				"settle, but had not joined the cluster or did not answer. It is a lower bound if the server config has "+
 				"no `joined` for some running node.",
 		).since(7),
 	),
@@ -243,7 +243,7 @@ var entries = slices.Concat(
 		).noting(worstOperation),
 		define("operation.p99_before", Nanoseconds, Lower, ClientLatency, Detail, OfLatency|outcome,
 			"The p99 of the response time in the undisturbed time before an operation, which begins after the last "+
-				"fault, election or operation. It needs 1,000 commands. If there are too few, the figure of the "+
+				"fault, election or operation. It needs 1,000 commands. If there are too few, the value of the "+
 				"previous operation is used.",
 		).of(Percentile, 0.99).noting(worstOperation),
 		define("operation.p99_during", Nanoseconds, Lower, ClientLatency, ResponseTime,

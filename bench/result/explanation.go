@@ -34,7 +34,7 @@ type Category string
 // Categories. All findings are in [CategoryFindings], and the other categories divide the warnings by their subject.
 const (
 	CategoryFindings  Category = "Findings"
-	CategoryFigures   Category = "The figures"
+	CategoryFigures   Category = "The results"
 	CategorySettings  Category = "Settings and input files"
 	CategoryNetwork   Category = "The network"
 	CategoryMachine   Category = "The machine"

@@ -11,7 +11,7 @@ var findingRows = []Explanation{
 		CannotFlatter: anything,
 		Meaning: "With [`--allow-lost-writes`](../your-system/lost-writes.md), the leader lacked acknowledged writes " +
 			"at the end.",
-		Advice: "Decide whether you can accept that, and limit it with `--threshold`.",
+		Advice: "Decide whether you can accept that, and set a `--threshold` on it.",
 	},
 	{
 		Code: FindingUntestedLoss, Category: CategoryFindings, Severity: SeverityQualifies,
@@ -26,13 +26,13 @@ var findingRows = []Explanation{
 		Code: FindingNoFailover, Category: CategoryFindings, Severity: SeverityQualifies,
 		CannotFlatter: anything &^ measure.OfLoss, Doubt: "no failover was seen",
 		Meaning: "The lost writes of a running cluster were counted, but [no failover was " +
-			"seen](../your-system/lost-writes.md#if-no-other-node-takes-over), so a limit on them is inconclusive.",
+			"seen](../your-system/lost-writes.md#if-no-other-node-takes-over), so a threshold on them is inconclusive.",
 		Advice: "Cause the failover while consbench is measuring, or add `--fault none` if you expect none.",
 	},
 	{
 		Code: FindingSecondLeader, Category: CategoryFindings, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AboutEndState,
-		Meaning: "A described server claimed to lead for at least half a second while another one kept serving " +
+		Meaning: "A server of `--server` claimed to lead for at least half a second while another one kept serving " +
 			"[the clients](../your-system/server-config.md#which-node-the-clients-use).",
 		Advice: "Make the cluster stop or demote its old leader before it promotes a new one, and before the old " +
 			"one returns. Otherwise the writes to one of them can be lost.",
@@ -54,9 +54,9 @@ var findingRows = []Explanation{
 		Code: FindingErrors, Category: CategoryFindings, Severity: SeverityQualifies,
 		CannotFlatter: untimed | measure.OfRate | measure.OfFailures,
 		Doubt:         "many commands were answered with errors",
-		Meaning: "A [program or described server](../your-system/choosing.md) answered many commands with errors, " +
+		Meaning: "A [program or server](../your-system/choosing.md) answered many commands with errors, " +
 			"and never acknowledged those commands.",
-		Advice: "Fix the cause of the errors before you use the figures.",
+		Advice: "Fix the cause of the errors before you use the results.",
 	},
 	{
 		Code: FindingUnrecovered, Category: CategoryFindings, Severity: SeverityQualifies,
@@ -124,7 +124,7 @@ var findingRows = []Explanation{
 		CannotFlatter: allButSampled, Doubt: hiddenByClosedLoop, Roles: InSuite,
 		Meaning: "In some period, the cluster was at least twice as slow as before the faults. In a live run, a " +
 			"temporary slowdown counts only if it is fivefold, because other work on the machine can halve the speed.",
-		Advice: "Use the figures under PERIODS with `--verbose`, because those of the whole run mix fast and slow times.",
+		Advice: "Use the values under PERIODS with `--verbose`, because those of the whole run mix fast and slow times.",
 	},
 	{
 		Code: FindingNeedlessElections, Category: CategoryFindings, Severity: SeverityQualifies,
@@ -190,7 +190,7 @@ var findingRows = []Explanation{
 		CannotFlatter: anything,
 		Meaning: "After a fault or an operation, the median response time stayed lower or moderately higher until " +
 			"the end of the run. A median that at least doubled is reported as `degraded` instead.",
-		Advice: "Use the figures under PERIODS with `--verbose`, because those of the whole run mix the times before " +
+		Advice: "Use the values under PERIODS with `--verbose`, because those of the whole run mix the times before " +
 			"and after the change.",
 	},
 }

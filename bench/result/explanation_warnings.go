@@ -7,7 +7,7 @@ var warningRows = []Explanation{
 	{
 		Code: WarnPartial, Category: CategoryFigures, Severity: SeverityInvalidates,
 
-		Meaning: "The run was interrupted or aborted, a node failed, or the run lost its records, so the figures are " +
+		Meaning: "The run was interrupted or aborted, a node failed, or the run lost its records, so the results are " +
 			"incomplete.",
 		Advice: "Repeat the run.",
 	},
@@ -44,7 +44,7 @@ var warningRows = []Explanation{
 	{
 		Code: WarnImprecise, Category: CategoryFigures, Severity: SeverityQualifies,
 		CannotFlatter: anything &^ measure.OfRate,
-		Doubt:         "the error of the figure may reach the limit",
+		Doubt:         "the error of the value may reach the threshold",
 		Roles:         Noise | AboutFigures | InSuite | InLiveSuite,
 		Meaning: "The throughput or a latency has a known error. For example, throughput is imprecise if the " +
 			"responses arrived in a few large batches.",
@@ -63,7 +63,7 @@ var warningRows = []Explanation{
 	{
 		Code: WarnLittlesLaw, Category: CategoryFigures, Severity: SeverityQualifies,
 		CannotFlatter: anything &^ measure.OfRate,
-		Doubt:         "the error of the figure may reach the limit",
+		Doubt:         "the error of the value may reach the threshold",
 		Roles:         AboutCapacity | AboutSteadyState | AboutFigures | InLiveFailover,
 		Meaning: "The number of commands in flight was not the throughput times the mean service time, as Little's " +
 			"law requires. The run was therefore not in a steady state.",
@@ -91,14 +91,14 @@ var warningRows = []Explanation{
 	{
 		Code: WarnRemark, Category: CategoryFigures, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AffectsTrials,
-		Meaning: "Something happened that cannot make a figure look better than it is. For example, the clients gave " +
+		Meaning: "Something happened that cannot make a result look better than it is. For example, the clients gave " +
 			"up some requests, or a file could not be removed.",
 		Advice: "Read the text of the warning.",
 	},
 	{
 		Code: WarnOther, Category: CategoryFigures, Severity: SeverityQualifies,
-		Doubt: "a warning may affect the figure; read it in the report", Roles: AffectsTrials,
-		Meaning: "The problem has no code of its own. It may affect any figure, as when the nodes bypass the delays " +
+		Doubt: "a warning may affect the value; read it in the report", Roles: AffectsTrials,
+		Meaning: "The problem has no code of its own. It may affect any metric, as when the nodes bypass the delays " +
 			"that consbench adds.",
 		Advice: "Read the text of the warning.",
 	},
@@ -106,7 +106,7 @@ var warningRows = []Explanation{
 		Code: WarnNotDurable, Category: CategorySettings, Severity: SeverityQualifies,
 		CannotFlatter: unrelatedToFaults | measure.OfEndState, Doubt: "the nodes did not sync their writes",
 		Meaning: "Commands were acknowledged without a sync, so a power loss could lose them.",
-		Advice:  "Do not compare the figures with those of a durable log.",
+		Advice:  "Do not compare the results with those of a durable log.",
 	},
 	{
 		Code: WarnNoConflicts, Category: CategorySettings, Severity: SeverityQualifies,
@@ -210,7 +210,7 @@ var warningRows = []Explanation{
 	{
 		Code: WarnSaturated, Category: CategoryMachine, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: Noise | AboutFigures | AffectsTrials | InSuite,
-		Meaning: "One or more processors or a network interface were fully used. The figures therefore depend on the " +
+		Meaning: "One or more processors or a network interface were fully used. The results therefore depend on the " +
 			"machine as much as on the protocol. In a simulation, that is the machine that " +
 			"[`--cost`](../hardware/cpu-cost.md) models.",
 		Advice: "Lower the load, unless you are measuring capacity.",
@@ -238,7 +238,7 @@ var warningRows = []Explanation{
 		CannotFlatter: anything, Roles: Noise,
 		Meaning: "The clock is coarse, or the clock of a remote load generator may be off. Latencies below ten steps " +
 			"of a coarse clock are unknown.",
-		Advice: "Read in the warning which figures are affected.",
+		Advice: "Read in the warning which metrics are affected.",
 	},
 	{
 		Code: WarnLoadGenerator, Category: CategoryMachine, Severity: SeverityQualifies,
@@ -351,7 +351,7 @@ var warningRows = []Explanation{
 		Code: WarnConnections, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: Noise, OpensBefore: FindingSmallPart,
 		Meaning: "A tenth of the requests or more waited for a [connection](../your-system/sql-databases.md#connections) " +
-			"to an SQL database or a running cluster. The figures may then show that limit, and not the servers' own.",
+			"to an SQL database or a running cluster. The results may then show that limit, and not the servers' own.",
 		Advice: "Raise the limit that the warning names. If the throughput stays the same, the servers or their " +
 			"links are overloaded.",
 	},
@@ -415,7 +415,7 @@ var warningRows = []Explanation{
 	{
 		Code: WarnTwoLeaders, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AboutEndState | AffectsCheck, OpensBefore: FindingLostWrites,
-		Meaning: "[Several described servers still claimed to " +
+		Meaning: "[Several servers still claimed to " +
 			"lead](../your-system/server-config.md#two-leaders) after the faults, when the cluster had had its " +
 			"time to settle. Clients of the old leader may read old values or lose writes.",
 		Advice: "Make the cluster stop or demote its old leader. If it only needs longer, raise `start-timeout`.",
@@ -423,7 +423,7 @@ var warningRows = []Explanation{
 	{
 		Code: WarnNoLeader, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything, Roles: AboutEndState | AffectsCheck, OpensBefore: FindingLivelock,
-		Meaning: "No described server claimed to lead after the faults. Some still ran when the cluster had had its " +
+		Meaning: "No server of `--server` claimed to lead after the faults. Some still ran when the cluster had had its " +
 			"time to settle, but each said that it did not lead.",
 		Advice: "If your system has no automatic failover, schedule [a " +
 			"command](../your-system/server-config.md#an-operators-commands) that promotes a standby.",
@@ -434,7 +434,7 @@ var warningRows = []Explanation{
 		Doubt:         "a server was not in the cluster after the faults",
 		Roles:         FollowsFaults | AboutEndState | AffectsCheck,
 		OpensBefore:   FindingLivelock,
-		Meaning: "A described server was not in the cluster after the faults. It ran when the cluster had had [its " +
+		Meaning: "A server of `--server` was not in the cluster after the faults. It ran when the cluster had had [its " +
 			"time to settle](../your-system/server-config.md#the-end-state), but had not joined the cluster or " +
 			"did not answer.",
 		Advice: "Read its reply under END STATE. If it only needs longer, raise `start-timeout`.",
@@ -461,7 +461,7 @@ var warningRows = []Explanation{
 	{
 		Code: WarnReadsRefused, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything &^ measure.OfLag, Doubt: "a follower may not have recovered", Roles: AffectsCheck,
-		Meaning: "A follower refused the reads of [the final proof](correctness.md#the-final-proof), although it had " +
+		Meaning: "A follower refused the reads of [the final health check](correctness.md#the-final-health-check), although it had " +
 			"served reads as a follower earlier.",
 		Advice: "Check whether that node has recovered from the faults.",
 	},

@@ -20,7 +20,7 @@ func (s Severity) Effect() string {
 		return "A conclusion from the run still holds."
 	case SeverityInvalidates:
 		return "The run did not measure what you asked for, so an experiment marks it as INVALID, and " +
-			"neither the live runs of the gate nor [the gate of two files](../experiments/gate.md#comparing-two-result-files) pass it."
+			"neither the live runs of the gate nor [its comparison of two result files](../experiments/gate.md#comparing-two-result-files) pass it."
 	}
 	return "A conclusion from the run holds only under the condition that the report states."
 }

@@ -57,7 +57,7 @@ func TestDowntimeAndAvailability(t *testing.T) {
 	const pauses = "run -d 10s --timeout 500ms --election-timeout 2s-4s --fault 'pause all every 2s for 1s' "
 	const open = pauses + "--rate 100/s --arrival constant "
 	runLine(t, 99, open+"--threshold 'unavailable<=1.1s' --threshold 'downtime<=2s' --threshold 'availability>=99.9%'",
-		"MISSED 2 of 3 expectations", "DOWNTIME 4.00s in 4 outages of all clients, counting gaps above 50.0ms; 79.6% of all commands")
+		"MISSED 2 of 3 thresholds", "DOWNTIME 4.00s in 4 outages of all clients, counting gaps above 50.0ms; 79.6% of all commands")
 	runLine(t, 0, open+"--threshold 'downtime<=4.1s' --threshold 'availability>=79%' --threshold 'availability<=0.81'")
 	runLine(t, 99, pauses+"--clients 1 --threshold 'availability>=50%'", "closed loop send nothing during an outage; use --rate")
 }

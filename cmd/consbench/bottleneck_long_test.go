@@ -46,7 +46,7 @@ func TestLongReportsNameTheLimit(t *testing.T) {
 		{"run -v --clients 64 -d 1s --fault 'slow 1Mbit/s leader at 0s'", []string{"BOTTLENECK the leader's link ("}, nil},
 
 		{"sweep --bandwidth 10Mbit/s --size 4KiB --over rate=100..5k --find-max 'p50<=1s' -d 2s", []string{"/s: a link (100% busy); raise --bandwidth"}, nil},
-		{"sweep --bandwidth 10Mbit/s --size 4KiB --over rate=20..5k --find-max 'mean<=6ms' -d 5s -v", []string{"the objective ended the search before"}, nil},
+		{"sweep --bandwidth 10Mbit/s --size 4KiB --over rate=20..5k --find-max 'mean<=6ms' -d 5s -v", []string{"the threshold ended the search before"}, nil},
 		{"compare raft raft:delay=2ms -d 200ms --pairs 6 -v", []string{"BOTTLENECK the 64 clients"}, []string{"MODEL"}},
 	} {
 		text := expectOutput(t, 0, words(test.command+" --quiet"), test.want...)

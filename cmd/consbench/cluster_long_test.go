@@ -12,7 +12,7 @@ import (
 func TestLongScenariosOnACluster(t *testing.T) {
 	nightly.Only(t)
 	describeCluster(t)
-	runLine(t, 0, "run cluster.yaml rolling-upgrade --threshold max<=200ms", "2 of 2 expectations met")
+	runLine(t, 0, "run cluster.yaml rolling-upgrade --threshold max<=200ms", "2 of 2 thresholds met")
 	runLine(t, 2, "run cluster.yaml ring", "ring does not fit the cluster of cluster.yaml, because it needs --nodes 5")
 	runLine(t, 0, "scenario explain cluster.yaml rolling-restarts -n 7", "crash node 7 at 13s")
 	runLine(t, 0, "sweep cluster.yaml rolling-restarts --over nodes=3,7 --repeat 1", "9s to 17s per run")
@@ -28,5 +28,5 @@ func TestLongScenariosOnACluster(t *testing.T) {
 	if strings.Contains(unfinished, "--no-expect") {
 		t.Errorf("the report suggests ignoring an operation that did not finish:\n%s", unfinished)
 	}
-	runLine(t, 0, changed+" --no-expect", "1 of 1 expectation met")
+	runLine(t, 0, changed+" --no-expect", "1 of 1 threshold met")
 }

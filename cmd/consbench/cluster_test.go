@@ -40,8 +40,8 @@ func TestElectionsOfACluster(t *testing.T) {
 	const trials = "elections cluster.yaml --trials 40 "
 	runLine(t, 0, trials+"--threshold election.first_commit<=2s",
 		"3 servers", "blocking syncs", "heartbeat 100ms, pre-vote, check-quorum", "raft 1s-2s",
-		"elections does not use workload.duration, the expectation response.p50<=50ms and workload.rate", "consbench elections cluster.yaml")
-	runLine(t, 99, trials+"--threshold election.first_commit<=500ms", "The trials missed 1 of 1 expectation: raft election.first_commit")
+		"elections does not use workload.duration, the threshold response.p50<=50ms and workload.rate", "consbench elections cluster.yaml")
+	runLine(t, 99, trials+"--threshold election.first_commit<=500ms", "The trials missed 1 of 1 threshold: raft election.first_commit")
 	if err := os.WriteFile("limit.yaml", []byte("expect: [election.first_commit<=500ms]"), 0o666); err != nil {
 		t.Fatal(err)
 	}

@@ -35,7 +35,7 @@ func TestLongCompare(t *testing.T) {
 	}{
 		{append([]string{"run", "-p", "raft,paxos", "-o", both}, short...), 0, nil},
 		{append([]string{"run", "-p", "raft", "--seed", "9", "-o", nine}, short...), 0, nil},
-		{append([]string{"compare", "raft", "raft"}, short...), 0, []string{`Compared with raft \(A\), the figures of raft \(B\) are identical\.`, ` \(means of 12 seeds\)`}},
+		{append([]string{"compare", "raft", "raft"}, short...), 0, []string{`Compared with raft \(A\), the results of raft \(B\) are identical\.`, ` \(means of 12 seeds\)`}},
 		{append([]string{"compare", "raft", "raft", "--all", "--pairs", "1"}, short...), 0, []string{` allocs/commit +inconclusive: .*`, ` throughput +same .*  1\.000`}},
 		{append([]string{"compare", "raft", "paxos", "--pairs", "6", "-v"}, short...), 0, []string{` commit\.p50 .* worse 2\.\dx`, ` messages/commit .* worse .*`, `WORSE +the worst change is response\.p\d+ .*`}},
 		{append([]string{"compare", "raft", "raft:batch=1", "--think-time", "0s", "--pairs", "6", "-v"}, short...), 0, []string{"DIFFERENT +--batch:   A 1024   B 1", "ALSO WORSE +wire_bytes/commit.*"}},

@@ -278,7 +278,7 @@ func TestSweepOpensWithAPointThatDidNotRecover(t *testing.T) {
 // The waiting commands of so short an outage might all have been answered in time.
 func TestALowerBoundIsNotCalledChance(t *testing.T) {
 	const line = "compare raft raft:nodes=5 --rate 200/s -d 3s --leader 3 --fault 'crash {1,2} at 2700ms' --pairs 6"
-	report := runLine(t, 0, line+" --metrics availability -v", "to 100%, because a figure with > is only a lower bound")
+	report := runLine(t, 0, line+" --metrics availability -v", "to 100%, because a value with > is only a lower bound")
 	lacks(t, report, "may be chance")
 }
 

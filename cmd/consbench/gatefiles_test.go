@@ -27,7 +27,7 @@ func TestGateOfTwoFiles(t *testing.T) {
 	expect(0, run+"-o a.json --loss 0.1%")
 	expect(0, run+"-o b.json --loss 0.1%")
 	expect(4, "gate a.json b.json --inconclusive warn", "TO REPEAT consbench run ", "--repeat 10", "-o b.json")
-	expect(0, "gate a.json b.json --threshold p50<=+10%", "too few runs to test the default limits")
+	expect(0, "gate a.json b.json --threshold p50<=+10%", "too few runs to test the default thresholds")
 	expect(4, "gate a.json b.json --threshold p50<=+10% --threshold default", "-o a.json", "-o b.json")
 	expect(4, "gate a.json b.json --threshold default --format json", `"--threshold default"`)
 
@@ -40,7 +40,7 @@ func TestGateOfTwoFiles(t *testing.T) {
 	expect(2, "gate --baseline old.json --allow durability", "only to two saved results")
 	expect(2, "gate old.json missing.json --rate 1k/s --budget 1m --threshold q99<=+5%",
 		"missing.json: no such file", "--rate: does not apply", "--budget: does not apply", `unknown metric "q99"`)
-	expect(2, "gate old.json gate.json", "needs results of consbench run")
+	expect(2, "gate old.json gate.json", "compares only results of consbench run")
 	expect(2, "gate old.json same.json slow.json", `unexpected argument "slow.json"`)
 	expect(2, "gate --baseline old.json --unlike-machines", "--unlike-machines: applies only to two saved results")
 }

@@ -20,7 +20,7 @@ func TestLongBaselineFollowsItsScenario(t *testing.T) {
 	runLine(t, 0, command)
 
 	writeMine(t, "p50<=50ms", "p50<=1us")
-	reproduceFailure(t, check, "misses the limit", "--update does not accept")
+	reproduceFailure(t, check, "misses the threshold", "--update does not accept")
 	writeMine(t, "[raft]", "[raft, multipaxos]")
 	runLine(t, 0, "gate "+check, "the baseline lacks this run", "out of date")
 	writeMine(t, "[raft]", "[multipaxos]")

@@ -18,7 +18,7 @@ func TestEveryFormatShowsANarrowMiss(t *testing.T) {
 	}
 
 	runLine(t, 0, "run"+flags+"-o base.json")
-	runLine(t, 99, "gate --baseline base.json -o g.json "+limit, "response.max is 2.002ms, which misses the limit <=2ms")
+	runLine(t, 99, "gate --baseline base.json -o g.json "+limit, "response.max is 2.002ms, which misses the threshold <=2ms")
 	runLine(t, 0, "export g.json --to junit", "now 2.002ms")
 
 	trials := "elections --trials 30 --threshold election.first_commit.max<="

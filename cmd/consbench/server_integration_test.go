@@ -52,7 +52,7 @@ func TestIntegrationOnlyTheCommandLineNamesDescriptions(t *testing.T) {
 	expect(2, false, "check --server a.yaml --network sim", "run only in real time")
 	expect(2, false, "elections --server a.yaml --network sim", "run only in real time")
 	expect(2, false, "gate --server a.yaml --save baselines", "--server: a real server cannot be simulated")
-	expect(2, false, "compare raft raft:server=a.yaml", "a described server is a side of its own")
+	expect(2, false, "compare raft raft:server=a.yaml", "a server of --server is a side of its own")
 	expect(2, false, "run key.yaml", "server: unknown key")
 	expect(2, false, "run a.yaml", "--server")
 	t.Setenv("CONSBENCH_SERVER", "a.yaml")

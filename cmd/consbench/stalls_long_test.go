@@ -17,5 +17,5 @@ func TestLongAdviceDoesNotBlameDiskForFewSyncs(t *testing.T) {
 // TestLongNamedDurationMeetsStalls repeats a run for as long as its warning asks. Its p99 rises from 16 ms.
 func TestLongNamedDurationMeetsStalls(t *testing.T) {
 	checkOutput(t, withDisk("run --rate 1k/s -d 7m17s --threshold p99>=500ms", "p0=1ms p99=3ms p99.9=20ms p100=2s"),
-		"1 of 1 expectation met", "!too short")
+		"1 of 1 threshold met", "!too short")
 }

@@ -18,11 +18,11 @@ func TestRunThresholds(t *testing.T) {
 	}
 	const run = "run --quiet --rate 100/s -d 1s "
 	prints(t, 0, run)
-	prints(t, 0, run+"--threshold p50<=5ms --threshold throughput>=50/s", "2 of 2 expectations met", "--threshold .response.p50<=5ms")
-	prints(t, 99, run+"--repeat 2 --threshold p50<=1ms -o missed.json", "^MISSED +2 of 2 expectations")
+	prints(t, 0, run+"--threshold p50<=5ms --threshold throughput>=50/s", "2 of 2 thresholds met", "--threshold .response.p50<=5ms")
+	prints(t, 99, run+"--repeat 2 --threshold p50<=1ms -o missed.json", "^MISSED +2 of 2 thresholds")
 	prints(t, 0, "export --to junit missed.json", "<failure")
 	prints(t, 2, run+"--threshold p99<=1s", "--duration 12s")
-	prints(t, 99, run+"mine.yaml --threshold p50<=1ms", "1 of 2 expectations met")
+	prints(t, 99, run+"mine.yaml --threshold p50<=1ms", "1 of 2 thresholds met")
 	for _, invalid := range []string{"p99<=+5%", "p98x<=5ms", "response.p50@mars<=5ms"} {
 		prints(t, 2, run+"--threshold "+invalid)
 	}

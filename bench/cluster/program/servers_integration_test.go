@@ -44,7 +44,7 @@ func TestRaceDescribedServers(t *testing.T) {
 	if r.Lag == nil {
 		t.Error("the lag is unknown, although the servers say what they have applied")
 	}
-	wantText(t, r.Verdict.Omissions, "the description has no cas", "do not report each of their terms")
+	wantText(t, r.Verdict.Omissions, "the server config has no cas", "do not report each of their terms")
 }
 
 func TestIntegrationServersThatDoNotReplicate(t *testing.T) {

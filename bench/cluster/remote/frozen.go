@@ -28,7 +28,7 @@ func (r *Cluster) tolerateSilence(conn *control.Conn, name string) {
 		Resumed: func(silence time.Duration) {
 			text := fmt.Sprintf("%s was %v for %v and then resumed", name, control.ErrFrozen, silence.Round(time.Second))
 			notify(text)
-			r.silences.add(text + "; the figures may include that time")
+			r.silences.add(text + "; the results may include that time")
 		},
 	})
 }

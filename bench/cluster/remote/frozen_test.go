@@ -30,7 +30,7 @@ func TestSilenceThatEnds(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
-		want := []string{"n2 was frozen or unreachable for 1m0s and then resumed; the figures may include that time"}
+		want := []string{"n2 was frozen or unreachable for 1m0s and then resumed; the results may include that time"}
 		if got := r.silences.list(); conn.Err() != nil || !slices.Equal(got, want) {
 			t.Errorf("got %v with the warnings %q, want no error and %q", conn.Err(), got, want)
 		}

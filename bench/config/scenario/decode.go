@@ -173,7 +173,7 @@ func hint(key string, names []string) string {
 		return "; it belongs at the top level, next to cluster and network"
 	}
 	if key == "write" || key == "read" {
-		return "; if this file describes a server, give it to --server"
+		return "; if this file is a server config, give it to --server"
 	}
 	for _, s := range config.RunSettings {
 		if section, name, _ := strings.Cut(s.Key, "."); name != "" && (name == key || s.Key == key) {

@@ -95,7 +95,7 @@ func Check(c *Config, p *smr.Protocol) error {
 	case most < 0 || !hasSuccessor:
 		advice := "use at least 3 nodes"
 		if p.IsDescribed() && hasSuccessor {
-			advice += ", or add quorum: none to the description if its servers need no majority"
+			advice += ", or add quorum: none to the server config if its servers need no majority"
 		}
 		add(true, "nodes", "a cluster of %d has no majority after its leader crashes; %s", run.Nodes, advice)
 	}

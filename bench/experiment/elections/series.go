@@ -126,7 +126,7 @@ func runSeries(ctx context.Context, c Config, p smr.Protocol, progress func(done
 // needsPromotion is the warning about an unfinished trial of servers that have no quorum.
 var needsPromotion = result.Warning{
 	Code: result.WarnOther,
-	Text: "the description has quorum: none, so a standby may need a command to take over, and trials run no commands; " +
+	Text: "the server config has quorum: none, so a standby may need a command to take over, and trials run no commands; " +
 		"to measure such a failover, use consbench run --fault 'crash leader at 2s; run COMMAND on node 2 at 3s'",
 }
 

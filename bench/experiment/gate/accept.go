@@ -53,7 +53,7 @@ func (g *ledger) explainIgnored(accepted []Baseline) {
 		excusable := c.run.layer == result.LayerExact && c.metric.Name != instructions
 		return excusable && (c.failed() || c.outcome == outcomeInconclusive)
 	})
-	const otherCode = "this build has other figures; renew them with --update"
+	const otherCode = "this build has other results; renew them with --update"
 	var ignored lists.Groups[string, string] // the files, by reason
 	for _, b := range accepted {
 		switch {

@@ -248,7 +248,7 @@ func (x *exactLayer) checkBaselines(ctx context.Context, g *ledger, baselines []
 	}
 	Blame(g.Gate, err)
 	g.Baselines = lists.Map(baselines, func(b Baseline) string { return b.name })
-	g.Unjudged = []string{"the figures of the baselines"}
+	g.Unjudged = []string{"the metrics of the baselines"}
 	if x.Update {
 		return []error{err, fmt.Errorf("--update: %w", errNotReplaced)}
 	}

@@ -24,7 +24,7 @@ func doubtsOf(c *bench.Config, r *result.Run, t stat.Threshold) []string {
 func (c *check) withholdIfDoubted(reasons []string) {
 	if c.outcome == outcomePass && len(reasons) > 0 {
 		c.doubted = true
-		c.setUndecided("the limit is met, but " + doc.And(lists.Unique(reasons)))
+		c.setUndecided("the threshold is met, but " + doc.And(lists.Unique(reasons)))
 	}
 }
 

@@ -18,7 +18,7 @@ func (s *Source) expectationChecks(fresh *result.File) (checks []*check) {
 		c := &check{run: s.runID(run), metric: t.Metric, limit: limitOf(t), outcome: passIf(err == nil && !x.IsMissed())}
 		c.ordinaryGap = run.OrdinaryGap
 		if c.failed() {
-			c.note = "an expectation of the scenario was not met"
+			c.note = "a threshold of the scenario was not met"
 		}
 		if x.Value == nil {
 			c.note += ", because " + finding.WhyMissing(run, x.Metric).Text()

@@ -49,7 +49,7 @@ func (p *filePair) judgeFewRuns(g *ledger) {
 		g.RepeatOld, g.Repeat = p.repeatCommand(0), p.repeatCommand(1)
 		return
 	}
-	why := fmt.Sprintf("the figures got no statistical test, which needs at least %d runs; use --repeat %d",
+	why := fmt.Sprintf("the metrics got no statistical test, which needs at least %d runs; use --repeat %d",
 		stat.MinPairs, p.advisedRepeat())
 	if p.hasFailoversByHand() {
 		why += ", and cause a failover in each run"

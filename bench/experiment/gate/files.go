@@ -373,13 +373,13 @@ func (o *FileOptions) checkThresholdsApply(checks []*check) error {
 // checkAllow returns an error if --allow names a metric without a default limit.
 func (p *filePair) checkAllow(g *ledger) error {
 	if len(p.Allow) > 0 && !p.New.isLive() {
-		return errors.New("--allow: a limit applies only to live results; in a simulation, use --threshold")
+		return errors.New("--allow: applies only to live results; in a simulation, use --threshold")
 	}
 	defaults := g.defaultLimits(p.configs[0], p.driftLimits(), nil)
 	limited := lists.Map(defaults, func(t stat.Threshold) string { return t.Metric.Name })
 	for _, t := range p.Allow {
 		if !slices.Contains(limited, t.Metric.Name) {
-			return fmt.Errorf("--allow: %s has no default limit in these files; use one of %s",
+			return fmt.Errorf("--allow: %s has no default threshold in these files; use one of %s",
 				t.Metric.Name, strings.Join(limited, ", "))
 		}
 	}

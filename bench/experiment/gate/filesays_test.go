@@ -130,10 +130,10 @@ func TestFilesWithThresholdsAndDefaults(t *testing.T) {
 
 	simulated := gate.FileOptions{Old: withOutages(base, "old", 200), New: withOutages(base, "new", 400), KeepDefaults: true}
 	simulated.Thresholds = parse(t, "unavailable<=1s")
-	expectVerdict(t, "too few runs for the default limits", simulated, result.GateInconclusive)
+	expectVerdict(t, "too few runs for the default thresholds", simulated, result.GateInconclusive)
 	simulated.Old = withOutages(base, "old", slices.Repeat([]float64{200}, 6)...)
 	simulated.New = withOutages(base, "new", slices.Repeat([]float64{400}, 6)...)
-	expectVerdict(t, "a simulation keeps the default limit of the same metric", simulated, result.GateFail)
+	expectVerdict(t, "a simulation keeps the default threshold of the same metric", simulated, result.GateFail)
 }
 
 func TestFilesOfDisturbedRuns(t *testing.T) {

@@ -41,7 +41,7 @@ func (g *ledger) defaultLimits(c *bench.Config, usual, allow []stat.Threshold) [
 		if allowed == nil {
 			return limit
 		}
-		g.warnOnce(fmt.Sprintf("--allow replaces the default limit %s with %s. Remove it once the change is merged.", limit, allowed))
+		g.warnOnce(fmt.Sprintf("--allow replaces the default threshold %s with %s. Remove it once the change is merged.", limit, allowed))
 		return *allowed
 	}
 	limits := lists.Map(usual, allowing)

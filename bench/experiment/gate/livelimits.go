@@ -94,7 +94,7 @@ func (l liveLimits) check(run runID, t stat.Threshold, s *paired.Series, confide
 }
 
 func floorNote(floor time.Duration) string {
-	return fmt.Sprintf("the limit treats figures below %v as %[1]v", floor)
+	return fmt.Sprintf("the threshold treats values below %v as %[1]v", floor)
 }
 
 // setPower stores the smallest regression that the pairs of c would have caught, and how many pairs would decide c.

@@ -181,7 +181,7 @@ func (p *programGate) compareFailovers(ctx context.Context, g *ledger, f liveFau
 			g.add(c)
 			continue
 		}
-		g.Warnings = append(g.Warnings, fmt.Sprintf("%d pairs of live runs with %q could not show whether %s is within its limit.",
+		g.Warnings = append(g.Warnings, fmt.Sprintf("%d pairs of live runs with %q could not show whether %s is within its threshold.",
 			c.pairs, f.fault, c.metric.Name))
 		g.noteUnrun(f.workload, smr.ExecName)
 	}

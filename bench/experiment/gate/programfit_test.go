@@ -216,7 +216,7 @@ func TestGateFitsTheNodes(t *testing.T) {
 			flags: []string{"threshold", "unavailable<=300ms"}, verdict: fail, fails: "unavailable",
 		},
 		{
-			name: "a threshold and the default limit", old: withGaps, now: tripledWithGaps,
+			name: "a threshold and the default threshold", old: withGaps, now: tripledWithGaps,
 			flags: []string{"threshold", "unavailable<=+400%", "threshold", "default"}, verdict: fail, fails: outage,
 		},
 		{
@@ -249,7 +249,7 @@ func TestGateFitsTheNodes(t *testing.T) {
 			verdict: pass, noFailover: true, says: "--budget left no time",
 		},
 		{name: "lag", old: nodeWith(lagOf(50 * time.Millisecond)), now: nodeWith(lagOf(400 * time.Millisecond)), verdict: fail, fails: "lag.max", noFailover: true, says: "50.0ms 400ms +700%"},
-		{name: "lag within the resolution", old: usual, now: nodeWith(lagOf(150 * time.Millisecond)), verdict: pass, says: "treats figures below 200ms"},
+		{name: "lag within the resolution", old: usual, now: nodeWith(lagOf(150 * time.Millisecond)), verdict: pass, says: "treats values below 200ms"},
 		{name: "lag of one side", old: usual, now: nodeWith(withoutLag), verdict: pass, says: "SKIPPED lag.max"},
 		{
 			name: "stale reads", old: nodeWith(longWriteOutage(time.Second / 5)), now: nodeWith(longWriteOutage(time.Second / 2)),

@@ -38,7 +38,7 @@ func (r *revisionGate) checkDistinct(ctx context.Context, g *ledger, prepared *r
 			"Make sure that --exec starts the program of each checkout, and not an installed copy.")
 	}
 	if old != nil && slices.Equal(slices.Sorted(slices.Values(old)), slices.Sorted(slices.Values(now))) {
-		g.Warnings = append(g.Warnings, "Both sides ran the same program, so the gate compared only their descriptions.")
+		g.Warnings = append(g.Warnings, "Both sides ran the same program, so the gate compared only their server configs.")
 	}
 	return nil
 }

@@ -59,7 +59,7 @@ func TestStoppedRenewal(t *testing.T) {
 			t.Errorf("%s and renewed %q, want %s and %q", g.Verdict, renewed, verdict, want)
 		}
 		for _, want := range []string{
-			"saving may take 1m30s, to record more seeds of 3 runs with changed figures. --seeds 6 shortens that to 20s",
+			"saving may take 1m30s, to record more seeds of 3 runs with changed metrics. --seeds 6 shortens that to 20s",
 			"2 left: recording seeds of raft b",
 		} {
 			if !strings.Contains(strings.Join(said, "\n"), want) {

@@ -196,7 +196,7 @@ func (s *Source) editChecks(fresh *result.File) (checks []*check) {
 
 // addedRuns lists the runs of fresh that an edit of the scenario has added.
 func (s *Source) addedRuns(fresh *result.File) (skipped []result.GateSkip) {
-	const why = "only its expectations were checked, because the baseline lacks this run; --update adds it"
+	const why = "only its thresholds were checked, because the baseline lacks this run; --update adds it"
 	for _, r := range lists.Pointers(fresh.Runs) {
 		if s.scenario != nil && indexOfRun(s.File, r) < 0 {
 			skipped = append(skipped, result.GateSkip{Source: s.Name, Run: s.title(r), Why: why})

@@ -189,7 +189,7 @@ func TestAcceptExcusesOnlyWhatIsRecorded(t *testing.T) {
 	}{
 		"recorded":         {crashRun, tradeOff, nil, result.GatePass, ""},
 		"another workload": {plainRun([]string{"raft"}), tradeOff, nil, result.GateFail, "crash.json, because no simulated run"},
-		"other figures":    {crashRun, fakeBuild{outage: 2}, nil, result.GateFail, "crash.json, because this build has other figures"},
+		"other figures":    {crashRun, fakeBuild{outage: 2}, nil, result.GateFail, "crash.json, because this build has other results"},
 		"more allocations": {crashRun, wasteful, nil, result.GateFail, ""},
 		"a threshold":      {crashRun, tradeOff, []string{"unavailable<=+5%"}, result.GateFail, ""},
 	} {

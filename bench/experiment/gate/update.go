@@ -75,7 +75,7 @@ func (w recorder) plan(ctx context.Context, s *Source, next *result.File) *renew
 		case !current && s.hasRedefinedSeeds(protocol):
 			p.reason = "with old metric definitions"
 		case slices.ContainsFunc(changes, (*check).outdatesSeeds):
-			p.reason = "with changed figures"
+			p.reason = "with changed metrics"
 		case len(s.unstoredMetrics(protocol)) > 0:
 			p.reason = "whose saved seeds lack a metric"
 		case len(stored) > 1 && first != nil && dependsOnChance(&s.Config, first):
@@ -234,12 +234,12 @@ func (x *exactLayer) complete(ctx context.Context, g *ledger, all []*renewal) (f
 			}
 			r.outdated = r.outdated || len(samples) > len(p.valid)
 			if empty := lists.Count(samples, func(s sample) bool { return len(s) == 0 }); empty > 0 && r.outdated {
-				g.Warnings = append(g.Warnings, fmt.Sprintf("%s has no figures for %d of the %d seeds of %s, which did not complete.",
+				g.Warnings = append(g.Warnings, fmt.Sprintf("%s has no results for %d of the %d seeds of %s, which did not complete.",
 					r.path, empty, len(samples), p.protocol))
 			}
 		}
 		for _, e := range lists.Filter(r.next.Expectations, func(e result.Expectation) bool { return !e.Met }) {
-			format := "In %s, %s misses the expectation %s, so the gate will fail."
+			format := "In %s, %s misses the threshold %s, so the gate will fail."
 			if e.IsInconclusive() {
 				format = "In %s, the run of %s cannot show that %s holds, so the gate will be inconclusive."
 			}

@@ -235,7 +235,7 @@ func (p *point) incorrect() error {
 // searchNotes returns the caveats about the length of the runs of a search.
 func (r *runner) searchNotes() (out []string) {
 	if r.longest > 0 {
-		out = append(out, fmt.Sprintf("Runs that were too short to decide the objective were lengthened, to at most %s.", workload.FormatDuration(r.longest)))
+		out = append(out, fmt.Sprintf("Runs that were too short to decide the threshold were lengthened, to at most %s.", workload.FormatDuration(r.longest)))
 	}
 	if r.o.Over[0].Setting != "rate" || r.o.Base.Arrival == workload.ArrivalConstant {
 		return out

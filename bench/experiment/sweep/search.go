@@ -370,5 +370,5 @@ func (s *search) doubts() string {
 	if len(well) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s missed the objective but %s met it", above.Text, strings.Join(well, ", "))
+	return fmt.Sprintf("%s missed the threshold but %s met it", above.Text, strings.Join(well, ", "))
 }

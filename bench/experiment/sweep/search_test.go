@@ -77,7 +77,7 @@ func TestSearchForTheLowestValue(t *testing.T) {
 			near = near || met-missed <= k.precision*k.highest
 		}
 		if o.above.Text == "" || missed >= k.enough || met < k.enough || !near {
-			t.Errorf("%+v: %q met the objective, and %q missed it", k, o.best.Text, o.above.Text)
+			t.Errorf("%+v: %q met the threshold, and %q missed it", k, o.best.Text, o.above.Text)
 		}
 	}
 }
@@ -115,7 +115,7 @@ func TestSearchRepeatsBothEnds(t *testing.T) {
 			t.Fatal(err)
 		}
 		if found := s.bounds().best.Text != ""; found != endMeets || s.tried[0].stale {
-			t.Errorf("the end meets the objective in full runs: %v, but the search has %+v", endMeets, s.tried)
+			t.Errorf("the end meets the threshold in full runs: %v, but the search has %+v", endMeets, s.tried)
 		}
 	}
 }
@@ -139,7 +139,7 @@ func TestSearchDoubts(t *testing.T) {
 	// The first failure lies at the end of a doubling that skipped it: the search looks
 	// above its bound once more.
 	s, o, _ = trial(Whole, 1, 5, .02, func(v float64) bool { return v != 4 })
-	if o.best.Number != 3 || !strings.Contains(s.doubts(), "4 missed the objective but 5 met it") {
+	if o.best.Number != 3 || !strings.Contains(s.doubts(), "4 missed the threshold but 5 met it") {
 		t.Errorf("found %s, doubts %q", o.best.Text, s.doubts())
 	}
 }

@@ -35,13 +35,13 @@ type Access struct {
 func (a *Access) adopt(c *connectionString) error {
 	a.connection = *c
 	if c.isMasked && a.User+a.Password == "" {
-		return fmt.Errorf("--endpoints: %s stands for a login that was not saved; replace it, or give the login with --user", secret.Mask)
+		return fmt.Errorf("--endpoints: %s stands for credentials that were not saved; replace it, or give the credentials with --user", secret.Mask)
 	}
 	if a.User == c.bareLogin { // The flag confirms that it is a user.
 		a.connection.bareLogin = ""
 	}
 	if !agree(&a.User, c.User) || !agree(&a.Password, c.Password) {
-		return errors.New("--user: it or CONSBENCH_USER differs from the login in --endpoints; remove one of the two")
+		return errors.New("--user: it or CONSBENCH_USER differs from the credentials in --endpoints; remove one of the two")
 	}
 	return nil
 }
@@ -63,7 +63,7 @@ func (a Access) forProtocol(p *protocol.Protocol) Access {
 // loginFlag returns what a message calls the source of the login.
 func (a Access) loginFlag() string {
 	if a.connection.Password+a.connection.bareLogin != "" {
-		return "the login in --endpoints"
+		return "the credentials in --endpoints"
 	}
 	return "--user"
 }
@@ -124,7 +124,7 @@ func (d *decoder) decodeAccess(top map[string]*yaml.Node) {
 	d.clients = clients
 	d.decodeSQL(top["sql"], clients != nil && clients.IsSQL)
 	if flags := d.flags(); clients != nil && !clients.HasLogin && flags.User+flags.Password != "" {
-		d.flagErr = errors.Join(d.flagErr, fmt.Errorf("%s has no login; remove %s", clients.Title, flags.loginFlag()))
+		d.flagErr = errors.Join(d.flagErr, fmt.Errorf("%s takes no credentials; remove %s", clients.Title, flags.loginFlag()))
 	}
 	d.portLogins = map[*protocol.Protocol]portLogin{}
 	for _, p := range withLoginSection() {

@@ -30,7 +30,7 @@ func (f *Failure) explainTLS(ctx context.Context) string {
 	if !f.lacksTLS(ctx) {
 		return ""
 	}
-	fix := "add the key tls with the authority of its certificate, as in tls: {ca: ca.crt}"
+	fix := "add the key tls with the CA of its certificate, as in tls: {ca: ca.crt}"
 	switch {
 	case d.flags().connection.TLSMode == protocol.TLSDisabled:
 		fix = "remove the option in --endpoints that turns it off"
@@ -39,7 +39,7 @@ func (f *Failure) explainTLS(ctx context.Context) string {
 	case d.flags().connection.protocol != nil:
 		fix = d.EncryptionAdvice()
 	case d.access != nil:
-		fix = "add --cacert with the authority of its certificate, or for a public authority begin the address with tls://"
+		fix = "add --cacert with the CA of its certificate, or for a public CA begin the address with tls://"
 	}
 	return fmt.Sprintf("expects TLS on %s; %s", f.port(), fix)
 }
@@ -69,7 +69,7 @@ func (f *Failure) explainHandshake(ctx context.Context) string {
 	case isRejected && p.login.TLS.GetClientCertificate == nil:
 		return "requires a client certificate; add " + certificate
 	case isRejected:
-		return "rejects the client certificate; give one that is valid for this user, from an authority that the server " +
+		return "rejects the client certificate; give one that is valid for this user, from a CA that the server " +
 			"trusts, with " + certificate
 	case protocol.RemoteAlert(err) != "" && errors.Is(err, protocol.ErrNotSent):
 		return "ends the TLS handshake; if it requires a client certificate, check " + certificate +
@@ -118,9 +118,9 @@ func (f *Failure) explainCertificate(e *tls.CertificateVerificationError) string
 		ca = "its file in --endpoints"
 	}
 	if r.pool.login.TLS.RootCAs == nil {
-		return fmt.Sprintf("has a certificate from the authority %q, which this machine does not trust; give its file with %s", issuer, ca)
+		return fmt.Sprintf("has a certificate from the CA %q, which this machine does not trust; give its file with %s", issuer, ca)
 	}
-	return fmt.Sprintf("has a certificate from the authority %q, and not from the given one; correct %s", issuer, ca)
+	return fmt.Sprintf("has a certificate from the CA %q, and not from the given one; correct %s", issuer, ca)
 }
 
 // etcdRejectsCommonName is a part of etcd's reply, whose status is that of a wrong password.
@@ -134,31 +134,31 @@ func (f *Failure) explainLogin() string {
 	keys := d.fix("user and password under "+r.protocol.Key, d.flags().loginFlag())
 	switch {
 	case strings.Contains(a.rawText(), etcdRejectsCommonName):
-		return "rejects a client certificate with a common name, as the HTTP gateway of etcd does if it requires a login; " +
+		return "rejects a client certificate with a common name, as the HTTP gateway of etcd does if it requires credentials; " +
 			"give one without a common name with " + d.fix("tls.cert and tls.key", "--cert and --key")
 	case errors.Is(a.err, errNoToken):
-		return "answers the login without a token; correct http.login.token"
+		return "answers the login request without a token; correct http.login.token"
 	case cause.NeedsVerifiedTLS:
 		return "asks for the password in clear text, which consbench sends only to a server whose name TLS has verified; " +
 			d.verifyAdvice()
 	case cause.UnknownLoginMethod:
 		return "asks for a method of authentication that consbench lacks; use an account with another one"
 	case cause.WrongLogin && r.isSQL():
-		return "rejects the login; " + d.sqlLoginAdvice(cause)
+		return "rejects the credentials; " + d.sqlLoginAdvice(cause)
 	case cause.WrongLogin && r.pool.login.Database != "" && r.pool.login.Database != "0":
-		return "rejects the login or the database; correct " + keys + ", or the database in the address"
+		return "rejects the credentials or the database; correct " + keys + ", or the database in the address"
 	case cause.WrongLogin || cause.NeedsLogin && hasLogin:
-		return "rejects the login; correct " + keys + ", or leave that out if this port needs no login"
+		return "rejects the credentials; correct " + keys + ", or leave that out if this port needs no credentials"
 	case cause.NeedsLogin && !r.protocol.HasLogin:
-		return "requires a login, which consbench cannot send with " + r.protocol.Title
+		return "requires credentials, which consbench cannot send with " + r.protocol.Title
 	case cause.NeedsLogin:
-		return "requires a login; add " + keys
+		return "requires credentials; add " + keys
 	case !hasLogin && f.server.offersLogin && cause.MayNeedLogin:
-		return "rejects a request without a login; if it requires one, add " + keys
+		return "rejects a request without credentials; if it requires them, add " + keys
 	case cause.Forbidden && d.isBuiltin():
 		return "does not allow this request for the user; check that the user may " + builtinPrivileges[d.Path]
 	case cause.Forbidden:
-		return "does not allow this request for the user; grant the permission, or use another login"
+		return "does not allow this request for the user; grant the permission, or connect as another user"
 	}
 	return ""
 }
@@ -169,7 +169,7 @@ const insecureNote = " (--insecure would expose the password to anybody on the p
 // verifyAdvice says how to make TLS verify the name of a database.
 func (d *Description) verifyAdvice() string {
 	flags := d.flags()
-	advice := "give the authority of its certificate with " + d.fix("tls.ca", "--cacert")
+	advice := "give the CA of its certificate with " + d.fix("tls.ca", "--cacert")
 	switch {
 	case d.access == nil:
 		return advice

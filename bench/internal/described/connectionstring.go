@@ -76,10 +76,10 @@ func (c *connectionString) addLogin(login string) error {
 	user, userErr := url.PathUnescape(encodedUser)
 	password, passwordErr := url.PathUnescape(encodedPassword)
 	if userErr != nil || passwordErr != nil {
-		return errors.New("has a % in its login that encodes no character; write it as %25")
+		return errors.New("has a % in its credentials that encodes no character; write it as %25")
 	}
 	if !agree(&c.User, user) || !agree(&c.Password, password) {
-		return errors.New("has another login than an earlier entry; give only one")
+		return errors.New("has other credentials than an earlier entry; use the same ones for all")
 	}
 	if !hasColon && user != "" {
 		c.bareLogin = user

@@ -113,9 +113,9 @@ func TestConnectionStringsThatContradict(t *testing.T) {
 		flags Access
 		want  string
 	}{
-		{"postgres://me:x@a", Access{User: "me", Password: "y"}, "differs from the login"},
-		{"postgres://***@a", Access{}, "was not saved"},
-		{"host=a user=me password=***", Access{}, "was not saved"},
+		{"postgres://me:x@a", Access{User: "me", Password: "y"}, "differs from the credentials"},
+		{"postgres://***@a", Access{}, "were not saved"},
+		{"host=a user=me password=***", Access{}, "were not saved"},
 		{"postgres://me@a?sslmode=disable", Access{SkipVerify: true}, "turns off TLS"},
 		{"mysql://me@a/app", Access{}, "correct it or --server"},
 	} {

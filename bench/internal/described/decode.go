@@ -21,7 +21,7 @@ import (
 )
 
 var format = strictyaml.Format{
-	Noun: "description", FirstKey: "start: my-server --listen {client}", Pair: "http: GET /{key}", Hint: suggest.Hint,
+	Noun: "server config", FirstKey: "start: my-server --listen {client}", Pair: "http: GET /{key}", Hint: suggest.Hint,
 	Aliases: true,
 }
 

@@ -118,7 +118,7 @@ func Load(path string) (*Description, error) { return LoadWith(path, nil) }
 // LoadWith is like [Load], but lets the flags for a running cluster override the file. With an access that is not nil,
 // the advice in errors names those flags too.
 func LoadWith(path string, access *Access) (*Description, error) {
-	text, err := textfile.Read(path, strictyaml.MaxSize, "a description of a server")
+	text, err := textfile.Read(path, strictyaml.MaxSize, "a server config")
 	if err != nil {
 		return nil, err
 	}

@@ -91,7 +91,7 @@ restart: *command
 func TestMistakes(t *testing.T) {
 	replace := func(old, with string) string { return strings.Replace(minimal, old, with, 1) }
 	for _, c := range []struct{ text, want string }{
-		{"", "s.yaml:1:1: the description is empty"},
+		{"", "s.yaml:1:1: the server config is empty"},
 		{"start: s\nread: {http: 'GET /{key}'}", "s.yaml:1:1: the key write is missing"},
 		{minimal + "stauts: {}", `s.yaml:4:1: stauts: unknown key; did you mean "status"?`},
 		{minimal + "start: t", "s.yaml:4:1: start: duplicate key"},

@@ -62,5 +62,5 @@ func (d *Description) EncryptionAdvice() string {
 	if option := d.flags().connection.driver.VerifyOption; option != "" {
 		return "use " + option + ", and add --cacert FILE for a private CA"
 	}
-	return "add --cacert FILE, or put tls:// before the address if this machine trusts its authority"
+	return "add --cacert FILE, or put tls:// before the address if this machine trusts its CA"
 }

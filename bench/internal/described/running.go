@@ -47,7 +47,7 @@ func (d *decoder) declareRunning(top map[string]*yaml.Node) {
 	}
 	for _, key := range []string{preflightSection, roomSection, identitySection, "cleanup", "connections", readMany} {
 		if top["start"] != nil && top[key] != nil {
-			d.At(top[key], key, "applies only to running servers, whose description has no key start (see %s)", runningGuide)
+			d.At(top[key], key, "applies only to running servers, whose server config has no key start (see %s)", runningGuide)
 		}
 	}
 }
@@ -145,7 +145,7 @@ func (d *Description) CheckEndpoints(endpoints []Endpoint) error {
 		return fmt.Errorf("is required, because %s has no key start; give the address of the running cluster", d.Path)
 	case !d.Running:
 		return fmt.Errorf("%s has the key start, so it is for servers of consbench's own, and could overwrite your data; "+
-			"use --server %s, or write a description with {run_id} and cleanup (see %s)",
+			"use --server %s, or write a server config with {run_id} and cleanup (see %s)",
 			d.Path, strings.Join(BuiltinNames(), "|"), runningGuide)
 	}
 	for _, e := range endpoints {

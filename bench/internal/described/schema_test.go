@@ -33,7 +33,7 @@ func generatedSchema() string {
 		if p.HasTokens {
 			definition = "token-section"
 		}
-		const section = `%q: {"description": "The login of the requests with %[1]s.", "$ref": "#/$defs/%s", "unevaluatedProperties": false}`
+		const section = `%q: {"description": "The credentials of the requests with %[1]s.", "$ref": "#/$defs/%s", "unevaluatedProperties": false}`
 		sections = append(sections, fmt.Sprintf(section, p.Key, definition))
 	}
 	const nextKey = ",\n        "

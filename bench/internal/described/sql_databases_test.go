@@ -82,7 +82,7 @@ func testCommonOutcomes(t *testing.T, db *database, requests string) {
 	}
 	stranger := db.client(strings.Replace(requests, "password: secret", "password: wrong", 1))
 	_, err = stranger.Description.Try(t.Context(), []*Server{stranger}, patience)
-	if f, ok := err.(*Failure); !ok || f.Passing || !strings.Contains(f.What, "rejects the login") {
+	if f, ok := err.(*Failure); !ok || f.Passing || !strings.Contains(f.What, "rejects the credentials") {
 		t.Errorf("a wrong password gives the error %v", err)
 	}
 	encrypted := certificates("").server(t, s.Description.Text(), &Access{SkipVerify: true}, at(db.address))

@@ -224,6 +224,6 @@ func TestDataOfAnEarlierRunIsFound(t *testing.T) {
 	}
 	_, s := mustServer(t, redisAPI, at(address), 1)
 	s.Do(t.Context(), command.Write, Operands{Key: "0", Value: "2a"}) // Each run begins with this key.
-	wantFailure(t, try(t, redisAPI, once(), address), "n1 has data from an earlier run; the description does not use {dir}")
+	wantFailure(t, try(t, redisAPI, once(), address), "n1 has data from an earlier run; the server config does not use {dir}")
 	wantFailure(t, try(t, redisAPI+"restart: s {dir}", once(), address), "make it keep all its data in {dir}")
 }

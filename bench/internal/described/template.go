@@ -133,7 +133,7 @@ func (d *decoder) appendText(e *expansion, n *yaml.Node, path, text string, id s
 		case d.leader == smr.None && d.isOfLeader(name):
 			d.misplaced(n, path, whole, "the leader changes during a run, so it has a value only under the key commands")
 		case name == "run_id":
-			d.misplaced(n, path, whole, "it has a value only for running servers, whose description has cleanup instead of start")
+			d.misplaced(n, path, whole, "it has a value only for running servers, whose server config has cleanup instead of start")
 		case name == memberID:
 			d.misplaced(n, path, whole, "it has a value only in the requests promote, remove and transfer")
 		case name == keyList:

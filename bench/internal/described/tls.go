@@ -42,7 +42,7 @@ func (d *decoder) decodeTLS(n *yaml.Node) {
 	d.tls.ports = d.portNames(keys["ports"], "tls.ports")
 	given := d.flags().connection
 	if isOn && given.TLSMode == protocol.TLSDisabled {
-		d.flagErr = errors.New("--endpoints: an option turns off TLS, but a flag or the description turns it on; remove that option")
+		d.flagErr = errors.New("--endpoints: an option turns off TLS, but a flag or the server config turns it on; remove that option")
 	}
 	d.tls.isOnlyOfSQL = !isOn && given.protocol != nil && given.protocol.IsSQL
 	wantsTLS := isOn || given.TLSMode >= protocol.TLSPreferred || given.TLSMode == protocol.TLSUnstated && given.CA+given.Cert != ""
@@ -66,7 +66,7 @@ func (d *decoder) chooseTLSMode(keys map[string]*yaml.Node, isOn bool) protocol.
 		return protocol.TLSVerifyFull
 	case mode == protocol.TLSVerifyCA && !hasAuthority: // Anybody can get a certificate from a public authority.
 		d.flagErr = errors.Join(d.flagErr, errors.New("--cacert: is required, because --endpoints asks to verify only the "+
-			"authority of the server's certificate; give the file of that authority"))
+			"CA of the server's certificate; give the file of that CA"))
 	case hasAuthority:
 		return max(mode, protocol.TLSVerifyCA)
 	}
@@ -94,7 +94,7 @@ func applyTLSMode(config *tls.Config, mode protocol.TLSMode) {
 
 // Unverified returns a warning if TLS did not verify the servers. It returns "" without TLS, or if it did verify them.
 func (d *Description) Unverified() string {
-	const fix = "; to verify them, give their authority with --cacert"
+	const fix = "; to verify them, give their CA with --cacert"
 	switch {
 	case d.tlsMode == protocol.TLSPreferred:
 		return "the servers were not verified, and TLS was used only if they offered it" + fix
@@ -142,7 +142,7 @@ func (d *decoder) readPEM(f pemFile) []byte {
 	text, err := textfile.Read(f.path, maxPEMFile, "a PEM file")
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && f.node != nil:
-		d.reject(f, "does not exist; create it before the run, or give its path from the directory of the description")
+		d.reject(f, "does not exist; create it before the run, or give its path from the directory of the server config")
 	case errors.Is(err, fs.ErrNotExist):
 		d.reject(f, "does not exist")
 	case err != nil:
@@ -206,7 +206,7 @@ func (d *Description) fix(key, flag string) string {
 	if d.isBuiltin() {
 		return flag
 	}
-	return flag + " (or " + key + " in the description)"
+	return flag + " (or " + key + " in the server config)"
 }
 
 // tlsFor returns the configuration for a request whose port is known, or nil if it has no TLS.

@@ -86,10 +86,10 @@ func (s *securedServer) test(t *testing.T, login string, further ...mistake) {
 	path := s.certs.path
 	for _, m := range append([]mistake{
 		{func(*Access) {}, "tls: {server-name: wrong.test}", `has a certificate for "db.test, 127.0.0.1", and not for "wrong.test"`},
-		{func(a *Access) { a.CA = path("other-ca.crt") }, "", `the authority "CN=test", and not from the given one; correct --cacert`},
+		{func(a *Access) { a.CA = path("other-ca.crt") }, "", `the CA "CN=test", and not from the given one; correct --cacert`},
 		{func(a *Access) { a.Cert, a.Key = path("stranger.crt"), path("stranger.key") }, "", "rejects the client certificate"},
 		{func(a *Access) { a.Cert, a.Key = "", "" }, "", "requires a client certificate"},
-		{func(a *Access) { a.Password = "wrong" }, "", "rejects the login; correct --user"},
+		{func(a *Access) { a.Password = "wrong" }, "", "rejects the credentials; correct --user"},
 	}, further...) {
 		flags := s.flags()
 		m.change(flags)

@@ -191,12 +191,12 @@ func TestTLSMistakesEndAStartWithinTenSeconds(t *testing.T) {
 		node behaviour
 		want string
 	}{
-		{storeAPI + "tls: true", https("server"), `the authority "CN=test", which this machine does not trust; give its file with tls.ca`},
+		{storeAPI + "tls: true", https("server"), `the CA "CN=test", which this machine does not trust; give its file with tls.ca`},
 		{storeAPI + withCA, https("expired"), "has a certificate that has expired"},
 		{storeAPI + withCA, servesHTTP, "has no TLS on {client}"},
 		{overRedis + withCA, waitsForLine, "has no TLS on {client}"},
 		{storeAPI + "ports: [api]\ntls: {ports: api}", https("server"), "expects TLS on {client}; add client to tls.ports"},
-		{storeAPI, answers("POST", withError(http.StatusUnauthorized, "who?")), "requires a login; add user and password under http"},
+		{storeAPI, answers("POST", withError(http.StatusUnauthorized, "who?")), "requires credentials; add user and password under http"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()

@@ -111,7 +111,7 @@ func (t *token) fetch(ctx context.Context) (string, error) {
 		isBusy := a.reply.Status >= http.StatusInternalServerError || a.reply.Status == http.StatusTooManyRequests
 		cause := a.reply.Cause
 		cause.WrongLogin = !isBusy
-		return "", &protocol.ServerError{Text: "the login failed with " + a.Text(), Cause: cause}
+		return "", &protocol.ServerError{Text: "authentication failed with " + a.Text(), Cause: cause}
 	}
 	value, _ := t.request.finds["token"].find(a.reply)
 	if len(value) == 0 || bytes.ContainsFunc(value, unicode.IsControl) {
@@ -120,7 +120,7 @@ func (t *token) fetch(ctx context.Context) (string, error) {
 	return string(value), nil
 }
 
-var errNoToken = errors.New("http.login.token finds no token in the reply to the login")
+var errNoToken = errors.New("http.login.token finds no token in the reply to the login request")
 
 // check is called with the reply to a request that had the given header. The status 401 says that the token has
 // expired, and that the request has not been applied. The next request then logs in again.

@@ -378,7 +378,7 @@ func (t *trial) readClientKeys(ctx context.Context) error {
 func (s *Server) oldData(a *Answer) *Failure {
 	fix := "make it keep all its data in {dir}"
 	if !s.Description.UsesDir {
-		fix = "the description does not use {dir}, which is the directory in which a node must keep its data"
+		fix = "the server config does not use {dir}, which is the directory in which a node must keep its data"
 	}
 	f := s.failure(a, "has data from an earlier run; "+fix)
 	f.OldData, f.Final = true, true

@@ -59,7 +59,7 @@ func parseThreshold(s string, sides bool) (Threshold, error) {
 	}
 	at := strings.IndexAny(s, "<>=!")
 	if at < 0 || s[at] != '<' && s[at] != '>' {
-		return bad("needs <= or >= between a metric and its limit, such as %s", such)
+		return bad("needs <= or >= between a metric and a value, such as %s", such)
 	}
 	limit, inclusive := strings.CutPrefix(s[at+1:], "=")
 	limit = strings.TrimSpace(limit)
@@ -71,18 +71,18 @@ func parseThreshold(s string, sides bool) (Threshold, error) {
 		return Threshold{}, fmt.Errorf("threshold %q: %w", s, err)
 	}
 	if limit == "" {
-		return bad("the limit is missing: give a value, such as %s%s", example(t.Metric), orChange)
+		return bad("the value is missing: give one, such as %s%s", example(t.Metric), orChange)
 	}
 	if strings.Contains(limit, ",") {
 		if !groupedNumber.MatchString(limit) {
-			return bad("a comma in a limit may only separate thousands, as in 1,500; write decimals with a point, " +
-				"and give each limit as a threshold of its own")
+			return bad("a comma in a value may only separate thousands, as in 1,500; write decimals with a point, " +
+				"and give each value in a threshold of its own")
 		}
 		limit = strings.ReplaceAll(limit, ",", "")
 	}
 	if number, ok := strings.CutSuffix(limit, "%"); ok && !isShare(t.Metric, number, sides) {
 		if !sides {
-			return bad("%s is a relative limit, but there is no baseline here: give an absolute value, such as %s", limit, example(t.Metric))
+			return bad("%s is a relative threshold, but there is no baseline here: give an absolute value, such as %s", limit, example(t.Metric))
 		}
 		t.Relative = true
 		change, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
@@ -90,9 +90,9 @@ func parseThreshold(s string, sides bool) (Threshold, error) {
 		case err != nil || math.IsNaN(change) || math.IsInf(change, 0):
 			return bad("%q is not a percentage, such as +5%%", limit)
 		case change != 0 && number[0] != '+' && number[0] != '-':
-			return bad("%s: a relative limit needs a sign; %s", limit, t.signAdvice(change))
+			return bad("%s: a relative threshold needs a sign; %s", limit, t.signAdvice(change))
 		case change <= -100:
-			return bad("%s: a relative limit must be above -100%%", limit)
+			return bad("%s: a relative threshold must be above -100%%", limit)
 		}
 		t.Limit = 1 + change/100
 		return t, nil

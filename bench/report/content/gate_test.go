@@ -37,7 +37,7 @@ func gates() map[string]*result.Gate {
 		}
 	}
 	gone := exact("raft/3/sim", "response.p99.99", "ns", 3.1e6, 0)
-	gone.New, gone.Change, gone.Note = nil, nil, "has no figure any more"
+	gone.New, gone.Change, gone.Note = nil, nil, "has no value any more"
 	unsure := live("response.p99", "ns", 1_920_000, 2_000_000, 0.041, -0.02, 0.11, "<=+5%", "inconclusive")
 	unsure.Needs = 1240
 	failed := live("response.p50", "ns", 1_123_000, 1_261_000, 0.123, 0.098, 0.149, "<=+5%", "fail")

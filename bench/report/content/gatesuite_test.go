@@ -22,7 +22,7 @@ func suiteGate(t *testing.T, fails, files bool) *result.Gate {
 	protocols := []string{"raft", "multipaxos", "paxos", "mencius", "epaxos"}
 	g := &result.Gate{
 		Verdict: result.GatePass, Against: "main", Revision: strings.Repeat("0123456789", 4), MergeBase: true,
-		Warnings: []string{"In simulated runs, --threshold replaces the default limit of throughput."},
+		Warnings: []string{"In simulated runs, --threshold replaces the default threshold of throughput."},
 		Coverage: &result.GateCoverage{
 			Protocols: protocols, Networks: []string{"sim"}, OmittedNetworks: []string{"inproc", "tcp"},
 		},

@@ -85,9 +85,9 @@ func TestGateOpensWithGreatestHarm(t *testing.T) {
 		"a share of failed commands before throughput": {[]result.GateRow{slower, failing},
 			"With raft, the share of commands that fail without a fault rose"},
 		"a reversed threshold": {[]result.GateRow{reversed},
-			"raft: throughput changed by 0%, which misses the limit <=-10%."},
+			"raft: throughput changed by 0%, which misses the threshold <=-10%."},
 		"no improvement":       {[]result.GateRow{row("unavailable", 540e6, 189e6), messages}, "raft sends 25% more"},
-		"a limit on the value": {[]result.GateRow{limited}, "raft: response.p99 is 3.00ms, which misses the limit <=2ms."},
+		"a limit on the value": {[]result.GateRow{limited}, "raft: response.p99 is 3.00ms, which misses the threshold <=2ms."},
 	} {
 		for range 2 { // the order of the rows must not matter
 			slices.Reverse(c.rows)
@@ -275,7 +275,7 @@ func TestGateQualifiesItsVerdict(t *testing.T) {
 	}
 	expect("The gate passed, but CPU time was not measured.")
 	g.Coverage.CPUTime = true
-	expect("The gate passed. No compared metric is outside its limit.")
+	expect("The gate passed. No compared metric is outside its threshold.")
 
 	const long = "large+delay+loss+narrow+sync+busy+failover"
 	add(long, "fail", 5)
@@ -309,7 +309,7 @@ func TestGateOpensWithLargestHarmOfItsMetric(t *testing.T) {
 func TestGateNamesAPossibleHarmWithoutAnInterval(t *testing.T) {
 	const rise = "The longest outage of raft rose by 100%, from 200ms to 400ms, "
 	for want, change := range map[string]func(*result.GateRow){
-		"which is within the limit unavailable<=2s.": func(r *result.GateRow) {
+		"which is within the threshold unavailable<=2s.": func(r *result.GateRow) {
 			r.Outcome, r.Limit, r.LimitKind = "pass", "<=2s", result.LimitAbsolute
 		},
 		"which the gate can judge only in results with --repeat 30.": func(r *result.GateRow) {

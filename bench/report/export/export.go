@@ -55,7 +55,7 @@ var formats = []format{
 		[]Kind{Result}, false, false, writeHgrm},
 	{"gobench", "Go benchmark format for benchstat; for a comparison, use benchstat -col /side",
 		[]Kind{Result, Comparison, Elections}, false, false, writeGobench},
-	{"junit", "JUnit XML with the checks and expectations of each run, or the metrics of a gate",
+	{"junit", "JUnit XML with the checks and thresholds of each run, or the metrics of a gate",
 		[]Kind{Result, Verdict}, false, true, writeJUnit},
 	{"markdown", "a summary in GitHub-flavored Markdown, with the details folded",
 		[]Kind{Result, Comparison, Verdict, Elections, Sweep, Advice}, false, true, writeMarkdown},

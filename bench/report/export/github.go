@@ -189,9 +189,9 @@ func gateSentence(r *result.GateRow) string {
 		}
 	}
 	if r.Margin != nil && r.Old != nil {
-		s += ", limit " + gatereport.Margin(r) + "; " + r.Judgement + " over " + gatereport.Sample(r)
+		s += ", threshold " + gatereport.Margin(r) + "; " + r.Judgement + " over " + gatereport.Sample(r)
 	} else if r.Limit != "" {
-		s += ", limit " + r.Limit
+		s += ", threshold " + r.Limit
 	}
 	if r.Note != "" {
 		s += "; " + r.Note

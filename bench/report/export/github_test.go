@@ -32,8 +32,8 @@ func TestAnnotate(t *testing.T) {
 	got := annotate(t, files()[Verdict])
 	want := []string{
 		"::error title=consbench gate%3A raft sends 25%25 more messages per commit.::1 metric failed, 1 passed, 1 inconclusive: exit 99",
-		"::error title=consbench gate%3A raft/3/sim messages/commit%3A fail::was 4, now 5: +25.0%25, limit +-0.1%25 (exact, results/base.json)",
-		"::warning title=consbench gate%3A raft/3/inproc throughput%3A inconclusive::was 1,000,000/s, now 990,000/s: -1.0%25 [-5.0%25, +3.0%25], limit >=-3%25; needs about 80 pairs (measured, main)",
+		"::error title=consbench gate%3A raft/3/sim messages/commit%3A fail::was 4, now 5: +25.0%25, threshold +-0.1%25 (exact, results/base.json)",
+		"::warning title=consbench gate%3A raft/3/inproc throughput%3A inconclusive::was 1,000,000/s, now 990,000/s: -1.0%25 [-5.0%25, +3.0%25], threshold >=-3%25; needs about 80 pairs (measured, main)",
 	}
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

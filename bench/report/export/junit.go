@@ -253,7 +253,7 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 			continue
 		}
 		if t := one("expected " + x.Threshold); !r.Verdict.Correct {
-			t.Skipped = skippedBecause("the run is " + r.Verdict.Word() + ", so its figures are not valid")
+			t.Skipped = skippedBecause("the run is " + r.Verdict.Word() + ", so its results are not valid")
 		} else if x.IsInconclusive() {
 			t.Failure = problem(inconclusive, "expected "+x.Threshold+", found "+runreport.FoundButDoubted(d.Result, x))
 		} else if !x.Met {

@@ -90,7 +90,7 @@ func gateSuites(d *Document) (suites []junitSuite) {
 		addError("cases of "+v.Protocol, result.Incorrect, gatereport.Harm(g)+" Replay: "+strings.Join(v.Replay, " "))
 	}
 	for _, f := range g.FailedRuns {
-		addError("run of "+f.Name, f.Status, "the run has no valid figures, because its status is "+f.Status)
+		addError("run of "+f.Name, f.Status, "the run has no valid results, because its status is "+f.Status)
 	}
 	for _, protocol := range g.Unmeasured {
 		addError("live runs of "+protocol, "not run", "the budget was too short to compare the live runs")

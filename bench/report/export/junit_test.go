@@ -180,8 +180,8 @@ func TestJUnit(t *testing.T) {
 		`<system-out>the load generator was late</system-out>`,
 		`timestamp="2025-01-02T03:04:05"`,
 		`<testcase name="messages/commit" classname="results/base: raft/3/sim" time="0">`,
-		`<failure message="was 4, now 5: +25.0%, limit +-0.1%" type="fail">`,
-		`<skipped message="inconclusive: was 1,000,000/s, now 990,000/s: -1.0% [-5.0%, +3.0%], limit &gt;=-3%; needs about 80 pairs">`,
+		`<failure message="was 4, now 5: +25.0%, threshold +-0.1%" type="fail">`,
+		`<skipped message="inconclusive: was 1,000,000/s, now 990,000/s: -1.0% [-5.0%, +3.0%], threshold &gt;=-3%; needs about 80 pairs">`,
 		`<skipped message="live: not repeatable">live: not repeatable</skipped>`,
 	} {
 		if !strings.Contains(text, want) {

@@ -77,7 +77,7 @@ func (l metLimit) hiddenOutage() string {
 	reconnects := l.Run.Running != nil && name != "connect.unavailable" // That metric includes the wait for a silent host.
 	switch {
 	case l.Run.Running != nil && l.Metric.Name == "unavailable" && hasWrites && !ofWrites.Meets(l.Threshold):
-		return "only the reads were served, and write.unavailable exceeds the limit" // before metric definitions 13
+		return "only the reads were served, and write.unavailable exceeds the threshold" // before metric definitions 13
 	case reconnects && l.Run.Running.SilentHostBlocks:
 		return "a host was silent, and a driver would wait for it indefinitely; " +
 			"give the connection string the timeouts of its driver"
@@ -132,7 +132,7 @@ func (l metLimit) nearStep() string {
 	if !known || l.holdsAt(value/step) {
 		return ""
 	}
-	return neighbour + " is over twice the limit, so chance decides this percentile; limit the mean or a higher percentile"
+	return neighbour + " is over twice the threshold, so chance decides this percentile; set a threshold on the mean or a higher percentile"
 }
 
 // hiddenStaleness returns the reason why a limit on staleness may be met only because of the load or the duration, or "".

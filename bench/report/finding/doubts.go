@@ -48,7 +48,7 @@ func (l metLimit) doubts(settled []result.Roles) (reasons []string) {
 	for _, f := range Assess(l.Config, l.Run) {
 		row, _ := f.Code.Explain() // A code from a newer release has an empty row.
 		if !isSettled(row) && l.mayBeFlatteredBy(row) && !l.holdsDespite(f) {
-			reasons = append(reasons, cmp.Or(row.Doubt, "the figure is uncertain; see consbench help "+string(f.Code)))
+			reasons = append(reasons, cmp.Or(row.Doubt, "the value is uncertain; see consbench help "+string(f.Code)))
 		}
 	}
 	if len(reasons) > 0 {
@@ -146,9 +146,9 @@ func DoubtedLimits(row result.Explanation) string {
 	case len(flattered) == 0:
 		return ""
 	case len(spared) == 0:
-		return "all limits"
+		return "all thresholds"
 	case len(spared) < len(flattered):
-		return "all limits except those on " + doc.And(spared)
+		return "all thresholds except those on " + doc.And(spared)
 	}
-	return "limits on " + doc.And(flattered)
+	return "thresholds on " + doc.And(flattered)
 }

@@ -71,5 +71,5 @@ func WhyMembershipIsUnknown(e *result.EndState) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "the description needs the key joined for " + doc.And(names) + " to tell who is in the cluster"
+	return "the server config needs the key joined for " + doc.And(names) + " to tell who is in the cluster"
 }

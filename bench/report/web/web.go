@@ -145,7 +145,7 @@ func (m *maker) article(d *doc.Document) *article {
 		a.Findings = append(a.Findings, doc.Only[doc.Finding](main)...)
 	}
 	if d.Keys != nil {
-		a.Keys = newTable(d.Keys, "keys", "Key figures")
+		a.Keys = newTable(d.Keys, "keys", "Key metrics")
 		a.Keys.Caption = ""
 		if d.Keys.Title != "" {
 			a.Blocks = append(a.Blocks, block{Note: d.Keys.Title})

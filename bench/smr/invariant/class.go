@@ -37,7 +37,7 @@ func (c Class) Explanation() string {
 	case ClassContract:
 		return "A rule of consbench's contract for protocols was broken." + unproven
 	case ClassBuiltIn:
-		return "A rule that applies only to the built-in cores was broken." + unproven
+		return "A rule that applies only to the built-in protocol implementations was broken." + unproven
 	}
 	return "A safety rule was broken, so data can be lost or clients can get wrong results."
 }

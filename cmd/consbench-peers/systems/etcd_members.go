@@ -200,7 +200,7 @@ func (e *etcd) dialAdvertised(url string) (*etcdConn, error) {
 		return nil, fmt.Errorf("its address %s does not use TLS", withoutEtcdUserinfo(url))
 	}
 	if e.hasUser() && e.config.SkipVerify && !mayLogInPlainly(e.config, url) {
-		return nil, fmt.Errorf("its address %s would get the login without a verified certificate", withoutEtcdUserinfo(url))
+		return nil, fmt.Errorf("its address %s would get the credentials without a verified certificate", withoutEtcdUserinfo(url))
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()

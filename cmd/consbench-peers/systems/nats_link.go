@@ -93,7 +93,7 @@ func natsOptions(c smr.ServiceConfig, a natsAddress) (nats.Options, error) {
 	o := nats.GetDefaultOptions()
 	usesTLS := a.scheme == "tls" || a.scheme == "wss" || c.SkipVerify || c.CA != "" || c.Cert != ""
 	if hasLogin := a.login != nil || c.User != ""; hasLogin && (!usesTLS || c.SkipVerify) && !mayLogInPlainly(c, a.host) {
-		return o, fmt.Errorf("the login would go to %s without TLS that verifies the server", a)
+		return o, fmt.Errorf("the credentials would go to %s without TLS that verifies the server", a)
 	}
 	o.Url, o.Name, o.AllowReconnect, o.Timeout = a.String(), "consbench", false, natsSilence
 	options := []nats.Option{a.login}

@@ -16,7 +16,7 @@
 #   consbench gate --baseline baselines --build "$BUILD_COMMAND" --exec "$NODE_COMMAND" --update
 #
 # The "live" job is optional. It runs the target branch and the pull request alternately in real
-# time, and limits the median response time, the messages per commit, the CPU time, the memory, the
+# time, and checks the median response time, the messages per commit, the CPU time, the memory, the
 # lag and the share of failed commands. A noisy result is only a warning.
 #
 # For a node without simulated time, delete GATE_BASELINES and the "exact" job, after moving the

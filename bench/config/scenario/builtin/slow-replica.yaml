@@ -1,4 +1,4 @@
-doc: One replica gets a slow link, then a stalled disk, and then crashes. Being slow should do no more harm than being down.
+doc: One replica gets a slow link, then a stalled disk, and then crashes. Being slow should be no worse than being down.
 protocols: [raft, multipaxos, paxos, mencius, epaxos]
 cluster: {nodes: 3, leader: 1}
 workload: {rate: 500/s, duration: 15s, conflicts: 2%}

@@ -80,7 +80,7 @@ func (b *Binary) prepareDescription(top, prefix, path string) (*Prepared, error)
 	own := filepath.Join(b.tree, relative)
 	old, err := os.ReadFile(own)
 	if err != nil || !filepath.IsLocal(relative) {
-		return nil, &bench.FieldError{Flag: "server", Msg: fmt.Sprintf("%s is not in %s; commit the description there first", path, b.name)}
+		return nil, &bench.FieldError{Flag: "server", Msg: fmt.Sprintf("%s is not in %s; commit the server config there first", path, b.name)}
 	}
 	now, err := os.ReadFile(path)
 	return &Prepared{
@@ -100,7 +100,7 @@ func (p *Prepared) CheckDistinct(old, now Code) error {
 	switch {
 	case isDescribed && isSame && !p.describedAnew:
 		return &bench.FieldError{Flag: "server", Msg: fmt.Sprintf("%s is unchanged, and starts the same program for %s and for the "+
-			"working tree: %s; in the description, %s", p.original, p.revision, strings.Join(old.without(old.without(now)), ", "), advice)}
+			"working tree: %s; in the server config, %s", p.original, p.revision, strings.Join(old.without(old.without(now)), ", "), advice)}
 	case isDescribed:
 		return nil
 	case !known && !p.namesOwnFile:

@@ -104,7 +104,7 @@ func (s *session) supportedOperations(a *abilities) ([]fault.Verb, error) {
 	}
 	reason := "consbench cannot ask these nodes for them"
 	if path, isDescribed := config.DescriptionOf(s.Base.Exec); isDescribed {
-		reason = "the description lacks their keys"
+		reason = "the server config lacks their keys"
 		for _, file := range slices.DeleteFunc([]string{path, s.Base.UpgradeTo}, func(f string) bool { return f == "" }) {
 			d, err := described.Load(file)
 			if err != nil {
@@ -113,7 +113,7 @@ func (s *session) supportedOperations(a *abilities) ([]fault.Verb, error) {
 			verbs = slices.DeleteFunc(verbs, func(v fault.Verb) bool { return d.Lacks(v) != "" })
 			if len(d.Witnesses) > 0 {
 				verbs = slices.DeleteFunc(verbs, fault.Verb.ChangesMembers)
-				reason = "the description lacks their keys, or has witnesses"
+				reason = "the server config lacks their keys, or has witnesses"
 			}
 		}
 	}

@@ -13,7 +13,7 @@ preflight:
     repeat: true
     message: >
       has a publication that includes each new table, and its subscribers stop at a table that they lack.
-      Create an empty database in the same cluster, as with CREATE DATABASE drill, and put its name into --endpoints
+      Create an empty database in the same cluster, as with CREATE DATABASE consbench, and put its name into --endpoints
   # Plugins other than pgoutput send the changes of all tables, without a publication. pgoutput sends the logical messages
   # of the reads to a consumer that asks for them, which a user with pg_read_all_stats can see.
   - postgres: >
@@ -23,7 +23,7 @@ preflight:
     repeat: true
     message: >
       has a replication slot that sends the writes of a run to its consumer.
-      Create an empty database in the same cluster, as with CREATE DATABASE drill, and put its name into --endpoints
+      Create an empty database in the same cluster, as with CREATE DATABASE consbench, and put its name into --endpoints
   - postgres: >
       SELECT string_agg(evtname, ', ') FROM pg_event_trigger WHERE evtenabled IN ('O', 'A')
       AND evtevent IN ('ddl_command_start', 'ddl_command_end', 'sql_drop')
@@ -31,7 +31,7 @@ preflight:
     forbidden: .
     message: >
       has an event trigger that the table of the run would fire; nothing was written.
-      Create an empty database in the same cluster, as with CREATE DATABASE drill, and put its name into --endpoints
+      Create an empty database in the same cluster, as with CREATE DATABASE consbench, and put its name into --endpoints
   - postgres: SELECT pid FROM pg_stat_activity WHERE application_name = 'pg_dump' AND datname = current_database()
     forbidden: .
     message: is being dumped, and the table of the run could make that dump fail; nothing was written. Wait until it has ended

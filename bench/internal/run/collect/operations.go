@@ -265,7 +265,7 @@ func shutdownWarnings(run *result.Run) []string {
 	if len(killed) > 1 {
 		text += fmt.Sprintf(" (and %d more)", len(killed)-1)
 	}
-	return []string{text + "; a longer --timeout allows more time, as does stop-timeout in the description of a server"}
+	return []string{text + "; a longer --timeout allows more time, as does stop-timeout in a server config"}
 }
 
 // operationWarnings warns if operations are not done.

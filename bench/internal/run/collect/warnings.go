@@ -114,12 +114,12 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 	if run.AbortedInWarmup() {
 		warn(result.WarnPartial, "aborted before the measured period, so nothing was measured: %s", run.Aborted)
 	} else if run.Aborted != "" {
-		warn(result.WarnPartial, "aborted after %v of %v, and all figures cover only that time: %s", time.Duration(run.Measured).Round(time.Millisecond), r.Config.Duration, run.Aborted)
+		warn(result.WarnPartial, "aborted after %v of %v, and all results cover only that time: %s", time.Duration(run.Measured).Round(time.Millisecond), r.Config.Duration, run.Aborted)
 	} else if r.NodeFailed {
 		measured := time.Duration(run.Measured).Round(time.Millisecond)
-		warn(result.WarnPartial, "a node failed, so all figures cover only %v of %v", measured, r.Config.Duration)
+		warn(result.WarnPartial, "a node failed, so all results cover only %v of %v", measured, r.Config.Duration)
 	} else if run.Interrupted {
-		warn(result.WarnPartial, "interrupted after %v of %v: all figures cover only that time", time.Duration(run.Measured).Round(time.Millisecond), r.Config.Duration)
+		warn(result.WarnPartial, "interrupted after %v of %v: all results cover only that time", time.Duration(run.Measured).Round(time.Millisecond), r.Config.Duration)
 	}
 	if count := uint64(r.Config.Count); l.Issued < count && !run.Interrupted {
 		warn(result.WarnRemark, "the run reached its --duration of %s after only %s of the %s commands of --count",
@@ -187,13 +187,13 @@ func (r *Run) warn(run *result.Run, l *client.Ledger) {
 		if onlySendsLoad(run) {
 			run.Warn(result.WarnLoadGenerator, clientLimit(share, r.foreign(), processors))
 		} else if share > saturated {
-			warn(result.WarnSaturated, "the processors were saturated (%.0f%% of %.3g): the figures depend on this machine as much as on the protocol", 100*min(share, 1), processors)
+			warn(result.WarnSaturated, "the processors were saturated (%.0f%% of %.3g): the results depend on this machine as much as on the protocol", 100*min(share, 1), processors)
 		}
 		if n := r.Load.Throttled; n > 0 {
-			warn(result.WarnThrottled, "the kernel throttled this program in %d of %d scheduling periods because it used up its CPU quota of %.3g processors: this affects the figures", n, r.Load.Periods, r.Processors.Quota)
+			warn(result.WarnThrottled, "the kernel throttled this program in %d of %d scheduling periods because it used up its CPU quota of %.3g processors: this affects the results", n, r.Load.Periods, r.Processors.Quota)
 		}
 		if share, known := r.unrelated(run); known && share > foreignLoad {
-			warn(result.WarnDisturbed, "other programs kept %.0f%% of the processors busy during the run: this affects the figures", 100*share)
+			warn(result.WarnDisturbed, "other programs kept %.0f%% of the processors busy during the run: this affects the results", 100*share)
 		}
 		if run.SetClockStep(r.ClockStep) {
 			step := time.Duration(*r.ClockStep)

@@ -195,8 +195,8 @@ func writeRedacted(w io.Writer, content func(io.Writer) error, redact func(strin
 const fileGuide = `timeline.txt           the phases, the faults and the leaders
 history.csv            the checked operations, the errors and the nodes that answered; "?" is an unknown outcome
 lost.txt               the keys whose writes an external cluster acknowledged, but did not return at the end
-server.yaml            the description of --server, and upgrade.yaml that of --upgrade-to
-nodes.txt              the ports, commands and files of each described server
+server.yaml            the server config of --server, and upgrade.yaml that of --upgrade-to
+nodes.txt              the ports, commands and files of each server of --server
 n1.log, ...            the output of each node, with the time at which consbench received each line
 linearizability.html   the operations around a violation, with times in nanoseconds
 A file that would be empty is left out.`

@@ -128,7 +128,7 @@ func (run *Setup) withCompleteCommands(endpoints []described.Endpoint, err error
 		fmt.Fprintf(&commands, "\nFor the primary %q:\n%s", choice.Primary, strings.Join(command, " "))
 	}
 	if given.Service.User != "" {
-		commands.WriteString("\nAlso give the login, in " + config.Variable("user") + " or with --user.")
+		commands.WriteString("\nAlso give the credentials, in " + config.Variable("user") + " or with --user.")
 	}
 	return fmt.Errorf("%w%s", err, &commands)
 }

@@ -15,10 +15,10 @@ func (r *Run) checkProof() []result.Check {
 	case p == nil:
 		return nil
 	case p.Skipped != "":
-		r.skipped("the final proof", "%s", p.Skipped)
+		r.skipped("the final health check", "%s", p.Skipped)
 		return nil
 	case p.Failure() != "" && r.Interrupted:
-		return []result.Check{undecided(name, "the run ended early, and the final proof was not completed")}
+		return []result.Check{undecided(name, "the run ended early, and the final health check was not completed")}
 	case p.Failure() != "":
 		return []result.Check{undecided(name, "%s", p.Failure())}
 	case p.Keys == 0:

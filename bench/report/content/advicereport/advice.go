@@ -272,7 +272,7 @@ func (t *report) notes() doc.Facts {
 		}
 	}
 	if o := lists.Find(t.f.Options, func(o finding.Option) bool { return o.OutOfOrder }); o != nil {
-		minor = append(minor, "The figures of "+o.Protocol+" are with --out-of-order.")
+		minor = append(minor, "The results of "+o.Protocol+" are with --out-of-order.")
 	}
 	if r := t.Rival; r != nil && r.RepeatsFirst() {
 		notes = append(notes, "This older result has no valid response times for "+r.Names[1]+"; run advise again.")

@@ -15,7 +15,7 @@ func (t *report) diskProblem() string {
 	switch d := t.f.Etcd; {
 	case d == nil:
 	case d.Unreliable:
-		return "The measurement of the disk is unreliable, so repeat it before you judge the disk or use these figures."
+		return "The measurement of the disk is unreliable, so repeat it before you judge the disk or use these results."
 	case d.LosesLeaders():
 		return "The disk is the problem: etcd can lose its leader even with these timers. Use a faster or dedicated disk."
 	case d.Slow:

@@ -27,11 +27,11 @@ func notesOnMethod(c *result.Comparison, f *finding.Comparison) (notes []string)
 		return notes
 	case f.Rows[0].Setting != "":
 	case c.Exact:
-		notes = append(notes, "Each side ran once for each seed, and the same seeds always give the same figures. Allocations are compared only with --all or --pairs, and CPU time only in live runs.")
+		notes = append(notes, "Each side ran once for each seed, and the same seeds always give the same results. Allocations are compared only with --all or --pairs, and CPU time only in live runs.")
 	case slices.ContainsFunc(lists.Pointers(c.Sides), (*result.Side).Clustered):
-		notes = append(notes, "A pair is one run of each side. The figures are means, because a fault hit the leader in only some of the runs.")
+		notes = append(notes, "A pair is one run of each side. The values are means, because a fault hit the leader in only some of the runs.")
 	default:
-		notes = append(notes, "A pair is one run of each side. The ratios are estimated within the pairs, which removes drift in the machine's speed. The figures are the medians of the sides, so their quotient can differ from that ratio.")
+		notes = append(notes, "A pair is one run of each side. The ratios are estimated within the pairs, which removes drift in the machine's speed. The values are the medians of the sides, so their quotient can differ from that ratio.")
 	}
 	return append(notes,
 		fmt.Sprintf("\"same\" means that the ratio is within %[1]s of 1, and that each end of its confidence interval is within %[1]s of the ratio or of 1. \"better\" and \"worse\" mean that the ratio is more than %[1]s from 1 and that the difference is significant. The test allows for the number of sides, metrics and regions (Holm's method).", wording.Share(c.Tolerance)),

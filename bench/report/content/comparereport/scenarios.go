@@ -231,7 +231,7 @@ func (r *scenarioReport) row(outcome string, results []sideResult) []doc.Cell {
 		if s.Change != nil && s.Change.Base.Known {
 			cells[0] = outcomeFigure(&s.ScenarioResult, 0, s.Change.Base)
 		} else if s.Row.Comparison != nil && cells[0].Unit == "" {
-			cells[0] = doc.Words("no figure")
+			cells[0] = doc.Words("no value")
 		}
 	}
 	return append([]doc.Cell{doc.Words(results[0].Row.Scenario), doc.Words(outcome)}, cells...)
@@ -243,7 +243,7 @@ func outcomeFigure(s *finding.ScenarioResult, side int, figure finding.Cell) doc
 	if s.MostlyHealed(side) { // The cell keeps its value, so that a chart draws its bar.
 		cell.Text, cell.Note, cell.Tone = "until healed", "", doc.Plain
 	} else if !figure.Known {
-		cell.Text = "no figure"
+		cell.Text = "no value"
 	}
 	return cell
 }
@@ -254,7 +254,7 @@ func judgedOutcome(s *finding.ScenarioResult) doc.Cell {
 	case !s.Ran:
 		return doc.Words("not run")
 	case s.Change == nil:
-		return doc.Words("no figure")
+		return doc.Words("no value")
 	}
 	cell := outcomeFigure(s, 1, s.Change.Side)
 	switch l := s.Change.Line; {

@@ -14,7 +14,7 @@ import (
 // Found returns the figure that a threshold was checked against, and why it is inconclusive, or the reason why there is none.
 func Found(s *result.ElectionSetting, x *result.ElectionExpectation) string {
 	if x.Inconclusive {
-		return foundFigure(s, x) + ", but the limit is within its sampling error; raise --trials"
+		return foundFigure(s, x) + ", but the threshold is within its sampling error; raise --trials"
 	}
 	return foundFigure(s, x)
 }
@@ -44,7 +44,7 @@ func missedThresholds(e *result.Elections) string {
 	if len(missed) == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("The trials %s %d of %s", verb, len(missed), doc.Plural(len(e.Expectations), "expectation"))
+	text := fmt.Sprintf("The trials %s %d of %s", verb, len(missed), doc.Plural(len(e.Expectations), "threshold"))
 	x := &missed[0]
 	if s := lists.Find(e.Settings, func(s result.ElectionSetting) bool { return s.Config.Name() == x.Setting }); s != nil {
 		text += fmt.Sprintf(": %s %s, found %s", shortSettingName(e.Settings, s), x.Threshold, Found(s, x))

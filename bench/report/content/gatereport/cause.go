@@ -41,7 +41,7 @@ func sharedConditions(c *result.GateConditions) string {
 	if c == nil {
 		return ""
 	}
-	subject := fmt.Sprintf("The %d workloads in which this kind of harm to %s was confirmed", c.Failing, c.Protocol)
+	subject := fmt.Sprintf("The %d workloads in which this kind of regression of %s was confirmed", c.Failing, c.Protocol)
 	if len(c.Shared) == 0 {
 		return subject + " share no condition that sets them apart."
 	}

@@ -34,7 +34,7 @@ func (g *report) possibleHarm() string {
 	}
 	switch hasInterval := r.Low != nil && r.High != nil; {
 	case !hasInterval && r.Outcome == "pass":
-		return describeRow(r) + g.place(r) + ", which is within the limit " + r.Metric + r.Limit + "."
+		return describeRow(r) + g.place(r) + ", which is within the threshold " + r.Metric + r.Limit + "."
 	case !hasInterval: // The files have too few runs for a statistical test.
 		return describeRow(r) + ", which the gate can judge only in results with " + g.higherRepeat() + "."
 	}

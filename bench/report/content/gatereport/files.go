@@ -32,7 +32,7 @@ func (g *report) withoutStatistics() string {
 	if len(skipped) == 0 {
 		return ""
 	}
-	const text = "there were too few runs to test the default limits"
+	const text = "there were too few runs to test the default thresholds"
 	runs := lists.Distinct(skipped, func(s result.GateSkip) string { return s.Run })
 	if slices.ContainsFunc(g.Rows, func(r result.GateRow) bool { return !slices.Contains(runs, r.Run) }) {
 		return text + " for " + doc.And(runs)

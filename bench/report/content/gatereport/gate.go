@@ -91,7 +91,7 @@ func (g *report) verdict() string {
 func (g *report) finding() string {
 	switch g.Verdict {
 	case result.GatePass:
-		return cmp.Or(g.harm(), "No compared metric is outside its limit.")
+		return cmp.Or(g.harm(), "No compared metric is outside its threshold.")
 	case result.GateIncorrect:
 		if g.Violation == nil && g.FailedRuns != nil {
 			return ""

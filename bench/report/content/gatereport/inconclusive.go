@@ -37,7 +37,7 @@ func (g *report) inconclusive() string {
 
 // question says that a row is inconclusive, why, and what would decide it.
 func (g *report) question(r *result.GateRow) string {
-	text := "It cannot tell whether " + r.Metric + " of " + RunName(r) + " is within its limit"
+	text := "It cannot tell whether " + r.Metric + " of " + RunName(r) + " is within its threshold"
 	switch {
 	case r.Metric == result.Unexercised:
 		return "It cannot judge the change, because " + r.Note + "."
@@ -55,20 +55,20 @@ func (g *report) question(r *result.GateRow) string {
 
 // remedy says what would decide a row of live runs or of two files. It returns "" if only its note does.
 func (g *report) remedy(r *result.GateRow) string {
-	needs := "The default limits need at least " + strconv.Itoa(stat.MinPairs) + " runs in each file."
+	needs := "The default thresholds need at least " + strconv.Itoa(stat.MinPairs) + " runs in each file."
 	switch {
 	case r.Obstacle == result.ObstacleNoTakeover:
 		return ""
 	case r.Obstacle == result.ObstacleFewFailovers:
-		return needs + " Set your own limit instead, such as " + doc.Keep("--threshold 'unavailable<=+50%'") + "."
+		return needs + " Set your own threshold instead, such as " + doc.Keep("--threshold 'unavailable<=+50%'") + "."
 	case g.Repeat != nil || g.RepeatOld != nil:
-		return needs + " Repeat them with " + g.higherRepeat() + ", or set your own limit with --threshold."
+		return needs + " Repeat them with " + g.higherRepeat() + ", or set your own threshold with --threshold."
 	case r.Redefined && g.comparesFiles():
 		return "The files define it differently, so save both with one version of consbench."
 	case r.Redefined:
 		return "An absolute threshold, or a newer baseline or revision, would decide it."
 	case r.OldAtLeast || r.NewAtLeast:
-		return "A figure is only a lower bound, so runs with a longer --duration may decide it."
+		return "A value is only a lower bound, so runs with a longer --duration may decide it."
 	case !g.comparesFiles():
 		return "A larger --budget or a quieter machine may decide it."
 	case r.Old == nil || r.New == nil:

@@ -45,7 +45,7 @@ func (g *report) advice() doc.Block {
 	case g.Verdict == result.GateFail && g.found.NotWorse && !g.comparesFiles():
 		return doc.Note("with " + doc.Keep("--changes fail") + ", any change fails the gate, even if it is not worse")
 	case len(g.Renew) > 0 && g.missedLimits() > 0:
-		return doc.Note("--update does not accept a missed expectation or absolute threshold; fix the cause, or change the limit")
+		return doc.Note("--update does not accept a missed threshold of a scenario or an absolute --threshold; fix the cause, or change the threshold")
 	case g.Verdict != result.GateInconclusive || g.Exit == 0:
 		return nil
 	case g.Expired:

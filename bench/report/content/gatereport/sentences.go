@@ -116,7 +116,7 @@ func (g *report) harm() string {
 	case g.found.NotWorse && g.PossibleHarm != nil:
 		return g.withinMargins()
 	case g.found.NotWorse && g.found.Gain == nil:
-		return "No simulated workload is worse. Figures changed, but over several seeds they are equal within their margins."
+		return "No simulated workload is worse. Metrics changed, but over several seeds they are equal within their margins."
 	case g.found.NotWorse:
 		return "No simulated workload is worse." + g.gain()
 	case c == nil:
@@ -126,7 +126,7 @@ func (g *report) harm() string {
 	case c.Row.IsGuarantee():
 		return g.weakerGuarantees()
 	case limitsValue(c.Row) && c.Row.NewAtLeast && c.Row.Note != "":
-		return c.Row.Metric + " of " + RunName(c.Row) + " is only a lower bound, and misses the limit " + c.Row.Limit + ": " + c.Row.Note + "."
+		return c.Row.Metric + " of " + RunName(c.Row) + " is only a lower bound, and misses the threshold " + c.Row.Limit + ": " + c.Row.Note + "."
 	case c.Row.Judgement == result.JudgedMinor && g.Verdict == result.GatePass && g.comparesFiles():
 		return "Clients are better off." + g.gain() + " In return, " + describeChange(c) + "."
 	case c.Row.Judgement == result.JudgedMinor && g.Verdict == result.GatePass:
@@ -134,7 +134,7 @@ func (g *report) harm() string {
 	case c.Row.Redrawn:
 		return describeChange(c) + g.place(c.Row) + ". Runs with other seeds vary as much, so this may be a side effect."
 	case c.Row.Judgement == result.JudgedInconclusive && c.Row.Seeds > 0:
-		return "Figures changed. " + g.doubt(c.Row) + g.gain()
+		return "Metrics changed. " + g.doubt(c.Row) + g.gain()
 	default:
 		return describeChange(c) + g.place(c.Row) + "." + g.qualification(c.Row) + g.gain()
 	}
@@ -215,9 +215,9 @@ func describeChange(c *finding.GateChange) string {
 	case first.New == nil:
 		return metric + " is no longer measured"
 	case limitsValue(first):
-		return metric + " is " + now + ", which misses the limit " + first.Limit
+		return metric + " is " + now + ", which misses the threshold " + first.Limit
 	case first.Change != nil && first.LimitKind == result.LimitReversed: // It can fail although nothing got worse.
-		return metric + " changed by " + changeText(first) + ", which misses the limit " + first.Limit
+		return metric + " changed by " + changeText(first) + ", which misses the threshold " + first.Limit
 	case showsShares(first):
 		return "With " + first.Protocol + ", " + events[first.Metric] + " in " + percent(first.NewShare) +
 			" of the seeds, instead of " + percent(first.OldShare)

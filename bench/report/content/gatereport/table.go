@@ -34,7 +34,7 @@ func (g *report) changes() []doc.Section {
 	})
 	others := slices.Concat(g.found.Decisive[shown:], gains)
 	others = slices.DeleteFunc(others, func(r *result.GateRow) bool { return r.Judgement == result.JudgedEqual })
-	worst := doc.Section{Name: "Most harmful changes"}
+	worst := doc.Section{Name: "Worst changes"}
 	worst.Add(g.table(g.found.Decisive[:shown])...)
 	further := doc.Section{Title: "Further changes", Level: doc.Verbose, Folded: true}
 	further.Add(g.table(others)...)
@@ -123,7 +123,7 @@ func (g *report) table(rows run) []doc.Block {
 		return nil
 	}
 	isOneRun := len(lists.Distinct(rows, finding.RunOf)) == 1
-	heading, limit := RunName(rows[0]), doc.Column{Name: "limit", Optional: 1}
+	heading, limit := RunName(rows[0]), doc.Column{Name: "threshold", Optional: 1}
 	if !isOneRun {
 		heading, limit.Optional = "worst first", doc.WideOnly
 	}
@@ -210,14 +210,14 @@ func gateNotes(r *result.GateRow) []string {
 		notes = append(notes, WithinSeeds)
 	}
 	if isWithinWideMargin(r) {
-		notes = append(notes, "no harm is confirmed, but only one above the margin of "+Margin(r)+" is ruled out")
+		notes = append(notes, "no regression is confirmed, but only one above the margin of "+Margin(r)+" is ruled out")
 	}
 	if r.Disturbed {
-		notes = append(notes, "the runs were disturbed, and the interval includes the limit")
+		notes = append(notes, "the runs were disturbed, and the interval includes the threshold")
 	} else if r.Outcome == "inconclusive" && r.Judgement == "" && (r.Note == "" || r.Visible != nil) {
 		s := "the measured pairs are not enough to decide"
 		if r.Needs > 0 {
-			s += "; about " + doc.Count(uint64(stat.TwoDigits(r.Needs))) + " pairs would detect a change as large as the limit"
+			s += "; about " + doc.Count(uint64(stat.TwoDigits(r.Needs))) + " pairs would detect a change as large as the threshold"
 		}
 		notes = append(notes, s)
 	}

@@ -28,7 +28,7 @@ func acceptance(g *result.Gate) string {
 		files = fmt.Sprintf("%d of %d baselines", len(written(g)), len(g.Baselines))
 	}
 	if g.Changed == 0 {
-		return "The gate updated " + files + ", although no compared figure changed."
+		return "The gate updated " + files + ", although no compared metric changed."
 	}
 	return "The gate accepted the change and updated " + files + "."
 }

@@ -62,7 +62,7 @@ func peakSentence(runs []namedRun) string {
 	if doubt == "" {
 		return figures + "."
 	}
-	warning := "The peak has no single figure"
+	warning := "The peak has no single value"
 	if len(families) > 1 {
 		warning = "The peaks of " + doc.And(lists.Map(families, runsName)) + " cannot be ranked"
 	}

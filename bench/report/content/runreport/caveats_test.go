@@ -39,13 +39,13 @@ func TestNotes(t *testing.T) {
 func TestExpectationsAndIncorrectRuns(t *testing.T) {
 	good, bad := single(), single()
 	bad.Protocol, bad.Verdict = "paxos", result.Verdict{Checks: []result.Check{{Name: "logs agree"}}}
-	const void = "0 of 1 expectation met, but the run of paxos is INCORRECT"
+	const void = "0 of 1 threshold met, but the run of paxos is INCORRECT"
 	for _, c := range []struct {
 		protocol string
 		met      bool
 		want     string
 	}{
-		{"raft", true, "1 of 1 expectation met, but the run of paxos is INCORRECT"},
+		{"raft", true, "1 of 1 threshold met, but the run of paxos is INCORRECT"},
 		{"paxos", false, void},
 		{"paxos", true, void}, // as older releases stored it
 	} {

@@ -18,7 +18,7 @@ func (r namedRun) isDrill() bool { return r.Running != nil || r.LostWrites != ni
 
 // drillTable returns a row for each of several drills, with its longest outage. It has no rows for other runs.
 func drillTable(runs []namedRun) *doc.Table {
-	t := &doc.Table{Title: "Drills", Columns: []doc.Column{
+	t := &doc.Table{Title: "Failovers", Columns: []doc.Column{
 		{}, {Name: doc.Keep("began (UTC)")}, {Name: "outage"}, {Name: doc.Keep("lost writes")}, {Name: "verdict", Words: true},
 	}}
 	if !slices.ContainsFunc(runs, namedRun.isDrill) {

@@ -40,7 +40,7 @@ func drills(t *testing.T, n int) *result.File {
 
 func TestRepeatedDrillsAreBrief(t *testing.T) {
 	d := Run(drills(t, 5), nil)
-	if table := doc.Only[*doc.Table](d.At(doc.Brief).Blocks())[0]; table.Title != "Drills" || len(table.Rows) != 5 {
+	if table := doc.Only[*doc.Table](d.At(doc.Brief).Blocks())[0]; table.Title != "Failovers" || len(table.Rows) != 5 {
 		t.Errorf("the first table is %+v, want a row for each drill", table)
 	}
 	if warnings := contenttest.Labeled(d.At(doc.Brief), "Warning"); len(warnings) != 1 {

@@ -35,7 +35,7 @@ func endState(r *result.Run, title string) []doc.Block {
 		out = append(out, doc.Note("back after: from the end of the node's last fault until it had joined again"))
 	}
 	if e.LeaderUnknown {
-		out = append(out, doc.Note("the status in the description does not tell whether a node leads"))
+		out = append(out, doc.Note("the status in the server config does not tell whether a node leads"))
 	}
 	if why := finding.WhyMembershipIsUnknown(e); why != "" && !e.Early {
 		out = append(out, doc.Note(why))

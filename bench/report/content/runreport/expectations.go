@@ -56,7 +56,7 @@ func expectations(f *RunFile) []doc.Block {
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	text := fmt.Sprintf("%d of %s met", count, doc.Plural(len(list)+len(f.Unjudged), "expectation"))
+	text := fmt.Sprintf("%d of %s met", count, doc.Plural(len(list)+len(f.Unjudged), "threshold"))
 	if invalid := voidRuns(runs); len(invalid) > 0 {
 		text += ", but the run of " + invalid[0].name + " is " + invalid[0].OutcomeWord()
 		summary.Tone = doc.Bad
@@ -96,9 +96,9 @@ func allMet(files []RunFile, runs []namedRun) string {
 	case total == 0 || slices.ContainsFunc(runs, namedRun.needsSection):
 		return ""
 	case total == 1:
-		return "The expectation was met."
+		return "The threshold was met."
 	}
-	return "All " + doc.Plural(total, "expectation") + " were met."
+	return "All " + doc.Plural(total, "threshold") + " were met."
 }
 
 // unmet returns an alarm for the expectations that were missed, and one for those that are inconclusive.
@@ -118,7 +118,7 @@ func unmet(files []RunFile) (alarms doc.Facts) {
 	}
 	add := func(label string, tone doc.Tone, all []string, most int) {
 		if named := lists.Unique(all); len(named) > 0 {
-			text := fmt.Sprintf("%d of %s: %s", len(all), doc.Plural(total, "expectation"), strings.Join(named[:min(len(named), most)], "; "))
+			text := fmt.Sprintf("%d of %s: %s", len(all), doc.Plural(total, "threshold"), strings.Join(named[:min(len(named), most)], "; "))
 			alarms = append(alarms, doc.Fact{Label: label, Tone: tone, Alarm: true, Items: []string{text}})
 		}
 	}

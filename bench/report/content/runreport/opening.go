@@ -77,7 +77,7 @@ func interruption(files []RunFile, runs []namedRun) doc.Block {
 		if measured >= r.file.config.Duration {
 			return []string{"the measured period was complete, but the cool-down or the checks were cut short"}
 		}
-		return []string{fmt.Sprintf("the figures cover only %v of %v", measured, r.file.config.Duration)}
+		return []string{fmt.Sprintf("the results cover only %v of %v", measured, r.file.config.Duration)}
 	})
 	if len(texts) == 0 { // The signal may have come between two runs.
 		return wording.Interrupted(slices.ContainsFunc(files, func(f RunFile) bool { return f.Interrupted }))

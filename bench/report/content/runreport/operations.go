@@ -28,7 +28,7 @@ func operationBlocks(r *result.Run) []doc.Block {
 		if o.Status == result.OperationDone && o.Reason != "" {
 			notes = append(notes, doc.Note(name+": "+o.Reason))
 		} else if f := faultDuring(r, o); f != nil {
-			notes = append(notes, doc.Note(fmt.Sprintf("%s: its figures include the effect of the %s at %s", name, f.Action, doc.Seconds(f.At))))
+			notes = append(notes, doc.Note(fmt.Sprintf("%s: its results include the effect of the %s at %s", name, f.Action, doc.Seconds(f.At))))
 		}
 		if o.Forced {
 			notes = append(notes, doc.Note(name+" was forced, so it was not checked for unresponsive replicas"))

@@ -52,7 +52,7 @@ func TestIncorrectRunMeetsNoExpectation(t *testing.T) {
 	f.Expectations = []result.Expectation{x, x}
 	for _, correct := range []bool{true, false} {
 		r.Verdict = result.Verdict{Correct: correct, Checks: []result.Check{{Name: "agreement", OK: correct}}}
-		if got := showRun(t, f, term.Options{Width: 120}); strings.Contains(got, "2 of 2 expectations met") != correct {
+		if got := showRun(t, f, term.Options{Width: 120}); strings.Contains(got, "2 of 2 thresholds met") != correct {
 			t.Errorf("correct is %v:\n%s", correct, got)
 		}
 	}

@@ -129,7 +129,7 @@ func overview(runs []namedRun) doc.Section {
 	drills := slices.ContainsFunc(runs, namedRun.isDrill)
 	table := sideBySide(runs)
 	rates := throughputs(lists.Filter(runs, namedRun.valid), true)
-	s := section("Figures", drillTable(runs), slices.Concat(doc.Brief.Facts(rates), bottlenecks(runs)))
+	s := section("Results", drillTable(runs), slices.Concat(doc.Brief.Facts(rates), bottlenecks(runs)))
 	s.Add(verboseUnless(!drills).Of(table), doc.Page.Of(definitions(table)))
 	if !drills {
 		s.Add(doc.Brief.Of(shortHistogram(runs)))
@@ -157,7 +157,7 @@ func (r namedRun) needsSection() bool { return !r.valid() || r.Interrupted || r.
 
 // runSection returns the section of one run. Among several runs, it has a title, and its own verdict and warnings.
 func runSection(r namedRun, runs []namedRun) doc.Section {
-	s := section("Figures", figuresOfRun(r)...)
+	s := section("Results", figuresOfRun(r)...)
 	if len(runs) == 1 {
 		return s
 	}
@@ -179,7 +179,7 @@ func figuresOfRun(named namedRun) []doc.Block {
 	var s doc.Section
 	if named.FailedPartway() {
 		measured := time.Duration(named.Measured).Round(time.Millisecond)
-		s.Add(doc.Doubt.Labeled("Partial", fmt.Sprintf("the figures below cover the %v of %v that were measured before the "+
+		s.Add(doc.Doubt.Labeled("Partial", fmt.Sprintf("the results below cover the %v of %v that were measured before the "+
 			"failure, and were not checked", measured, named.file.config.Duration)))
 		untilFailure := *named.Run
 		untilFailure.Error = "" // Package values gives no figure of a run with an error.
@@ -223,7 +223,7 @@ func figuresOfRun(named namedRun) []doc.Block {
 
 // closing returns the last sections of a report: the limits, and then the failovers, the verdict and the command.
 func closing(files []RunFile, runs []namedRun) []doc.Section {
-	limits := section("Expectations", doc.Terminal.Of(latencyFigure(runs)))
+	limits := section("Thresholds", doc.Terminal.Of(latencyFigure(runs)))
 	facts := failovers(runs)
 	switch ordinary := lists.Filter(runs, func(r namedRun) bool { return !r.needsSection() }); {
 	case len(runs) == 1:
@@ -238,7 +238,7 @@ func closing(files []RunFile, runs []namedRun) []doc.Section {
 	for _, f := range lists.Pointers(files) {
 		limits.Add(expectations(f)...)
 		facts = slices.Concat(facts, spread(f), doc.Verbose.Facts(wording.Machine(&f.Environment)))
-		facts = append(facts, doc.Brief.Facts(doc.Labeled("More", "--verbose adds all other figures, and --html FILE draws charts"))...)
+		facts = append(facts, doc.Brief.Facts(doc.Labeled("More", "--verbose adds all other metrics, and --html FILE draws charts"))...)
 		facts = append(facts, doc.Command("Rerun", f.Rerun)...)
 		origin := content.Origin(f.Name, f.Started, &f.Environment, f.Settings)
 		origin.Level = doc.Page

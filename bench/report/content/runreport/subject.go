@@ -40,9 +40,9 @@ func measuredCluster(c *config.Config, r *result.Run) string {
 	case c.ProgramHas(capability.Drills) && r.Nodes == 1:
 		return "The cluster at " + secret.WithoutLogin(c.Endpoints[0])
 	case c.ProgramHas(capability.Drills):
-		return count + " running servers, described in " + name + ","
+		return count + " running servers, configured in " + name + ","
 	case isProgram && c.IsDescribed():
-		return count + " real server" + plural + wording.AndWitnesses(r) + ", described in " + name + ","
+		return count + " real server" + plural + wording.AndWitnesses(r) + ", configured in " + name + ","
 	case isProgram && simulated:
 		return count + " node" + plural + " of " + name + ", in simulated time,"
 	case isProgram:

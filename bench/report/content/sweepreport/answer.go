@@ -105,7 +105,7 @@ func searchSentence(s *result.Sweep, c *result.SweepCurve) string {
 	}
 	at, held := axis+" "+found.Value, ""
 	if fresh := found.Fresh; fresh != nil {
-		held = fmt.Sprintf(" The objective held there in %d of %s with fresh seeds.", fresh.Met, doc.Plural(fresh.Runs, "run"))
+		held = fmt.Sprintf(" The threshold held there in %d of %s with fresh seeds.", fresh.Met, doc.Plural(fresh.Runs, "run"))
 	}
 	switch start := missedStart(s, c); {
 	case found.IsUnconfirmed():

@@ -48,9 +48,9 @@ func notCompared(d *result.SweepDiff) string {
 	case 0:
 		return ""
 	case 1:
-		return omitted[0] + " was not compared, because only one sweep has figures for it."
+		return omitted[0] + " was not compared, because only one sweep has results for it."
 	}
-	return wording.FirstFew(omitted) + " were not compared, because only one sweep has figures for them."
+	return wording.FirstFew(omitted) + " were not compared, because only one sweep has results for them."
 }
 
 // diffTable returns the table of both sweeps. A figure without a verdict shows its change.

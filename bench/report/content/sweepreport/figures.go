@@ -177,7 +177,7 @@ func (s plotter) limitLines(metric string, curves []doc.Curve) (lines []doc.Curv
 	for _, text := range s.Objective {
 		if t, err := stat.ParseLimit(text); err == nil && t.Metric.Name == metric {
 			lines = append(lines, doc.Curve{
-				Name: "objective " + t.Operator() + t.LimitString(), Style: doc.Style(len(s.Curves) + 1),
+				Name: "threshold " + t.Operator() + t.LimitString(), Style: doc.Style(len(s.Curves) + 1),
 				X: []float64{slices.Min(xs), slices.Max(xs)}, Y: []float64{t.Limit, t.Limit},
 			})
 		}

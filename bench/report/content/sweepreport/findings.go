@@ -132,10 +132,10 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 		}
 		parts = append(parts, "the search did not finish: "+f.Unfinished)
 		if f.Value != "" {
-			parts = append(parts, fmt.Sprintf("%s %s met the objective", axis, f.Value))
+			parts = append(parts, fmt.Sprintf("%s %s met the threshold", axis, f.Value))
 		}
 		if missed != "" {
-			parts = append(parts, fmt.Sprintf("%s missed the objective: %s", missed, point(missed).Why))
+			parts = append(parts, fmt.Sprintf("%s missed the threshold: %s", missed, point(missed).Why))
 		}
 		if point(f.Value).Short {
 			parts = append(parts, f.Value+" had only a short run, so the answer may be "+d.back)
@@ -151,19 +151,19 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 			last = end
 		}
 		if last == first {
-			parts = append(parts, fmt.Sprintf("even the %s %s, %s, missed the objective: %s", d.start, axis, missed, first.Why))
+			parts = append(parts, fmt.Sprintf("even the %s %s, %s, missed the threshold: %s", d.start, axis, missed, first.Why))
 			break
 		}
-		parts = append(parts, fmt.Sprintf("%s %s missed the objective: %s; %s also missed it: %s", axis, first.Value, first.Why, last.Value, last.Why))
+		parts = append(parts, fmt.Sprintf("%s %s missed the threshold: %s; %s also missed it: %s", axis, first.Value, first.Why, last.Value, last.Why))
 	case missed == "" && !s.FindMin && (axis == "rate" || axis == "rate-scale") && hasNoLimit(s):
-		return doc.Doubt, "NO LIMIT", fmt.Sprintf("%s %s met the objective, but nothing limits throughput in this simulation; add a limit with --cost epyc, --bandwidth 100Mbit/s or --network tcp", axis, f.Value)
+		return doc.Doubt, "NO LIMIT", fmt.Sprintf("%s %s met the threshold, but nothing limits throughput in this simulation; add a limit with --cost epyc, --bandwidth 100Mbit/s or --network tcp", axis, f.Value)
 	case missed == "":
-		parts = append(parts, fmt.Sprintf("%s %s met the objective and is the end of the search range", axis, f.Value))
+		parts = append(parts, fmt.Sprintf("%s %s met the threshold and is the end of the search range", axis, f.Value))
 		if start := missedStart(s, c); start != nil {
 			parts = append(parts, fmt.Sprintf("%s missed it: %s", start.Value, start.Why))
 		}
 	default:
-		parts = append(parts, fmt.Sprintf("%s %s met the objective; %s missed it: %s", axis, f.Value, missed, point(missed).Why))
+		parts = append(parts, fmt.Sprintf("%s %s met the threshold; %s missed it: %s", axis, f.Value, missed, point(missed).Why))
 	}
 	if offered := point(f.Value).Offered; axis == "rate-scale" && offered != nil {
 		parts = append(parts, "the mean rate at "+f.Value+" was "+doc.PerSecond.Format(*offered))
@@ -185,7 +185,7 @@ func foundText(s *result.Sweep, c *result.SweepCurve) (doc.Tone, string, string)
 		parts = append(parts, "the bounds changed when they were measured again, because the noise is larger than the search step; increase --repeat or --duration")
 	}
 	if f.Doubts != "" {
-		parts = append(parts, "the result is uncertain, because the objective is not monotonic "+d.past+" the bound: "+f.Doubts)
+		parts = append(parts, "the result is uncertain, because the outcome is not monotonic "+d.past+" the bound: "+f.Doubts)
 	}
 	return color, label, strings.Join(parts, "; ")
 }

@@ -67,7 +67,7 @@ func (c *Gateway) ReportReplication(o *cluster.Outcome, run *result.Run, carried
 	switch {
 	case bytes == 0:
 		o.Warn(result.WarnUnreplicated, fmt.Sprintf("no bytes passed between the %d nodes while they acknowledged %s writes, "+
-			"so the figures may be those of a single node", len(c.Nodes), workload.Count(c.timed)))
+			"so the results may be those of a single node", len(c.Nodes), workload.Count(c.timed)))
 	case c.early > 0:
 		o.Warn(result.WarnUnreplicated, fmt.Sprintf("%s of %s writes were acknowledged in less than the shortest round trip "+
 			"between two nodes (%s), and so before they were replicated",

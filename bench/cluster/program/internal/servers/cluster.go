@@ -86,7 +86,7 @@ func (c *Cluster) declareDescribed() {
 	slices.Sort(c.Extensions)
 	traits := gateway.Traits{Polled: true, ClientsStay: d.FindsLeader && !o.FollowsClaims, NoErrorCodes: true, NoMajorityNeeded: true}
 	if !d.HasCAS {
-		traits.WhyNoSwaps = "the description has no cas"
+		traits.WhyNoSwaps = "the server config has no cas"
 	}
 	c.SetTraits(traits)
 	switch {

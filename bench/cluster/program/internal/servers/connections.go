@@ -87,7 +87,7 @@ func (s *connectionCounts) report(o *cluster.Outcome, d *described.Description, 
 		o.Setup = append(o.Setup, fmt.Sprintf("the clients had %d SQL connections to each server", d.Connections))
 	}
 	if d.Running {
-		fix = "raise connections in the description if the servers can afford it (see docs/your-system/running-clusters.md), or lower the load"
+		fix = "raise connections in the server config if the servers can afford it (see docs/your-system/running-clusters.md), or lower the load"
 	}
 	if r := &s.rejectedLogins; r.filled.count > 0 {
 		o.Warn(codeFor(r.filled.count, result.WarnLoadGenerator), fmt.Sprintf("sessions that consbench itself had abandoned "+
@@ -97,7 +97,7 @@ func (s *connectionCounts) report(o *cluster.Outcome, d *described.Description, 
 	}
 	if rejected := s.rejectedLogins.lowLimit; rejected.count > 0 { // More connections of the clients would not help.
 		o.Warn(codeFor(rejected.count, result.WarnNodeErrors), fmt.Sprintf("the servers' limit on connections delayed %s of the requests "+
-			"(they rejected a login with \"%s\"); raise that limit, such as max_connections, well above the clients' %d "+
+			"(they rejected a connection with \"%s\"); raise that limit, such as max_connections, well above the clients' %d "+
 			"connections to each server", workload.Count(rejected.count), rejected.first, d.Connections))
 	} else if queued := s.queued.Load(); queued > 0 {
 		o.Warn(codeFor(queued, result.WarnLoadGenerator), fmt.Sprintf("the client of consbench may limit this run: "+

@@ -90,7 +90,7 @@ func (c *Running) checkSessions(ctx context.Context, s *described.Server) error 
 	if free, limit := s.FreeSessions(ctx); limit > 0 && free < need {
 		return fmt.Errorf("%v has only %d of its %d connections left while consbench is connected, and the run needs %d free ones, "+
 			"so nothing was written; raise the limit of the server, the database or the user by %d, or lower connections "+
-			"by as much in the description, which consbench scenario server saves", s.ID, free, limit, need, need-free)
+			"by as much in the server config, which consbench scenario server saves", s.ID, free, limit, need, need-free)
 	}
 	return nil
 }

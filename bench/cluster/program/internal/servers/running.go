@@ -221,7 +221,7 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 		c.protection.refundWrite()
 	}
 	if hasFailed && n.server.IsLockedOut(&a) {
-		c.stopWriting(fmt.Sprintf("%v keeps rejecting the login, and further attempts could lock the account (%s)", n.ID, c.quote(a.Text())))
+		c.stopWriting(fmt.Sprintf("%v keeps rejecting the credentials, and further attempts could lock the account (%s)", n.ID, c.quote(a.Text())))
 	}
 	if j.isClient && (hasFailed || took > slowRequest) { // The next user of the connection must know it.
 		c.backlog.begin(time.Now())

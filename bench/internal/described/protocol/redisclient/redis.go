@@ -64,7 +64,7 @@ func connect(ctx context.Context, s *protocol.Socket, login *protocol.Login) (pr
 		if c.Reply.Failed {
 			cause := c.Reply.Cause
 			cause.WrongLogin = wrongLogin.Match(c.Reply.Body)
-			return nil, &protocol.ServerError{Text: "the login failed with " + string(c.Reply.Body), Cause: cause}
+			return nil, &protocol.ServerError{Text: "authentication failed with " + string(c.Reply.Body), Cause: cause}
 		}
 	}
 	return conn, nil

@@ -139,7 +139,7 @@ func leastCertain(sides []finding.Side) string {
 	if l.Region != "" {
 		figure += " in " + l.Region
 	}
-	subject := "even the least certain of the main figures"
+	subject := "even the least certain of the main metrics"
 	open := lists.FlatMap(sides, func(s finding.Side) []*result.Line { return s.Open })
 	if slices.ContainsFunc(open, func(l *result.Line) bool { return l.Lacks == result.LacksSamples }) {
 		subject += " with enough samples"

@@ -36,10 +36,10 @@ func TestFirstSentence(t *testing.T) {
 		"b and c may differ in median response time (4.0× lower) for c, but these runs cannot confirm that.": {
 			{open("response.p50", 0.3)}, {line("response.p50", 8, 2, "cannot tell")},
 		},
-		"b showed no significant difference for clients, and even the least certain of the main figures (median response time) is within 16%.": {
+		"b showed no significant difference for clients, and even the least certain of the main metrics (median response time) is within 16%.": {
 			{slight},
 		},
-		"b showed no significant difference for clients, and even the least certain of the main figures with enough samples " +
+		"b showed no significant difference for clients, and even the least certain of the main metrics with enough samples " +
 			"(median response time) is within 16%.": {{slight, unsampled}},
 		"b did worse in median response time (+25%) but better in time to resume after a lost quorum (4.00ms to 2.00ms).": {
 			{slower, line("quorum.recovery", 4, 2, "better")},

@@ -44,7 +44,7 @@ func WhatEndedSearch(b *result.Bottleneck) string {
 	case b.NearlyFull():
 		return fmt.Sprintf("%s (%.0f%% busy)", resourceNouns[b.Busiest], 100*b.Busy)
 	}
-	return "the objective ended the search before the cluster was overloaded" + busiest(b)
+	return "the threshold ended the search before the cluster was overloaded" + busiest(b)
 }
 
 // seemsFull is the utilization from which a reader would conclude that the load cannot double.

@@ -173,7 +173,7 @@ func whoseCapacity(peaks []Peak) string {
 	if c.CostModel != nil || c.Cost != cost.Recommended {
 		return "This is the capacity of the costs in " + c.Cost + " with " + network + ", and not a measurement of a service."
 	}
-	return c.Cost + " describes the protocol cores of consbench with an empty state machine and " + network +
+	return c.Cost + " describes the protocol implementations of consbench with an empty state machine and " + network +
 		", and not a service such as etcd."
 }
 

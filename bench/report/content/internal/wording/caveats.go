@@ -78,7 +78,7 @@ var caveats = map[finding.CaveatKind]string{
 	finding.UnlabelledHeartbeats: "No message of {sides} was labelled as a heartbeat, so messages/commit includes any heartbeats.",
 	finding.ClosedLoop:           "In a closed loop, faster regions send more of the commands, and clients send in step. Use --rate to compare at equal load.",
 	finding.UnfinishedFailovers:  "In {n} of {all} failovers of {sides}, no new leader acknowledged a command.",
-	finding.LowerBounds:          "Some figures of {sides} were not observed to their end. A lower bound (>) can be worse, but never better or the same.",
+	finding.LowerBounds:          "Some values of {sides} were not observed to their end. A lower bound (>) can be worse, but never better or the same.",
 	finding.FewSeeds:             fmt.Sprintf("A verdict needs %d seeds: see --pairs, or --repeat of run.", stat.MinPairs),
 	finding.FewPairs:             "A verdict needs about {rounded} pairs or more; raise --pairs of compare, or --repeat of run.",
 	finding.FewSamples:           "Percentiles with few samples need a longer --duration.",

@@ -58,7 +58,7 @@ func inconclusive(s finding.Side) string {
 		return Briefly(s.Open)
 	}
 	if s.Doubt.Base.AtLeast || s.Doubt.Side.AtLeast { // More runs would not decide it.
-		return ChangeText(s.Doubt) + ", because a figure with > is only a lower bound"
+		return ChangeText(s.Doubt) + ", because a value with > is only a lower bound"
 	}
 	if s.Doubt.Line.Lacks == result.LacksOneCluster {
 		return ChangeText(s.Doubt) + ", because it lies between the fast and the slow commands"
@@ -153,7 +153,7 @@ func Limits(f *finding.Comparison) doc.Facts {
 		out = append(out, Warning("Overloaded", doc.And(overloaded)+". Such a run falls behind the load, so its latency grows with its length."))
 	}
 	if stalled != nil {
-		out = append(out, Warning("Stalled", doc.And(stalled)+". Such a run ends in an outage, so its figures depend on its length."))
+		out = append(out, Warning("Stalled", doc.And(stalled)+". Such a run ends in an outage, so its results depend on its length."))
 	}
 	return slices.Concat(out, LabeledLines("Routing", doc.Doubt, routes), LabeledLines("Model", doc.Doubt, models))
 }
@@ -203,7 +203,7 @@ func LeaderHits(sides []finding.Side) doc.Facts {
 		return text
 	})
 	if slices.ContainsFunc(sides, func(s finding.Side) bool { return s.LeaderHits.Mixed() }) {
-		facts.Add("", "Each figure below averages all runs, hit or not. Election times average only the runs with an election.")
+		facts.Add("", "Each value below averages all runs, hit or not. Election times average only the runs with an election.")
 	}
 	if !slices.ContainsFunc(sides, func(s finding.Side) bool { return s.LeaderHits.Hits < s.LeaderHits.Runs }) {
 		return doc.Verbose.Facts(facts)

@@ -76,7 +76,7 @@ func rankingInWords(f *finding.Comparison, hasLimits bool) (text string) {
 	others := f.Sides[1:]
 	if lists.Count(others, isIdentical) == len(others) && !hasLimits {
 		names := doc.And(FewOrCount(sideNames(others), MaxNamed, "other side"))
-		return "Compared with " + f.Sides[0].Name + ", the figures of " + names + " are identical."
+		return "Compared with " + f.Sides[0].Name + ", the results of " + names + " are identical."
 	}
 	for _, s := range []struct {
 		applies  bool
