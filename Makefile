@@ -129,7 +129,8 @@ endif
 accuracy: ## slow: compare the cost model with live runs of all protocols (6 minutes)
 	$(GO) test -vet=off -tags long -count=1 -timeout 20m -v -run TestAccuracy ./bench/experiment/calibrate -calibrate.accuracy
 
-reference: ## other: regenerate the reference of settings, metrics and warnings
+reference: ## other: regenerate the reference of commands, settings, metrics and warnings
+	$(GO) test -vet=off -count=1 ./cmd -run TestCommandsPage -update
 	$(GO) test -vet=off -count=1 ./bench/internal/test/reference -update
 	$(GO) test -vet=off -count=1 ./bench/config/scenario -run SchemaIsFresh -update
 	$(GO) test -vet=off -count=1 ./bench/internal/described -run TestSchema -update
