@@ -115,7 +115,7 @@ func runGuideCommands(t *testing.T, dir, commands string) string {
 	// The verdict on two live results would depend on the other tests that use the machine.
 	commands = strings.ReplaceAll(commands, "--network tcp -d 2s --repeat", "--network sim -d 300ms --warmup 100ms --repeat")
 	var messages strings.Builder
-	shell := exec.Command("sh", "-ec", strings.ReplaceAll(commands, "~/.local/share/consbench", `"$CHECKOUT"`))
+	shell := exec.Command("sh", "-ec", commands)
 	shell.Dir = dir
 	shell.Stderr = &messages
 	out, err := shell.Output()

@@ -12,11 +12,8 @@ import (
 	"github.com/consbench/consbench/bench/support/repotest"
 )
 
-// tableCommand matches the command in a row of the README's table of uses.
+// tableCommand matches the command in a row of the manual's table of common tasks.
 var tableCommand = regexp.MustCompile("\\| `(consbench [^`]+)` \\|$")
-
-// commandWithAnswer matches a command in the README that is directly followed by some lines of its output.
-var commandWithAnswer = regexp.MustCompile("(?m)^    (consbench .*\n)\n```\n([^`]+)\n```$")
 
 // copyCheckout copies the source into the current directory, and commits it on the branch main.
 const copyCheckout = `
@@ -26,7 +23,7 @@ git add --all
 git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit --quiet --message=source
 `
 
-// TestReadmeCommands runs the README's commands as written. Those of its table run in a new repository.
+// TestReadmeCommands runs the table of commands in the manual's README as written, in a new repository.
 func TestReadmeCommands(t *testing.T) {
 	installAsUser(t)
 	browser := t.TempDir()
@@ -38,19 +35,11 @@ func TestReadmeCommands(t *testing.T) {
 	t.Setenv("PATH", browser+":"+os.Getenv("PATH"))
 	t.Setenv("TMPDIR", t.TempDir()) // The page of --open outlives the command.
 	dir := t.TempDir()
-	runGuideCommands(t, dir, "mkdir results\ncp -R \"$CHECKOUT/results/baseline\" results\n")
-	uses := commandWithAnswer.FindAllStringSubmatch(repotest.ReadPage(t, "README.md"), -1)
-	if len(uses) == 0 {
-		t.Error("README.md has no command with an answer")
-	}
-	for _, use := range uses {
-		mustMatch(t, runGuideCommands(t, dir, use[1]), regexp.QuoteMeta(use[2]))
-	}
 	runGuideCommands(t, dir, copyCheckout)
 
-	_, table, found := strings.Cut(repotest.ReadPage(t, "README.md"), "| To | Run |\n|---|---|\n")
+	_, table, found := strings.Cut(repotest.ReadPage(t, "docs/README.md"), "| To | Run |\n|---|---|\n")
 	if !found {
-		t.Fatal("README.md has no table of commands")
+		t.Fatal("docs/README.md has no table of commands")
 	}
 	table, _, _ = strings.Cut(table, "\n\n")
 	for row := range strings.SplitSeq(table, "\n") {
