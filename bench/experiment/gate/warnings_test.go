@@ -60,7 +60,7 @@ func TestOnlyAnOutageOfAProgramExplainsUnansweredCommands(t *testing.T) {
 		s := &Source{File: new(result.File), Name: c.file}
 		s.Config = bench.Config{Protocols: []string{c.protocol}, Faults: c.faults, Duration: 3 * time.Second}
 		s.Config.Exec = "./node"
-		run := result.Run{Unavailable: int64(300 * time.Millisecond)}
+		run := result.Run{Unavailable: int64(300 * time.Millisecond), Measured: int64(s.Config.Duration)}
 		run.Commands.Offered = 100
 		run.Commands.Acknowledged = 100 - c.unanswered
 		run.Warn(result.WarnUnanswered, "some commands were never acknowledged")
