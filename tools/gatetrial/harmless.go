@@ -29,10 +29,10 @@ var harmlessChanges = []change{
 		"bench/smr/readindex/pacer.go", "roundTrip/perRoundTrip", "roundTrip/(perRoundTrip-1)"),
 
 	tuned("later-snapshots", "the snapshot threshold is 2% higher",
-		"bench/internal/node/replica/snapshot.go", "written-s.mark <= s.threshold()", "written-s.mark <= s.threshold()*102/100"),
+		"bench/internal/node/replica/snapshot.go", "written-s.mark <= s.nextThreshold()", "written-s.mark <= s.nextThreshold()*102/100"),
 	{
 		name: "other-keys", area: raftArea, kind: randomShift,
 		what:  "the key chooser discards its first random number",
-		pairs: replace("bench/workload/distribution.go", "switch mix.Keys {", "c.rng.Uint64(); switch mix.Keys {"),
+		pairs: replace("bench/workload/distribution.go", "streamKeys)}", "streamKeys)}; c.rng.Uint64()"),
 	},
 }
