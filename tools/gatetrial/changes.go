@@ -7,7 +7,7 @@ var (
 	inRaft       = place{"raft/leader.go", "uncommitted := c.log.bytes("}
 	inMultiPaxos = place{"paxos/internal/multi/leader.go", "size := uint64(window.EncodedSize(len(data)))"}
 	inPaxos      = place{"paxos/internal/basic/propose.go", "seq := c.values.put(tag, data)"}
-	inMencius    = place{"paxos/mencius/owner.go", "c.suggest(tag, data)"}
+	inMencius    = place{"paxos/mencius/owner.go", "c.suggest(tag, content{data: data})"}
 	inEPaxos     = place{"paxos/epaxos/propose.go", "in := c.create(c.self, seq)"}
 )
 
@@ -193,12 +193,11 @@ var changes = []change{
 	},
 	{
 		name: "client-allocation", area: "client", kind: allocation,
-		what: "the client builds each payload in a new buffer",
+		what: "the client copies each payload to a new buffer",
 		pairs: `
 @@ bench/internal/node/client/send.go
--copy(dst[command.HeaderSize:], w.Payloads.At(command.ID(g.firstSession+c.session, c.seq), size))
-+w.payload = append([]byte(nil), w.Payloads.At(command.ID(g.firstSession+c.session, c.seq), size)...)
-+copy(dst[command.HeaderSize:], w.payload)
++w.payload = append([]byte(nil), w.Payloads.At(id, size)...)
+ if w.References && size >= command.LeastReferenced {
 @@ bench/internal/node/client/client.go
  unwoken []bool
 +payload []byte
