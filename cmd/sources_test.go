@@ -27,9 +27,9 @@ var measuringCommands = []struct {
 	others string
 }{
 	{"run cluster.yaml", 0, "until-recovered"},
-	{"compare cluster.yaml cluster.yaml --pairs 1", config.InCompare, "count"},
+	{"compare cluster.yaml cluster.yaml --pairs 1", config.InCompare, "count until-recovered"},
 	{"sweep cluster.yaml --over gogc=100", config.InSweep, ""},
-	{"gate --save baselines cluster.yaml", config.InGate, "count network processes keep maelstrom server allow-lost-writes"},
+	{"gate --save baselines cluster.yaml", config.InGate, "count until-recovered network processes keep maelstrom server allow-lost-writes"},
 	{"advise cluster.yaml", config.InAdvise, ""},
 	{"elections cluster.yaml", config.InElections, "rate"},
 }
