@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
@@ -25,6 +26,7 @@ const (
 	ResourceClients   Resource = "clients"        // the commands that the clients may have in flight
 	ResourceWindow    Resource = "window"         // the bytes that a proposer may have in flight
 	ResourcePipeline  Resource = "pipeline"       // the append requests that a leader may have in flight to a follower
+	ResourceBatchWait Resource = "batch_wait"     // the time for which a leader holds a batch that is not full
 	ResourceLink      Resource = "link"           // the bandwidth of a link between replicas
 	ResourceDisk      Resource = "disk"           // the log devices of a quorum
 	ResourceApply     Resource = "apply"          // the state machine
@@ -67,9 +69,9 @@ type Bottleneck struct {
 	Bypassed int `json:"bypassed,omitempty"` // the number of saturated followers that a quorum does not need, which are left out
 
 	// Only Limit has these fields. Its shares are those of the time outside outages.
-	Amount  float64  `json:"amount,omitempty"`   // the commands per second, the clients, the requests of the pipeline, the bytes of the window or the bytes per second of a link or disk, if known
+	Amount  float64  `json:"amount,omitempty"`   // the commands per second, the clients, the requests of the pipeline, the nanoseconds of the batch wait, the bytes of the window or the bytes per second of a link or disk, if known
 	Busy    float64  `json:"busy,omitempty"`     // utilization of the resource; if there is a Busiest, of that
-	Waiting float64  `json:"waiting,omitempty"`  // the share of the time in which a proposer held commands back for the resource; for the pipeline, its share of the time from proposal to commit
+	Waiting float64  `json:"waiting,omitempty"`  // the share of the time in which a proposer held commands back for the resource; for the pipeline, its share of the time from proposal to commit; for the batch wait, its share of the response time
 	Busiest Resource `json:"busiest,omitempty"`  // if the limit is the load or unknown, the resource with the highest utilization
 	FreeCPU bool     `json:"free_cpu,omitempty"` // the run was simulated, and work took no time
 
@@ -175,6 +177,11 @@ func (b *Bottleneck) Name() string {
 			return "the pipeline of 1 request"
 		}
 		return fmt.Sprintf("the pipeline of %.0f requests", b.Amount)
+	case ResourceBatchWait:
+		if b.Amount == 0 {
+			return "the batch wait"
+		}
+		return "the batch wait of " + workload.FormatDuration(time.Duration(b.Amount))
 	case ResourceLink:
 		if b.Amount == 0 {
 			return whose + " link"
@@ -231,6 +238,8 @@ func (b *Bottleneck) String() string {
 		return fmt.Sprintf("%s (%.0f%%; interface %.0f%%)", b.Name(), 100*b.CPU, 100*b.Interface)
 	case b.Resource == ResourcePipeline:
 		return fmt.Sprintf("%s (entries waited for it %.0f%% of their time to commit)", b.Name(), 100*b.Waiting)
+	case b.Resource == ResourceBatchWait:
+		return fmt.Sprintf("%s (%.0f%% of the response time)", b.Name(), 100*b.Waiting)
 	case b.Resource.IsTCP():
 		return fmt.Sprintf("%s (data waited %.0f%% of the time)", b.Name(), 100*b.Busy)
 	case b.Busy == 0:

@@ -73,7 +73,9 @@ var changes = []change{
 	{limit: "cores", resource: result.ResourceSharedCPUs, apply: func(c *config.Config, factor int) { c.Cores *= factor }},
 	{limit: "window", resource: result.ResourceWindow, apply: func(c *config.Config, factor int) { c.Window *= factor }},
 	{limit: "pipeline", resource: result.ResourcePipeline, apply: func(c *config.Config, factor int) { c.Pipeline *= factor }},
-	{limit: "batch wait", apply: func(c *config.Config, factor int) { divide(factor, &c.BatchWait) }},
+	{limit: "batch wait", resource: result.ResourceBatchWait, apply: func(c *config.Config, factor int) {
+		divide(factor, &c.BatchWait)
+	}},
 	{
 		limit:    "batch size",
 		apply:    func(c *config.Config, factor int) { c.Batch *= factor },

@@ -178,6 +178,8 @@ func (d *diagnosis) decide() result.Bottleneck {
 	case d.tcp().Busy >= heldBack: // Lossy connections stall in turn, so more clients may only wait longer.
 	case d.clientsWaitForPipeline():
 		return d.pipeline()
+	case !openLoop && d.clientsWaitForBatches():
+		return d.batchWait()
 	case (!openLoop || clientsFull) && d.seesAllResources():
 		return besidesBusiest(result.ResourceClients, float64(d.Config.Clients))
 	}

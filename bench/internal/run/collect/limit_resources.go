@@ -181,6 +181,9 @@ func (d *diagnosis) batches(resource result.Resource) bool {
 	if _, held := d.heldCommands(); held || d.overloaded {
 		return false
 	}
+	if resource == result.ResourceBatchWait {
+		return true
+	}
 	if resource == result.ResourcePipeline {
 		return !d.fillsRequests()
 	}

@@ -60,6 +60,8 @@ func remedy(c *config.Config, b *result.Bottleneck) string {
 		resource = b.Busiest
 	case resource.IsLoad():
 		return loadRemedy(c, b)
+	case resource == result.ResourceBatchWait:
+		return "lower --batch-wait, or add clients to fill the batches"
 	case b.Users.CrowdedOut():
 		return "repeat the run on a quiet machine"
 	case !b.Saturated && resource != result.ResourceUnknown:
