@@ -156,7 +156,20 @@ func (m *mux) align(g *Group, wake smr.Time) smr.Time {
 	if wake >= beat {
 		return wake
 	}
-	return beat - (beat-wake-1)/step*step
+	return min(beat-(beat-wake-1)/step*step, g.commandDeadline(m.now))
+}
+
+// commandDeadline returns the earliest end of a batch wait or of an apply latency, or Never. Commands wait for these
+// timers, so they must not be delayed together with a heartbeat that is due before them.
+func (g *Group) commandDeadline(now smr.Time) smr.Time {
+	deadline := smr.Never
+	if g.waiter != nil {
+		deadline = g.waiter.deadline
+	}
+	if g.slow != nil {
+		deadline = min(deadline, g.slow.wake(now))
+	}
+	return deadline
 }
 
 // commandQueue holds the commands of one group.

@@ -169,3 +169,30 @@ func TestBatchWaitAndPipelineAllocateNothing(t *testing.T) {
 		checkAllocations(t, c, 300)
 	}
 }
+
+// A host delays the heartbeats of its idle groups so that they travel together. That must not delay a command.
+func TestAlignedHeartbeatsDoNotDelayCommands(t *testing.T) {
+	const wait = 2 * time.Millisecond
+	c := atRate(steadyLinks("raft"), 2000, "poisson")
+	c.Groups, c.BatchWait = 50, wait
+	if got, want := time.Duration(*run(t, c).Latency.Response.Max), wait+2*c.Delay; got != want {
+		t.Errorf("with a batch wait, the longest response time is %v, want %v", got, want)
+	}
+	c = atRate(steadyLinks("raft"), 200, "constant")
+	c.Groups, c.ApplyLatency, c.Duration = 50, wait, 2*time.Second
+	if got, want := time.Duration(*run(t, c).Latency.Response.Max), wait+2*c.Delay; got != want {
+		t.Errorf("with an apply latency, the longest response time is %v, want %v", got, want)
+	}
+}
+
+func TestBottleneckNamesOnlyABatchWaitThatMatters(t *testing.T) {
+	c := steadyLinks("raft")
+	c.Clients, c.BatchWait = 8, 2*c.Delay
+	if r := run(t, c); !r.Limit.Is(result.ResourceBatchWait) || !isWithin(r.Limit.Waiting, 0.5, 0.05) {
+		t.Errorf("the limit is %+v, want the batch wait with half of the response time", *r.Limit)
+	}
+	c.BatchWait = c.Delay / 10
+	if r := run(t, c); !r.Limit.Is(result.ResourceClients) {
+		t.Errorf("with a short wait, the limit is %+v, want the clients", *r.Limit)
+	}
+}
