@@ -164,6 +164,9 @@ func Compare(c *result.Comparison) *Comparison {
 	for i := range f.Sides {
 		f.summarize(i, judged[i])
 	}
+	if len(c.Metrics) == 0 {
+		f.addHeadlineRows(c)
+	}
 	chosen := chosenSettings(configs)
 	for _, d := range c.Differences {
 		switch {

@@ -171,7 +171,22 @@ func (f *Comparison) largest(lines []*result.Line, verdict stat.Verdict) *Change
 			return c.Metric.Kind == measure.PerFailover && c.Metric.Concern == measure.Detail
 		})
 	}
+	if verdict != stat.CannotTell {
+		changes = f.preferShownLatencies(changes)
+	}
 	return slices.MaxFunc(changes, func(a, b *Change) int { return cmp.Compare(a.Factor(), b.Factor()) })
+}
+
+// preferShownLatencies removes the changes of latencies that have no row, if a latency with a row has a large change.
+func (f *Comparison) preferShownLatencies(changes []*Change) []*Change {
+	isLatency := func(c *Change) bool { return c.Metric.Kind == measure.ClientLatency }
+	isLargeAndShown := func(c *Change) bool {
+		return isLatency(c) && !c.isPartial() && c.Factor() >= largeChange && f.Shows(c.Line)
+	}
+	if !slices.ContainsFunc(changes, isLargeAndShown) {
+		return changes
+	}
+	return lists.Filter(changes, func(c *Change) bool { return !isLatency(c) || f.Shows(c.Line) })
 }
 
 // LeaderHits divides the runs of a side by whether a fault hit the leader.
@@ -210,5 +225,5 @@ func MeanOf(samples []result.Sample, metric string) (mean Cell) {
 
 // Shows reports whether a row has the line.
 func (f *Comparison) Shows(l *result.Line) bool {
-	return slices.ContainsFunc(f.Rows, func(r Row) bool { return slices.ContainsFunc(r.Cells, func(c Cell) bool { return c.Line == l }) })
+	return slices.ContainsFunc(f.Rows, func(r Row) bool { return r.has(l) })
 }

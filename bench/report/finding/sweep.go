@@ -95,7 +95,8 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	if slices.ContainsFunc(configs, func(c config.Config) bool { return ThriftyMatters(&c, c.Protocols...) }) {
 		f.Caveats = append(f.Caveats, Caveat{Kind: NotThrifty})
 	}
-	if len(metrics) == 0 {
+	isDefaultTable := len(metrics) == 0
+	if isDefaultTable {
 		// Without a limit, the throughput of an open loop is its rate. That of a closed loop follows from the latency,
 		// so its row gives way to the details of regions and faults.
 		limited := len(s.Objective) > 0 || slices.ContainsFunc(configs, func(c config.Config) bool {
@@ -118,6 +119,9 @@ func OfSweep(s *result.Sweep, metrics []measure.Metric) *Sweep {
 	}
 	f.fill(s.Exact, metrics)
 	f.dropUnsampled(metrics)
+	if isDefaultTable && len(s.Objective) == 0 {
+		f.addHeadlineMetrics()
+	}
 	return f
 }
 
