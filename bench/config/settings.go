@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -182,7 +183,9 @@ func (s *Setting) InWords(c *Config) string {
 	value := s.Value(c).String()
 	switch {
 	case s.Applies != nil && !s.Applies(c):
-		return "none"
+		return cmp.Or(s.Default, "none")
+	case s.Name == "zipf-skew" && value == "": // The keys may be skewed anyway, by a generator of YCSB.
+		return "unset"
 	case s.Name == "rate-file" && c.RateFile == "":
 		return c.TraceSummary()
 	case s.Name == "rate" && c.RateTrace != nil: // It is a mean, which may have many digits.
