@@ -253,7 +253,11 @@ func (k *sweeping) rerun(o *sweep.Options) []string {
 	}
 	losesDuration := len(o.Objective) > 0 && loses("duration")
 	losesNetwork := slices.ContainsFunc(liveOnlySettings, func(setting string) bool { return sweepsSeveral(o.Over, setting) })
-	if o.Base.Saturate || losesDuration || losesNetwork || loses("clients") {
+	// A flag can have the default of the base configuration, although a swept value would give it another one.
+	losesDerived := slices.ContainsFunc(k.RunFlags(), func(f config.Flag) bool {
+		return f.Setting.Derive != nil && f.Setting.Name != "duration" && loses(f.Setting.Name)
+	})
+	if o.Base.Saturate || losesDuration || losesNetwork || losesDerived || loses("clients") {
 		flags = k.With("seed", fmt.Sprint(o.Base.Seed)).RunFlags()
 	}
 	if k.scenario != nil {
