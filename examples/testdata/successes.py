@@ -2,7 +2,8 @@
 
 Usage: successes.py postgres|sentinel SOCKET_TIMEOUT PORT...
 
-Unlike application.py, it can show a driver that never recovers. psycopg2 has no socket timeout, so it ignores that value.
+Unlike application.py, it can show a driver that never recovers. psycopg2 has no socket timeout, so it ignores
+that value.
 """
 
 import sys
