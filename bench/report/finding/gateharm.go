@@ -111,7 +111,8 @@ func byHarm(rows []*result.GateRow) (sorted []*result.GateRow, leading int) {
 		if g.concern == measure.ResourceUse {
 			g.metric = r.Metric
 		}
-		if seen[g] {
+		missesThreshold := r.Outcome == "fail" && !r.LimitKind.IsDefault() // A row with another threshold cannot stand for it.
+		if seen[g] && !missesThreshold {
 			related = append(related, r)
 			continue
 		}
