@@ -73,3 +73,19 @@ func TestOptionsOfAConnectionStringAreNoSecret(t *testing.T) {
 		}
 	}
 }
+
+func TestUserWithTheNameOfItsDatabaseIsNoSecret(t *testing.T) {
+	for line, want := range map[string]string{
+		"--endpoints postgresql://postgres@a/app":          "postgres, seed 42",
+		"--server postgres --user postgres":                "postgres, seed 42",
+		"--server=postgres --user=postgres":                "postgres, seed 42",
+		"--endpoints postgresql://postgres:postgres@a/app": "***, seed 42",
+		"--endpoints redis://postgres@a":                   "***, seed 42",
+		"--server postgres --user app:postgres":            "***, seed 42",
+		"--server redis --user postgres":                   "***, seed 42",
+	} {
+		if got := SecretsIn(strings.Fields(line), nil).Redact("postgres, seed 42"); got != want {
+			t.Errorf("with %s, got %q, want %q", line, got, want)
+		}
+	}
+}

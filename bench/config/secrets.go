@@ -179,6 +179,12 @@ func namesProgram(arg string) bool {
 	})
 }
 
+// namesServer reports whether a command line has --server with the given value.
+func namesServer(args []string, server string) bool {
+	position := slices.Index(args, "--server")
+	return slices.Contains(args, "--server="+server) || position >= 0 && position+1 < len(args) && args[position+1] == server
+}
+
 // SecretsIn returns the secrets in a command line, which need not be valid, and in the environment
 // variables of settings.
 func SecretsIn(args, environ []string) *secret.Set {
@@ -187,15 +193,21 @@ func SecretsIn(args, environ []string) *secret.Set {
 		set.AddProgram(strings.Join(args, " "))
 		set.AddEnvironment(environ)
 	}
+	add := func(name, value string) {
+		isUserOfDatabase := name == "user" && secret.IsNameOfDatabase(value) && namesServer(args, value)
+		if !isUserOfDatabase {
+			AddSecrets(set, name, value)
+		}
+	}
 	for i, arg := range args {
 		for _, s := range serviceSettings {
 			if arg == "--"+s.Name && i+1 < len(args) {
-				AddSecrets(set, s.Name, args[i+1])
+				add(s.Name, args[i+1])
 			}
 			if _, value, ok := strings.Cut(arg, s.Name+"="); ok { // a flag, a side of a comparison or an axis of a sweep
-				AddSecrets(set, s.Name, value)
+				add(s.Name, value)
 				for one := range strings.SplitSeq(value, ",") {
-					AddSecrets(set, s.Name, one)
+					add(s.Name, one)
 				}
 			}
 		}

@@ -37,16 +37,23 @@ func (s *Set) AddEndpoint(endpoint string) {
 			s.Add(decoded)
 		}
 	}
-	_, login, _ := Split(endpoint)
+	scheme, login, _ := Split(endpoint)
 	if login == "" {
 		return
 	}
 	s.add(login+"@", Mask+"@", true)
+	if IsNameOfDatabase(login) && strings.Contains(scheme, login) {
+		return
+	}
 	s.AddLogin(login)
 	if decoded, err := unescape(login); err == nil {
 		s.AddLogin(decoded)
 	}
 }
+
+// IsNameOfDatabase reports whether credentials are only the name of an SQL server. At that server, they are a user without
+// a password, and masking them would hide the name of the run.
+func IsNameOfDatabase(login string) bool { return login == "postgres" || login == "mysql" }
 
 func (s *Set) addKeywords(text string) {
 	for _, p := range connstring.Pairs(text) {
