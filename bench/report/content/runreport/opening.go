@@ -57,7 +57,8 @@ func followed(files []RunFile) doc.Facts {
 	for _, d := range files[0].Followed {
 		isInternal := d.Option == "network" && files[0].config.IsDescribed() // The servers use TCP in any case.
 		isOfLike := slices.ContainsFunc(like, func(f config.Flag) bool { return f.Setting.Name == d.Option })
-		if s := config.RunSettings.Find(d.Option); s != nil && len(d.Values) == 2 && !isInternal && !isOfLike {
+		isUnused := files[0].config.IsRunning() && (d.Option == "nodes" || d.Option == "keys" && files[0].config.AllowLostWrites)
+		if s := config.RunSettings.Find(d.Option); s != nil && len(d.Values) == 2 && !isInternal && !isOfLike && !isUnused {
 			flags = append(flags, doc.Keep(config.Flag{Setting: s, Value: d.Values[1]}.String()))
 		}
 	}

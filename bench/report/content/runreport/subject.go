@@ -82,7 +82,12 @@ func whatWasAnswered(named namedRun) string {
 		if isClosedLoop {
 			whole = doc.Plural(int(answered), "command")
 		}
-		text += ", " + doc.Count(late) + " of " + whole + " after the timeout of " + doc.Short(int64(c.Timeout))
+		share, limit := doc.Count(late)+" of "+whole, doc.Short(int64(c.Timeout))
+		if c.IsRunning() && c.ApplicationTimeout() == 0 { // No request was given up after that time.
+			text += ", and " + share + " took longer than " + limit
+		} else {
+			text += ", " + share + " after the timeout of " + limit
+		}
 	}
 	const keptUp = 0.98 // The ends of the period explain a smaller difference.
 	switch {

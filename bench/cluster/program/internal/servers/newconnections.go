@@ -163,8 +163,8 @@ func (l *connectLog) report(o *cluster.Outcome, run *result.Run, start, end smr.
 	if figures.AtLeast {
 		length = "at least " + length
 	}
-	o.Warn(result.WarnNewConnections, fmt.Sprintf("new connections failed for %s, which is longer than any outage of the "+
-		"clients' open connections (the first got \"%s\")", length, figures.Reply))
+	o.Warn(result.WarnNewConnections, fmt.Sprintf("new connections failed or reached a read-only server for %s, which is "+
+		"longer than any outage of the clients' open connections (the first got \"%s\")", length, figures.Reply))
 }
 
 // Iterate implements [gateway.Adapter]. It also keeps the probe with the clients.
