@@ -133,6 +133,56 @@ func TestIntegrationFailoverBehindAProxy(t *testing.T) {
 	}
 }
 
+// primarySeekingProxy is the script of an HAProxy that sends new connections to the Redis server that is the primary.
+const primarySeekingProxy = `cat >$DIR/haproxy.cfg <<'END'
+global
+  nbthread 1
+listen all
+  bind "127.0.0.1:$PORT"
+  mode tcp
+  timeout connect 1s
+  timeout client 1m
+  timeout server 1m
+  option tcp-check
+  tcp-check send "INFO replication\r\n"
+  tcp-check expect string role:master
+  default-server check inter 500ms fall 2 rise 1 %s
+  server first %s
+  server second %s backup
+END
+PATH=$PATH:/usr/sbin exec haproxy -db -f $DIR/haproxy.cfg`
+
+// After a switchover, redis-py keeps a connection that answers READONLY, unless the proxy closes it.
+func TestIntegrationSwitchoverBehindAProxy(t *testing.T) {
+	nightly.Only(t)
+	t.Parallel()
+	u := newOrdinaryUser(t)
+	for name, tc := range map[string]struct {
+		options string
+		status  int
+	}{
+		"the sessions stay open":        {"", inconclusive},
+		"the proxy closes the sessions": {"on-marked-down shutdown-sessions", 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			primary, replica := startRedisPair(t, u)
+			script := fmt.Sprintf(primarySeekingProxy, tc.options, primary.address, replica.address)
+			proxy := u.newServer(t).start(script, redisCLI+" DEL none | grep -x 0")
+			time.Sleep(olderThanItsError)
+			run := u.launch(t, "--server=redis", "--endpoints="+proxy.address, "--allow-lost-writes", "--until-recovered",
+				"--threshold=unavailable<=1m")
+			primary.mustRun(redisCLI + " FAILOVER TO 127.0.0.1 " + portOf(replica.address))
+			r := run.result(tc.status)
+			stale := r.Running.StaleConnections
+			t.Logf("the outage is %v, and the stale connections are %+v", time.Duration(r.Unavailable), stale)
+			if stillOpen := stale != nil && stale.StillOpen; stillOpen != (tc.status == inconclusive) || len(r.Running.LeaderChanges) != 1 {
+				t.Errorf("the run has %+v and the warnings %q", r.Running, r.Warnings)
+			}
+		})
+	}
+}
+
 // changesBehindOneAddress returns the changes of server that a run sees during an event.
 func changesBehindOneAddress(t *testing.T, u *ordinaryUser, event func(), flags ...string) []result.LeaderChange {
 	time.Sleep(olderThanItsError)

@@ -187,9 +187,9 @@ func testOneAddress(t *testing.T, u *ordinaryUser) {
 	moved := time.Now()
 	name.target.Store(replica)
 
-	r := run.result(0)
-	if changes := r.Running.LeaderChanges; len(changes) != 1 {
-		t.Errorf("the server has changed like this: %+v", changes)
+	r := run.result(inconclusive)
+	if changes := r.Running.LeaderChanges; len(changes) != 1 || !r.Warned(result.WarnStaleConnections) {
+		t.Errorf("the server has changed like this: %+v; the warnings are %q", changes, r.Warnings)
 	}
 	wantOutageAround(t, r, demoted, moved)
 	if !r.Verdict.Correct || !r.LostWrites.Complete() || r.LostWrites.Worst().Lost != uint64(lost) {

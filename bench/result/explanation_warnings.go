@@ -377,6 +377,17 @@ var warningRows = []Explanation{
 			"`--timeout` or in the connection string. Or let a proxy close the connections to a server that has failed.",
 	},
 	{
+		Code: WarnStaleConnections, Category: CategoryOwnSystem, Severity: SeverityQualifies,
+		CannotFlatter: anything &^ (measure.OfOutages | measure.OfFailures),
+		Doubt:         "open connections kept refusing writes, so the outage depends on whether the driver reconnects",
+		OpensBefore:   FindingLivelock,
+		Meaning: "Behind one address, connections stayed open at a server that refused their writes, and the outage ended " +
+			"only because the clients of consbench replaced them. A driver that keeps its connection after a read-only " +
+			"error, as redis-py does, has a longer outage, or never recovers.",
+		Advice: "Let the proxy close its sessions to a demoted server, as HAProxy does with `on-marked-down shutdown-sessions`. " +
+			"Or make sure that your driver reconnects on that error.",
+	},
+	{
 		Code: WarnNewConnections, Category: CategoryOwnSystem, Severity: SeverityQualifies,
 		CannotFlatter: anything &^ measure.OfOutages,
 		Doubt:         "new connections failed for longer",

@@ -20,6 +20,8 @@ type Running struct {
 	RequestTimeout int64 `json:"request_timeout_ns,omitempty"`
 	// HungRequests is nil if no request has hung.
 	HungRequests *HungRequests `json:"hung_requests,omitempty"`
+	// StaleConnections is nil unless the clients have shortened an outage by replacing connections that were still open.
+	StaleConnections *StaleConnections `json:"stale_connections,omitempty"`
 	// SilentHostWait is the time that the application's driver spends on a silent host of its connection string before it
 	// tries the next one. It is 0 unless the clients had to reconnect in a run with such a host. They did not wait for it.
 	SilentHostWait int64 `json:"silent_host_wait_ns,omitempty"`
@@ -40,13 +42,28 @@ type HungRequests struct {
 	Unanswered bool `json:"unanswered,omitempty"`
 }
 
-// ExcessWait returns at most how much longer than the clients the application would have waited for hung requests and for
-// silent hosts. isBounded is false if that is unknown. r may be nil.
+// StaleConnections sums up the connections to a single address that refused writes while new ones accepted them.
+type StaleConnections struct {
+	// Excess is an upper bound of how much longer than the clients a driver that keeps them would have failed in total.
+	Excess int64 `json:"excess_ns"`
+	// StillOpen says that one still refused writes when the run ended, so that Excess is no bound.
+	StillOpen bool `json:"still_open,omitempty"`
+}
+
+// ExcessWait returns at most how much longer than the clients the application would have waited for hung requests, stale
+// connections and silent hosts. isBounded is false if that is unknown. r may be nil.
 func (r *Running) ExcessWait() (excess int64, isBounded bool) {
-	if r == nil || r.HungRequests == nil {
+	if r == nil || r.HungRequests == nil && r.StaleConnections == nil {
 		return 0, false
 	}
-	return r.HungRequests.Excess + r.SilentHostWait, !r.HungRequests.Unanswered && !r.SilentHostBlocks
+	excess, isBounded = r.SilentHostWait, !r.SilentHostBlocks
+	if hung := r.HungRequests; hung != nil {
+		excess, isBounded = excess+hung.Excess, isBounded && !hung.Unanswered
+	}
+	if stale := r.StaleConnections; stale != nil {
+		excess, isBounded = excess+stale.Excess, isBounded && !stale.StillOpen
+	}
+	return excess, isBounded
 }
 
 // NewConnections sums up the attempts to connect, log in and read in the measured period.

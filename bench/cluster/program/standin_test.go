@@ -41,6 +41,11 @@ type standIn struct {
 	held   int            // the requests that a node holds without an answer
 	onHeld func()         // is called when a further one arrives; it may be nil
 
+	// demoted has the clients' addresses of the connections that refuse writes, as at a former primary behind a proxy.
+	demoted     map[string]bool
+	connections map[string]bool // the same of all that have carried a write
+	onDemoted   trouble         // replaces the refusal, unless it is healthy
+
 	identity func() string // of the server behind a single address; it may be nil
 
 	events  []bench.Event
@@ -68,6 +73,7 @@ const (
 func newStandIn() *standIn {
 	return &standIn{
 		n1: &standInNode{leads: true, values: map[string]string{}}, n2: &standInNode{values: map[string]string{}},
+		connections: map[string]bool{},
 	}
 }
 
@@ -146,7 +152,12 @@ func (s *standIn) advance(key string) {
 
 // admits reports whether n serves a write, and otherwise answers it. The caller holds the lock.
 func (s *standIn) admits(n *standInNode, w http.ResponseWriter, r *http.Request) bool {
+	s.connections[r.RemoteAddr] = true
 	switch {
+	case s.demoted[r.RemoteAddr] && s.onDemoted == hangsUp:
+		panic(http.ErrAbortHandler)
+	case s.demoted[r.RemoteAddr]:
+		w.WriteHeader(http.StatusServiceUnavailable)
 	case n.trouble == rejects:
 		w.WriteHeader(http.StatusInsufficientStorage)
 	case n.trouble == hangsUp:

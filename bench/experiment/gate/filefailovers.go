@@ -58,7 +58,8 @@ func (p *filePair) judgeUnmeasuredFailovers(g *ledger) {
 	if p.isReplaced(p.outageLimit().Metric) && !slices.ContainsFunc(p.Thresholds, isRelative) {
 		return
 	}
-	for _, code := range []result.WarningCode{result.WarnWarmupOutage, result.WarnNoRecovery, result.WarnHungRequests} {
+	codes := []result.WarningCode{result.WarnWarmupOutage, result.WarnNoRecovery, result.WarnHungRequests, result.WarnStaleConnections}
+	for _, code := range codes {
 		if !slices.ContainsFunc(p.Runs[1], func(r *result.Run) bool { return r.Warned(code) }) {
 			continue
 		}

@@ -34,6 +34,7 @@ func TestFilesOfFailoverTestsWithDifferentLengths(t *testing.T) {
 		"a longer outage":               {failover("new.json", time.Hour, 7*time.Second, 1), onOutage, result.GateFail},
 		"a threshold on response times": {failover("new.json", time.Hour, 4*time.Second, 1), "response.p99<=+50%", result.GateMisused},
 		"requests that hung":            {warned(result.WarnHungRequests), onOutage, result.GateInconclusive},
+		"stale connections":             {warned(result.WarnStaleConnections), onOutage, result.GateInconclusive},
 		"no recovery":                   {warned(result.WarnNoRecovery), onOutage, result.GateInconclusive},
 		"a failover in the warm-up":     {warned(result.WarnWarmupOutage), onOutage, result.GateInconclusive},
 	} {

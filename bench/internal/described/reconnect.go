@@ -56,12 +56,18 @@ func (p *pool) takeOldest() *pool {
 	if p.oldest == nil {
 		return nil
 	}
+	only := p.detach(p.oldest)
+	p.oldest = nil
+	return only
+}
+
+// detach moves a connection that is neither idle nor in use to a pool that has no other. The caller holds the lock.
+func (p *pool) detach(conn *protocol.Conn) *pool {
 	only := newPool(p.protocol, p.address, p.login)
-	only.isSealed, only.idle = true, []*protocol.Conn{p.oldest}
+	only.isSealed, only.idle = true, []*protocol.Conn{conn}
 	only.opened.Add(1)
 	p.opened.Add(-1)
-	delete(p.numbers, p.oldest)
-	p.oldest = nil
+	delete(p.numbers, conn)
 	return only
 }
 

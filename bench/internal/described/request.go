@@ -69,6 +69,7 @@ func (r *request) send(c *protocol.Call) Answer {
 		}
 		reusable, err := conn.Exchange(c, r.message)
 		if reusable {
+			a.conn = conn
 			r.pool.put(conn)
 		} else {
 			r.pool.discard(conn)

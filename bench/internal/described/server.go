@@ -117,8 +117,12 @@ type Answer struct {
 	// [Server.WatchSessions] closes it. Until then, the session counts against the connections of the run.
 	SessionEnded <-chan struct{}
 
-	lostConnection bool  // the exchange has left its connection unusable
-	limit          error // see [Answer.ConnectionLimit]
+	// Kept is nil unless [Caller.KeepsRefusing] has applied. The receiver must close it.
+	Kept *KeptConnection
+
+	conn           *protocol.Conn // on which the reply came; nil unless it went back to its pool
+	lostConnection bool           // the exchange has left its connection unusable
+	limit          error          // see [Answer.ConnectionLimit]
 	request        *request
 	operands       Operands
 	reply          *protocol.Reply // nil if err is set
@@ -166,13 +170,22 @@ func (s *Server) requestFor(op command.Op, o Operands) *request {
 }
 
 // A Caller sends one request after another, and reuses its memory. The zero value is ready for use.
-type Caller struct{ call protocol.Call }
+type Caller struct {
+	// KeepsRefusing makes a request that gets an error reply set its connection aside as [Answer.Kept].
+	KeepsRefusing bool
+
+	call protocol.Call
+}
 
 // Do is like [Server.Do], but also gives up at the deadline. It is cheapest if all calls have the same ctx. The answer is
 // valid until the next call.
 func (c *Caller) Do(ctx context.Context, deadline time.Time, s *Server, op command.Op, o Operands) Answer {
 	c.call = protocol.Call{Context: ctx, Deadline: deadline, Operands: o, Buffer: protocol.Recycle(c.call.Buffer)}
-	return s.answer(s.requestFor(op, o), &c.call)
+	a := s.sendAndClassify(s.requestFor(op, o), &c.call)
+	if hasFailed := a.Outcome == Refused || a.Outcome == Unknown; hasFailed && c.KeepsRefusing {
+		a.Kept = s.keep(a.conn)
+	}
+	return s.record(a, &c.call)
 }
 
 // ask sends a request and classifies its reply.
@@ -182,7 +195,12 @@ func (s *Server) ask(ctx context.Context, r *request, o Operands) Answer {
 
 // answer is [Server.ask] for a call that its caller provides.
 func (s *Server) answer(r *request, c *protocol.Call) Answer {
-	a := s.sendAndClassify(r, c)
+	return s.record(s.sendAndClassify(r, c), c)
+}
+
+// record notes what an answer means for a running server, and returns the completed answer.
+func (s *Server) record(a Answer, c *protocol.Call) Answer {
+	r := a.request
 	if s.visit != nil {
 		s.visit.note(s, a)
 	}

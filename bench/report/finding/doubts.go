@@ -120,7 +120,7 @@ func (l metLimit) holdsDespite(f Finding) bool {
 	case result.WarnTimers: // The note on leases is about safety, and the others are about elections.
 		hadNoElection := len(l.Run.Faults)+len(l.Run.Operations)+len(l.Run.Elections) == 0
 		return hadNoElection || f.Detail == l.Config.LeaseNote()
-	case result.WarnHungRequests:
+	case result.WarnHungRequests, result.WarnStaleConnections:
 		excess, isBounded := l.Run.Running.ExcessWait()
 		return isBounded && l.Metric.Unit == measure.Nanoseconds && l.holdsAt(l.observed+float64(excess))
 	case result.WarnNewConnections:

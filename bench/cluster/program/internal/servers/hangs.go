@@ -17,6 +17,9 @@ import (
 // If the user has stated that timeout, new requests wait while such a one hangs. Otherwise one write and one read at a time
 // have no timeout, and are called patient. If other requests are served while the application would still wait, only giving
 // up has ended their outage.
+//
+// Behind one address, a stale connection counts like a patient write: it stays open at a server that refuses its writes.
+// If other writes are served meanwhile, only reconnecting has ended their outage.
 
 // hangTime is how long a request must have waited to count as hung.
 const hangTime = smr.Time(time.Second)
@@ -27,6 +30,9 @@ type hangLog struct {
 	watches []watch // two for each node
 	givenUp uint64  // the requests that were sent, and that the clients gave up without a reply
 	excess  smr.Time
+
+	stale       watch // its only request in progress stands for the connection that is kept
+	staleExcess smr.Time
 }
 
 // watch is the state of the reads or the writes at one node. Its times are 0 if they do not apply.
@@ -125,6 +131,39 @@ func (l *hangLog) end(r sentRequest, now smr.Time, how requestEnd) {
 		w.servedAt = now
 		l.overtake(w.isRead, now)
 	}
+	if since := l.stale.oldest(); how == endServed && !w.isRead && since != 0 && r.began > since {
+		l.stale.overtakenAt = cmp.Or(l.stale.overtakenAt, now)
+	}
+}
+
+// beginStale records that a connection is kept after an error reply. It returns false if another one already is.
+func (l *hangLog) beginStale(now smr.Time) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.stale.oldest() != 0 {
+		return false
+	}
+	l.stale.inProgress = []smr.Time{now}
+	return true
+}
+
+// endStale records that the kept connection has accepted a write, or has ended.
+func (l *hangLog) endStale(now smr.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.staleExcess += l.stale.excessAt(now)
+	l.stale = watch{}
+}
+
+// staleSummary returns nil unless reconnecting has shortened an outage.
+func (l *hangLog) staleSummary(now smr.Time) *result.StaleConnections {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	present := l.stale.excessAt(now)
+	if l.staleExcess+present == 0 {
+		return nil
+	}
+	return &result.StaleConnections{Excess: int64(l.staleExcess + present), StillOpen: present > 0}
 }
 
 // remove takes a request out of those in progress. After its timeout, the application no longer waits for the others.

@@ -88,6 +88,30 @@ func TestWhetherGivingUpHasEndedAnOutage(t *testing.T) {
 	}
 }
 
+func TestWhetherReconnectingHasEndedAnOutage(t *testing.T) {
+	const second = int64(hangTime)
+	for name, tc := range map[string]struct {
+		endsAt smr.Time // 0 if the kept connection still refuses at 20 s; other writes are served from 4 s on
+		want   *result.StaleConnections
+	}{
+		"it stays open":   {0, &result.StaleConnections{Excess: 17 * second, StillOpen: true}},
+		"it ends in time": {4, nil},
+		"it ends later":   {9, &result.StaleConnections{Excess: 6 * second}},
+	} {
+		s := newHangScript()
+		earlier := s.write(1, 1)
+		s.beginStale(2 * hangTime)
+		s.finish(earlier, 2, endServed)
+		s.serve(1, 4)
+		if tc.endsAt > 0 {
+			s.endStale(tc.endsAt * hangTime)
+		}
+		if got := s.staleSummary(20 * hangTime); !reflect.DeepEqual(got, tc.want) {
+			t.Errorf("%s: got %+v, want %+v", name, got, tc.want)
+		}
+	}
+}
+
 func TestRequestsWaitForOneThatHangs(t *testing.T) {
 	s := newHangScript()
 	wantBlocked := func(when string, node smr.NodeID, at smr.Time, want bool) {

@@ -434,6 +434,7 @@ func (c *Running) AddFacts(o *cluster.Outcome, run *result.Run) {
 	facts := &result.Running{RunID: c.RunID, Leftover: c.leftover}
 	facts.Undisturbed, facts.NoFailoverExpected = c.wasUndisturbed(), c.options.NoFailover
 	c.reportHangs(o, facts)
+	c.reportStaleConnections(o, facts)
 	run.Running, run.Health = facts, c.health()
 	c.reportFailovers(o, run)
 	c.connects.report(o, run, c.Opts.Measured.From(), min(c.Now(), c.Opts.Measured.To()))

@@ -61,6 +61,7 @@ func (n runningNode) awaitApplication(j *job) bool {
 func (n runningNode) call(s *session, w *worker, j *job) described.Answer {
 	c := n.owner
 	ctx, deadline := j.ctx, time.Now().Add(c.limitOf(j)) // A request that had little time left would only be abandoned.
+	w.caller.KeepsRefusing = j.isClient && c.watchesStaleConnections()
 	if !j.isClient {
 		return w.caller.Do(ctx, deadline, n.server, j.op, j.operands)
 	}
@@ -85,6 +86,9 @@ func (n runningNode) call(s *session, w *worker, j *job) described.Answer {
 		how = endFailed
 	}
 	c.hangs.end(sent, c.Now(), how)
+	if a.Kept != nil {
+		c.watchStale(s, a.Kept)
+	}
 	return a
 }
 
