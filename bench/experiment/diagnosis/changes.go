@@ -20,6 +20,8 @@ type change struct {
 	apply func(c *config.Config, factor int)
 	// concerns reports whether the change is worth trying for a run. If it is nil, it always is.
 	concerns func(*config.Config, *result.Run) bool
+	// removes names the limit of another change, if this one removes that limit instead of relieving it by the factor.
+	removes string
 }
 
 // changes lists what a diagnosis tries. No change weakens durability or consistency, or lowers the load.
@@ -73,8 +75,21 @@ var changes = []change{
 	{limit: "cores", resource: result.ResourceSharedCPUs, apply: func(c *config.Config, factor int) { c.Cores *= factor }},
 	{limit: "window", resource: result.ResourceWindow, apply: func(c *config.Config, factor int) { c.Window *= factor }},
 	{limit: "pipeline", resource: result.ResourcePipeline, apply: func(c *config.Config, factor int) { c.Pipeline *= factor }},
+	{
+		limit: "unlimited pipeline", removes: "pipeline", resource: result.ResourcePipeline,
+		apply: func(c *config.Config, _ int) { c.Pipeline = 0 },
+	},
 	{limit: "batch wait", resource: result.ResourceBatchWait, apply: func(c *config.Config, factor int) {
 		divide(factor, &c.BatchWait)
+	}},
+	{
+		limit: "no batch wait", removes: "batch wait", resource: result.ResourceBatchWait,
+		apply: func(c *config.Config, _ int) { c.BatchWait = 0 },
+	},
+	{limit: "forwarding", apply: func(c *config.Config, _ int) {
+		if c.Forward == config.ForwardAlways {
+			c.Forward = config.ForwardAuto
+		}
 	}},
 	{
 		limit:    "batch size",
@@ -109,6 +124,11 @@ var changes = []change{
 	},
 }
 
+// overlaps reports whether one of two changes removes the limit that the other relieves.
+func (ch change) overlaps(other change) bool {
+	return ch.removes == other.limit || other.removes == ch.limit
+}
+
 // moreClients is not tried alone if a resource was exhausted. The clients would only lengthen its queue, which can
 // look like more throughput in a short run.
 var moreClients = change{
@@ -123,7 +143,7 @@ var moreClients = change{
 // Relieve returns c with factor times as much of a resource. c must have one protocol.
 func Relieve(c config.Config, resource result.Resource, factor int) config.Config {
 	for _, ch := range changes {
-		if ch.resource == resource {
+		if ch.resource == resource && ch.removes == "" {
 			ch.apply(&c, factor)
 		}
 	}

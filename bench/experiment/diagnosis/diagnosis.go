@@ -208,7 +208,9 @@ func (d *diagnoser) likeliestPairs() (pairs [][2]*trial) {
 	good := lists.Filter(d.trials, func(t *trial) bool { return t.Sample.Status == result.Good })
 	for i, second := range good {
 		for _, first := range good[:i] {
-			pairs = append(pairs, [2]*trial{first, second})
+			if !first.changes[0].overlaps(second.changes[0]) {
+				pairs = append(pairs, [2]*trial{first, second})
+			}
 		}
 	}
 	evidence := func(pair [2]*trial) (n int) {

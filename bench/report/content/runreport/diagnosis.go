@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -51,6 +52,9 @@ func diagnoses(runs []namedRun) (blocks []doc.Block) {
 		blocks = append(blocks, doc.Finding(answer))
 		if len(shown) > 0 {
 			note := fmt.Sprintf("seed %d, with each limit relieved by a factor of up to %d", r.Seed, d.Factor)
+			if base := d.Base.Config.Value(); base.Pipeline > 0 || base.BatchWait > 0 || base.Forward == config.ForwardAlways {
+				note += ", or removed"
+			}
 			if d.Best() != nil {
 				note += "; the last column is the change in " + diagnosedMetrics[d.Goal].phrase
 			}
