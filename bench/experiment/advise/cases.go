@@ -193,17 +193,31 @@ const rangeSeeds = 39
 
 // etcd starts to simulate the recommendation as etcd would run it, unless the other runs already do.
 func (a *advisor) etcd() {
-	mode := a.base.ReadMode
-	lacksReadMode := a.base.Operations().HasReads() && (mode == smr.ReadLease || !mode.OutsideLog())
-	syncsDiffer := a.base.Like == "" && a.base.SyncsTakeTime()
-	if a.Main.Name != "raft" || (!lacksReadMode && !syncsDiffer) {
+	settings := etcdSettings(&a.base)
+	if a.Main.Name != "raft" || settings == nil {
 		return
 	}
-	own := append(slices.Clone(a.chosen), "like", config.LikeEtcd)
-	if lacksReadMode {
-		own = append(own, "read-mode", string(smr.ReadIndex), "max-clock-drift", "0%")
-	}
+	own := slices.Concat(a.chosen, settings)
 	a.advice.Etcd = new(result.AdvisedEtcd)
 	a.respond(&a.advice.Etcd.Usual, "predicting etcd", own...)
 	a.failure(&a.advice.Etcd.Crash, "predicting a crash of etcd", own, a.fault("crash", withLeader), rangeSeeds)
+}
+
+// etcdSettings returns the settings that make a run of c behave as etcd would, or nil if it already does.
+func etcdSettings(c *bench.Config) []string {
+	var replaced []string
+	if c.Operations().HasReads() && (c.ReadMode == smr.ReadLease || !c.ReadMode.OutsideLog()) {
+		replaced = append(replaced, "read-mode", string(smr.ReadIndex), "max-clock-drift", "0%")
+	}
+	if c.BatchWait > 0 {
+		replaced = append(replaced, "batch-wait", "0s")
+	}
+	if c.Pipeline > 0 {
+		replaced = append(replaced, "pipeline", "0")
+	}
+	syncsDiffer := c.Like == "" && c.SyncsTakeTime()
+	if replaced == nil && !syncsDiffer {
+		return nil
+	}
+	return append([]string{"like", config.LikeEtcd}, replaced...)
 }

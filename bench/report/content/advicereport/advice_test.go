@@ -5,6 +5,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/contenttest"
@@ -57,6 +58,20 @@ func TestNotesOfAdviceFollowItsRuns(t *testing.T) {
 		report := contenttest.FactLines(contenttest.Facts(Advice(a)))
 		if !strings.Contains(report, "thrifty") || strings.Contains(report, "mencius are with --out-of-order") != outOfOrder {
 			t.Errorf("wrong notes with out_of_order %v: %s", outOfOrder, report)
+		}
+	}
+}
+
+func TestConfirmationNamesTheFlagsThatEtcdLacks(t *testing.T) {
+	a := stored(t, "reads")
+	cfg := a.Places[a.Place].Config.Value()
+	cfg.BatchWait, cfg.Pipeline = time.Millisecond, 1
+	a.Places[a.Place].Config = cfg.Saved()
+	a.Etcd = new(result.AdvisedEtcd)
+	report := contenttest.FactLines(contenttest.Facts(Advice(a)))
+	for _, want := range []string{"it has no --batch-wait or --pipeline", "without --batch-wait or --pipeline"} {
+		if !strings.Contains(report, want) {
+			t.Errorf("the report lacks %q: %s", want, report)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
@@ -61,6 +62,16 @@ func (t *report) confirmation(option *finding.Option, timers *result.AdvisedTime
 	if cfg.ClientDelay != nil {
 		differences = append(differences, "it has no --client-delay")
 	}
+	var delaying []string // The prediction for etcd does not have these flags either.
+	if cfg.BatchWait > 0 {
+		delaying = append(delaying, "--batch-wait")
+	}
+	if cfg.Pipeline > 0 {
+		delaying = append(delaying, "--pipeline")
+	}
+	if delaying != nil {
+		differences = append(differences, "it has no "+strings.Join(delaying, " or "))
+	}
 	cfg.Like = "" // The command must name the settings that it has supplied.
 	if cfg.SyncLatency > 0 {
 		cfg.ProbeInterval = rareProbes
@@ -85,7 +96,11 @@ func (t *report) confirmation(option *finding.Option, timers *result.AdvisedTime
 	}
 	predicted := t.prediction(option.Usual, option.Crash)
 	if t.Etcd != nil {
-		predicted = append(t.prediction(&t.Etcd.Usual, &t.Etcd.Crash), "unlike the table, this models etcd's syncs and reads (--like etcd)")
+		model := "unlike the table, this models etcd's syncs and reads (--like etcd)"
+		if delaying != nil {
+			model += ", without " + strings.Join(delaying, " or ")
+		}
+		predicted = append(t.prediction(&t.Etcd.Usual, &t.Etcd.Crash), model)
 	}
 	out.Add("Predicted", predicted...)
 	return out
