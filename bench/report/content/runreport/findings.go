@@ -45,9 +45,14 @@ func sentences(runs []namedRun, selected func(finding.Finding) bool) (out []stri
 }
 
 // sharedSentence states the worst of several findings of one kind, and names the runs that have any of them.
+// If all of them are improvements, it states the largest one.
 func sharedSentence(found []occurrence, runs []namedRun) string {
-	worst := slices.MaxFunc(found, func(a, b occurrence) int { return cmp.Compare(a.Extent(), b.Extent()) })
-	text := worst.Text()
+	byExtent := func(a, b occurrence) int { return cmp.Compare(a.Extent(), b.Extent()) }
+	stated, superlative := slices.MaxFunc(found, byExtent), "the worst was "
+	if allImproved := stated.Code == result.FindingLastingChange && stated.Extent() < 1; allImproved {
+		stated, superlative = slices.MinFunc(found, byExtent), "the largest improvement was in "
+	}
+	text := stated.Text()
 	if len(runs) == 1 {
 		return strings.ToUpper(text[:1]) + text[1:] + "."
 	}
@@ -61,7 +66,7 @@ func sharedSentence(found []occurrence, runs []namedRun) string {
 		subject = "In " + which + " runs"
 	}
 	if slices.ContainsFunc(found, func(o occurrence) bool { return o.Text() != text }) {
-		return "Of the affected runs (" + which + "), the worst was " + worst.run.name + ": " + text + "."
+		return "Of the affected runs (" + which + "), " + superlative + stated.run.name + ": " + text + "."
 	}
 	return subject + ", " + text + "."
 }
