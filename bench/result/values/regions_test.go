@@ -1,6 +1,7 @@
 package values
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 
@@ -54,5 +55,43 @@ func TestRegionalMetrics(t *testing.T) {
 	r.Error = "failed"
 	if _, known := Of(r, "response.p50@near"); known {
 		t.Error("a failed run has a regional value")
+	}
+}
+
+// fillNumbers sets every number in v to 1, and allocates its pointers. depth ends the recursion in types that contain
+// themselves.
+func fillNumbers(v reflect.Value, depth int) {
+	switch {
+	case !v.CanSet() || depth == 0:
+	case v.CanInt():
+		v.SetInt(1)
+	case v.CanUint():
+		v.SetUint(1)
+	case v.CanFloat():
+		v.SetFloat(1)
+	case v.Kind() == reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		fillNumbers(v.Elem(), depth-1)
+	case v.Kind() == reflect.Struct:
+		for i := range v.NumField() {
+			fillNumbers(v.Field(i), depth)
+		}
+	}
+}
+
+// A metric that reads a field which Scope does not copy would be 0 in every region and period, and so meet any threshold.
+func TestScopeHasTheFieldsOfItsMetrics(t *testing.T) {
+	r := &result.Run{Regions: []result.Region{{Name: "near"}}, Periods: []result.Period{{Names: []string{measure.After}}}}
+	fillNumbers(reflect.ValueOf(&r.Regions[0]).Elem(), 4)
+	fillNumbers(reflect.ValueOf(&r.Periods[0]).Elem(), 4)
+	for _, m := range Scoped(r) {
+		if f, known := Of(r, m.Name); known && f.Value == 0 {
+			t.Errorf("%s is 0; copy its fields in Scope, or remove its trait", m.Name)
+		}
+	}
+	for _, name := range []string{"acknowledged@near", "acknowledged@after"} {
+		if f, _ := Of(r, name); f.Value != 1 {
+			t.Errorf("%s is %v, so the test does not reach that scope", name, f.Value)
+		}
 	}
 }
