@@ -60,7 +60,10 @@ func (r *runner) sampler(label func(pair int) string) *paired.Sampler {
 			})
 		})
 		if side.Source != nil {
-			source = side.Source.Checked()
+			source = func(ctx context.Context, cfg bench.Config) (*result.File, error) {
+				cfg.Saturate = false // The search has chosen the clients, and another binary would repeat it.
+				return side.Source.Checked()(ctx, cfg)
+			}
 		}
 		if side.File != nil || abandoned(&r.c.Sides[i]) {
 			source = nil

@@ -16,6 +16,9 @@ func TestSideWithItsOwnSource(t *testing.T) {
 	// withMessages returns runs of a version of consbench that need a number of messages per commit.
 	withMessages := func(messages float64, definitions int) paired.Source {
 		return func(_ context.Context, cfg bench.Config) (*result.File, error) {
+			if cfg.Saturate {
+				t.Error("the source is asked to search for the peak again")
+			}
 			run := result.Run{Seed: cfg.Seed, Verdict: result.Verdict{Correct: true}, Totals: result.Totals{Commits: 100}}
 			run.PerCommit.Messages, run.PerCommit.CatchUp = messages, 1
 			return &result.File{Runs: []result.Run{run}, Environment: result.Environment{Definitions: definitions}}, nil
@@ -24,6 +27,7 @@ func TestSideWithItsOwnSource(t *testing.T) {
 	for definitions, want := range map[int]string{measure.Definitions: stat.Worse.String(), 1: result.Redefined} {
 		sides := tableSides()
 		sides[0].Source, sides[1].Source = withMessages(4, definitions), withMessages(8, measure.Definitions)
+		sides[0].Config.Saturate, sides[1].Config.Saturate = true, true
 		c, err := Run(t.Context(), sides, Options{Pairs: stat.MinPairs})
 		if err != nil {
 			t.Fatal(err)
