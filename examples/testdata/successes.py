@@ -17,7 +17,11 @@ import redis  # type: ignore
 def main() -> None:
     application.TIMEOUT = float(sys.argv[2])
     ports = [int(port) for port in sys.argv[3:]]
-    store: application.Store = application.Postgres(ports) if sys.argv[1] == "postgres" else application.Sentinel(ports)
+    store: application.Store
+    if sys.argv[1] == "postgres":
+        store = application.Postgres(ports)
+    else:
+        store = application.Sentinel(ports)
     while True:
         time.sleep(application.INTERVAL)
         try:
