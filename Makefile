@@ -57,7 +57,7 @@ check: ## run the checks before a commit (BASE=main: all since main)
 # Each simulation frees its heap. If Go returned those pages at once, the next one would have to fault them in again.
 test: export GODEBUG := madvdontneed=0,$(GODEBUG)
 test: ## run the unit tests, scripts, golden files and a few seeds
-	$(GO) test -vet=off -ldflags=-w -p $(PARALLEL) ./cmd/... ./...
+	$(GO) test -vet=off -ldflags=-w -timeout 30m -p $(PARALLEL) ./cmd/... ./...
 
 bin/etcd: tools/servers/go.mod
 	cd tools/servers && $(GO) build -o ../../$@ go.etcd.io/etcd/server/v3
