@@ -50,8 +50,8 @@ func (s suggestion) url(scheme string, options ...string) string {
 
 func refuseWith(what, url string) error {
 	return fmt.Errorf("%s, which consbench does not read; write this URL instead:\n  %s\n"+
-		"Give the credentials with --user NAME:PASSWORD, and your application's timeout\n"+
-		"with --timeout. Check that the URL verifies the server as your application does.", what, url)
+		"give the credentials with --user NAME:PASSWORD and your application's timeout\n"+
+		"with --timeout, and check that the URL verifies the server as your driver does", what, url)
 }
 
 // adoPair matches a key and its value, which may be in either kind of quotes.
