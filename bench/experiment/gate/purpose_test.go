@@ -48,6 +48,11 @@ func replacesLeader(least int) purpose {
 	}
 }
 
+// forwardsIfAble is the purpose that the followers of a protocol with a leader forward commands.
+func forwardsIfAble(_ *bench.Config, r *result.Run) bool {
+	return r.Forwarded > 0 || !r.Routing().HasLeader()
+}
+
 func limitedBy(resource result.Resource) purpose {
 	return func(_ *bench.Config, r *result.Run) bool { return r.Limit != nil && r.Limit.Resource == resource }
 }
@@ -99,6 +104,8 @@ var purposes = map[string][]purpose{
 	"stop-and-wait":    {limitedBy(result.ResourcePipeline)},
 	"lossy-pipeline":   {dropsMessages, answersAll},
 	"batch-wait":       {has("commands/sync>=1.5"), answersAll},
+	"forward-auto":     {forwardsIfAble, answersAll},
+	"forward-always":   {replacesLeader(1), answersAll},
 	"busy-apply":       {limitedBy(result.ResourceApply)},
 	"busy-disk":        {limitedBy(result.ResourceDisk)},
 	"like-etcd":        {has("response.p50>=10ms")},
