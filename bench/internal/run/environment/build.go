@@ -77,6 +77,9 @@ func VersionInWords(release, linked string) string {
 func versionInWords(release, linked string, e *result.Environment) string {
 	number := release
 	commit, isModified := e.Commit()
+	if isFromTag := commit == "" && strings.HasPrefix(e.Version, "v"); isFromTag { // as after go install MODULE@v1.2.3
+		return e.Version
+	}
 	followsRelease := linked == "" || linked == release || strings.HasPrefix(linked, release+"-g") // as in the Makefile
 	if !followsRelease {
 		number = linked

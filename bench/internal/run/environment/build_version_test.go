@@ -17,6 +17,7 @@ func TestVersionInWords(t *testing.T) {
 		"go build in a clone":   {"", result.Environment{Version: pseudo, Revision: "0123456789abcdef"}, "1.2.0-dev (0123456789abcdef)"},
 		"uncommitted changes":   {"", result.Environment{Revision: "0123456789abcdef", Modified: true}, "1.2.0-dev+dirty (0123456789abcdef)"},
 		"go install from a URL": {"", result.Environment{Version: pseudo}, "1.2.0-dev (0123456789ab)"},
+		"go install of a tag":   {"", result.Environment{Version: "v1.3.0"}, "v1.3.0"},
 		"make build":            {"1.2.0-dev-g01234567", result.Environment{Version: "1.2.0-dev-g01234567"}, "1.2.0-dev (01234567)"},
 		"make build VERSION=v7": {"v7", result.Environment{Version: "v7"}, "v7"},
 	} {
