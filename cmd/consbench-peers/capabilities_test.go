@@ -342,6 +342,9 @@ func (w *walk) cell(t *testing.T, r row) {
 	if r.needs == capability.Pipeline && w.backend == capability.Library { // It is an option of the TCP transport.
 		r.flags += " --network tcp"
 	}
+	if r.setting == "until-recovered" { // The maximum must exceed the wait after an outage.
+		r.flags += " --duration 11s"
+	}
 	args, in := w.command(r.flags)
 	c, _ := in.Resolve()
 	if c.SystemOf(w.system.Protocol).Backend != w.backend {
