@@ -7,9 +7,13 @@ import "github.com/consbench/consbench/bench/config"
 // These functions create the kinds of settings that many commands have. All of them select an action or an
 // output, so environment variables cannot set them.
 
-// switchSetting returns a flag that takes no value.
+// switchSetting returns a flag that takes no value. Its default is the current value of on.
 func switchSetting(on *bool, name, help string) config.Setting {
-	return config.Setting{Name: name, Help: help, FlagOnly: true, Var: on}
+	s := config.Setting{Name: name, Help: help, FlagOnly: true, Var: on}
+	if *on {
+		s.DefaultHelp = "true"
+	}
+	return s
 }
 
 // fileSetting returns a flag that names a file for the command to write.
