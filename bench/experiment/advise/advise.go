@@ -86,11 +86,11 @@ func Run(ctx context.Context, o Options) (*result.Advice, error) {
 			return nil, err
 		}
 	}
-	a.advice.Notes = append(a.advice.Notes, a.skipped...)
+	a.note(a.skipped...)
 	a.advice.RunWarnings = a.countWarnings()
 	a.advice.Environment = bench.Describe(&base)
 	if note := base.MatrixNote(); note != "" {
-		a.advice.Notes = append(a.advice.Notes, note)
+		a.note(note)
 	}
 	return a.advice, nil
 }
@@ -129,7 +129,7 @@ type advisor struct {
 func (a *advisor) otherProtocols() error {
 	a.alternatives()
 	a.rival()
-	a.checkArrivals(&a.Main, &a.advice.Places[a.advice.Place].AdvisedRun, a.chosen)
+	a.checkArrivals(&a.Main, &a.recommended().AdvisedRun, a.chosen)
 	if err := a.wait(); err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (a *advisor) otherProtocols() error {
 		return err
 	}
 	if r := a.advice.Rival; r != nil {
-		r.Response[0] = a.advice.Places[a.advice.Place].AdvisedRun
+		r.Response[0] = a.recommended().AdvisedRun
 		r.Names = [2]string{a.side(&r.Response[0]).Name, a.side(&r.Response[1]).Name}
 	}
 	return nil
@@ -157,9 +157,9 @@ func (a *advisor) failuresAndLoad() error {
 		return err
 	}
 	for _, c := range a.arrivalChecks {
-		a.advice.Notes = append(a.advice.Notes, c.notes()...)
+		a.note(c.notes()...)
 	}
-	mainCrash := a.advice.Places[a.advice.Place].Crash
+	mainCrash := a.recommended().Crash
 	*mainCrash = a.advice.LeaderCrash().AdvisedRun
 	_, crashes := a.compared()
 	_, err := a.addSeeds(crashes, caseMetrics, crashSeeds)
@@ -286,3 +286,9 @@ func (a *advisor) atLeast(commands float64, shortest time.Duration) string {
 	d := time.Duration(commands / max(a.base.Rate, 1) * float64(time.Second))
 	return duration(max(shortest, d.Round(time.Second)))
 }
+
+// recommended returns the recommended placement.
+func (a *advisor) recommended() *result.AdvisedPlace { return &a.advice.Places[a.advice.Place] }
+
+// note adds sentences to the notes of the advice.
+func (a *advisor) note(texts ...string) { a.advice.Notes = append(a.advice.Notes, texts...) }

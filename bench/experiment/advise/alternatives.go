@@ -6,11 +6,11 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/advise/internal/placement"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
-	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // assumedConflicts is the conflict rate of all candidates if one of them orders commands by key and the
@@ -27,7 +27,7 @@ func (a *advisor) assumeConflicts() {
 	if _, err := a.Config(settings...); err == nil {
 		a.assumed, a.advice.Conflicts = settings, assumedConflicts
 	} else if a.Main.Ordering().NeedsKeys() {
-		a.advice.Notes = append(a.advice.Notes, "No commands conflict, which is the best case for "+a.Main.Name+".")
+		a.note("No commands conflict, which is the best case for " + a.Main.Name + ".")
 	}
 }
 
@@ -68,15 +68,14 @@ func (a *advisor) alternatives() {
 		alt := &a.advice.Alternatives[i]
 		heartbeat := time.Duration(alt.Heartbeat)
 		a.respond(&alt.AdvisedRun, "simulating "+alt.Protocol, withTimers(own, heartbeat, defaultFactor)...)
-		p := lists.Find(a.Alternatives, func(p smr.Protocol) bool { return p.Name == alt.Protocol })
-		a.checkArrivals(p, &alt.AdvisedRun, withTimers(own, heartbeat, defaultFactor))
+		a.checkArrivals(config.Find(a.Alternatives, alt.Protocol), &alt.AdvisedRun, withTimers(own, heartbeat, defaultFactor))
 	}
 }
 
 // plan chooses the cluster size, the regions and the timers for p, and returns the settings of its
 // runs. The cluster tolerates at least as many failures as the one with a leader.
 func (a *advisor) plan(p *smr.Protocol) (alt result.AdvisedAlternative, own []string, err error) {
-	least := a.advice.Places[a.advice.Place].Nodes
+	least := a.recommended().Nodes
 	alt = result.AdvisedAlternative{Protocol: p.Name, Nodes: least}
 	own = a.settingsOf(p)
 	if a.world != nil {
@@ -134,7 +133,7 @@ func (a *advisor) chooseProtocol() {
 	var best *result.AdvisedAlternative
 	for i := range advice.Alternatives {
 		alt := &advice.Alternatives[i]
-		alt.Verdict = verdict(alt, &advice.Places[advice.Place].AdvisedRun, &advice.LeaderCrash().AdvisedRun)
+		alt.Verdict = verdict(alt, &a.recommended().AdvisedRun, &advice.LeaderCrash().AdvisedRun)
 		if alt.Verdict == result.Better && (best == nil || a.isFaster(&alt.AdvisedRun, &best.AdvisedRun)) {
 			best = alt
 		}

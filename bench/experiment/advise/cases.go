@@ -83,7 +83,7 @@ func (a *advisor) crashes() {
 	}
 	if r := a.advice.Rival; r != nil && isShown(&r.Response[1]) {
 		r.Crash = new(result.AdvisedRun)
-		crash(r.Crash, a.Rival.Name, a.rivalLayout(), a.advice.Places[a.advice.Place].Heartbeat, withLeader)
+		crash(r.Crash, a.Rival.Name, a.rivalLayout(), a.recommended().Heartbeat, withLeader)
 	}
 }
 
@@ -181,7 +181,7 @@ func (a *advisor) rival() {
 		return
 	}
 	a.advice.Rival = new(result.AdvisedRival)
-	heartbeat := time.Duration(a.advice.Places[a.advice.Place].Heartbeat)
+	heartbeat := time.Duration(a.recommended().Heartbeat)
 	a.respond(&a.advice.Rival.Response[1], "simulating "+a.Rival.Name, withTimers(a.rivalLayout(), heartbeat, defaultFactor)...)
 }
 

@@ -37,7 +37,7 @@ func (a *advisor) planDisk() {
 	needed := a.base.DiskSpan()
 	a.steady = max(shortest, a.base.AffordableDiskSpan(a.base.Rate))
 	if a.steady < needed {
-		a.advice.Notes = append(a.advice.Notes, fmt.Sprintf("The p99 is uncertain, because this disk needs runs of %s, "+
+		a.note(fmt.Sprintf("The p99 is uncertain, because this disk needs runs of %s, "+
 			"and they lasted %s. Lower --rate for longer runs.", duration(needed), duration(a.steady)))
 	}
 }

@@ -15,7 +15,7 @@ const checkInterval = 10 * time.Second
 
 // otherLeaders starts to simulate the chosen place with its leader in each of its other regions.
 func (a *advisor) otherLeaders() {
-	regions := distinct(a.advice.Places[a.advice.Place].Regions)
+	regions := distinct(a.recommended().Regions)
 	if a.advice.Leaderless || len(regions) < 2 {
 		return
 	}

@@ -26,20 +26,20 @@ type configAt = func(rate sweep.Value) (bench.Config, error)
 
 // load searches for the load at which the 99th percentile is twice that of the placement, or a voter falls behind.
 func (a *advisor) load() error {
-	place := &a.advice.Places[a.advice.Place]
+	place := a.recommended()
 	p99 := place.Values["response.p99"].Average()
 	if p99.AtLeast || place.Overloaded {
-		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because "+a.Main.Name+" does not keep up even with the requested --rate.")
+		a.note("The maximum load was not measured, because " + a.Main.Name + " does not keep up even with the requested --rate.")
 		return nil
 	}
 	if p99.Value == 0 {
-		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because responses take no time under light load, so there is no p99 to double. Add --cost.")
+		a.note("The maximum load was not measured, because responses take no time under light load, so there is no p99 to double. Add --cost.")
 		return nil
 	}
 	length := max(time.Second, a.base.DiskSpan())
 	if length > longestProbe {
-		a.advice.Notes = append(a.advice.Notes, "The maximum load was not measured, because this disk needs runs of "+
-			duration(length)+". Use consbench sweep with that --duration.")
+		a.note("The maximum load was not measured, because this disk needs runs of " +
+			duration(length) + ". Use consbench sweep with that --duration.")
 		return nil
 	}
 	limit, err := stat.ParseLimit("response.p99<=" + sweep.Duration.Round(2*p99.Value).Text)
@@ -83,7 +83,7 @@ func (a *advisor) load() error {
 		ran := a.atMaxLoad.Config.Value()
 		load.Duration = int64(ran.Duration)
 		if found.Fresh != nil && !found.Fresh.Holds {
-			a.advice.Notes = append(a.advice.Notes, "Runs with fresh seeds did not confirm the maximum load.")
+			a.note("Runs with fresh seeds did not confirm the maximum load.")
 		}
 		_, load.Bottleneck = curve.Bottleneck()
 	}

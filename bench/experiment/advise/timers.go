@@ -75,8 +75,8 @@ func withTimers(settings []string, heartbeat time.Duration, i int) []string {
 // quiet are the settings of a run in which nothing fails, and little but heartbeats is sent.
 func (a *advisor) quiet(i int) []string {
 	own := append(withTimers(a.place, time.Duration(a.advice.Timers[i].Heartbeat), i), "rate", "1/s", "duration", duration(quiet/seeds), "repeat", strconv.Itoa(seeds))
-	if len(a.advice.Places[a.advice.Place].Regions) > 0 {
-		own = append(own, "client-regions", a.advice.Places[a.advice.Place].Regions[0])
+	if len(a.recommended().Regions) > 0 {
+		own = append(own, "client-regions", a.recommended().Regions[0])
 	}
 	return own
 }

@@ -103,7 +103,7 @@ func (a *advisor) judge() error {
 		}
 		return a.versus(crashes, slices.Index(crashes, crash), caseMetrics)
 	}
-	place := &a.advice.Places[a.advice.Place]
+	place := a.recommended()
 	if err := compareWith(&place.AdvisedRun, place.Crash); err != nil {
 		return err
 	}

@@ -69,9 +69,9 @@ func (g *ledger) explainIgnored(accepted []Baseline) {
 	for _, group := range ignored {
 		text := "ignored " + listFiles(group.Values) + ", because " + group.Key
 		if unexcused || group.Key == otherCode {
-			g.Warnings = append(g.Warnings, "--accept "+text+".")
+			g.warnf("--accept %s.", text)
 		} else {
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: g.Against, Run: "--accept", Why: text})
+			g.skipRun(g.Against, "--accept", text)
 		}
 	}
 }

@@ -50,7 +50,7 @@ func (r *revisionGate) against(ctx context.Context, g *ledger) []error {
 	g.MergeBase = old.MergeBase
 	g.Warnings = append(g.Warnings, old.Warnings...)
 	if r.Expect != nil && r.Config.Network != bench.NetworkSim {
-		g.Skipped = append(g.Skipped, result.GateSkip{Source: r.Scenario, Run: "expectations", Why: "not checked for live runs; use consbench run to check them"})
+		g.skipRun(r.Scenario, "expectations", "not checked for live runs; use consbench run to check them")
 	}
 	if r.Exec != "" {
 		sides, err := r.preparePrograms(ctx, g, old, enter)
@@ -121,7 +121,7 @@ func (r *revisionGate) narrow(g *ledger, shared []string) {
 	for _, p := range r.Config.Protocols {
 		if !slices.Contains(shared, p) {
 			g.lacking = append(g.lacking, p)
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: r.Against, Run: p, Why: "the revision does not have this protocol"})
+			g.skipRun(r.Against, p, "the revision does not have this protocol")
 		}
 	}
 	narrowed := *r.Options

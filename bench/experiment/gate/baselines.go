@@ -236,7 +236,6 @@ func resultFiles(path string) ([]string, error) {
 	if err == nil && len(files) == 0 {
 		err = fmt.Errorf("%s: the directory contains no result files (*.json)", path)
 	}
-	slices.Sort(files)
 	return files, err
 }
 

@@ -162,9 +162,9 @@ func (r caseRunner) runProtocol(ctx context.Context, g *ledger, p smr.Protocol, 
 	}
 	for _, violated := range slices.Sorted(maps.Keys(shared)) {
 		seeds := shared[violated]
-		g.Warnings = append(g.Warnings, fmt.Sprintf(
+		g.warnf(
 			"%s violates the invariant %q in %s of check. %s violates it too, so this does not fail the gate. To see it, run %s.",
-			p.Name, violated, doc.Plural(len(seeds), "case"), r.Against, strings.Join(replaySeed(p.Name, seeds[0]), " ")))
+			p.Name, violated, doc.Plural(len(seeds), "case"), r.Against, strings.Join(replaySeed(p.Name, seeds[0]), " "))
 	}
 	return nil
 }
@@ -195,7 +195,7 @@ func (r caseRunner) revisionViolates(
 	for first := uint64(firstCase); first <= last; {
 		violated, seed, err := r.old(ctx, protocol, first, last)
 		if err != nil {
-			g.Warnings = append(g.Warnings, fmt.Sprintf("It is unknown whether %s has this violation too: %v.", r.Against, err))
+			g.warnf("It is unknown whether %s has this violation too: %v.", r.Against, err)
 			return false
 		}
 		if violated == "" || violated == wanted {

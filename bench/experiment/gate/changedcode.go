@@ -50,7 +50,7 @@ func (r *revisionGate) checkChangedCode(
 	for _, s := range all {
 		if s.primary() && !slices.Contains(first, s) && !slices.Contains(rest, s) {
 			why := "instructions were not counted, because its runs use no changed package"
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: r.Against, Run: s.protocol(), Why: why})
+			g.skipRun(r.Against, s.protocol(), why)
 		}
 	}
 	for batch := range slices.Chunk(rest, 2*runtime.GOMAXPROCS(0)) {
@@ -67,7 +67,7 @@ func (r *revisionGate) checkChangedCode(
 func limitsInstructions(t stat.Threshold) bool { return t.Metric.Name == instructions }
 
 func warnUntraced(g *ledger, err error) {
-	g.Warnings = append(g.Warnings, "The gate could not find out which changed functions ran: "+err.Error()+".")
+	g.warnf("The gate could not find out which changed functions ran: %s.", err.Error())
 }
 
 // traceChanges records in g the changed functions that no workload executes. It runs the simulations, and each

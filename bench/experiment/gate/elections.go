@@ -48,14 +48,14 @@ func (t *Trials) Check(known []smr.Protocol) error {
 	var errs []error
 	for i := range t.File.Settings {
 		c := &t.File.Settings[i].Config
-		at := slices.IndexFunc(known, func(p smr.Protocol) bool { return p.Name == c.Protocol })
-		if at < 0 && c.Protocol == smr.ExecName {
+		p := config.Find(known, c.Protocol)
+		if p == nil && c.Protocol == smr.ExecName {
 			return fmt.Errorf("%s: %w", t.Name, config.ErrNoProgram)
-		} else if at < 0 {
+		} else if p == nil {
 			errs = append(errs, fmt.Errorf("%s: settings[%d].config.protocol: unknown protocol %q", t.Name, i, c.Protocol))
-		} else if known[at].Service != nil {
+		} else if p.Service != nil {
 			errs = append(errs, fmt.Errorf("%s: the gate does not start external clusters; use consbench compare with two results", t.Name))
-		} else if err := elections.Check(new(elections.Restore(c)), &known[at]); err != nil {
+		} else if err := elections.Check(new(elections.Restore(c)), p); err != nil {
 			errs = append(errs, fmt.Errorf("%s: settings[%d].config: %w", t.Name, i, err))
 		}
 	}

@@ -114,7 +114,7 @@ func (o *FileOptions) checkMachines(g *ledger) error {
 	if !o.UnlikeMachines {
 		return errors.New(text + "; use --unlike-machines to compare them anyway")
 	}
-	g.Warnings = append(g.Warnings, text+".")
+	g.warnf("%s.", text)
 	return nil
 }
 

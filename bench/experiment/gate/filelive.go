@@ -64,11 +64,11 @@ func (p *filePair) judgeLive(g *ledger) {
 		isDefaultMean := limits.isDefault(l) && l.Metric.Statistic == measure.Mean
 		switch {
 		case c.old == nil && c.new == nil && !limits.of(l).IsPooled(p.Series(l.Metric)):
-			g.Skipped = append(g.Skipped, c.skip("", inNeitherFile))
+			g.skipCheck(c, "", inNeitherFile)
 		case isDefaultMean && c.oldIsBound() && c.outcome == outcomeInconclusive: // No number of runs would decide it.
-			g.Skipped = append(g.Skipped, c.skip("", "not compared, because the old runs have unanswered commands"))
+			g.skipCheck(c, "", "not compared, because the old runs have unanswered commands")
 		case c.redefined && limits.isDefault(l):
-			g.Skipped = append(g.Skipped, c.skip(result.SkipRedefined, otherFiles))
+			g.skipCheck(c, result.SkipRedefined, otherFiles)
 		default:
 			g.add(c)
 		}

@@ -98,7 +98,7 @@ func (o *FileOptions) judge(g *ledger) error {
 	for _, protocol := range o.selected(o.New) {
 		if len(o.Old.runsOf(protocol)) == 0 {
 			why := o.Old.Name + " has no run of this protocol"
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: o.New.Name, Run: protocol, Why: why})
+			g.skipRun(o.New.Name, protocol, why)
 		}
 	}
 	return o.checkThresholdsApply(g.checks)
@@ -239,7 +239,7 @@ func (p *filePair) missedExpectations() (missed []*check) {
 func (p *filePair) checkThresholds(g *ledger) {
 	for _, t := range p.Thresholds {
 		if c := p.thresholdCheck(t); c.old == nil && c.new == nil {
-			g.Skipped = append(g.Skipped, c.skip("", inNeitherFile))
+			g.skipCheck(c, "", inNeitherFile)
 		} else {
 			g.add(c)
 		}

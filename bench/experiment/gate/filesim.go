@@ -58,7 +58,7 @@ func (p *filePair) judgeSimulated(g *ledger) {
 			c.outcome = outcomePass
 		default:
 			why := "too few seeds have a value in both files"
-			g.Skipped = append(g.Skipped, c.skip("", why))
+			g.skipCheck(c, "", why)
 			continue
 		}
 		if setting := p.hiddenSetting(); setting != "" && c.metric.Name == "throughput" {
@@ -96,9 +96,9 @@ func (p *filePair) mainChecks(g *ledger) (checks []*check) {
 		case strings.HasPrefix(m.Name, "stale") && p.readsDiffer(): // Only stale reads have it; see [filePair.judgeGuarantees].
 		case m.Name == heapGrowth: // Only a longer run can tell a leak from a buffer that grows late.
 		case c.tooNew:
-			g.Skipped = append(g.Skipped, c.skip(result.SkipNewMetric, notYetMeasured))
+			g.skipCheck(c, result.SkipNewMetric, notYetMeasured)
 		case c.redefined:
-			g.Skipped = append(g.Skipped, c.skip(result.SkipRedefined, otherFiles))
+			g.skipCheck(c, result.SkipRedefined, otherFiles)
 		case isHeap(m.Name) && !c.bothKnown():
 			g.Skipped = addSkipped(g.Skipped, skipHeap(c))
 		default:

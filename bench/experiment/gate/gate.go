@@ -151,7 +151,7 @@ func Check(parent context.Context, o *Options, baselines []Baseline) (_ *result.
 		g.explainIgnored(o.Accepted)
 		keepsFaults := o.Exec != "" && o.Config.Network != bench.NetworkSim
 		if len(o.Replacing) > 0 && !keepsFaults {
-			g.Warnings = append(g.Warnings, "Because of "+doc.And(o.Replacing)+", one workload replaces the standard suite and its faults.")
+			g.warnf("Because of %s, one workload replaces the standard suite and its faults.", doc.And(o.Replacing))
 		}
 	}
 	if o.Against != "" && g.Violation != nil {

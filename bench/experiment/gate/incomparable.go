@@ -90,7 +90,7 @@ func skipRedefined(g *ledger, checks []*check, limits liveLimits) []*check {
 	return slices.DeleteFunc(checks, func(c *check) bool {
 		skipped := c.redefined && limits.isDefault(c.limit.threshold)
 		if skipped {
-			g.Skipped = append(g.Skipped, c.skip(result.SkipRedefined, otherRevisions))
+			g.skipCheck(c, result.SkipRedefined, otherRevisions)
 		}
 		return skipped
 	})

@@ -122,10 +122,7 @@ func (r *comparedRun) longerHeap(ctx context.Context, program Program, factor in
 		return nil, brokenRun(name, err)
 	}
 	file, err := program(ctx, longer)
-	if err != nil {
-		return nil, brokenRun(name, err)
-	}
-	if err := checkRuns(name, file); err != nil {
+	if err := checkResult(name, file, err); err != nil {
 		return nil, err
 	}
 	if heap := file.Runs[0].Heap; heap != nil && heap.Operations > 0 {

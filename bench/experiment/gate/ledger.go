@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -33,6 +34,21 @@ func newLedger() *ledger {
 }
 
 func (g *ledger) add(checks ...*check) { g.checks = append(g.checks, checks...) }
+
+// warnf adds a warning.
+func (g *ledger) warnf(format string, args ...any) {
+	g.Warnings = append(g.Warnings, fmt.Sprintf(format, args...))
+}
+
+// skipRun lists a run that was not compared.
+func (g *ledger) skipRun(source, run, why string) {
+	g.Skipped = append(g.Skipped, result.GateSkip{Source: source, Run: run, Why: why})
+}
+
+// skipCheck lists a metric that was not compared. reason is as in [result.GateSkip].
+func (g *ledger) skipCheck(c *check, reason, why string) {
+	g.Skipped = append(g.Skipped, c.skip(reason, why))
+}
 
 // regressed reports whether there is a confirmed regression. All changed runs must have been judged.
 func (g *ledger) regressed() bool { return slices.ContainsFunc(g.checks, (*check).isRegression) }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/measure/stat"
-	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -33,7 +32,7 @@ func (l liveLayer) liveLimits(g *ledger, defaults []stat.Threshold) liveLimits {
 	var own []stat.Threshold
 	for _, t := range l.Thresholds {
 		if VirtualOnly(t.Metric.Name) {
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: l.Against, Run: "live runs", Why: t.Metric.Name + " is checked only in simulation, because live runs cannot reproduce it"})
+			g.skipRun(l.Against, "live runs", t.Metric.Name+" is checked only in simulation, because live runs cannot reproduce it")
 			continue
 		}
 		own = append(own, t)

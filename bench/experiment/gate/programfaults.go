@@ -46,7 +46,7 @@ func (p *programGate) chooseFaults(g *ledger, saved []*Source) []liveFault {
 	default:
 		return unsavedFaults(g, saved)
 	}
-	g.Skipped = append(g.Skipped, result.GateSkip{Source: p.Against, Run: "failover", Why: why})
+	g.skipRun(p.Against, "failover", why)
 	return nil
 }
 
@@ -171,7 +171,7 @@ func (p *programGate) compareFailovers(ctx context.Context, g *ledger, f liveFau
 		return skip("the runs with %q have no value for %s", f.fault, t.Thresholds[0].Metric.Name)
 	case errors.Is(err, ErrBudget) && isOptional:
 		g.Unmeasured = nil
-		g.Warnings = append(g.Warnings, fmt.Sprintf("--budget left no time for the live runs with %q; %s.", f.fault, fitBudget))
+		g.warnf("--budget left no time for the live runs with %q; %s.", f.fault, fitBudget)
 		g.noteUnrun(f.workload, smr.ExecName)
 		return nil
 	}
@@ -181,8 +181,8 @@ func (p *programGate) compareFailovers(ctx context.Context, g *ledger, f liveFau
 			g.add(c)
 			continue
 		}
-		g.Warnings = append(g.Warnings, fmt.Sprintf("%d pairs of live runs with %q could not show whether %s is within its threshold.",
-			c.pairs, f.fault, c.metric.Name))
+		g.warnf("%d pairs of live runs with %q could not show whether %s is within its threshold.",
+			c.pairs, f.fault, c.metric.Name)
 		g.noteUnrun(f.workload, smr.ExecName)
 	}
 	g.noteLiveFeatures(&t.Config, file, checks)
@@ -204,7 +204,7 @@ func (p *programGate) measureFailovers(ctx context.Context, g *ledger, t Trial) 
 
 // skipFailover lists the runs with a fault as skipped and as not covered.
 func (g *ledger) skipFailover(f liveFault, why string) {
-	g.Skipped = append(g.Skipped, result.GateSkip{Source: g.Against, Run: "failover", Why: why})
+	g.skipRun(g.Against, "failover", why)
 	g.noteUnrun(f.workload, smr.ExecName)
 }
 

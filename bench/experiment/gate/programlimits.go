@@ -115,7 +115,7 @@ func skipUnbounded(g *ledger, checks []*check, limits liveLimits) []*check {
 		_, isOptional := whyUnknown[c.metric.Name]
 		skipped := isOptional && limits.isDefault(c.limit.threshold) && c.outcome == outcomeInconclusive && c.oldIsBound()
 		if skipped {
-			g.Skipped = append(g.Skipped, c.skip("", "the revision's value is only a lower bound; try a longer --duration"))
+			g.skipCheck(c, "", "the revision's value is only a lower bound; try a longer --duration")
 		}
 		return skipped
 	})

@@ -55,7 +55,7 @@ func (l liveLayer) compareProgramsLive(ctx context.Context, g *ledger, sides pro
 	}
 	if l.FitsBudget && err == nil && !g.regressed() && slices.ContainsFunc(g.checks, isUndecidedLive) {
 		took := time.Since(start).Round(time.Second)
-		g.Warnings = append(g.Warnings, fmt.Sprintf("The live runs took %v. To allow more pairs, add %s.", took, budgetAfter(took)))
+		g.warnf("The live runs took %v. To allow more pairs, add %s.", took, budgetAfter(took))
 	}
 	return err
 }
@@ -89,8 +89,8 @@ func (p *programGate) compareOnSuitableLinks(ctx context.Context, g *ledger, sha
 	}
 	p.config.Delay = 0
 	g.Skipped = g.Skipped[:skipped]
-	g.Warnings = append(g.Warnings, fmt.Sprintf("The gate used undelayed links, so it may miss an added round trip: %s. "+
-		"To change that, %s.", refusal.Reason, refusal.Fix))
+	g.warnf("The gate used undelayed links, so it may miss an added round trip: %s. "+
+		"To change that, %s.", refusal.Reason, refusal.Fix)
 	return p.compareSteady(ctx, g, limits, share)
 }
 

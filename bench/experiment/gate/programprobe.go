@@ -34,11 +34,11 @@ func (r *revisionGate) checkDistinct(ctx context.Context, g *ledger, prepared *r
 		return err
 	}
 	if old == nil || now == nil {
-		g.Warnings = append(g.Warnings, "The gate could not see which files the nodes ran. "+
+		g.warnf("The gate could not see which files the nodes ran. " +
 			"Make sure that --exec starts the program of each checkout, and not an installed copy.")
 	}
 	if old != nil && slices.Equal(slices.Sorted(slices.Values(old)), slices.Sorted(slices.Values(now))) {
-		g.Warnings = append(g.Warnings, "Both sides ran the same program, so the gate compared only their server configs.")
+		g.warnf("Both sides ran the same program, so the gate compared only their server configs.")
 	}
 	return nil
 }

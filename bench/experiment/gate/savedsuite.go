@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -68,8 +67,8 @@ func warnOfMissingWorkloads(o *Options, g *ledger, baselines []Baseline) {
 		if len(missing) > maxNamed+1 {
 			missing = append(missing[:maxNamed], strconv.Itoa(len(missing)-maxNamed)+" more")
 		}
-		g.Warnings = append(g.Warnings, fmt.Sprintf("%s lacks %s of the standard suite: %s. To add them, run %s on the unchanged code.",
-			dir, count, doc.And(missing), saved.saveCommand(dir, o)))
+		g.warnf("%s lacks %s of the standard suite: %s. To add them, run %s on the unchanged code.",
+			dir, count, doc.And(missing), saved.saveCommand(dir, o))
 	}
 }
 

@@ -161,12 +161,12 @@ func (g *ledger) noteScenario(s *Source) {
 	}
 	if s.scenario != nil && len(s.scenario.Pins) > 0 {
 		flags := strings.Join(lists.Map(s.scenario.Pins, config.Flag.String), " ")
-		g.Warnings = append(g.Warnings, fmt.Sprintf("%s keeps the %s that it was saved with. "+
-			"To use the current defaults, save %s again with --save and --update.", s.Name, flags, s.scenario.Name))
+		g.warnf("%s keeps the %s that it was saved with. "+
+			"To use the current defaults, save %s again with --save and --update.", s.Name, flags, s.scenario.Name)
 	}
 	if s.scenario != nil && len(s.scenario.Overriding) > 0 {
 		flags := strings.Join(lists.Map(s.scenario.Overriding, config.Flag.String), " ")
-		g.Warnings = append(g.Warnings, fmt.Sprintf("%s was saved with %s, which overrides %s.", s.Name, flags, s.scenario.Name))
+		g.warnf("%s was saved with %s, which overrides %s.", s.Name, flags, s.scenario.Name)
 	}
 }
 

@@ -236,7 +236,7 @@ func (x *exactLayer) record(g *ledger, c *changedRun, judgements []*paired.Judge
 	for _, m := range c.source.unstoredMetrics(c.first.Protocol) {
 		if !x.Update && slices.Contains(c.metrics(), m) {
 			unjudged := check{run: c.source.runID(c.first), metric: m}
-			g.Skipped = append(g.Skipped, unjudged.skip(result.SkipNewMetric, notYetStored))
+			g.skipCheck(&unjudged, result.SkipNewMetric, notYetStored)
 		}
 	}
 	for _, j := range judgements {

@@ -146,7 +146,7 @@ func (x *exactLayer) judge(ctx context.Context, g *ledger, all []*simulation) er
 	}
 	for _, s := range all {
 		if s.source == nil {
-			g.Skipped = append(g.Skipped, result.GateSkip{Source: x.Against, Run: s.title(), Why: s.skip})
+			g.skipRun(x.Against, s.title(), s.skip)
 			g.noteUnrun(s.workload, s.protocol())
 			continue
 		}

@@ -234,8 +234,8 @@ func (x *exactLayer) complete(ctx context.Context, g *ledger, all []*renewal) (f
 			}
 			r.outdated = r.outdated || len(samples) > len(p.valid)
 			if empty := lists.Count(samples, func(s sample) bool { return len(s) == 0 }); empty > 0 && r.outdated {
-				g.Warnings = append(g.Warnings, fmt.Sprintf("%s has no results for %d of the %d seeds of %s, which did not complete.",
-					r.path, empty, len(samples), p.protocol))
+				g.warnf("%s has no results for %d of the %d seeds of %s, which did not complete.",
+					r.path, empty, len(samples), p.protocol)
 			}
 		}
 		for _, e := range lists.Filter(r.next.Expectations, func(e result.Expectation) bool { return !e.Met }) {
@@ -243,7 +243,7 @@ func (x *exactLayer) complete(ctx context.Context, g *ledger, all []*renewal) (f
 			if e.IsInconclusive() {
 				format = "In %s, the run of %s cannot show that %s holds, so the gate will be inconclusive."
 			}
-			g.Warnings = append(g.Warnings, fmt.Sprintf(format, cmp.Or(r.next.Scenario, r.path), e.Protocol, e.Threshold))
+			g.warnf(format, cmp.Or(r.next.Scenario, r.path), e.Protocol, e.Threshold)
 		}
 		if err := x.compareRuns(ctx, g, r.source, r.next, nil); err != nil {
 			return i, err

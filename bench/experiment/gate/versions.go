@@ -3,11 +3,11 @@ package gate
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/internal/run/environment"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // otherVersion names the version of consbench that recorded a baseline. It returns "" unless that is known to differ
@@ -58,15 +58,15 @@ func (g *ledger) noteOtherVersions(ctx context.Context, o *Options, baselines []
 	var versions []string
 	for _, b := range baselines {
 		version := otherVersion(b.recordedIn, &g.Environment)
-		if version != "" && b.simulated > 0 && !slices.Contains(versions, version) {
+		if version != "" && b.simulated > 0 {
 			versions = append(versions, version)
 		}
 	}
 	if versions != nil && !o.Update && !testsItself(ctx, o) {
-		g.OtherVersions = versions
+		g.OtherVersions = lists.Unique(versions)
 		if o.Exec != "" { // Nothing in the user's repository ties a developer's consbench to that of the CI job.
-			g.Warnings = append(g.Warnings, "Renewing helps only with the version of consbench that runs this gate ("+
-				toolVersion(&g.Environment)+"). In a CI template, SOURCE_REVISION or BINARY_URL selects that version.")
+			g.warnf("Renewing helps only with the version of consbench that runs this gate (%s). "+
+				"In a CI template, SOURCE_REVISION or BINARY_URL selects that version.", toolVersion(&g.Environment))
 		}
 	}
 }
