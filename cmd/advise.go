@@ -72,12 +72,12 @@ func (p program) adviseCommand() command {
 			case err != nil:
 				return nil, err
 			case c.IsSet("nodes") && base.Nodes < 3:
-				return nil, c.Locate(&config.FieldError{Flag: "nodes", Msg: "must be at least 3, because a smaller cluster cannot survive a failure"})
+				return nil, c.Locate(wrongFlag("nodes", "must be at least 3, because a smaller cluster cannot survive a failure"))
 			case c.IsSet("nodes"):
 				o.Nodes = []int{base.Nodes}
 			}
 			if err := advise.CheckDisk(&base); err != nil {
-				return nil, c.Locate(&config.FieldError{Flag: "sync-latency", Msg: err.Error()})
+				return nil, c.Locate(flagged("sync-latency", err))
 			}
 			for _, name := range base.Protocols { // The candidates are ranked under the same settings, so each must accept them.
 				if _, err := o.Config("protocol", name); err != nil {
@@ -99,8 +99,8 @@ func (p program) adviseCommand() command {
 func (in *invocation) chooseProtocols(o *advise.Options, base *bench.Config) error {
 	var wanted []smr.Protocol
 	for _, name := range base.Protocols {
-		if i := slices.IndexFunc(in.protocols, func(p smr.Protocol) bool { return p.Name == name }); i >= 0 {
-			wanted = append(wanted, in.protocols[i])
+		if p := config.Find(in.protocols, name); p != nil {
+			wanted = append(wanted, *p)
 		}
 	}
 	addsOthers := !in.IsSet("protocol") && base.Like == "" // A real server has no choice of protocols.
@@ -116,7 +116,7 @@ func (in *invocation) chooseProtocols(o *advise.Options, base *bench.Config) err
 	}
 	var leftOut []string
 	if o.Protocols, leftOut = advise.Choose(wanted); o.Main.Name == "" {
-		return in.Locate(&config.FieldError{Flag: "protocol", Msg: strings.Join(append(leftOut, "choose one of "+strings.Join(usable, ", ")), "; ")})
+		return in.Locate(wrongFlag("protocol", "%s", strings.Join(append(leftOut, "choose one of "+strings.Join(usable, ", ")), "; ")))
 	}
 	for _, reason := range leftOut {
 		o.Notes = append(o.Notes, "Not compared: "+reason+".")

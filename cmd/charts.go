@@ -42,10 +42,7 @@ func (o *output) checkSVG(in *config.Input) error {
 		errs.addIf(true, "svg", "writes only SVG; use --svg %s, and convert the file with a program such as rsvg-convert",
 			config.Quote(strings.TrimSuffix(o.svg, extension)+".svg"))
 	}
-	for _, a := range in.Written() {
-		errs.addIf(samePath(a.Value, o.svg), "svg", "is the same file as --%s; choose another name, such as chart.svg", a.Name)
-	}
-	return errors.Join(errs...)
+	return errors.Join(append(errs, checkOwnFile(in, "svg", o.svg))...)
 }
 
 // chartTarget is the destination of --svg: a file for the main chart, or a directory for all charts.
@@ -75,10 +72,8 @@ func openCharts(path string) (*chartTarget, error) {
 
 // write writes the charts of files, and names what it wrote unless quiet is set.
 func (t *chartTarget) write(files []*resultFile, stderr io.Writer, quiet bool) error {
-	documents, err := pageDocuments(files)
-	if err != nil {
-		return failedFlag("svg", err)
-	}
+	documents := pageDocuments(files)
+	var err error
 	charts := lists.FlatMap(documents, chartsOf)
 	written := t.path
 	switch {

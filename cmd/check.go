@@ -214,7 +214,7 @@ func (k *checking) validate() ([]smr.Protocol, error) {
 // maxFirst is the largest first seed. It keeps the following seeds from overflowing.
 const maxFirst = 1 << 63
 
-// run replays a case, runs one seed or searches many, depending on the flags.
+// run replays a case or runs seeds, depending on the flags.
 func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol) error {
 	k.began = time.Now()
 	if k.replay != "" && live.IsCase(k.replay) {
@@ -238,9 +238,6 @@ func (k *checking) run(ctx context.Context, ex *execution, chosen []smr.Protocol
 		say(k.stderr, "not checked, because they cannot be simulated: "+strings.Join(k.omitted, ", "))
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(searchGOGC))
-	if k.IsSet("seed") {
-		return k.single(ctx, chosen, ex.progress)
-	}
 	return k.search(ctx, chosen, ex.progress)
 }
 
@@ -266,7 +263,7 @@ func (k *checking) isLive(p smr.Protocol) bool { return k.start != "" || k.realT
 // searchGOGC is the GOGC value while searching and shrinking. It can be high because the live heap is small.
 const searchGOGC = 800
 
-// search runs many seeds of each protocol.
+// search runs the seeds of each protocol.
 func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *progress) error {
 	var errs []error
 	for i, p := range chosen {
@@ -276,6 +273,10 @@ func (k *checking) search(ctx context.Context, chosen []smr.Protocol, progress *
 				fmt.Fprintln(k.stdout)
 			}
 			errs = append(errs, k.searchLive(ctx, p, progress))
+			continue
+		}
+		if k.IsSet("seed") {
+			errs = append(errs, k.one(ctx, p, swarm.Draw(p, k.seed), replayLine(p, k.seed), k.shrink))
 			continue
 		}
 		s := swarm.Search{Runner: k.runner, Protocol: p, First: k.first, Seeds: uint64(k.seeds), Jobs: k.jobs}
@@ -330,7 +331,7 @@ func worst(errs []error) error {
 	}
 	status := 0
 	for _, err := range errs {
-		if f := (*failure)(nil); errors.As(err, &f) {
+		if f, ok := errors.AsType[*failure](err); ok {
 			status = max(status, f.status)
 		} else if err != nil {
 			status = max(status, exitFailed)

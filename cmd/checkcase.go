@@ -41,20 +41,6 @@ func (k *checking) replayed(ctx context.Context, protocols []smr.Protocol) error
 	return k.one(ctx, *p, c, replayFile(*p, k.replay), false)
 }
 
-// single runs one seed of each protocol.
-func (k *checking) single(ctx context.Context, chosen []smr.Protocol, progress *progress) error {
-	var errs []error
-	for i, p := range chosen {
-		k.waiting = len(chosen) - i - 1
-		if k.isLive(p) {
-			errs = append(errs, k.searchLive(ctx, p, progress))
-			continue
-		}
-		errs = append(errs, k.one(ctx, p, swarm.Draw(p, k.seed), replayLine(p, k.seed), k.shrink))
-	}
-	return worst(errs)
-}
-
 // replayLine returns the command that repeats a seed.
 func replayLine(p smr.Protocol, seed uint64) string {
 	return fmt.Sprintf("%s check%s --seed %d", config.Program(), cmp.Or(execFlag(p), " -p "+p.Name), seed)

@@ -36,7 +36,7 @@ func serverPreVoteSetting() config.Setting {
 // chosenServers returns the protocol of --start as the only one to check.
 func (k *checking) chosenServers() ([]smr.Protocol, error) {
 	if k.start == "" {
-		return nil, &config.FieldError{Flag: "start", Msg: "needs the name of a system, such as etcd:3"}
+		return nil, wrongFlag("start", "needs the name of a system, such as etcd:3")
 	}
 	run, err := config.NewInput(config.RunSettings).With("start", k.start).Config(k.protocols)
 	if err != nil {

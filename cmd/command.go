@@ -364,7 +364,7 @@ func (p program) protocol(name string) (*smr.Protocol, error) {
 		return found, nil
 	}
 	names := config.ProtocolNames(p.protocols)
-	return nil, &config.FieldError{Flag: "protocol", Msg: fmt.Sprintf("%q is not one of %s%s", name, strings.Join(names, ", "), suggest.Hint(name, names))}
+	return nil, wrongFlag("protocol", "%q is not one of %s%s", name, strings.Join(names, ", "), suggest.Hint(name, names))
 }
 
 // variableSettings names the settings of the commands that environment variables can set.
@@ -399,13 +399,26 @@ func defaultProtocol(protocols []smr.Protocol) string {
 	return protocols[0].Name
 }
 
+// wrongFlag returns an error about a flag.
+func wrongFlag(flag, format string, args ...any) error {
+	return &config.FieldError{Flag: flag, Msg: fmt.Sprintf(format, args...)}
+}
+
+// flagged attributes err to the named flag. It returns nil if err is nil.
+func flagged(name string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return wrongFlag(name, "%v", err)
+}
+
 // flagErrors collects the mistakes on a command line, so that all of them are reported at once.
 type flagErrors []error
 
 // addIf adds an error about flag if bad is true.
 func (e *flagErrors) addIf(bad bool, flag, format string, args ...any) {
 	if bad {
-		*e = append(*e, &config.FieldError{Flag: flag, Msg: fmt.Sprintf(format, args...)})
+		*e = append(*e, wrongFlag(flag, format, args...))
 	}
 }
 

@@ -168,10 +168,8 @@ func (k *comparing) settings() config.Settings {
 }
 
 // completeSides completes the name of a side in a shell.
-func (p program) completeSides(*cobra.Command, []string, string) (list []string, _ cobra.ShellCompDirective) {
-	for _, p := range p.protocols {
-		list = append(list, p.Name+"\t"+p.Doc)
-	}
+func (p program) completeSides(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	list, _ := p.completeProtocols(c, args, "")
 	return append(list, scenario.Names()...), cobra.ShellCompDirectiveDefault // files too
 }
 

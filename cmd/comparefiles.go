@@ -72,11 +72,7 @@ func (k *comparing) sweeps(c *invocation, out *output) (action, error) {
 
 // diffOfSweeps compares two sweeps at the values that both contain. Errors use the given names.
 func diffOfSweeps(files [2]*result.Sweep, names [2]string) (*result.SweepDiff, error) {
-	var sides []compare.Side
-	for i, f := range files {
-		cfg := f.Config.Value()
-		sides = append(sides, compare.Side{Name: names[i], Config: cfg})
-	}
+	sides := []compare.Side{{Config: files[0].Config.Value()}, {Config: files[1].Config.Value()}}
 	swept := func(d result.Difference) bool {
 		return slices.ContainsFunc(files[0].Over, func(a result.SweepAxis) bool { return a.Setting == d.Option })
 	}

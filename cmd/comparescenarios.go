@@ -154,9 +154,7 @@ func (k *comparing) planRow(c *invocation, s *scenario.Scenario, unsized []strin
 	if err := prepare(able...); err != nil {
 		row.refuse(err)
 	}
-	own := config.NewInput(config.RunSettings)
-	s.Assign(own)
-	cfg, _ := own.Resolve()
+	cfg, _ := s.Alone().Resolve()
 	if k.scenarios && len(row.sides) > 0 { // The file of a side may supply the faults.
 		cfg.Faults = row.sides[0].Config.Faults
 	}

@@ -74,14 +74,6 @@ func (p program) manifestCommand(name, short, about string, write func(io.Writer
 	}
 }
 
-// flagged attributes err to the named flag. It returns nil if err is nil.
-func flagged(name string, err error) error {
-	if err == nil {
-		return nil
-	}
-	return &config.FieldError{Flag: name, Msg: err.Error()}
-}
-
 // ownImage returns the name of the release image that contains this version.
 func ownImage() string {
 	version, _, _ := strings.Cut(bench.ProgramVersion(), " ")

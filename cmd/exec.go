@@ -28,17 +28,17 @@ func (in *invocation) allowProgram(settings *config.Input) error {
 	}
 	command := execCommand(settings)
 	if strings.TrimSpace(command) == "" { // an unset variable in a script must not select a built-in protocol
-		return &config.FieldError{Flag: "exec", Msg: "needs the command that starts one node, such as ./my-node"}
+		return wrongFlag("exec", "needs the command that starts one node, such as ./my-node")
 	}
 	if settings.NamesTwoPrograms() {
-		return &config.FieldError{Flag: "server", Msg: "cannot be combined with --exec; to compare the two, use compare server=FILE exec=COMMAND"}
+		return wrongFlag("server", "cannot be combined with --exec; to compare the two, use compare server=FILE exec=COMMAND")
 	}
 	program := smr.Exec(command)
 	given, _ := settings.Resolve()
 	if settings.HasFlag("upgrade-to") {
 		program.Upgrade = given.UpgradeTo
 		if strings.TrimSpace(program.Upgrade) == "" { // An unset variable in a script must not skip the upgrade.
-			return &config.FieldError{Flag: "upgrade-to", Msg: "needs the command or the server config of the new version"}
+			return wrongFlag("upgrade-to", "needs the command or the server config of the new version")
 		}
 	}
 	if err := errors.Join(config.CheckUnmasked("exec", command), config.CheckUnmasked("upgrade-to", program.Upgrade)); err != nil {
@@ -95,10 +95,7 @@ func checkFaultTargets(cfg config.Config) error {
 	}
 	schedule, _ := cfg.Schedule() // It is valid.
 	cfg.Witnesses = countWitnesses(cfg.Exec)
-	if err := cfg.ValidateFaults(schedule, cfg.Nodes); err != nil {
-		return &config.FieldError{Flag: "fault", Msg: err.Error()}
-	}
-	return nil
+	return flagged("fault", cfg.ValidateFaults(schedule, cfg.Nodes))
 }
 
 // countWitnesses returns the number of nodes without data that a value of the setting exec starts.
@@ -161,7 +158,7 @@ func (in *invocation) allowStaleReads() error {
 	}
 	p := config.Find(in.protocols, smr.ExecName)
 	if p == nil {
-		return &config.FieldError{Flag: "read-mode", Msg: "applies only to your own nodes; add --exec or remove this flag"}
+		return wrongFlag("read-mode", "applies only to your own nodes; add --exec or remove this flag")
 	}
 	p.ReadModes = []smr.ReadMode{smr.ReadStale}
 	return nil

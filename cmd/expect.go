@@ -166,7 +166,7 @@ func (in *invocation) prepareLimits(cfg *config.Config, o expect.Options) error 
 func (in *invocation) locateLimit(e scenario.Expected, err error) error {
 	switch {
 	case e.File == "":
-		return &config.FieldError{Flag: "threshold", Msg: err.Error()}
+		return flagged("threshold", err)
 	case in.scenario != nil && in.scenario.Builtin:
 		return fmt.Errorf("%s: %w, or add --no-expect", e.File, err)
 	}

@@ -70,9 +70,9 @@ func (p program) lessonCommand() command {
 		run: func(in *invocation) error {
 			switch {
 			case in.IsSet("svg") && k.svg == "":
-				return &config.FieldError{Flag: "svg", Msg: "needs a file name, such as paxos.svg"}
+				return wrongFlag("svg", "needs a file name, such as paxos.svg")
 			case in.IsSet("pages") && (k.pages == "" || len(in.args) > 0):
-				return &config.FieldError{Flag: "pages", Msg: "takes a directory and no topic, because it writes all topics: consbench explain --pages pages"}
+				return wrongFlag("pages", "takes a directory and no topic, because it writes all topics: consbench explain --pages pages")
 			case k.pages != "":
 				return k.site(in)
 			case len(in.args) == 1:

@@ -164,7 +164,7 @@ func (p program) writeExport(t *target, format string, docs []export.Document, d
 func (p program) exportOutcome(o *outcome, out *output) error {
 	f := o.resultFile(out)
 	if f == nil {
-		return &config.FieldError{Flag: "format", Msg: "this result cannot be shown as " + out.format + "; use json"}
+		return wrongFlag("format", "this result cannot be shown as %s; use json", out.format)
 	}
 	var saved bytes.Buffer // Saving and reading remove secrets and derive some figures.
 	if err := result.Write(&saved, o.file); err != nil {

@@ -38,20 +38,14 @@ func (k *command) exportFileSettings() config.Settings {
 
 // checkExportFiles refuses an export that has no file of its own.
 func (o *output) checkExportFiles(in *config.Input) error {
-	var errs []error
+	var errs flagErrors
 	for _, f := range o.exportFiles {
 		if !in.IsSet(f.flag()) {
 			continue
 		}
-		wrong := func(msg string) { errs = append(errs, &config.FieldError{Flag: f.flag(), Msg: msg}) }
-		if f.path == "" || f.path == "-" {
-			wrong("needs a file name, such as " + f.example + "; for standard output, use --format " + f.format)
-		}
-		for _, a := range in.Written() {
-			if a.Name != f.flag() && samePath(a.Value, f.path) {
-				wrong("is the same file as --" + a.Name + "; choose another name")
-			}
-		}
+		errs.addIf(f.path == "" || f.path == "-", f.flag(),
+			"needs a file name, such as %s; for standard output, use --format %s", f.example, f.format)
+		errs = append(errs, checkOwnFile(in, f.flag(), f.path))
 	}
 	return errors.Join(errs...)
 }

@@ -30,9 +30,7 @@ func (k *gating) checkProgram(cfg *bench.Config) (errs flagErrors) {
 		errs.addIf(k.IsSet("build"), "build", "needs --exec or --server to name the program that it builds")
 		return errs
 	}
-	if err := config.CheckUnmasked("build", k.options.Build); err != nil {
-		errs = append(errs, err)
-	}
+	errs = append(errs, config.CheckUnmasked("build", k.options.Build))
 	if cfg.IsRunning() {
 		errs.addIf(true, "endpoints", "the gate makes no runs of its own on a running cluster; "+
 			"save two results with run -o FILE, and use consbench gate OLD.json NEW.json")

@@ -99,8 +99,7 @@ func (in *invocation) workloadOf(s *scenario.Scenario, saved *bench.Config) (gat
 
 // overriding returns the flags that contradict the user's scenario. Choosing its protocols or simulating it does not.
 func overriding(flags []config.Flag, s *scenario.Scenario) []config.Flag {
-	alone := config.NewInput(config.RunSettings)
-	s.Assign(alone)
+	alone := s.Alone()
 	own, _ := alone.Resolve()
 	return lists.Filter(flags, func(f config.Flag) bool {
 		name := f.Setting.Name

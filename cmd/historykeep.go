@@ -71,7 +71,7 @@ func (h *history) remove(in *invocation) error {
 			errs = append(errs, err)
 			continue
 		}
-		fmt.Fprintln(h.stdout, doc.Clean(fmt.Sprintf("moved %s to %s", filepath.Join(s.Dir(), filepath.FromSlash(e.Path)), filepath.Join(s.Dir(), filepath.FromSlash(to)))))
+		fmt.Fprintln(h.stdout, doc.Clean(fmt.Sprintf("moved %s to %s", s.Where(e), filepath.Join(s.Dir(), filepath.FromSlash(to)))))
 	}
 	return failed(errors.Join(errs...))
 }

@@ -48,9 +48,8 @@ func settingsOf(e *store.Entry, leave ...string) string {
 	if e.Scenario != "" {
 		return "scenario " + e.Scenario
 	}
-	cfg := e.Config.Value()
 	var parts []string
-	for _, a := range config.RerunFlags(cfg) {
+	for _, a := range config.RerunFlags(e.Config.Value()) {
 		if !slices.Contains(append(leave, "protocol", "nodes", "network"), a.Setting.Name) && (a.Setting.Name != "seed" || a.Value != a.Setting.Default) {
 			parts = append(parts, a.String())
 		}

@@ -23,7 +23,7 @@ func layered(t *testing.T, text string, environ []string, args ...string) (bench
 		t.Fatal(err)
 	}
 	c := reading(t, s, args...)
-	c.AssignVariables(environ, config.RunSettings.Names(), nil)
+	c.AssignVariables(environ, config.RunSettings.Names())
 	s.Assign(c.Input)
 	cfg, err := c.runConfig()
 	return cfg, c, err

@@ -47,36 +47,29 @@ func (o *liveOutput) checkFile(in *config.Input) error {
 	if !in.IsSet("live") {
 		return nil
 	}
-	wrong := func(msg string) error { return &config.FieldError{Flag: "live", Msg: msg} }
 	if strings.HasPrefix(o.path, "--") { // It has taken the next flag as its value.
-		return wrong("needs a value, such as --live " + exampleLiveFile + otherMeanings["live"])
+		return wrongFlag("live", "needs a value, such as --live %s%s", exampleLiveFile, otherMeanings["live"])
 	}
 	if o.path == "" || o.path == "-" {
-		return wrong("needs a file or a named pipe, such as " + exampleLiveFile + ", because standard output has the report")
+		return wrongFlag("live", "needs a file or a named pipe, such as %s, because standard output has the report", exampleLiveFile)
 	}
-	for _, a := range in.Written() {
-		if a.Name != "live" && samePath(a.Value, o.path) {
-			return wrong("is the same file as --" + a.Name + "; choose another name, such as " + exampleLiveFile)
-		}
-	}
-	return nil
+	return checkOwnFile(in, "live", o.path)
 }
 
 func (o *liveOutput) checkAddress(in *config.Input) error {
 	if !in.IsSet("metrics-listen") {
 		return nil
 	}
-	wrong := func(msg string) error { return &config.FieldError{Flag: "metrics-listen", Msg: msg} }
 	if _, err := strconv.Atoi(o.address); err == nil {
 		o.address = net.JoinHostPort("127.0.0.1", o.address)
 	}
 	_, portText, _ := net.SplitHostPort(o.address)
 	if port, err := strconv.ParseUint(portText, 10, 16); err != nil || port == 0 {
-		return wrong("needs a host and a port from 1 to 65535, such as " + exampleMetricsAddress)
+		return wrongFlag("metrics-listen", "needs a host and a port from 1 to 65535, such as %s", exampleMetricsAddress)
 	}
 	if cfg, _ := in.Resolve(); cfg.Network == bench.NetworkSim {
-		return wrong("needs a run in real time, because Prometheus cannot follow a simulated clock; " +
-			"add --network tcp, or use --live " + exampleLiveFile)
+		return wrongFlag("metrics-listen", "needs a run in real time, because Prometheus cannot follow a simulated clock; "+
+			"add --network tcp, or use --live %s", exampleLiveFile)
 	}
 	return nil
 }

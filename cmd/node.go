@@ -77,7 +77,7 @@ func (p program) nodeCommand() command {
 				return in.Locate(errs...)
 			}
 			if in.IsSet("wait") && !isCheck {
-				return in.Locate(&config.FieldError{Flag: "wait", Msg: "requires --check"})
+				return in.Locate(wrongFlag("wait", "requires --check"))
 			}
 			if isCheck {
 				return in.checkNode(&s.Options, wait)
@@ -89,7 +89,7 @@ func (p program) nodeCommand() command {
 
 func (in *invocation) checkNode(o *agent.Options, wait time.Duration) error {
 	if o.HTTP == "none" {
-		return in.Locate(&config.FieldError{Flag: "check", Msg: "needs the node's HTTP address, but --http is none: set --http HOST:PORT"})
+		return in.Locate(wrongFlag("check", "needs the node's HTTP address, but --http is none: set --http HOST:PORT"))
 	}
 	for limit := time.Now().Add(wait); ; time.Sleep(200 * time.Millisecond) {
 		if err := agent.Check(o.HTTP); err == nil || time.Now().After(limit) {

@@ -153,41 +153,36 @@ func (o *output) plotSetting() config.Setting {
 // check reports what is wrong with the flags of output.
 func (o *output) check(in *config.Input) error {
 	o.detailed = in.Text("verbose") == "true" || in.Text("all") == "true"
-	wrong := func(name, msg string) error { return &config.FieldError{Flag: name, Msg: msg} }
 	switch {
 	case in.IsSet("output") && o.path == "":
-		return wrong("output", "needs a file name, such as result.json")
+		return wrongFlag("output", "needs a file name, such as result.json")
 	case strings.HasPrefix(o.path, "csv="):
-		return wrong("output", "always saves JSON; for CSV, redirect the output of --format csv to your file")
+		return wrongFlag("output", "always saves JSON; for CSV, redirect the output of --format csv to your file")
 	case in.IsSet("store") && o.isModel:
-		return wrong("store", "accepts only benchmark results; use -o to save this output")
+		return wrongFlag("store", "accepts only benchmark results; use -o to save this output")
 	case in.IsSet("store") && o.store == "":
-		return wrong("store", "needs a directory, such as results")
+		return wrongFlag("store", "needs a directory, such as results")
 	case in.IsSet("html") && o.html == "":
-		return wrong("html", "needs a file name, such as report.html")
+		return wrongFlag("html", "needs a file name, such as report.html")
 	case o.html == "-" && (o.path == "-" || in.IsSet("format")):
-		return wrong("html", "the HTML report cannot share standard output with --format or --output -; name a file, such as report.html")
-	case o.sharesPage(in) != "":
-		return wrong("html", "is the same file as --"+o.sharesPage(in)+"; choose another name, such as report.html")
+		return wrongFlag("html", "the HTML report cannot share standard output with --format or --output -; name a file, such as report.html")
 	case o.path == "-" && in.IsSet("format") && o.format != "json":
-		return wrong("output", "the JSON result and --format "+o.format+" cannot both go to standard output; name a file, such as result.json")
+		return wrongFlag("output", "the JSON result and --format %s cannot both go to standard output; name a file, such as result.json", o.format)
 	case o.path == "-":
 		o.format = "json"
 	}
-	if err := o.checkExportFiles(in); err != nil {
-		return err
-	}
-	return o.checkSVG(in)
+	return cmp.Or(checkOwnFile(in, "html", o.html), o.checkExportFiles(in), o.checkSVG(in))
 }
 
-// sharesPage returns the name of another flag that writes to the file of --html, or "".
-func (o *output) sharesPage(in *config.Input) string {
+// checkOwnFile returns an error if another flag writes to path too, which is the value of flag. path may be empty.
+func checkOwnFile(in *config.Input, flag, path string) error {
 	for _, a := range in.Written() {
-		if a.Name != "html" && o.html != "" && samePath(a.Value, o.html) {
-			return a.Name
+		if a.Name != flag && path != "" && samePath(a.Value, path) {
+			return wrongFlag(flag, "is the same file as --%s; choose another name, such as %s",
+				a.Name, in.Settings.Find(flag).Example)
 		}
 	}
-	return ""
+	return nil
 }
 
 // samePath reports whether two paths name the same file, which need not exist yet.

@@ -25,7 +25,9 @@ type resultFile struct {
 
 // newResultFile adds to d its rerun command and, for the result of a run, its settings.
 func newResultFile(d export.Document) *resultFile {
-	rejudge(&d)
+	if d.Comparison != nil { // Reports show the verdicts of the current rules, even if an older version saved the file.
+		d.Judged = compare.Current(d.Comparison)
+	}
 	d.Rerun = withoutLostFiles(&d, withPins(&d, rerunOf(&d)))
 	if a := d.Advice; a != nil && a.Outages != nil && a.Outages.Rerun != nil {
 		a.Outages.Rerun = withTrialPins(a.Outages, a.Outages.Rerun)
@@ -46,25 +48,13 @@ func newResultFile(d export.Document) *resultFile {
 	return f
 }
 
-// rejudge makes the reports of a comparison show the verdicts of the current rules, even if an older version
-// saved it.
-func rejudge(d *export.Document) {
-	if d.Comparison != nil {
-		d.Judged = compare.Current(d.Comparison)
-	}
-}
-
 // writePage writes one HTML page for files.
 func writePage(w io.Writer, files []*resultFile) error {
-	all, err := pageDocuments(files)
-	if err != nil {
-		return err
-	}
-	return web.Write(w, all...)
+	return web.Write(w, pageDocuments(files)...)
 }
 
 // pageDocuments returns the documents of a page. All runs share one, and every other result gets its own.
-func pageDocuments(files []*resultFile) ([]*doc.Document, error) {
+func pageDocuments(files []*resultFile) []*doc.Document {
 	var all []*doc.Document
 	var runs []runreport.RunFile
 	for _, f := range files {
@@ -84,7 +74,7 @@ func pageDocuments(files []*resultFile) ([]*doc.Document, error) {
 		d.Sections = append(d.Sections, content.Origin(f.Name, started, environment, f.Settings))
 		all = append(all, d)
 	}
-	return all, nil
+	return all
 }
 
 // writePage writes the page that "consbench report --html" would write for the saved outcome. For an

@@ -104,13 +104,13 @@ func (k *playing) run() error {
 	switch {
 	case k.IsSet("build-wasm"):
 		if k.wasm == "" || k.html != "" || k.open || len(k.args) > 0 {
-			return &config.FieldError{Flag: "build-wasm", Msg: "takes a directory and does not write a page; use it alone, as in consbench play --build-wasm bin"}
+			return wrongFlag("build-wasm", "takes a directory and does not write a page; use it alone, as in consbench play --build-wasm bin")
 		}
 		return failed(installSimulator(k.wasm))
 	case k.html == "" && !k.open:
 		return errors.New("play: no output was given; use --html page.html to write the page, or --open to open it in a browser")
 	case k.html == "-" && k.open:
-		return &config.FieldError{Flag: "open", Msg: "cannot open standard output in a browser; give --html a file name, such as page.html"}
+		return wrongFlag("open", "cannot open standard output in a browser; give --html a file name, such as page.html")
 	case k.html == "":
 		k.html = filepath.Join(os.TempDir(), fmt.Sprintf("consbench-play-%d.html", os.Getuid()))
 	}
@@ -247,7 +247,7 @@ func (p program) listTopics(width int) string {
 // requireSim rejects live runs.
 func (k *playing) requireSim() error {
 	if cfg, _ := k.Resolve(); cfg.Network != bench.NetworkSim {
-		return &config.FieldError{Flag: "network", Msg: "play supports only simulated runs, because a live run does not record every step; use --network sim"}
+		return wrongFlag("network", "play supports only simulated runs, because a live run does not record every step; use --network sim")
 	}
 	return nil
 }

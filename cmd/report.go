@@ -116,9 +116,7 @@ func (k *reporting) check(args []string) error {
 		"applies to the printed report, which --html and --svg replace; use a separate command")
 	errs.addIf(k.IsSet("metrics") && k.out.exports(), "metrics", "does not apply to --format %s, which has all metrics", k.out.format)
 	errs.addIf(k.IsSet("store") && k.store == "", "store", "needs a directory, such as results")
-	if err := k.out.checkSVG(k.Input); err != nil {
-		errs = append(errs, err)
-	}
+	errs = append(errs, k.out.checkSVG(k.Input))
 	for _, name := range k.metrics {
 		_, err := measure.Find(name)
 		errs.addIf(err != nil, "metrics", "%v", err)
@@ -285,7 +283,7 @@ func (k *reporting) paths(args []string) (paths []string, errs []error) {
 			errs = append(errs, fmt.Errorf("%s: no such file, and %s", a, why))
 			continue
 		}
-		path := filepath.Join(s.Dir(), filepath.FromSlash(e.Path))
+		path := s.Where(e)
 		if slices.ContainsFunc(paths, func(p string) bool { return p != "-" && sameFile(p, path) }) {
 			errs = append(errs, fmt.Errorf("%s is %s, which was already given", a, path))
 			continue

@@ -114,7 +114,5 @@ func setByBuiltin(name string) []string {
 	if s == nil {
 		return nil
 	}
-	in := config.NewInput(config.RunSettings)
-	s.Assign(in)
-	return lists.Filter(config.RunSettings.Names(), in.IsSet)
+	return lists.Filter(config.RunSettings.Names(), s.Alone().IsSet)
 }

@@ -178,7 +178,7 @@ func checkTranscript(in *invocation, path string, out *output) error {
 	default:
 		return cfg.CheckWatchable()
 	}
-	return &config.FieldError{Flag: "transcript", Msg: wrong}
+	return wrongFlag("transcript", "%s", wrong)
 }
 
 // executeRun runs cfg. Its errors are run failures, never usage errors.

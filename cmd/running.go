@@ -34,15 +34,15 @@ func missingDescription(settings *config.Input, flag, name string) error {
 	case isNearBuiltin && name == builtin && !takesEndpoints(settings):
 		return refuseRunning("server")
 	case isNearBuiltin && name == builtin:
-		return &config.FieldError{Flag: "endpoints", Msg: "is required, because the built-in server config " + name +
-			" is for a running cluster; give its address (see docs/guides/running.md)"}
+		return wrongFlag("endpoints", "is required, because the built-in server config %s is for a running cluster; "+
+			"give its address (see docs/guides/running.md)", name)
 	case isNearBuiltin && settings.IsSet("endpoints"):
 		fix = fmt.Sprintf("use the built-in server config with --server %s, or save that with: %s scenario server %[1]s > %[3]s",
 			builtin, config.Program(), name)
 	case settings.IsSet("endpoints"):
 		fix = "give one, or use --server " + strings.Join(nodes.BuiltinNames(), "|")
 	}
-	return &config.FieldError{Flag: flag, Msg: fmt.Sprintf("%q is not a file; %s", name, fix)}
+	return wrongFlag(flag, "%q is not a file; %s", name, fix)
 }
 
 // takesEndpoints reports whether the command has the flag --endpoints.
@@ -53,8 +53,8 @@ func takesEndpoints(settings *config.Input) bool {
 
 // refuseRunning returns the error of a command that needs servers of its own, for the flag that asks for running ones.
 func refuseRunning(flag string) error {
-	return &config.FieldError{Flag: flag, Msg: "this command injects faults of its own, so it refuses a running cluster; " +
-		"use run, or let consbench start the servers"}
+	return wrongFlag(flag, "this command injects faults of its own, so it refuses a running cluster; "+
+		"use run, or let consbench start the servers")
 }
 
 // builtinServerCommand returns the command that prints a built-in description.

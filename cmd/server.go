@@ -63,7 +63,7 @@ func (s *server) serve(in *invocation) error {
 	}
 	err := errors.Join(config.CheckListen("listen", s.Listen), config.CheckSecurity("listen", s.Listen, s.Certs, s.isInsecure))
 	if s.Dir != "" {
-		err = errors.Join(err, config.CheckDirectory("dir", s.Dir))
+		err = errors.Join(err, config.CheckDirectory(s.Dir))
 	}
 	if s.HTTP != "" {
 		err = errors.Join(err, config.CheckListen("http", s.HTTP))

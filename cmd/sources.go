@@ -27,8 +27,7 @@ func (in *invocation) refuseFlags(k *command) error {
 	for _, s := range lists.Pointers(in.Settings) {
 		if in.HasFlag(s.Name) && !s.Accepts(k.settingsUse, in.Text(s.Name)) {
 			reason := s.ExcludedFrom(k.settingsUse).Reason
-			msg := fmt.Sprintf("is not supported by %s, because %s", k.name(), reason)
-			errs = append(errs, in.Locate(&config.FieldError{Flag: s.Name, Msg: msg}))
+			errs = append(errs, in.Locate(wrongFlag(s.Name, "is not supported by %s, because %s", k.name(), reason)))
 			in.Unset(s.Name)
 		}
 	}
@@ -85,13 +84,12 @@ func refuseCount(s *scenario.Scenario, use config.Use) error {
 	if s == nil || s.Result != nil {
 		return nil
 	}
-	own := config.NewInput(config.RunSettings)
-	s.Assign(own)
+	own := s.Alone()
 	if !own.IsSet("count") {
 		return nil
 	}
 	reason := config.RunSettings.Find("count").ExcludedFrom(use).Reason
-	return own.Locate(&config.FieldError{Flag: "count", Msg: "is not supported by this command, because " + reason})
+	return own.Locate(wrongFlag("count", "is not supported by this command, because %s", reason))
 }
 
 // warnOfScenario says where a run with the given settings differs from what the files of s describe. s may be nil.
@@ -124,7 +122,7 @@ func (in *invocation) readVariables(k *command) {
 			environ = slices.DeleteFunc(environ, func(entry string) bool { return strings.HasPrefix(entry, variable+"=") })
 		}
 	}
-	in.AssignVariables(environ, known, nil)
+	in.AssignVariables(environ, known)
 }
 
 // noteUnused records that the command does not use a variable or a key.

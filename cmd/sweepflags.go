@@ -178,7 +178,7 @@ func (k *sweeping) thresholds() (all []stat.Threshold, errs []error) {
 		for _, one := range splitLimits(text) {
 			t, err := stat.ParseLimit(strings.TrimSpace(one))
 			if err != nil {
-				errs = append(errs, &bench.FieldError{Flag: flag, Msg: err.Error()})
+				errs = append(errs, flagged(flag, err))
 				continue
 			}
 			all = append(all, t)

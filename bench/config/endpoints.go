@@ -149,5 +149,5 @@ func (in *Input) checkExistingLoad(c *Config, known []smr.Protocol) error {
 	if !c.saturatesExistingCluster() || in.HasFlag("clients") || !slices.ContainsFunc(c.Protocols, isService) {
 		return nil
 	}
-	return errors.New(whyRateIsRequired("a running") + ", or add --clients N to send as fast as the cluster allows")
+	return errors.New(rateIsRequired + ", or add --clients N to send as fast as the cluster allows")
 }

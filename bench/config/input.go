@@ -126,13 +126,12 @@ func (in *Input) AssignFlag(name, value string) {
 // isList reports whether the value of the setting is a comma-separated list.
 func (s *Setting) isList() bool { return s.Value(new(Config)).Type() == "list" }
 
-// AssignVariables adds the settings found in environ, whose entries have the form NAME=VALUE. It
-// skips the settings for which ignored returns true; ignored may be nil.
+// AssignVariables adds the settings found in environ, whose entries have the form NAME=VALUE.
 //
 // known lists the settings of all commands. A variable that looks like a misspelling of one of them
 // is an error. Other unknown variables are ignored, because they may belong to a test or to another
 // version.
-func (in *Input) AssignVariables(environ, known []string, ignored func(name string) bool) {
+func (in *Input) AssignVariables(environ, known []string) {
 	for _, entry := range environ {
 		variable, value, _ := strings.Cut(entry, "=")
 		if !IsVariable(entry) || value == "" {
@@ -148,9 +147,7 @@ func (in *Input) AssignVariables(environ, known []string, ignored func(name stri
 			}
 			continue
 		}
-		if ignored == nil || !ignored(name) {
-			in.Assign(Assignment{Name: name, Value: value, Origin: Origin{Source: FromEnvironment, Text: variable}})
-		}
+		in.Assign(Assignment{Name: name, Value: value, Origin: Origin{Source: FromEnvironment, Text: variable}})
 	}
 }
 

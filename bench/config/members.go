@@ -2,7 +2,6 @@ package config
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
@@ -57,8 +56,7 @@ func (c *Config) fewestVoters() int {
 
 // hasFaults reports whether the schedule has anything besides operations.
 func (c *Config) hasFaults() bool {
-	all, _ := fault.Parse(strings.Join(c.Faults, ";"))
-	return slices.ContainsFunc(all, func(f fault.Fault) bool { return !f.Verb.Operation() })
+	return slices.ContainsFunc(c.parsedFaults(), func(f fault.Fault) bool { return !f.Verb.Operation() })
 }
 
 // Hosts returns the addresses in Cluster that run a replica. It leaves out spares that the schedule

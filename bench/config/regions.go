@@ -101,9 +101,9 @@ func (c *Config) ClientPlaces() (out []int) {
 		}
 	case len(c.ClientRegions) == 0:
 		out = m.Occupied(c.Nodes)
-	}
-	for names, _ := c.clientRegions(m); len(out) < len(names); {
-		out = append(out, m.Index(names[len(out)]))
+	default:
+		names, _ := c.clientRegions(m)
+		out = lists.Map(names, m.Index)
 	}
 	return out
 }

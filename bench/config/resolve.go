@@ -211,16 +211,16 @@ func (in *Input) CheckDir() error {
 		return nil
 	}
 	c, _ := in.Resolve()
-	return CheckDirectory("dir", c.Dir)
+	return CheckDirectory(c.Dir)
 }
 
-// CheckDirectory returns an error that names flag if dir is not a directory.
-func CheckDirectory(flag, dir string) error {
+// CheckDirectory returns an error if dir, the value of --dir, is not a directory.
+func CheckDirectory(dir string) error {
 	switch info, err := os.Stat(dir); {
 	case err != nil:
-		return &FieldError{Flag: flag, Msg: fmt.Sprintf("%q: %v", dir, fserr.Cause(err))}
+		return wrong("dir", "%q: %v", dir, fserr.Cause(err))
 	case !info.IsDir():
-		return &FieldError{Flag: flag, Msg: fmt.Sprintf("%q is not a directory", dir)}
+		return wrong("dir", "%q is not a directory", dir)
 	}
 	return nil
 }

@@ -90,10 +90,8 @@ func (p WritePlan) Size() string {
 // Pace returns how many requests per second a running cluster gets from the checks and the cleanup.
 func (c *Config) Pace() float64 { return max(c.Rate, leastPace) }
 
-// whyRateIsRequired returns the error for a closed loop on a cluster that consbench has not started.
-func whyRateIsRequired(adjective string) string {
-	return "is required for " + adjective + " cluster, which may serve other users; add one, such as --rate 100/s"
-}
+// rateIsRequired is the error for a closed loop on a cluster that consbench has not started.
+const rateIsRequired = "is required for a running cluster, which may serve other users; add one, such as --rate 100/s"
 
 // validateRunning applies the rules that protect a running cluster.
 func (c *Config) validateRunning(v *validation) {
@@ -105,7 +103,7 @@ func (c *Config) validateRunning(v *validation) {
 	c.validateUntilRecovered(v)
 	v.refuse(len(c.Protocols) > 1, "protocol", "cannot be combined with a running cluster; run the two separately")
 	v.refuse(c.Nodes != c.servers(), "nodes", "--endpoints gives the number of nodes of a running cluster; remove this setting")
-	v.refuse(c.Rate == 0 && !c.Saturate, "rate", "%s", whyRateIsRequired("a running"))
+	v.refuse(c.Rate == 0 && !c.Saturate, "rate", rateIsRequired)
 	v.refuse(c.Cold, "cold", "a running cluster has no cold start; remove this setting")
 	limit := workload.Size(defaultWriteLimit)
 	if c.Service.StorageLimit > 0 {

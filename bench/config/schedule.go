@@ -56,7 +56,12 @@ func (c *Config) parsedFaults() []fault.Fault {
 func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
 	limits := fault.Limits{
 		Nodes: nodes, Witnesses: c.Witnesses, Period: smr.Time(c.Duration), UntilHealed: true, Regions: c.NodeRegions(),
-		Verbs: fault.Verbs(), Refused: c.missingForFaults(), ClientRegions: c.RegionsOfClients(),
+		Verbs: fault.Verbs(), Refused: map[fault.Verb]string{}, ClientRegions: c.RegionsOfClients(),
+	}
+	for _, verb := range limits.Verbs {
+		if text := c.missingFor(verb); text != "" {
+			limits.Refused[verb] = text
+		}
 	}
 	if m := c.homes(); m != nil {
 		limits.Topology = m.Regions
@@ -64,19 +69,7 @@ func (c *Config) ValidateFaults(all []fault.Fault, nodes int) error {
 	return fault.Validate(all, limits)
 }
 
-// missingForFaults maps each fault verb that needs more than its capability, such as another setting, to a
-// message that says what is missing.
-func (c *Config) missingForFaults() map[fault.Verb]string {
-	missing := map[fault.Verb]string{}
-	for _, verb := range fault.Verbs() {
-		if text := c.missingFor(verb); text != "" {
-			missing[verb] = text
-		}
-	}
-	return missing
-}
-
-// missingFor returns the message of [Config.missingForFaults] for one verb, or "".
+// missingFor says what a fault needs besides its capability, such as another setting. It returns "" if that is nothing.
 func (c *Config) missingFor(verb fault.Verb) string {
 	const needsCommands = "an external cluster needs shell commands for this fault, such as "
 	needs, external := verb.Needs(), len(c.Endpoints) > 0

@@ -2,7 +2,6 @@ package config
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/consbench/consbench/bench/capability"
@@ -150,8 +149,7 @@ func (c *Config) SyncsTakeTime() bool {
 
 // SlowsDisks reports whether a fault slows down or stalls a disk.
 func (c *Config) SlowsDisks() bool {
-	faults, _ := fault.Parse(strings.Join(c.Faults, "; ")) // Schedule reports syntax errors.
-	return slices.ContainsFunc(faults, func(f fault.Fault) bool { return f.Verb.Needs() == capability.SlowDisks })
+	return slices.ContainsFunc(c.parsedFaults(), func(f fault.Fault) bool { return f.Verb.Needs() == capability.SlowDisks })
 }
 
 func withInstantSyncs(c *Config) string {

@@ -54,8 +54,9 @@ type Setting struct {
 	// they do not. It may be nil.
 	Unused func(*Config) string
 
-	// Selects is set if the setting only says what to take from --rate-file.
-	Selects *TraceSelector
+	// Selects is set if the setting only chooses a part of --rate-file or scales it, and passes its value to the reader.
+	// Field must then return a pointer, to a field whose JSON key is the setting's name with underscores.
+	Selects func(*Config, *loadtrace.Selection)
 
 	Derive func(*Config, IsSet) // sets a default that depends on other settings; may be nil
 

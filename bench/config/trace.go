@@ -21,13 +21,6 @@ func (c *Config) SetRateTrace(t *loadtrace.Trace, file string) {
 	c.Rate, _ = t.Rates(0, c.Duration)
 }
 
-// A TraceSelector describes a setting that chooses a part of --rate-file or scales it. The setting's Field must return a
-// pointer, to a field whose JSON key is the setting's name with underscores.
-type TraceSelector struct {
-	Apply  func(*Config, *loadtrace.Selection) // passes the value to the reader
-	Worded bool                                // a report's description of the load states it; otherwise its flag is shown
-}
-
 // TraceSelectors returns the names of the settings that only say what to take from --rate-file.
 func TraceSelectors() (names []string) {
 	for i := range RunSettings {
@@ -47,7 +40,7 @@ func SelectsTrace(name string) bool {
 // TraceSelection returns what the settings other than the duration take from --rate-file.
 func (c *Config) TraceSelection() (selection loadtrace.Selection) {
 	for _, name := range TraceSelectors() {
-		RunSettings.Find(name).Selects.Apply(c, &selection)
+		RunSettings.Find(name).Selects(c, &selection)
 	}
 	return selection
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/topology"
 	"github.com/consbench/consbench/bench/workload"
 )
@@ -56,10 +57,7 @@ func (c *Config) FewestClients() int {
 	if weights == nil {
 		return max(1, len(c.ClientPlaces()))
 	}
-	total, least := 0, slices.Min(weights)
-	for _, w := range weights {
-		total += w
-	}
+	total, least := lists.Sum(weights), slices.Min(weights)
 	return (total + least - 1) / least
 }
 

@@ -152,9 +152,7 @@ func (s *Scenario) Check(in *config.Input) error {
 	if len(unread) > 0 { // The caller reports those.
 		return nil
 	}
-	alone := config.NewInput(config.RunSettings)
-	s.test.Assign(alone)
-	want, _ := alone.Resolve()
+	want, _ := s.test.Alone().Resolve()
 	for _, name := range definitions[s.test.Name].needs {
 		setting := config.RunSettings.Find(name)
 		if needed := setting.Value(&want).String(); needed != setting.Value(&have).String() {

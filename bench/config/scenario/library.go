@@ -126,6 +126,13 @@ func Load(arg string) (*Scenario, error) {
 	return s, err
 }
 
+// Alone returns the settings of a run of the scenario without flags or variables.
+func (s *Scenario) Alone() *config.Input {
+	in := config.NewInput(config.RunSettings)
+	s.Assign(in)
+	return in
+}
+
 // Assign adds the settings of the scenario to in. Relative file names are resolved against the
 // directory of the scenario, so that the files can be kept together and run from anywhere.
 func (s *Scenario) Assign(in *config.Input) {

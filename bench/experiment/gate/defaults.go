@@ -12,6 +12,7 @@ import (
 	"github.com/consbench/consbench/bench/config/scenario"
 	"github.com/consbench/consbench/bench/experiment/gate/revision"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // followDefaults gives this build's defaults to the settings that a baseline left at their defaults,
@@ -27,9 +28,7 @@ func (s *Source) followDefaults() error {
 		if err != nil {
 			return nil // the report says that the defaults were not covered
 		}
-		in := config.NewInput(config.RunSettings)
-		sc.Assign(in)
-		named = append(named, slices.DeleteFunc(config.RunSettings.Names(), func(name string) bool { return !in.IsSet(name) })...)
+		named = append(named, lists.Filter(config.RunSettings.Names(), sc.Alone().IsSet)...)
 	}
 	// Following these defaults would change the load or the model, and not the code under test.
 	for _, pin := range config.Pins(0, config.Stored{Config: &s.Config, Named: named}) {

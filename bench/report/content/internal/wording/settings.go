@@ -71,7 +71,7 @@ func otherSettings(c *config.Config) (flags []string) {
 	}
 	for _, f := range config.RerunFlags(*c) {
 		name := "--" + f.Setting.Name
-		isWordedSelector := f.Setting.Selects != nil && f.Setting.Selects.Worded // by [traceSource]
+		isWordedSelector := f.Setting.Selects != nil // by [traceSource]
 		switch {
 		case slices.Contains(omitted, f.Setting.Name), isWordedSelector, f.Value == "":
 		case f.Value == "true":
