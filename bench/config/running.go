@@ -104,7 +104,7 @@ func (c *Config) validateRunning(v *validation) {
 	v.refuse(len(c.Protocols) > 1, "protocol", "cannot be combined with a running cluster; run the two separately")
 	v.refuse(c.Nodes != c.servers(), "nodes", "--endpoints gives the number of nodes of a running cluster; remove this setting")
 	v.refuse(c.Rate == 0 && !c.Saturate, "rate", rateIsRequired)
-	v.refuse(c.Cold, "cold", "a running cluster has no cold start; remove this setting")
+	v.refuse(c.Cold, "cold-start", "a running cluster has no cold start; remove this setting")
 	limit := workload.Size(defaultWriteLimit)
 	if c.Service.StorageLimit > 0 {
 		limit = workload.Size(c.Service.StorageLimit)
