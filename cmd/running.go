@@ -27,18 +27,14 @@ func checkEndpointSource(settings *config.Input, given *config.Config) error {
 
 // missingDescription returns the error for a value of --server or --upgrade-to that names no description.
 func missingDescription(settings *config.Input, flag, name string) error {
-	builtin := strings.TrimSuffix(name, ".yaml")
-	isNearBuiltin := flag == "server" && nodes.Builtin(builtin) != nil
+	isBuiltin := flag == "server" && nodes.Builtin(name) != nil
 	fix := "give a server config such as examples/servers/etcd.yaml"
 	switch {
-	case isNearBuiltin && name == builtin && !takesEndpoints(settings):
+	case isBuiltin && !takesEndpoints(settings):
 		return refuseRunning("server")
-	case isNearBuiltin && name == builtin:
+	case isBuiltin:
 		return wrongFlag("endpoints", "is required, because the built-in server config %s is for a running cluster; "+
 			"give its address (see docs/guides/running.md)", name)
-	case isNearBuiltin && settings.IsSet("endpoints"):
-		fix = fmt.Sprintf("use the built-in server config with --server %s, or save that with: %s scenario server %[1]s > %[3]s",
-			builtin, config.Program(), name)
 	case settings.IsSet("endpoints"):
 		fix = "give one, or use --server " + strings.Join(nodes.BuiltinNames(), "|")
 	}
