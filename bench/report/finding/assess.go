@@ -13,12 +13,17 @@ import (
 type Finding struct {
 	Code     result.WarningCode
 	Severity result.Severity
-	Metrics  []string // the metrics that show it; nil if there are none
 
-	// From and Until are the period that it concerns, in nanoseconds since the start of the measured period.
-	From, Until int64
-
-	Evidence
+	// Each kind of finding sets only those of the next fields that it needs.
+	Metric      string        // distinguishes the findings of one kind that need separate sentences
+	From, Until int64         // the period that it concerns, in nanoseconds since the start of the measured period
+	Value       values.Figure // what was observed
+	Before      values.Figure // what Value is compared with
+	Count       int           // of the events concerned, such as elections
+	Sides       *Sides        // nil unless some clients had an outage while the others were served
+	Subject     string        // names the fault, the replica or the period
+	Event       string        // a clause that can replace Subject, such as "the leader (n1) crashed at 1.00s"
+	Detail      string        // a phrase with further evidence, or with the remedy
 
 	// Stored marks a warning that the run recorded itself. Its text is in Detail.
 	Stored bool
@@ -27,26 +32,13 @@ type Finding struct {
 	Redundant bool
 }
 
-// Evidence supports a finding. Each kind of finding sets only the fields that it needs.
-type Evidence struct {
-	Value  values.Figure // what was observed, in the unit of the first metric
-	Before values.Figure // what Value is compared with
-	Count  int           // of the events concerned, such as elections
-
-	Sides *Sides // nil unless some clients had an outage while the others were served
-
-	Subject string // names the fault, the replica or the period
-	Event   string // a clause that can replace Subject, such as "the leader (n1) crashed at 1.00s"; may be empty
-	Detail  string // a phrase with further evidence, or with the remedy
-}
-
 // Assess returns the findings of a run of c in the order of their harm to users, followed by the run's warnings.
 // The figures of a run that is not valid show nothing, so it has only its warnings, its end state and its failed
 // commands.
 func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 	add := func(code result.WarningCode, f Finding) {
 		f.Code, f.Severity = code, code.Severity()
-		f.Until = cmp.Or(f.Until, r.Measured)
+
 		findings = append(findings, f)
 	}
 	isValid := r.Error == "" && r.Verdict.Correct
@@ -68,7 +60,7 @@ func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 		isStated := slices.ContainsFunc(findings, func(f Finding) bool { return f.Code == w.Code && !f.Stored })
 		doubtsThroughput := w.Code == result.WarnImprecise && r.ThroughputError > 0 && c.SyncNote() == ""
 		isMoot := r.LongestOutage > 0 && (doubtsThroughput || w.Code.Has(result.AboutSteadyState))
-		add(w.Code, Finding{Evidence: Evidence{Detail: w.Text}, Stored: true, Redundant: isStated || isMoot})
+		add(w.Code, Finding{Detail: w.Text, Stored: true, Redundant: isStated || isMoot})
 	}
 	return findings
 }

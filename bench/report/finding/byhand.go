@@ -5,7 +5,6 @@ import (
 
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
-	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -22,12 +21,11 @@ func outageByHand(r *result.Run) []Finding {
 		return nil
 	}
 	worst := outage.Longest(gaps)
-	f := Finding{Metrics: []string{"unavailable"}, From: worst.From, Until: min(worst.Until, r.Measured)}
-	f.Evidence = Evidence{Value: values.Figure{Value: float64(worst.Length()), AtLeast: worst.AtLeast}, Count: 1}
+	f := Finding{Value: GapLength(worst), Count: 1}
 	what := "the cluster stopped serving"
 	if worst.Of != "" {
 		what += " " + worst.Of
-		f.Metrics = []string{"downtime"}
+		f.Metric = "downtime"
 	}
 	f.Event = what + " at " + TimeOfDay(r, worst.From) + " UTC"
 	return []Finding{f}

@@ -44,14 +44,14 @@ func degraded(c *config.Config, r *result.Run) (found []Finding) {
 	if overloaded(c, r) == nil || unrecovered(c, r) != nil {
 		for i := range r.Periods {
 			for _, f := range changesInPeriod(c, r, before, i) {
-				covers := func(lasting Finding) bool { return lasting.Metrics[0] == f.Metrics[0] && lasting.From <= f.From }
+				covers := func(lasting Finding) bool { return lasting.Metric == f.Metric && lasting.From <= f.From }
 				if worsening(f) >= factor && !slices.ContainsFunc(final, covers) {
 					candidates = append(candidates, f)
 				}
 			}
 		}
 	}
-	for _, g := range lists.GroupBy(candidates, func(f Finding) string { return f.Metrics[0] }) {
+	for _, g := range lists.GroupBy(candidates, func(f Finding) string { return f.Metric }) {
 		stated := []Finding{slices.MaxFunc(g.Values, byWorsening)}
 		// A change that lasts matters even if an earlier period was worse.
 		if first := g.Values[0]; first.Until >= r.Measured && first.From != stated[0].From {
@@ -75,7 +75,7 @@ func otherIncidents(all, stated []Finding) string {
 	}
 	next := slices.MaxFunc(others, byWorsening)
 	value := timeText(next.Value)
-	if next.Metrics[0] == "throughput" {
+	if next.Metric == "throughput" {
 		value = doc.Number(next.Value.Value) + "/s"
 	}
 	text := ", and it was " + value + " " + next.Subject
@@ -100,8 +100,9 @@ func changesInPeriod(c *config.Config, r *result.Run, before *result.Period, i i
 		return nil
 	}
 	add := func(metric string, was, is values.Figure) {
-		evidence := Evidence{Before: was, Value: is, Subject: periodText(r, i)}
-		changes = append(changes, Finding{Metrics: []string{metric}, From: p.From, Until: p.Until, Evidence: evidence})
+		changes = append(changes, Finding{
+			Metric: metric, From: p.From, Until: p.Until, Before: was, Value: is, Subject: periodText(r, i),
+		})
 	}
 	if isClosedLoop(*c) && before.Throughput != nil && p.Throughput != nil {
 		add("throughput", values.Figure{Value: *before.Throughput}, values.Figure{Value: *p.Throughput})
@@ -139,7 +140,7 @@ func periodText(r *result.Run, i int) string {
 
 // worsening returns how many times worse the value of f is than the one before.
 func worsening(f Finding) float64 {
-	if measure.Lookup(f.Metrics[0]).Better == measure.Higher {
+	if measure.Lookup(f.Metric).Better == measure.Higher {
 		return f.Before.Value / f.Value.Value
 	}
 	return f.Value.Value / f.Before.Value

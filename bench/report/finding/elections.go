@@ -27,8 +27,7 @@ func livelock(_ *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	l := slices.MaxFunc(all, func(a, b result.Livelock) int { return cmp.Compare(a.Until-a.From, b.Until-b.From) })
-	length := values.Figure{Value: float64(l.Until - l.From)}
-	return []Finding{{Metrics: []string{"unavailable"}, From: l.From, Until: l.Until, Evidence: Evidence{Value: length}}}
+	return []Finding{{Value: values.Figure{Value: float64(l.Until - l.From)}}}
 }
 
 // shortTimeout finds the longest injected delay under which elections failed, if a vote could then take longer
@@ -58,9 +57,9 @@ func shortTimeout(c *config.Config, r *result.Run) (found []Finding) {
 		}
 		longest = trip
 		enough := (2 * trip).Round(time.Millisecond) // the margin that WarnTimers recommends
-		found = []Finding{{Metrics: []string{"election.rounds"}, From: from, Until: until, Evidence: Evidence{
+		found = []Finding{{
 			Value: values.Figure{Value: float64(trip)}, Subject: f.String(), Detail: workload.FormatRange(enough, 2*enough),
-		}}}
+		}}
 	}
 	return found
 }
@@ -81,8 +80,7 @@ func needlessElections(c *config.Config, r *result.Run) []Finding {
 	if !known || n == 0 {
 		return nil
 	}
-	evidence := Evidence{Count: n, Detail: causeOfNeedless(r, n) + slowDisk(c, r)}
-	return []Finding{{Metrics: []string{"needless_elections"}, Evidence: evidence}}
+	return []Finding{{Count: n, Detail: causeOfNeedless(r, n) + slowDisk(c, r)}}
 }
 
 // slowDisk returns a further sentence if a sync outlasted the election timeout without a fault, and otherwise "".

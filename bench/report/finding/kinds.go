@@ -122,7 +122,7 @@ func PromotedWarnings() (codes []result.WarningCode) {
 
 // changeText words a figure of a period that differs from the one before the faults.
 func changeText(f Finding) string {
-	family, _, _ := strings.Cut(f.Metrics[0], ".")
+	family, _, _ := strings.Cut(f.Metric, ".")
 	name := "response time"
 	switch family {
 	case "throughput":

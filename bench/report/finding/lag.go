@@ -22,9 +22,7 @@ func laggingReplica(c *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	worst := slices.MaxFunc(all, func(a, b result.ReplicaLag) int { return cmp.Compare(a.Growth.Rate, b.Growth.Rate) })
-	f := Finding{Metrics: []string{"lag.end"}, From: worst.Growth.From}
-	f.Value = values.Figure{Value: worst.Growth.Rate * float64(time.Second)}
-	f.Subject = replicaName(c, worst.Node)
+	f := Finding{Subject: replicaName(c, worst.Node), Value: values.Figure{Value: worst.Growth.Rate * float64(time.Second)}}
 	if worst.Growth.Reset {
 		f.Detail = " between snapshots"
 	} else if worst.End != nil {
@@ -78,8 +76,7 @@ func replicaWasBehind(c *config.Config, r *result.Run) []Finding {
 	if worst.Slipped < NotableLag || worst.Max == nil {
 		return nil
 	}
-	f := Finding{Metrics: []string{"lag.max"}}
-	f.Subject, f.Value = replicaName(c, worst.Node), values.Figure{Value: float64(*worst.Max), AtLeast: worst.MaxAtLeast}
+	f := Finding{Subject: replicaName(c, worst.Node), Value: values.Figure{Value: float64(*worst.Max), AtLeast: worst.MaxAtLeast}}
 	if worst.End != nil && *worst.End >= NotableLag {
 		f.Detail = ", and was " + doc.Duration(float64(*worst.End)) + " behind at the end"
 	}

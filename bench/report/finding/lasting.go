@@ -66,8 +66,8 @@ func finalMedians(c *config.Config, r *result.Run) (changes []Finding) {
 		if mediansApart(lower, higher, needed.margin) {
 			since := onset(r, name, is.Value)
 			changes = append(changes, Finding{
-				Metrics: []string{name + ".p50"}, From: r.Periods[since].From, Until: r.Measured,
-				Evidence: Evidence{Before: was, Value: is, Subject: sinceText(r, since)},
+				Metric: name + ".p50", From: r.Periods[since].From, Until: r.Measured,
+				Before: was, Value: is, Subject: sinceText(r, since),
 			})
 		}
 	}

@@ -31,7 +31,7 @@ func noCommands(c *config.Config, r *result.Run) []Finding {
 	default:
 		return nil
 	}
-	return []Finding{{Metrics: []string{"offered"}, Evidence: Evidence{Detail: reason}}}
+	return []Finding{{Detail: reason}}
 }
 
 // overCapacity finds a run that seems to keep up, although a resource is too slow for the requested rate. Its value is
@@ -40,8 +40,7 @@ func overCapacity(c *config.Config, r *result.Run) []Finding {
 	if !r.Limit.ExceedsCapacity() || r.Interrupted {
 		return nil
 	}
-	f := Finding{Metrics: []string{"throughput"}}
-	f.Value, f.Before = values.Figure{Value: c.Rate / r.Limit.BusyAtRate}, values.Figure{Value: c.Rate}
+	f := Finding{Value: values.Figure{Value: c.Rate / r.Limit.BusyAtRate}, Before: values.Figure{Value: c.Rate}}
 	f.Detail = "this run was too short to show that"
 	if offered := overload.OfferedRate(r); offered < f.Value.Value {
 		f.Detail = "the random arrivals of this run offered only " + doc.Number(offered) + "/s"
@@ -63,7 +62,7 @@ func smallPart(c *config.Config, _ *result.Run) []Finding {
 	}
 	text := fmt.Sprintf("the run replays only the first %s of the recorded load, with %s; a longer -d replays more, "+
 		"and if the load varies, --rate-from peak selects its busiest part", doc.Short(int64(c.Duration)), c.ReplayedPart())
-	return []Finding{{Evidence: Evidence{Detail: text}}}
+	return []Finding{{Detail: text}}
 }
 
 // HasRoom reports whether the load, and not the cluster, limited the throughput apart from outages. limit may be nil.

@@ -12,9 +12,6 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// lossMetrics show the findings of a run with --allow-lost-writes.
-var lossMetrics = []string{"lost.writes", "lost.window"}
-
 // NoTakeover is the reason why the lost writes of a run with a [result.Run.FaultWithoutTakeover] meet no limit.
 const NoTakeover = "a fault hit the leader and no other node took over"
 
@@ -46,8 +43,7 @@ func lostWrites(_ *config.Config, r *result.Run) []Finding {
 	if r.Running != nil && r.Running.Undisturbed && l.Takeovers == 0 && len(l.Leaders) == 1 {
 		text += "; no request failed and no failover was seen, so check whether the server evicts keys"
 	}
-	evidence := Evidence{Value: values.Figure{Value: float64(worst.Lost)}, Detail: text}
-	return []Finding{{Metrics: lossMetrics, From: worst.From, Until: worst.Until, Evidence: evidence}}
+	return []Finding{{Value: values.Figure{Value: float64(worst.Lost)}, Detail: text}}
 }
 
 // leadersDiffer reports whether the nodes that led at the end have lost different writes.
@@ -110,7 +106,7 @@ func untestedLoss(_ *config.Config, r *result.Run) []Finding {
 	if l.Worst().Lost == 0 {
 		text = noneLost(l) + ", but " + text
 	}
-	return []Finding{{Metrics: lossMetrics, Evidence: Evidence{Detail: text}}}
+	return []Finding{{Detail: text}}
 }
 
 // noFailover finds a count of a drill in which nothing happened.
@@ -128,7 +124,7 @@ func noFailover(c *config.Config, r *result.Run) []Finding {
 	if r.LostWrites.Worst().Lost == 0 {
 		text = noneLost(r.LostWrites) + ", but " + text
 	}
-	return []Finding{{Metrics: lossMetrics, Evidence: Evidence{Detail: text}}}
+	return []Finding{{Detail: text}}
 }
 
 // secondLeader finds a node that claimed to lead while another one kept serving the clients.
@@ -140,7 +136,7 @@ func secondLeader(_ *config.Config, r *result.Run) []Finding {
 	length := float64(s.Length())
 	text := fmt.Sprintf("node n%d claimed to lead for %s from %s, while n%d kept serving the clients",
 		s.Node, doc.Duration(length), doc.Seconds(s.From), s.Serving)
-	return []Finding{{From: s.From, Until: s.Until, Evidence: Evidence{Value: values.Figure{Value: length}, Detail: text}}}
+	return []Finding{{Value: values.Figure{Value: length}, Detail: text}}
 }
 
 // noLostWrites finds a count of 0 that neither [untestedLoss] nor [noFailover] states.
@@ -149,5 +145,5 @@ func noLostWrites(_ *config.Config, r *result.Run) []Finding {
 	if !l.Complete() || l.Worst().Lost > 0 || whyLossIsUntested(r) != "" || r.LacksFailover() {
 		return nil
 	}
-	return []Finding{{Metrics: lossMetrics, Evidence: Evidence{Detail: noneLost(l)}}}
+	return []Finding{{Detail: noneLost(l)}}
 }

@@ -16,7 +16,7 @@ func errorAnswers(c *config.Config, r *result.Run) []Finding {
 	if hadFaults && r.State != result.StateOverloaded {
 		return nil
 	}
-	return []Finding{{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: overload.Errors(r)}}}
+	return []Finding{{Detail: overload.Errors(r)}}
 }
 
 // promoted returns the detector that moves the warnings with a code to the opening of a report.
@@ -24,7 +24,7 @@ func promoted(code result.WarningCode) func(*config.Config, *result.Run) []Findi
 	return func(_ *config.Config, r *result.Run) (findings []Finding) {
 		for _, w := range r.CodedWarnings() {
 			if w.Code == code {
-				findings = append(findings, Finding{Evidence: Evidence{Detail: w.WithCode()}})
+				findings = append(findings, Finding{Detail: w.WithCode()})
 			}
 		}
 		return findings

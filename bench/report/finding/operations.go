@@ -17,14 +17,14 @@ func incompleteOperations(_ *config.Config, r *result.Run) []Finding {
 	if first == nil {
 		return nil
 	}
-	e := Evidence{Count: r.OperationsNotDone(), Subject: "the operation", Detail: OperationAt(first) + " " + HowItEnded(first)}
+	f := Finding{Count: r.OperationsNotDone(), Subject: "the operation", Detail: OperationAt(first) + " " + HowItEnded(first)}
 	if first.Status == result.OperationRefused || isRestart(*first) || first.Command != "" {
-		e.Detail += ", because " + first.Reason
+		f.Detail += ", because " + first.Reason
 	}
 	if n := len(r.Operations); n > 1 {
-		e.Subject = fmt.Sprintf("%d of %d operations", e.Count, n)
+		f.Subject = fmt.Sprintf("%d of %d operations", f.Count, n)
 	}
-	return []Finding{{From: first.Start(), Evidence: e}}
+	return []Finding{f}
 }
 
 // OperationAt names an operation and its start.

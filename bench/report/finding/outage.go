@@ -84,9 +84,8 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	worst := slices.MaxFunc(faults, func(a, b result.Fault) int { return cmp.Compare(a.Unavailable, b.Unavailable) })
-	f := Finding{Metrics: []string{"unavailable"}, From: worst.At, Until: min(worst.At+worst.Unavailable, r.Measured)}
 	together := beganWith(&worst, faults)
-	f.Evidence = Evidence{Value: values.Outage(&worst), Count: len(faults), Subject: faultsAt(together)}
+	f := Finding{From: worst.At, Value: values.Outage(&worst), Count: len(faults), Subject: faultsAt(together)}
 	hasLeader := r.Routing().HasLeader() && !r.PresumedLeader
 	hitOnlyLeader := worst.HitLeader != nil && *worst.HitLeader && len(worst.Nodes) == 1 && hasLeader && worst.CutOff == nil
 	if r.Groups != nil {
@@ -97,8 +96,7 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 		f.Subject = worst.Action + " " + worst.Target + ", the leader, at " + doc.Seconds(worst.At)
 	}
 	describe := func(gap result.Gap) {
-		f.From, f.Until, f.Event = gap.From, min(gap.Until, r.Measured), ""
-		f.Value = values.Figure{Value: float64(gap.Length()), AtLeast: gap.AtLeast}
+		f.From, f.Value, f.Event = gap.From, GapLength(gap), ""
 	}
 	for _, gap := range outage.Of(r) {
 		if op := r.OperationOf(gap); op != nil && float64(gap.Length()) > f.Value.Value {
@@ -110,7 +108,7 @@ func worstOutage(_ *config.Config, r *result.Run) []Finding {
 		describe(gap)
 		f.Count, f.Subject, f.Sides = len(faults), faultsAt(beganWith(cause, faults)), sidesOf(r, gap)
 		if gap.IsLocal() {
-			f.Metrics = []string{"downtime"}
+			f.Metric = "downtime"
 			return []Finding{f}
 		}
 	}
@@ -228,9 +226,7 @@ func unscheduledOutage(c *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	worst := outage.Longest(gaps)
-	f := Finding{Metrics: []string{"unavailable"}, From: worst.From, Until: min(worst.Until, r.Measured)}
-	f.Value = values.Figure{Value: float64(worst.Length()), AtLeast: worst.AtLeast}
-	f.Count, f.Subject = len(gaps), cmp.Or(worst.Of, "commands")
+	f := Finding{From: worst.From, Value: GapLength(worst), Count: len(gaps), Subject: cmp.Or(worst.Of, "commands")}
 	if r.Groups != nil {
 		f.Subject += " of one group"
 	}
@@ -254,7 +250,7 @@ func skippedFaults(_ *config.Config, r *result.Run) []Finding {
 	if len(skipped) > 1 {
 		detail = "the first was " + detail
 	}
-	return []Finding{{Evidence: Evidence{Count: len(skipped), Detail: detail}}}
+	return []Finding{{Count: len(skipped), Detail: detail}}
 }
 
 // FaultAt names a fault and its start, as in "crash n1 at 1.00s".
@@ -265,4 +261,9 @@ func faultsAt(faults []result.Fault) string {
 	names := lists.Map(faults, func(f result.Fault) string { return strings.TrimSpace(f.Action + " " + f.Target) })
 	slices.Sort(names)
 	return doc.And(names) + " at " + doc.Seconds(faults[0].At)
+}
+
+// GapLength returns the length of a gap, which is a lower bound if the gap had not ended.
+func GapLength(g result.Gap) values.Figure {
+	return values.Figure{Value: float64(g.Length()), AtLeast: g.AtLeast}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
@@ -24,7 +23,7 @@ const slowFactor = 10
 
 // unrecovered finds an outage or a failover that continued at the end of a complete run.
 func unrecovered(_ *config.Config, r *result.Run) []Finding {
-	f := Finding{Metrics: []string{"unavailable"}}
+	var f Finding
 	switch {
 	case r.Interrupted:
 		return nil
@@ -39,9 +38,7 @@ func unrecovered(_ *config.Config, r *result.Run) []Finding {
 	default:
 		return nil
 	}
-	if last := r.NamedPeriod(measure.After); last != nil {
-		f.From = last.From
-	}
+
 	if longer := durationForOwnTimers(r); longer > 0 {
 		f.Detail += fmt.Sprintf("; the nodes' own election timeout may need a longer run, so try --duration %.0fs", longer.Seconds())
 	}
@@ -83,7 +80,7 @@ func overloaded(c *config.Config, r *result.Run) []Finding {
 	if c.Rate == 0 || r.Interrupted || r.State != result.StateOverloaded || overload.ManyErrors(r) {
 		return nil
 	}
-	f := Finding{Metrics: []string{"throughput"}, Evidence: Evidence{Detail: r.StateEvidence}}
+	f := Finding{Detail: r.StateEvidence}
 	if overload.OnlyLostCommands(r) {
 		f.Event = r.StateEvidence
 	}
@@ -100,7 +97,7 @@ func fellBehind(c *config.Config, r *result.Run) []Finding {
 	if len(periods) == 0 {
 		return nil
 	}
-	f := Finding{Metrics: []string{"response.max"}, From: periods[0].From, Evidence: Evidence{Detail: "the recorded load"}}
+	f := Finding{From: periods[0].From, Detail: "the recorded load"}
 	var length int64
 	for _, p := range periods {
 		f.Until = max(f.Until, p.Until)
@@ -133,7 +130,7 @@ func slowRecovery(c *config.Config, r *result.Run) []Finding {
 	if overload.CatchingUp(r, c) {
 		detail = "its backlog was shrinking, but was not gone"
 	}
-	return []Finding{{Metrics: []string{"response.max"}, Evidence: Evidence{Detail: detail}}}
+	return []Finding{{Detail: detail}}
 }
 
 // endsInOutage reports whether a run ended in an outage. A lower bound for its longest gap does not prove that,
@@ -214,12 +211,12 @@ func slowTakeover(c *config.Config, r *result.Run) []Finding {
 		}
 		wait := *end - *e.Elected
 		if wait > int64(c.ElectionMax) && !slices.ContainsFunc(faults.Overlapping(*e.Elected, *end), mayExplainWait) {
-			return []Finding{{Metrics: []string{"election.first_commit"}, From: *e.Elected, Until: *end, Evidence: Evidence{
+			return []Finding{{
 				Value:   values.Figure{Value: float64(wait), AtLeast: e.FirstCommit == nil},
 				Before:  values.Figure{Value: float64(*e.Elected - *e.Crash)},
 				Subject: smr.NodeID(e.Leader).String(),
 				Detail:  "--apply-latency " + doc.Short(int64(c.ApplyLatency)),
-			}}}
+			}}
 		}
 	}
 	return nil

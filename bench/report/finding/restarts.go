@@ -44,5 +44,5 @@ func instantRestart(c *config.Config, r *result.Run) []Finding {
 	if needed := time.Duration(f.PeriodForRestart(c.Replicas())); needed > c.Duration {
 		flags += fmt.Sprintf(" --duration %.0fs", needed.Seconds())
 	}
-	return []Finding{{Metrics: []string{"at_risk"}, Evidence: Evidence{Detail: flags}}}
+	return []Finding{{Detail: flags}}
 }

@@ -96,5 +96,5 @@ func longestOf(gaps []result.Gap) string {
 }
 
 func lengthOf(g result.Gap) string {
-	return timeText(values.Figure{Value: float64(g.Length()), AtLeast: g.AtLeast})
+	return timeText(GapLength(g))
 }

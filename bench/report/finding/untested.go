@@ -18,10 +18,7 @@ func untestedFaults(_ *config.Config, r *result.Run) []Finding {
 		return nil
 	}
 	first := lists.Filter(untested, func(f result.Fault) bool { return f.At == untested[0].At })
-	ends := lists.Map(first, func(f result.Fault) int64 { return endOf(r, &f) })
-	f := Finding{Metrics: []string{"unavailable"}, From: first[0].At, Until: slices.Max(ends)}
-	f.Count, f.Subject = len(untested), faultsAt(first)
-	return []Finding{f}
+	return []Finding{{Count: len(untested), Subject: faultsAt(first)}}
 }
 
 func untestedFaultText(f Finding) string {

@@ -29,7 +29,7 @@ func drillTable(runs []namedRun) *doc.Table {
 		if gaps := outage.Of(r.Run); len(gaps) > 0 {
 			longest := outage.Longest(gaps)
 			began = doc.Words(finding.TimeOfDay(r.Run, longest.From))
-			length = wording.FigureCell(values.Figure{Value: float64(longest.Length()), AtLeast: longest.AtLeast}, true)
+			length = wording.FigureCell(finding.GapLength(longest), true)
 		} else if r.valid() {
 			length = doc.Words("none")
 		}

@@ -31,7 +31,7 @@ func sentences(runs []namedRun, selected func(finding.Finding) bool) (out []stri
 		}
 	}
 	slices.SortStableFunc(all, func(a, b occurrence) int { return cmp.Compare(a.Rank(), b.Rank()) })
-	for _, kind := range lists.GroupBy(all, func(o occurrence) string { return fmt.Sprint(o.Code, o.Metrics) }) {
+	for _, kind := range lists.GroupBy(all, func(o occurrence) string { return fmt.Sprint(o.Code, o.Metric) }) {
 		variants := lists.GroupBy(kind.Values, func(o occurrence) string { return cmp.Or(o.run.family, o.Text()) })
 		if len(runs) > 1 && len(variants) > mostVariants {
 			out = append(out, sharedSentence(kind.Values, runs))

@@ -18,7 +18,7 @@ func TestImprovementIsNotCalledTheWorst(t *testing.T) {
 		var found []occurrence
 		for seed, median := range medians {
 			run := namedRun{Run: single(), name: fmt.Sprint("seed ", seed), family: "raft"}
-			change := finding.Finding{Code: result.FindingLastingChange, Metrics: []string{"response.p50"}}
+			change := finding.Finding{Code: result.FindingLastingChange, Metric: "response.p50"}
 			change.Before.Value, change.Value.Value = 30e6, median
 			runs, found = append(runs, run), append(found, occurrence{change, run})
 		}

@@ -3,7 +3,9 @@ package runreport
 import (
 	"strings"
 
+	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
+	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
 	"github.com/consbench/consbench/bench/smr"
@@ -32,7 +34,7 @@ func addOutages(f *doc.Figure, r namedRun) {
 		}
 		span := doc.Span{
 			From: float64(g.From), To: float64(g.Until), Text: "from " + doc.Seconds(g.From),
-			Name: name + doc.Bound(doc.Duration(float64(g.Length())), g.AtLeast) + inOneGroup(r.Run),
+			Name: name + wording.Time(finding.GapLength(g)) + inOneGroup(r.Run),
 		}
 		lane.Spans = append(lane.Spans, span)
 		if g.Clients() == (result.Clients{}) && r.Groups == nil {

@@ -9,7 +9,6 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/outage"
-	"github.com/consbench/consbench/bench/result/values"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -95,7 +94,7 @@ func (i interruptionOfService) cells(r *result.Run) []doc.Cell {
 	row[atColumn] = doc.Cell{Value: float64(i.at()), Unit: doc.Instant}
 	switch g := i.gap; {
 	case g != nil:
-		row[lengthColumn] = wording.FigureCell(values.Figure{Value: float64(g.Length()), AtLeast: g.AtLeast}, true)
+		row[lengthColumn] = wording.FigureCell(finding.GapLength(*g), true)
 		row[onlyColumn].Text = g.Of
 	case i.change.InWarmup:
 		row[atColumn], row[lengthColumn] = doc.Words("warm-up"), doc.Words("unknown")
