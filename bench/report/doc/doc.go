@@ -311,7 +311,6 @@ type Span struct {
 	Sign     rune   // an optional character that fills the span, such as the leader's number
 	Name     string // the event; it defaults to the name of the lane
 	Text     string // details
-	Faint    bool   // in a bar, it is drawn lighter than the other spans
 }
 
 func (Text) block()     {}

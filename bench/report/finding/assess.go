@@ -38,7 +38,6 @@ type Finding struct {
 func Assess(c *config.Config, r *result.Run) (findings []Finding) {
 	add := func(code result.WarningCode, f Finding) {
 		f.Code, f.Severity = code, code.Severity()
-
 		findings = append(findings, f)
 	}
 	isValid := r.Error == "" && r.Verdict.Correct

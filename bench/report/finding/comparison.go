@@ -64,8 +64,8 @@ type Side struct {
 	StalledRuns        int      // the number of such runs; a sweep can have it without the evidence
 	Runs               int      // the number of its valid runs
 	LeaderHits         LeaderHits
-	Skipped, Scheduled int     // the faults of those runs that were not injected, and all of them
-	Winners            Winners // zero unless its first leader is in the same region as that of the base
+	Skipped, Scheduled int // the faults of those runs that were not injected, and all of them
+	OtherWinners       int // the pairs in which another region won than for the base, despite the same first leader
 
 	// These are the highest values of the same fields of its samples; see [result.Sample].
 	LongestUncounted int64
@@ -147,7 +147,7 @@ func Compare(c *result.Comparison) *Comparison {
 		judged[a.Side] = append(judged[a.Side], lines...)
 		f.Workload = append(f.Workload, a.Workload...)
 		if f.Sides[a.Base].Leader == f.Sides[a.Side].Leader {
-			f.Sides[a.Side].Winners = ElectionsWon(c, a)
+			f.Sides[a.Side].OtherWinners = pairsWithOtherWinners(c, a)
 		}
 	}
 	f.Workload = slices.Compact(slices.Sorted(slices.Values(f.Workload)))

@@ -38,7 +38,6 @@ func unrecovered(_ *config.Config, r *result.Run) []Finding {
 	default:
 		return nil
 	}
-
 	if longer := durationForOwnTimers(r); longer > 0 {
 		f.Detail += fmt.Sprintf("; the nodes' own election timeout may need a longer run, so try --duration %.0fs", longer.Seconds())
 	}

@@ -8,37 +8,17 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 )
 
-// Winners says which regions won the elections on two sides of a comparison.
-type Winners struct {
-	Wins      map[string][2]int // by region, for the base and the other side
-	Pairs     int               // with a good run on both sides
-	Different int               // the pairs in which different regions won
-}
-
-// ElectionsWon counts the elections that each region won in the pairs of a.
-func ElectionsWon(c *result.Comparison, a *result.Against) Winners {
-	w := Winners{Wins: map[string][2]int{}}
-	sides := [2]*result.Side{&c.Sides[a.Base], &c.Sides[a.Side]}
-	var configs [2]config.Config
-	for i, s := range sides {
-		configs[i] = s.Config.Value()
-	}
-	for _, pair := range result.GoodPairs(sides[0], sides[1]) {
-		var won [2][]string
-		for i, s := range pair {
-			won[i] = RegionsOfNodes(&configs[i], s.Leaders)
-			for _, region := range won[i] {
-				wins := w.Wins[region]
-				wins[i]++
-				w.Wins[region] = wins
-			}
-		}
-		w.Pairs++
-		if len(won[0]) > 0 && len(won[1]) > 0 && !slices.Equal(won[0], won[1]) {
-			w.Different++
+// pairsWithOtherWinners counts the pairs of a in which different regions won the elections of the two sides.
+func pairsWithOtherWinners(c *result.Comparison, a *result.Against) (pairs int) {
+	base, side := &c.Sides[a.Base], &c.Sides[a.Side]
+	ofBase, ofSide := base.Config.Value(), side.Config.Value()
+	for _, pair := range result.GoodPairs(base, side) {
+		wonInBase, wonInSide := RegionsOfNodes(&ofBase, pair[0].Leaders), RegionsOfNodes(&ofSide, pair[1].Leaders)
+		if len(wonInBase) > 0 && len(wonInSide) > 0 && !slices.Equal(wonInBase, wonInSide) {
+			pairs++
 		}
 	}
-	return w
+	return pairs
 }
 
 // RegionsOfNodes returns the region of each of the nodes, or nil without a topology.

@@ -75,7 +75,7 @@ func comparison(c *result.Comparison, allMetrics bool, rerun []string) []doc.Sec
 	add(doc.Section{Name: "Latency", Level: doc.Page}, append(charts, regionCharts(f)...)...)
 	add(doc.Section{Name: "Verdicts", Level: doc.Verbose}, append([]doc.Block{sides(c)}, ratioTables(c, allMetrics)...)...)
 	add(doc.Section{Name: "Time spent", Level: doc.Verbose}, wording.PartsTable(parts)...)
-	add(doc.Section{Name: "Regions", Level: doc.Verbose}, regionsOfComparison(c, f)...)
+	add(doc.Section{Name: "Regions", Level: doc.Verbose}, regionsOfComparison(c)...)
 	add(doc.Section{Name: "Method", Level: doc.Verbose}, method)
 	add(doc.Section{Name: "All metrics", Level: doc.Page, Folded: true}, ratioTables(c, true)...)
 	return sections
@@ -92,7 +92,7 @@ func answer(c *result.Comparison, f *finding.Comparison, rerun []string) doc.Sec
 		After:  wording.Sentences(wording.LostWrites(c.Sides, name), classicPaxos(c)),
 		Limits: append(toMatch, peaks.Caveats()...),
 		Table:  []doc.Block{wording.Plotted(peaks.Figure())},
-		Facts:  slices.Concat(bottlenecks(c), doc.Verbose.Facts(wording.PartDifferences(c)), excluded(c, f), conditionsOfSides(c, f)),
+		Facts:  slices.Concat(bottlenecks(c), excluded(c, f), conditionsOfSides(c, f)),
 		Notes:  wording.CaveatNotes(f, storedNotes(c, f)...),
 	}
 	if len(f.Rows) > 0 {
@@ -304,7 +304,7 @@ func leaders(f *finding.Comparison) string {
 	if f.DefaultLeader {
 		text += " (the default; another --leader can change the answer)"
 	}
-	if pairs := lists.MaxOf(f.Sides, func(s finding.Side) int { return s.Winners.Different }); pairs > 0 {
+	if pairs := lists.MaxOf(f.Sides, func(s finding.Side) int { return s.OtherWinners }); pairs > 0 {
 		text += "; the sides elected different regions in " + doc.Plural(pairs, "pair")
 	}
 	return text

@@ -78,32 +78,18 @@ func (g *report) overview(runs source) doc.Facts {
 	case g.Verdict == result.GateUpdated && !slices.Contains(g.Unchanged, first.Source):
 		title += " and updated the file"
 	}
-	facts := doc.Labeled(label, title)
-	for _, rows := range runs {
-		facts = append(facts, gateRun(rows, g.found))
-	}
-	return facts
+	return append(doc.Labeled(label, title), lists.Map(runs, gateRun)...)
 }
 
-// gateRun summarizes a run: its worst outcome, and how many metrics of its table have that outcome. It counts the
-// changes that the table omits separately.
-func gateRun(rows run, f *finding.Gate) doc.Fact {
+// gateRun summarizes a run: its worst outcome, and how many of its metrics have that outcome.
+func gateRun(rows run) doc.Fact {
 	outcome := worstOutcome(rows)
-	decisive := lists.Count(rows, func(r *result.GateRow) bool { return r.Outcome == outcome && f.Decides(r) })
-	others := lists.Count(rows, func(r *result.GateRow) bool { return r.Outcome != "pass" && !f.Decides(r) })
 	metrics := doc.Plural(len(rows), "metric")
-	var remark []string
-	switch {
-	case decisive > 0 && others > 0:
-		remark = []string{strconv.Itoa(others) + " more changed without deciding the verdict"}
-		fallthrough
-	case decisive > 0:
-		metrics = strconv.Itoa(decisive) + " of " + metrics
-	case others > 0:
-		metrics = strconv.Itoa(others) + " of " + metrics + " changed without deciding the verdict"
+	if outcome != "pass" {
+		count := lists.Count(rows, func(r *result.GateRow) bool { return r.Outcome == outcome })
+		metrics = strconv.Itoa(count) + " of " + metrics
 	}
-	items := append([]string{RunName(rows[0]) + ": " + metrics}, remark...)
-	return doc.Fact{Label: " " + outcome, Tone: outcomeTones[outcome], Items: items}
+	return doc.Fact{Label: " " + outcome, Tone: outcomeTones[outcome], Items: []string{RunName(rows[0]) + ": " + metrics}}
 }
 
 // worstOutcome returns the worst outcome among the rows of a run.

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
-	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
@@ -197,7 +195,7 @@ func storage(e *result.Environment, r *result.Run) []string {
 		if took.Max > 0 {
 			text += fmt.Sprintf(" in %s (median; max %s)", doc.Duration(took.Median), doc.Duration(took.Max))
 		}
-		items = append(append(items, text), recoveryDetails(s.Recovery)...)
+		items = append(append(items, text), readSpeed(s.Recovery)...)
 	}
 	if s.Files != "" {
 		items = append(items, "logs kept in "+s.Files)
@@ -205,65 +203,25 @@ func storage(e *result.Environment, r *result.Run) []string {
 	return items
 }
 
-// recoveryDetails breaks down the time of log recoveries and gives their read speed.
-func recoveryDetails(q *result.Reading) (parts []string) {
-	if q == nil || q.Took <= 0 {
+// readSpeed gives the speed at which recoveries read their logs, or returns nil if that is unknown. q may be nil.
+func readSpeed(q *result.Reading) []string {
+	if q == nil {
 		return nil
 	}
-	share := func(ns int64) string {
-		if x := 100 * float64(ns) / float64(q.Took); x <= 0 || x >= .5 {
-			return fmt.Sprintf("%.0f%%", x)
-		}
-		return "<1%"
+	read := q.Scan + q.Wait + q.Replay + q.Sync
+	if read <= 0 || q.Bytes <= 0 {
+		return nil
 	}
-	parts = append(parts, fmt.Sprintf("recovery time: %s creating the replica, %s scanning, %s waiting for reads, %s checksums and replay, %s syncing",
-		share(q.Took-q.Scan-q.Wait-q.Replay-q.Sync), share(q.Scan), share(q.Wait), share(q.Replay), share(q.Sync)))
-	if read := q.Scan + q.Wait + q.Replay + q.Sync; read > 0 && q.Bytes > 0 {
-		speed := float64(q.Bytes) / float64(read) * 1e9
-		text := formatBytes(speed) + "/s read and replayed"
-		if !q.Cold {
-			text += " (page cache warm)"
-		}
-		if q.Device != nil {
-			text += fmt.Sprintf(", %s × the speed of a sequential read with a cold page cache (%s/s)", wording.Ratio(speed / *q.Device), formatBytes(*q.Device))
-		}
-		parts = append(parts, text)
+	speed := float64(q.Bytes) / float64(read) * 1e9
+	text := formatBytes(speed) + "/s read and replayed"
+	if !q.Cold {
+		text += " (page cache warm)"
 	}
-	return parts
-}
-
-// costsOfRuns returns the table of costs per commit.
-func costsOfRuns(runs []namedRun) doc.Block {
-	groups := groupByFamily(runs)
-	t := &doc.Table{Folded: true, Columns: columnsOfGroups(groups), ByRow: true,
-		Chart: doc.Chart{Kind: doc.Bars, Title: "Cost per commit", Caption: "Cluster-wide totals divided by the number of distinct committed commands. Each cost has its own scale, which starts at 0."}}
-	per := "/commit"
-	if allHaveReads(runs) {
-		per, t.Chart.Title = "/op", "Cost per operation"
-		t.Chart.Caption = "Cluster-wide totals divided by the number of acknowledged reads and writes. Each cost has its own scale, which starts at 0."
+	if q.Device != nil {
+		text += fmt.Sprintf(", %s × the speed of a sequential read with a cold page cache (%s/s)",
+			wording.Ratio(speed / *q.Device), formatBytes(*q.Device))
 	}
-	if len(groups) == 1 { // All of its bars would be full.
-		t.Title, t.Folded, t.Chart = t.Chart.Title, false, doc.Chart{}
-	}
-	for _, m := range measure.Metrics() {
-		name, is := strings.CutSuffix(m.Name, per)
-		if !is {
-			continue
-		}
-		row, some := []doc.Cell{doc.Words(strings.ReplaceAll(name, "_", " "))}, false
-		for _, g := range groups {
-			cell := groupCell(g, m)
-			if name == "cpu" && g[0].Network == config.NetworkSim { // it would measure the simulator
-				cell = doc.Cell{}
-			}
-			some = some || cell.Value > 0
-			row = append(row, cell)
-		}
-		if some {
-			t.Rows = append(t.Rows, row)
-		}
-	}
-	return t
+	return []string{text}
 }
 
 // keptLogs says where the logs of a run were kept, if they were.

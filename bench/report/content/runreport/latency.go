@@ -55,12 +55,8 @@ func latencyFigures(runs []namedRun) (out []doc.Block) {
 		if len(unread) > 0 {
 			out = append(out, unread)
 		}
-		if len(all) == 0 {
-			continue
-		}
-		out = append(out, wording.PercentileFigure(kind.title, "latency", kind.from, all))
-		if len(out) == 1 {
-			out = append(out, wording.CumulativeFigure(kind.title, all))
+		if len(all) > 0 {
+			out = append(out, wording.PercentileFigure(kind.title, "latency", kind.from, all))
 		}
 	}
 	if len(out) == 0 {

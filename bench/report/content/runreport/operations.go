@@ -124,65 +124,26 @@ func handovers(r *result.Run) doc.Facts {
 	return doc.Facts{{Label: "Handovers", Items: append([]string{doc.Count(uint64(len(items))) + " planned"}, items[:min(len(items), listed)]...)}}
 }
 
-// memberships returns the memberships of a run in order of time, beginning with the initial one.
-func memberships(r *result.Run) []result.MembershipChange {
-	all := make([]result.MembershipChange, 1)
-	for id := range min(r.Nodes, smr.MaxNodes) {
-		all[0].Voters = append(all[0].Voters, uint32(id+1))
-	}
-	for i := range r.Operations {
-		all = append(all, r.Operations[i].Changes...)
-	}
-	return all
-}
-
 // finalMembers compares the first and the last membership, if the membership changed.
 func finalMembers(r *result.Run) doc.Facts {
-	all := memberships(r)
-	if len(all) == 1 {
+	changes := lists.FlatMap(r.Operations, func(o result.Operation) []result.MembershipChange { return o.Changes })
+	if len(changes) == 0 {
 		return nil
+	}
+	var initial []uint32
+	for id := range min(r.Nodes, smr.MaxNodes) {
+		initial = append(initial, uint32(id+1))
 	}
 	names := func(ids []uint32) string {
 		words := lists.Map(ids, func(id uint32) string { return fmt.Sprintf("n%d", id) })
 		return "{" + strings.Join(words, " ") + "}"
 	}
-	last := &all[len(all)-1]
+	last := changes[len(changes)-1]
 	end := "voters " + names(last.Voters)
 	if len(last.Learners) > 0 {
 		end += " and learners " + names(last.Learners)
 	}
-	return doc.Facts{{Label: "Members", Items: []string{"voters " + names(all[0].Voters) + " at the start", end + " at the end"}}}
-}
-
-// memberLanes returns a lane for each replica that joined, left or changed its role.
-func memberLanes(r *result.Run) (lanes []doc.Lane) {
-	all := memberships(r)
-	for id := uint32(1); id <= smr.MaxNodes; id++ {
-		lane, changed := doc.Lane{Name: fmt.Sprintf("n%d", id), Bar: true}, false
-		var was rune
-		for i, m := range all {
-			s := doc.Span{From: float64(min(m.At, r.Measured)), To: float64(r.Measured)}
-			if slices.Contains(m.Voters, id) {
-				s.Sign, s.Name = 'V', "voter"
-			} else if slices.Contains(m.Learners, id) {
-				s.Sign, s.Name, s.Faint = 'L', "learner", true
-			}
-			if s.Sign == was {
-				continue
-			}
-			if was != 0 {
-				lane.Spans[len(lane.Spans)-1].To = s.From
-			}
-			if was, changed = s.Sign, i > 0; s.Sign != 0 {
-				s.Text = "from " + doc.Seconds(m.At)
-				lane.Spans = append(lane.Spans, s)
-			}
-		}
-		if changed {
-			lanes = append(lanes, lane)
-		}
-	}
-	return lanes
+	return doc.Facts{{Label: "Members", Items: []string{"voters " + names(initial) + " at the start", end + " at the end"}}}
 }
 
 // worstOperations summarizes many operations, and says what is known about the cause of their longest pause.

@@ -109,7 +109,7 @@ func charts(runs []namedRun) []doc.Section {
 	}
 	all = append(all, section("Regions", regionFigures(runs)...))
 	if len(runs) > 1 { // The section of a single run has these tables.
-		all = append(all, section("Failures", failures(runs)...), section("Costs", costsOfRuns(runs)))
+		all = append(all, section("Failures", failures(runs)...))
 	}
 	all = slices.Insert(all, 0, section("Capacity", searched.Figure()))
 	all = lists.Filter(all, func(s doc.Section) bool { return len(s.Blocks) > 0 })
@@ -135,7 +135,7 @@ func overview(runs []namedRun) doc.Section {
 		s.Add(doc.Brief.Of(shortHistogram(runs)))
 	}
 	var details doc.Section
-	details.Add(executionNote(runs), wording.LabeledLines("Schedule", doc.Plain, wording.Schedule(&runs[0].file.config)))
+	details.Add(wording.LabeledLines("Schedule", doc.Plain, wording.Schedule(&runs[0].file.config)))
 	if isRepeated(runs) { // A terminal has no section for each of these runs.
 		details.Add(doc.Note("ranges show the minimum and maximum over the runs; use --output to save every run"))
 		details.Add(histograms(runs...)...)

@@ -95,17 +95,3 @@ func longestWait(r *result.Run) string {
 	}
 	return ""
 }
-
-// executionNote explains the rows of a table that has runs with and without an execution latency. It
-// returns nil for any other runs.
-func executionNote(runs []namedRun) doc.Block {
-	var with, without bool
-	for _, r := range runs {
-		with = with || r.Latency.Execution != nil
-		without = without || r.Latency.Execution == nil && r.Latency.Commit.Count > 0
-	}
-	if !with || !without {
-		return nil
-	}
-	return doc.Note("a protocol without an execution latency applies a command when it commits, so its commit latency covers both")
-}

@@ -106,14 +106,12 @@ func hasGaps(f *doc.Figure) bool {
 // explainMarks completes the caption of a figure over time with the kinds of marks that its panels have.
 func explainMarks(f *doc.Figure, runs int) {
 	var shaded []string
-	hasOutages, hasElections, hasBars := false, false, false
+	hasOutages, hasElections := false, false
 	lasts := func(s doc.Span) bool { return s.Sign == 0 && s.From < s.To }
 	for _, lane := range lists.FlatMap(f.Panels, func(p doc.Panel) []doc.Lane { return p.Lanes }) {
 		switch {
 		case lane.Outages:
 			hasOutages = true
-		case lane.Bar:
-			hasBars = true
 		case lane.Name == "elected" || lane.Name == "handover":
 			hasElections = true
 		case lane.Name == "operation":
@@ -134,9 +132,6 @@ func explainMarks(f *doc.Figure, runs int) {
 	}
 	if hasElections {
 		f.Key += " A triangle marks the election of a leader."
-	}
-	if hasBars {
-		f.Key += " The bars show the replicas that joined or left: solid while a voter, and faint while a learner."
 	}
 	f.Caption += f.Key
 	if slices.ContainsFunc(f.Panels, func(p doc.Panel) bool { return p.Link != "" }) {

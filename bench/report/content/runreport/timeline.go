@@ -45,7 +45,7 @@ func drawable(p *doc.Panel) bool {
 }
 
 // timeline plots throughput, the longest response time and p99 over time, with faults, operations,
-// elections, leaders and members. It returns nil if the run was too short.
+// elections and leaders. It returns nil if the run was too short.
 func timeline(r *result.Run) *doc.Figure {
 	const enough = 10 // intervals
 	if len(r.Series) < enough || r.Measured <= 0 {
@@ -137,7 +137,6 @@ func timeline(r *result.Run) *doc.Figure {
 	if r.Routing().HasLeader() && r.Groups == nil {
 		f.Lanes = append(f.Lanes, leader)
 	}
-	f.Lanes = append(f.Lanes, memberLanes(r)...)
 	return f
 }
 

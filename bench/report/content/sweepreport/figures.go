@@ -167,7 +167,9 @@ func (s plotter) settingFigure(all []series) doc.Block {
 	f.Heading += " by " + s.settingName()
 	f.File += " by " + axis.Setting
 	f.X = doc.Axis{Title: axis.Setting, Unit: unit, Scale: doc.Log, Ticks: ticks}
-	s.markAnswers(f, number)
+	if slices.ContainsFunc(allPoints(s.Sweep), func(p *result.SweepPoint) bool { return p.Short }) {
+		f.Caption += " Some points are from short runs, which only guided the search."
+	}
 	return f
 }
 
@@ -183,34 +185,6 @@ func (s plotter) limitLines(metric string, curves []doc.Curve) (lines []doc.Curv
 		}
 	}
 	return lines
-}
-
-// markAnswers adds a lane for each search, from the first value that met the objective to the answer.
-func (s plotter) markAnswers(f *doc.Figure, x position) {
-	for _, c := range lists.Pointers(s.Curves) {
-		met := lists.Filter(searchOrder(s.Sweep, c), func(p *result.SweepPoint) bool { return p.Met != nil && *p.Met })
-		if c.Found == nil || len(met) == 0 || c.PointAt(c.Found.Value) == nil || hasIncorrect(c) {
-			continue
-		}
-		span := doc.Span{Name: "met " + directionOf(s.Sweep).reach + " " + c.Found.Value}
-		if c.Found.Unfinished != "" || c.Found.IsUnconfirmed() {
-			span.Name += " (not confirmed)"
-		} else if c.Found.Missed() == "" {
-			span.Name += " (the end of the range)"
-		}
-		lane := "met"
-		if len(s.Curves) > 1 {
-			span.Name += " by " + finding.CurveName(s.Sweep, c)
-			lane = cmp.Or(c.At, c.Protocol)
-		}
-		first, _ := x(met[0])
-		answer, _ := x(c.PointAt(c.Found.Value))
-		span.From, span.To = min(first, answer), max(first, answer)
-		f.Lanes = append(f.Lanes, doc.Lane{Name: lane, Spans: []doc.Span{span}})
-	}
-	if slices.ContainsFunc(allPoints(s.Sweep), func(p *result.SweepPoint) bool { return p.Short }) {
-		f.Caption += " Some points are from short runs, which only guided the search."
-	}
 }
 
 // settingName returns the name of the swept setting for a title. It says what --loss drops, unless the curves differ

@@ -161,9 +161,9 @@ func TestInterruptedSearch(t *testing.T) {
 		t.Error(text)
 	}
 	f := doc.Only[*doc.Figure](d.Blocks())[0]
-	mean, limit, answer := f.Panels[0].Curves[0], f.Panels[0].Curves[1], f.Lanes[0].Spans[0]
-	if mean.Y[1] != 200e3 || limit.Y[0] != 300e3 || answer.To != 5000 || answer.Name != "met up to 5k/s (not confirmed)" {
-		t.Errorf("the chart has %+v, %+v and %+v", mean, limit, answer)
+	mean, limit := f.Panels[0].Curves[0], f.Panels[0].Curves[1]
+	if mean.Y[1] != 200e3 || limit.Y[0] != 300e3 {
+		t.Errorf("the chart has %+v and %+v", mean, limit)
 	}
 }
 

@@ -20,15 +20,15 @@ func combine(spans []doc.Span, most int) []doc.Span {
 	first := spans[0].From
 	width := max((spans[len(spans)-1].From-first)/float64(most), 1)
 	type class struct {
-		slot           int
-		instant, faint bool
-		alone          *doc.Span // set for a span that is long enough to be seen by itself
+		slot    int
+		instant bool
+		alone   *doc.Span // set for a span that is long enough to be seen by itself
 	}
 	classOf := func(s *doc.Span) class {
 		if s.To-s.From > width {
 			return class{alone: s}
 		}
-		return class{slot: int((s.From - first) / width), instant: s.To <= s.From, faint: s.Faint}
+		return class{slot: int((s.From - first) / width), instant: s.To <= s.From}
 	}
 	return lists.Map(lists.GroupBy(lists.Pointers(spans), classOf), func(g lists.Group[class, *doc.Span]) doc.Span {
 		return standIn(g.Values)

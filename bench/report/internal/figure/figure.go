@@ -356,11 +356,8 @@ func (p *panel) bars(c *canvas, x *axis, top float64) (height float64) {
 		y := top + height
 		c.text("note", "end", x.at-6, y+thick, l.Name)
 		for _, s := range l.Spans {
-			class, from := "flag", x.pos(s.From)
-			if s.Faint {
-				class = "flag faint"
-			}
-			c.marks(class, "M"+u(from)+" "+u(y)+"H"+u(max(x.pos(s.To), from+1.5))+"V"+u(y+thick)+"H"+u(from)+"Z", []string{l.Name + " " + s.Name + ", " + s.Text})
+			from := x.pos(s.From)
+			c.marks("flag", "M"+u(from)+" "+u(y)+"H"+u(max(x.pos(s.To), from+1.5))+"V"+u(y+thick)+"H"+u(from)+"Z", []string{l.Name + " " + s.Name + ", " + s.Text})
 		}
 		height += step
 	}

@@ -99,40 +99,6 @@ func PercentileFigure(title, y, from string, all []Distribution) *doc.Figure {
 	}
 }
 
-// CumulativeFigure plots cumulative distribution functions.
-func CumulativeFigure(title string, all []Distribution) *doc.Figure {
-	steps := max(60, 220*4/max(4, len(all))) // fewer steps if there are many runs
-	p := doc.Panel{Y: doc.Axis{Title: "fraction of commands", Unit: doc.Quantile, To: 1}}
-	for i := range all {
-		d := &all[i]
-		c := d.Curve
-		c.Step = true
-		least, most := d.quantile(0), d.quantile(1)
-		c.X, c.Y = []float64{least}, []float64{0}
-		ratio := math.Pow(max(most/max(least, 1), 1+1e-9), 1/float64(steps))
-		var below int64
-		last := -1.0
-		for _, class := range d.Distribution() {
-			if class.Count == 0 {
-				continue
-			}
-			below += class.Count
-			x, share := min(max(float64(class.To), least), most), float64(below)/float64(d.TotalCount())
-			if n := len(c.X); n > 1 && x < last*ratio && below != d.TotalCount() {
-				c.X[n-1], c.Y[n-1] = x, share
-				continue
-			}
-			last = x
-			c.X, c.Y = append(c.X, x), append(c.Y, share)
-		}
-		p.Curves = append(p.Curves, c)
-	}
-	return &doc.Figure{
-		Title: title + ", distribution", Extra: true, Caption: "The fraction of commands that completed within each latency." + boundsCaption(all), Description: describeDistributions(all), Values: quantilesOf(all),
-		X: doc.Axis{Title: "latency", Unit: doc.Nanoseconds, Scale: doc.Log}, Panels: []doc.Panel{p},
-	}
-}
-
 // describeDistributions returns the text alternative of a distribution figure.
 func describeDistributions(all []Distribution) string {
 	var parts []string

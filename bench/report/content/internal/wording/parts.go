@@ -1,23 +1,21 @@
 package wording
 
 import (
-	"fmt"
 	"math"
 	"slices"
 
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-// partNames has the heading and the description of each part of the response time.
-var partNames = [result.NumParts]struct{ column, phrase string }{
-	result.PartClient:    {"client wait", "waiting in the client"},
-	result.PartReplica:   {"replica wait", "waiting at the replica"},
-	result.PartCommit:    {"consensus", "waiting for a quorum"},
-	result.PartExecution: {"execution", "ordered execution"},
-	result.PartRest:      {"travel, retries", "travel and retries"},
+// partNames has the heading of each part of the response time.
+var partNames = [result.NumParts]string{
+	result.PartClient:    "client wait",
+	result.PartReplica:   "replica wait",
+	result.PartCommit:    "consensus",
+	result.PartExecution: "execution",
+	result.PartRest:      "travel, retries",
 }
 
 // NamedParts is a row of [PartsTable].
@@ -36,7 +34,7 @@ func PartsTable(rows []NamedParts) []doc.Block {
 		Kind: doc.Stacked, Title: "Where the time goes", Caption: "The parts of the mean response time, which add up to it.",
 	}}
 	for _, name := range partNames { // A narrow page hides these columns, whose values its chart also shows.
-		t.Columns = append(t.Columns, doc.Column{Name: name.column, Stage: true, Optional: 1})
+		t.Columns = append(t.Columns, doc.Column{Name: name, Stage: true, Optional: 1})
 	}
 	t.Columns = append(t.Columns, doc.Column{Name: "mean"})
 	for _, r := range rows {
@@ -58,23 +56,4 @@ func PartsTable(rows []NamedParts) []doc.Block {
 		blocks = append(blocks, doc.Note("the attempts of a retried command can overlap, so retries may take more time than shown, and the other parts less"))
 	}
 	return blocks
-}
-
-// PartDifferences names, for each side whose mean response time differs, the part that explains most of that.
-func PartDifferences(c *result.Comparison) doc.Facts {
-	return LabeledLines("Time", doc.Plain, lists.Map(finding.PartDifferences(c), func(d finding.PartDifference) string {
-		latency, direction, sign := "response time", "longer", "+"
-		if d.Parts.Of == "write" {
-			latency = "write latency"
-		}
-		if d.Total < 0 {
-			direction, sign = "shorter", "-"
-		}
-		part := partNames[d.Part].phrase
-		if d.Part == result.PartRest && d.Parts.QueueInRest {
-			part = "travel, retries and waiting in connections"
-		}
-		return fmt.Sprintf("the mean %s of %s is %s %s, and the largest part of that is %s (%s%s)", latency,
-			finding.SideName(c, d.Side), doc.Duration(math.Abs(d.Total)), direction, part, sign, doc.Duration(math.Abs(d.Change)))
-	}))
 }
