@@ -327,7 +327,7 @@ func (s *sheet) point(first int, p *point) {
 
 // String summarizes the omitted steps.
 func (l left) String() string {
-	words := []string{doc.Duration(float64(l.time))}
+	words := []string{doc.Duration(l.time)}
 	if l.messages > 0 {
 		words = append(words, doc.Plural(l.messages, "message"))
 	}

@@ -50,11 +50,11 @@ func predictions(title string, runs []cost.Comparison) []doc.Block {
 		measured, predicted := r.Throughput[0], r.Throughput[1]
 		off := doc.Cell{}
 		if measured > 0 && predicted > 0 {
-			off = doc.Cell{Value: predicted/measured - 1, Unit: doc.Change}
+			off = doc.Change.Cell(predicted/measured - 1)
 			sum += math.Abs(math.Log(predicted / measured))
 			n++
 		}
-		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Run), {Value: measured, Unit: doc.One}, {Value: predicted, Unit: doc.One}, off})
+		t.Rows = append(t.Rows, []doc.Cell{doc.Words(r.Run), doc.One.Cell(measured), doc.One.Cell(predicted), off})
 	}
 	typical := "unknown"
 	if n > 0 {

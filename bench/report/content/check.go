@@ -26,7 +26,7 @@ func Check(t *result.Search, detail CheckDetail) *doc.Document {
 	if t.Violation {
 		verdict = "VIOLATION after"
 	}
-	title := t.Protocol + ": " + verdict + " " + doc.Plural(int(t.Seeds), "seed")
+	title := t.Protocol + ": " + verdict + " " + doc.Plural(t.Seeds, "seed")
 	if t.TimedOut {
 		title += " of " + doc.Count(t.Planned)
 	}
@@ -41,7 +41,7 @@ func Check(t *result.Search, detail CheckDetail) *doc.Document {
 		facts = counters(t)
 	}
 	if !t.Violation { // a violation ends the search early, so its coverage is meaningless
-		facts = append(facts, doc.Fact{Label: "Conditions", Items: []string{conditionsOfCheck}})
+		facts.Add("Conditions", conditionsOfCheck)
 		facts = append(facts, covered(t, detail)...)
 		facts = append(facts, wording.Omitted(t.Omissions)...)
 	}
@@ -68,9 +68,9 @@ func counters(t *result.Search) doc.Facts {
 	}
 	count := func(c result.SearchCount) string { return c.Name + " " + doc.Count(c.Count) }
 	faults, crashes := lists.Map(t.Faults, count), lists.Map(t.Crashes, count)
-	facts = append(facts, doc.Fact{Label: "Faults", Items: []string{doc.List(faults...)}})
+	facts = append(facts, doc.Plain.Fact("Faults", doc.List(faults...)))
 	if len(crashes) > 0 {
-		facts = append(facts, doc.Fact{Label: "Crashes", Items: []string{"within an event-loop iteration: " + doc.List(crashes...)}})
+		facts.Add("Crashes", "within an event-loop iteration: "+doc.List(crashes...))
 	}
 	return facts
 }
@@ -80,22 +80,22 @@ func covered(t *result.Search, detail CheckDetail) (facts doc.Facts) {
 	all, missing := t.Probes, t.Unreached
 	if all > 0 {
 		reached := fmt.Sprintf("the runs executed %d of the %d code paths that the developers marked as hard to reach", all-len(missing), all)
-		facts = append(facts, doc.Fact{Label: "Places", Items: []string{reached}})
+		facts.Add("Places", reached)
 	}
 	if detail.Probes {
 		for _, p := range missing {
-			facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{p.Name + ": " + p.Meaning}})
+			facts = append(facts, doc.Doubt.Fact(" never", p.Name+": "+p.Meaning))
 		}
 	} else if len(missing) > 0 {
 		untested := fmt.Sprintf("reached, and so untested: %d, such as %q; more --seeds reach more, and --verbose lists them",
 			len(missing), missing[0].Meaning)
-		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{untested}})
+		facts = append(facts, doc.Doubt.Fact(" never", untested))
 	}
 	pairs := fmt.Sprintf("%d of the %d possible pairs of settings and faults, such as a crash with message loss, occurred together in a run",
 		t.Pairs-len(t.UnreachedPairs), t.Pairs)
-	facts = append(facts, doc.Fact{Label: "Pairs", Items: []string{pairs}})
+	facts.Add("Pairs", pairs)
 	if detail.Pairs && len(t.UnreachedPairs) > 0 {
-		facts = append(facts, doc.Fact{Label: " never", Tone: doc.Doubt, Items: []string{doc.List(t.UnreachedPairs...)}})
+		facts = append(facts, doc.Doubt.Fact(" never", doc.List(t.UnreachedPairs...)))
 	}
 	return facts
 }

@@ -25,7 +25,7 @@ func LiveCheck(t *result.LiveSearch) *doc.Document {
 	if t.Failure == nil && len(t.Covered) > 0 {
 		title += " with " + faultKinds(t.Covered)
 	}
-	leaders := []string{doc.Plural(int(t.LeaderChanges), "change")}
+	leaders := []string{doc.Plural(t.LeaderChanges, "change")}
 	var caveats []string
 	hadTwoLeaders := slices.ContainsFunc(t.Warnings, func(w result.LiveWarning) bool { return w.Kind == string(result.WarnTwoLeaders) })
 	if t.Failure == nil && hadTwoLeaders {
@@ -51,7 +51,7 @@ func LiveCheck(t *result.LiveSearch) *doc.Document {
 	if len(caveats) > 0 {
 		title += ", but " + strings.Join(caveats, ", and ")
 	}
-	checked := []string{doc.Plural(int(t.Operations), "operation")}
+	checked := []string{doc.Plural(t.Operations, "operation")}
 	if t.HeavyOperations > 0 {
 		checked = append(checked, doc.Count(t.HeavyOperations)+" of them under heavy load")
 	}

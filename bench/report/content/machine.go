@@ -34,7 +34,7 @@ func Machine(e *result.Environment, dir string, copies []Copying) *doc.Document 
 	} {
 		takes := doc.Words("unknown")
 		if f.takes != nil {
-			takes = doc.Words(doc.Duration(float64(*f.takes)))
+			takes = doc.Words(doc.Duration(*f.takes))
 		}
 		t.Rows = append(t.Rows, []doc.Cell{doc.Words(f.name), takes, doc.Words(f.means)})
 	}
@@ -52,7 +52,7 @@ func copyingTable(copies []Copying) *doc.Table {
 		for _, q := range []smr.Time{c.P50, c.P99} {
 			cell := doc.Cell{} // too few samples
 			if q > 0 {
-				cell = doc.Words(doc.Duration(float64(q)))
+				cell = doc.Words(doc.Duration(q))
 			}
 			row = append(row, cell)
 		}

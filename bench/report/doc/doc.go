@@ -51,7 +51,7 @@ func (d *Document) Ordered(summaryFirst bool) []*Section {
 
 // Blocks returns the blocks of all sections.
 func (d *Document) Blocks() []Block {
-	return slices.Concat(lists.Map(d.Sections, func(s Section) []Block { return s.Blocks })...)
+	return lists.FlatMap(d.Sections, func(s Section) []Block { return s.Blocks })
 }
 
 // Only returns the blocks of type T, whatever their level.
@@ -129,7 +129,12 @@ func (t Tone) Labeled(label string, items ...string) Facts {
 	if cmp.Or(items...) == "" {
 		return nil
 	}
-	return Facts{{Label: label, Tone: t, Items: items}}
+	return Facts{t.Fact(label, items...)}
+}
+
+// Fact returns a fact in tone t.
+func (t Tone) Fact(label string, items ...string) Fact {
+	return Fact{Label: label, Tone: t, Items: items}
 }
 
 // Command returns one fact with the words of a shell command, or no fact if there are none.

@@ -102,12 +102,15 @@ type Cell struct {
 // Words is a cell of text.
 func Words(s string) Cell { return Cell{Text: s} }
 
+// Cell is a cell of a value in unit u.
+func (u Unit) Cell[N number](v N) Cell { return Cell{Value: float64(v), Unit: u} }
+
 // Time is a cell of a time in nanoseconds, or an empty one if ns is nil.
 func Time(ns *int64) Cell {
 	if ns == nil {
 		return Cell{}
 	}
-	return Cell{Value: float64(*ns), Unit: Nanoseconds}
+	return Nanoseconds.Cell(*ns)
 }
 
 // Bound marks the text of a value as a lower bound if atLeast is set: >10s.
@@ -117,6 +120,9 @@ func Bound(text string, atLeast bool) string {
 	}
 	return text
 }
+
+// Format returns the value of the cell as text, and marks a lower bound.
+func (c Cell) Format() string { return Bound(c.Unit.Format(c.Value), c.AtLeast) }
 
 // Empty reports whether the cell has nothing to show.
 func (c *Cell) Empty() bool { return c.Text == "" && c.Unit == "" && c.Note == "" }

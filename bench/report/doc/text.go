@@ -11,13 +11,13 @@ import (
 )
 
 // Plural formats a count with its noun, such as "1 node" or "3 nodes".
-func Plural(n int, noun string) string {
+func Plural[N integer](n N, noun string) string {
 	if n != 1 && strings.HasSuffix(noun, "ry") {
 		noun = strings.TrimSuffix(noun, "y") + "ies"
 	} else if n != 1 {
 		noun += "s"
 	}
-	return workload.Group(strconv.Itoa(n)) + " " + noun
+	return workload.Group(strconv.Itoa(int(n))) + " " + noun
 }
 
 // Keep keeps the words of s on one line.
@@ -32,6 +32,14 @@ func And(words []string) string {
 		return strings.Join(words, "")
 	}
 	return strings.Join(words[:len(words)-1], ", ") + " and " + words[len(words)-1]
+}
+
+// FromTo joins the ends of a range as in "1ms to 2ms". If they are equal, it returns only one.
+func FromTo(low, high string) string {
+	if low == high {
+		return low
+	}
+	return low + " to " + high
 }
 
 var ascii = strings.NewReplacer("µs", "us", "±", "+-", "×", "x")

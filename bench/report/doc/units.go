@@ -9,6 +9,12 @@ import (
 	"github.com/consbench/consbench/bench/workload"
 )
 
+// integer and number are the types in which results store counts and times.
+type (
+	integer interface{ ~int | ~int64 | ~uint64 }
+	number  interface{ integer | ~float64 }
+)
+
 // unit is a unit of time.
 type unit struct {
 	name string
@@ -84,7 +90,7 @@ func (u unit) format(ns float64) string {
 }
 
 // Duration shows a time in nanoseconds in the unit that suits it: 1.92ms.
-func Duration(ns float64) string { return unitFor([]float64{ns}).format(ns) }
+func Duration[N number](ns N) string { return unitFor([]float64{float64(ns)}).format(float64(ns)) }
 
 // Seconds shows an instant of a run, in nanoseconds since its start: 2.50s, or 0.004s where two
 // decimals would hide it.
@@ -97,7 +103,7 @@ func Seconds(ns int64) string {
 }
 
 // Short formats a configured duration, in nanoseconds, as a user would type it: 1ms, 1.5s, 2m30s.
-func Short(ns int64) string { return workload.FormatDuration(time.Duration(ns)) }
+func Short[N integer](ns N) string { return workload.FormatDuration(time.Duration(ns)) }
 
 // PlusMinus shows a delay and its jitter in one unit: 1ms ±0.2ms.
 func PlusMinus(delay, jitter int64) string {
@@ -138,8 +144,13 @@ func Prefixed(v float64) string {
 			size, unit = power, prefix
 		}
 	}
-	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v/size, 'g', 3, 64), 64)
-	return strconv.FormatFloat(rounded, 'f', -1, 64) + unit
+	return strconv.FormatFloat(Significant(v/size, 3), 'f', -1, 64) + unit
+}
+
+// Significant rounds x to a number of significant digits.
+func Significant(x float64, digits int) float64 {
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', digits, 64), 64) // It parses all formatted values.
+	return rounded
 }
 
 // FourDigits rounds a rate from a live run to four significant digits, because further digits are
@@ -153,7 +164,7 @@ func FourDigits(x float64) float64 {
 }
 
 // Count shows a whole number with commas between its thousands.
-func Count(n uint64) string { return workload.Count(n) }
+func Count[N integer](n N) string { return workload.Count(uint64(n)) }
 
 // Unit determines how a value is formatted. The first four units are those of the metric registry in
 // bench/measure.

@@ -96,8 +96,7 @@ func Check(name string, docs []Document, o Options) error {
 		return fmt.Errorf("the %s format does not support %s; use one of: %s", name, data, list(func(f format) bool { return f.series }))
 	}
 	var errs []error
-	for i := range docs {
-		d := &docs[i]
+	for _, d := range lists.Pointers(docs) {
 		switch kind := d.Kind(); {
 		case !slices.Contains(f.kinds, kind):
 			errs = append(errs, fmt.Errorf("%s is %s, which the %s format does not support; use one of: %s",

@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/values"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // benchmarks are lines in Go's benchmark format, and what their units depend on.
@@ -33,8 +34,7 @@ type benchLine struct {
 func writeGobench(o *output, docs []Document, _ Options) error {
 	b := &benchmarks{names: map[string]bool{}, bound: map[[2]string]bool{}, exact: true}
 	configured := map[string]string{}
-	for i := range docs {
-		d := &docs[i]
+	for _, d := range lists.Pointers(docs) {
 		started, e := d.Origin()
 		b.line("# %s: %s", doc.Clean(d.Name), doc.Clean(strings.Join(about(e, started), ", ")))
 		for _, c := range []struct{ key, value string }{
@@ -135,8 +135,7 @@ func (b *benchmarks) add(name string, n uint64, exact bool, figure func(metric s
 
 // runs adds the runs of a result that count.
 func (b *benchmarks) runs(o *output, d *Document, gomaxprocs int) {
-	for i := range d.Result.Runs {
-		r := &d.Result.Runs[i]
+	for _, r := range lists.Pointers(d.Result.Runs) {
 		if !o.comparable(d.Name, r) {
 			b.line("# omitted (%s): %s", status(r), doc.Clean(identity(r)))
 			continue
@@ -173,16 +172,15 @@ func (b *benchmarks) comparison(o *output, d *Document, gomaxprocs int) {
 				o.note("%s: omitted %s seed %d because its status is %s", d.Name, s.Name, r.Seed, r.Status)
 				continue
 			}
-			b.add(name, uint64(r.Values["acknowledged"]), d.Comparison.Exact, func(metric string) (values.Figure, bool) {
+			figure := func(metric string) (values.Figure, bool) {
 				v, known := r.Values[metric]
 				return values.Figure{Value: v, AtLeast: slices.Contains(r.AtLeast, metric)}, known
-			})
+			}
+			b.add(name, uint64(r.Values["acknowledged"]), d.Comparison.Exact, figure)
 			hasAfter := func(metric string) bool { _, known := r.Values[metric]; return known }
 			if slices.ContainsFunc(measure.AfterKeys(false), hasAfter) {
 				b.add(inPeriod(name, measure.After), 1, d.Comparison.Exact, func(metric string) (values.Figure, bool) {
-					metric = measure.InRegion(metric, measure.After)
-					v, known := r.Values[metric]
-					return values.Figure{Value: v, AtLeast: slices.Contains(r.AtLeast, metric)}, known
+					return figure(measure.InRegion(metric, measure.After))
 				})
 			}
 			for _, g := range r.Regions {
@@ -198,8 +196,7 @@ func (b *benchmarks) comparison(o *output, d *Document, gomaxprocs int) {
 
 // elections adds the settings of elections.
 func (b *benchmarks) elections(d *Document) {
-	for i := range d.Elections.Settings {
-		s := &d.Elections.Settings[i]
+	for _, s := range lists.Pointers(d.Elections.Settings) {
 		b.add(benchmarkPrefix+string(s.Config.ConfigName()), uint64(s.Trials), !s.Config.Live(), func(metric string) (values.Figure, bool) { return values.OfSetting(s, metric) })
 	}
 }

@@ -38,8 +38,7 @@ type sideBucketLine struct {
 
 // bucketLines returns a line for each bucket of each histogram of each run.
 func (o *output) bucketLines(d *Document) (lines []any) {
-	for i := range d.Result.Runs {
-		r := &d.Result.Runs[i]
+	for _, r := range lists.Pointers(d.Result.Runs) {
 		run, name := fieldsOf(d.Name, r), nameField{d.Result.ConfigName(r)}
 		for _, l := range distributions(r) {
 			if l.latency == nil || l.latency.Count == 0 {

@@ -121,7 +121,7 @@ func linesOf(out *output, docs []Document, o Options) (zero any, lines []any) {
 	case docs[0].Kind() == Sweep:
 		zero, of = sweepLine{}, sweepLines
 	}
-	return zero, slices.Concat(lists.Map(lists.Pointers(docs), of)...)
+	return zero, lists.FlatMap(lists.Pointers(docs), of)
 }
 
 // writeJSONL writes each line as JSON. It also escapes the non-ASCII characters that could control a terminal
@@ -154,8 +154,7 @@ func gateLines(d *Document) []any {
 
 // metricLines returns a line for each run and metric, including the metrics of each region and named period.
 func metricLines(d *Document) (lines []any) {
-	for i := range d.Result.Runs {
-		r := &d.Result.Runs[i]
+	for _, r := range lists.Pointers(d.Result.Runs) {
 		name := nameField{d.Result.ConfigName(r)}
 		for _, m := range append(measure.Metrics(), values.Scoped(r)...) {
 			lines = append(lines, metricLine{fieldsOf(d.Name, r), metricFieldsOf(m, m.Exact && r.Network == "sim"), valueFieldsOf(values.Of(r, m.Name)), name})
@@ -166,8 +165,7 @@ func metricLines(d *Document) (lines []any) {
 
 // seriesLines returns a line for each run and interval.
 func seriesLines(d *Document) (lines []any) {
-	for i := range d.Result.Runs {
-		r := &d.Result.Runs[i]
+	for _, r := range lists.Pointers(d.Result.Runs) {
 		name := nameField{d.Result.ConfigName(r)}
 		for _, s := range r.Series {
 			lines = append(lines, seriesLine{

@@ -76,8 +76,7 @@ func skippedBecause(reason string) *junitSkipped {
 // expectation of its scenario; of a gate, a case per metric.
 func writeJUnit(o *output, docs []Document, _ Options) error {
 	all := junitSuites{names: map[[2]string]bool{}}
-	for i := range docs {
-		d := &docs[i]
+	for _, d := range lists.Pointers(docs) {
 		if d.Kind() == Verdict {
 			for _, s := range gateSuites(d) {
 				all.add(s)
@@ -100,8 +99,7 @@ func writeJUnit(o *output, docs []Document, _ Options) error {
 // whatever suites they are, so those that several files have are numbered.
 func (all *junitSuites) add(s junitSuite) {
 	s.Package, s.Hostname, s.ID = "consbench", "localhost", len(all.Suites)
-	for i := range s.Cases {
-		c := &s.Cases[i]
+	for _, c := range lists.Pointers(s.Cases) {
 		name := c.Name
 		for n := 2; all.names[[2]string{c.Class, c.Name}]; n++ {
 			c.Name = name + " (" + strconv.Itoa(n) + ")"
@@ -247,8 +245,7 @@ func runSuite(d *Document, r *result.Run) junitSuite {
 			one(o.Check).Skipped = skippedBecause(o.Reason)
 		}
 	}
-	for i := range d.Result.Expectations {
-		x := &d.Result.Expectations[i]
+	for _, x := range lists.Pointers(d.Result.Expectations) {
 		if x.Protocol != r.Protocol || x.Seed != r.Seed {
 			continue
 		}

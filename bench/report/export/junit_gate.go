@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/gatereport"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // gateSuites returns a suite for each layer, source and workload, with a case for each metric of a run. An
@@ -39,8 +40,7 @@ func gateSuites(d *Document) (suites []junitSuite) {
 	}
 	failed := false
 	found := finding.ExplainGate(g)
-	for i := range g.Rows {
-		r := &g.Rows[i]
+	for _, r := range lists.Pointers(g.Rows) {
 		suite := strings.TrimSuffix(r.Layer+": "+r.Source+": "+r.Workload, ": ")
 		class := junitSource(r.Source) + gatereport.RunName(r) + junitSettings(r.Name)
 		name := r.Metric

@@ -81,7 +81,7 @@ func nameSection(d *Document) doc.Section {
 	add := func(label string, name result.ConfigName) {
 		if key := [2]string{label, string(name)}; name != "" && !seen[key] {
 			seen[key] = true
-			facts = append(facts, doc.Fact{Label: label, Items: []string{string(name)}})
+			facts.Add(label, string(name))
 		}
 	}
 	switch d.Kind() {
@@ -91,8 +91,7 @@ func nameSection(d *Document) doc.Section {
 		}
 	case Comparison:
 		for _, c := range d.Comparison.PerScenario() {
-			for i := range c.Against {
-				a := &c.Against[i]
+			for _, a := range lists.Pointers(c.Against) {
 				base, side := comparedNames(c, a)
 				add("Side "+result.Letter(a.Base), base)
 				add("Side "+result.Letter(a.Side), side)
@@ -103,15 +102,13 @@ func nameSection(d *Document) doc.Section {
 			add("Setting", d.Elections.Settings[i].Config.ConfigName())
 		}
 	case Sweep:
-		for i := range d.Sweep.Curves {
-			c := &d.Sweep.Curves[i]
+		for _, c := range lists.Pointers(d.Sweep.Curves) {
 			for j := range c.Points {
 				add("At "+c.Points[j].Value, pointName(c, &c.Points[j]))
 			}
 		}
 	case Verdict:
-		for i := range d.Gate.Rows {
-			r := &d.Gate.Rows[i]
+		for _, r := range lists.Pointers(d.Gate.Rows) {
 			add(strings.TrimSpace("Against "+cmp.Or(r.Source, "baseline")+" "+r.Workload), r.Name)
 		}
 	}

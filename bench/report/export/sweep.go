@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // sweepLine is a metric of a point.
@@ -47,10 +48,8 @@ type sweepLine struct {
 func sweepLines(d *Document) (lines []any) {
 	s := d.Sweep
 	cfg := s.Config.Value()
-	for i := range s.Curves {
-		c := &s.Curves[i]
-		for j := range c.Points {
-			p := &c.Points[j]
+	for _, c := range lists.Pointers(s.Curves) {
+		for _, p := range lists.Pointers(c.Points) {
 			line := sweepLine{
 				File: d.Name, Protocol: c.Protocol, Network: cfg.Network, Number: p.Number, Good: p.Good, Failed: p.Failed, Incorrect: p.Incorrect,
 				Offered: p.Offered, Backlog: p.Backlog, Overload: p.Overload, Met: p.Met, Undecided: p.Undecided, nameField: nameField{pointName(c, p)},

@@ -233,8 +233,7 @@ func options(a *result.Advice) []Option {
 			rest = append(rest, o)
 		}
 	}
-	for i := range a.Alternatives {
-		alt := &a.Alternatives[i]
+	for _, alt := range lists.Pointers(a.Alternatives) {
 		alternatives = append(alternatives, Option{
 			Protocol: alt.Protocol, Nodes: alt.Nodes, Regions: alt.Regions, Leaderless: true, Heartbeat: alt.Heartbeat,
 			Usual: &alt.AdvisedRun, Crash: &alt.Crash, Alternative: alt,

@@ -98,7 +98,7 @@ func (l metLimit) omittedGaps() string {
 	if l.Metric.Name != "downtime" || d == nil || l.holdsAt(l.observed+float64(d.Omitted)) {
 		return ""
 	}
-	return "it leaves out " + doc.Duration(float64(d.Omitted)) + " of gaps below 1s in which no request failed; " +
+	return "it leaves out " + doc.Duration(d.Omitted) + " of gaps below 1s in which no request failed; " +
 		"to say which gaps count, use --outage-limit"
 }
 

@@ -174,6 +174,11 @@ func caveats(c *result.Comparison, f *Comparison, configs []config.Config) (out 
 	return out
 }
 
+// HasCaveat reports whether f has a caveat of one of the kinds.
+func (f *Comparison) HasCaveat(kinds ...CaveatKind) bool {
+	return slices.ContainsFunc(f.Caveats, func(c Caveat) bool { return slices.Contains(kinds, c.Kind) })
+}
+
 // haveOwnLoads reports whether searches gave the configurations different numbers of clients.
 func haveOwnLoads(configs []config.Config) bool {
 	searched := lists.Filter(configs, func(c config.Config) bool { return c.Saturate })

@@ -51,7 +51,7 @@ func partOf(gap result.Gap, length int64) string {
 	if float64(length) >= nearlyAll*float64(gap.Length()) {
 		return ""
 	}
-	return " for " + doc.Duration(float64(length)) + " of that time"
+	return " for " + doc.Duration(length) + " of that time"
 }
 
 // stopsNodes reports whether the targets of a fault do not run while it is in force.

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
+	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -128,6 +129,9 @@ type Cell struct {
 	Stalled    bool // that side ended in an outage
 	Pause      bool // Value and that of the base are ordinary pauses between responses, and not outages
 }
+
+// Time formats the value of c as a time that may be a lower bound.
+func (c Cell) Time() string { return doc.Bound(doc.Duration(c.Value), c.AtLeast) }
 
 // Compare returns the answer of c.
 func Compare(c *result.Comparison) *Comparison {

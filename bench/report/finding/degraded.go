@@ -129,7 +129,7 @@ func periodText(r *result.Run, i int) string {
 	span := "from " + doc.Seconds(p.From) + " to " + doc.Seconds(p.Until)
 	switch {
 	case p.Occurrences > 1:
-		return "for a total of " + doc.Duration(float64(p.Length)) + " in " + doc.Plural(p.Occurrences, "period") + " " + span
+		return "for a total of " + doc.Duration(p.Length) + " in " + doc.Plural(p.Occurrences, "period") + " " + span
 	case p.Until >= r.Measured && p.State == result.StateDraining:
 		return "while a backlog cleared after " + doc.Seconds(p.From)
 	case p.Until >= r.Measured:

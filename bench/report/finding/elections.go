@@ -93,7 +93,7 @@ func slowDisk(c *config.Config, r *result.Run) string {
 		return ""
 	}
 	return fmt.Sprintf(". A sync took up to %s, which is longer than the minimum election timeout of %s",
-		timeText(longest), doc.Short(int64(c.ElectionMin)))
+		timeText(longest), doc.Short(c.ElectionMin))
 }
 
 // causeOfNeedless says what is known about the cause of the n needless elections of a run.
@@ -113,7 +113,7 @@ func causeOfNeedless(r *result.Run, n int) string {
 	}
 	which := "it"
 	if n > 1 {
-		which = doc.Count(uint64(len(actions))) + " of them"
+		which = doc.Count(len(actions)) + " of them"
 	}
 	return fmt.Sprintf("%s. A fault on a follower (%s) provoked %s", text, doc.And(lists.Unique(actions)), which)
 }

@@ -26,7 +26,7 @@ func laggingReplica(c *config.Config, r *result.Run) []Finding {
 	if worst.Growth.Reset {
 		f.Detail = " between snapshots"
 	} else if worst.End != nil {
-		f.Detail = ", and was " + doc.Duration(float64(*worst.End)) + " at the end"
+		f.Detail = ", and was " + doc.Duration(*worst.End) + " at the end"
 	}
 	f.Detail += overGroups(r)
 	if limit := worst.Growth.Limit; limit != nil {
@@ -78,7 +78,7 @@ func replicaWasBehind(c *config.Config, r *result.Run) []Finding {
 	}
 	f := Finding{Subject: replicaName(c, worst.Node), Value: values.Figure{Value: float64(*worst.Max), AtLeast: worst.MaxAtLeast}}
 	if worst.End != nil && *worst.End >= NotableLag {
-		f.Detail = ", and was " + doc.Duration(float64(*worst.End)) + " behind at the end"
+		f.Detail = ", and was " + doc.Duration(*worst.End) + " behind at the end"
 	}
 	f.Detail += overGroups(r)
 	return []Finding{f}

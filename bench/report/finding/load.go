@@ -61,7 +61,7 @@ func smallPart(c *config.Config, _ *result.Run) []Finding {
 		return nil
 	}
 	text := fmt.Sprintf("the run replays only the first %s of the recorded load, with %s; a longer -d replays more, "+
-		"and if the load varies, --rate-from peak selects its busiest part", doc.Short(int64(c.Duration)), c.ReplayedPart())
+		"and if the load varies, --rate-from peak selects its busiest part", doc.Short(c.Duration), c.ReplayedPart())
 	return []Finding{{Detail: text}}
 }
 

@@ -63,7 +63,7 @@ func originOfLoss(r *result.Run, at result.LostAt) string {
 	if at.From < 0 {
 		from = "from the warm-up on"
 	}
-	window := doc.Duration(float64(at.Window()))
+	window := doc.Duration(at.Window())
 	switch {
 	case at.Lost == 1:
 		return fmt.Sprintf("which %s acknowledged at %s", nodes, doc.Seconds(at.From))

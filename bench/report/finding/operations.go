@@ -35,7 +35,7 @@ func HowItEnded(o *result.Operation) string {
 	if o.At == nil {
 		return "did not start"
 	}
-	took := doc.Duration(float64(*o.Until - *o.At))
+	took := doc.Duration(*o.Until - *o.At)
 	switch o.Status {
 	case result.OperationDone:
 		return "took " + took

@@ -115,7 +115,7 @@ func fellBehind(c *config.Config, r *result.Run) []Finding {
 	}
 	f.Subject = "from " + from + " to " + until
 	if length < f.Until-f.From {
-		f.Subject = "for a total of " + doc.Duration(float64(length)) + " between " + from + " and " + until
+		f.Subject = "for a total of " + doc.Duration(length) + " between " + from + " and " + until
 	}
 	return []Finding{f}
 }
@@ -198,8 +198,7 @@ func slowTakeover(c *config.Config, r *result.Run) []Finding {
 	faults := intervals.New(lists.Filter(r.Faults, wasInjected), func(f result.Fault) (from, to int64) {
 		return f.At, *cmp.Or(f.Until, new(int64(smr.Never)))
 	})
-	for i := range r.Elections {
-		e := &r.Elections[i]
+	for _, e := range lists.Pointers(r.Elections) {
 		end := cmp.Or(e.FirstCommit, e.Until)
 		if e.Crash == nil || e.Elected == nil || end == nil {
 			continue
@@ -214,7 +213,7 @@ func slowTakeover(c *config.Config, r *result.Run) []Finding {
 				Value:   values.Figure{Value: float64(wait), AtLeast: e.FirstCommit == nil},
 				Before:  values.Figure{Value: float64(*e.Elected - *e.Crash)},
 				Subject: smr.NodeID(e.Leader).String(),
-				Detail:  "--apply-latency " + doc.Short(int64(c.ApplyLatency)),
+				Detail:  "--apply-latency " + doc.Short(c.ApplyLatency),
 			}}
 		}
 	}

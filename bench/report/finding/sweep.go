@@ -252,8 +252,7 @@ func (f *Sweep) describe(s *result.Sweep) (configs []config.Config) {
 		f.Workload = nil // the workload is what the user asked to vary
 	}
 	f.DefaultLeader = f.Leaders != nil && !swept("leader") && !chosenSettings(configs[:1])["leader"]
-	for i := range config.RunSettings {
-		setting := &config.RunSettings[i]
+	for _, setting := range lists.Pointers(config.RunSettings) {
 		d := result.Difference{Option: setting.Name, Values: lists.Distinct(lists.Pointers(configs), setting.InWords)}
 		implied := lists.Count(lists.Pointers(configs), setting.Implied) == len(configs)
 		implied = implied || (configs[0].Saturate || len(s.Objective) > 0) && d.Option == "warmup" // It follows the duration of each point.

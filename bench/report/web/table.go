@@ -82,7 +82,7 @@ func newTable(d *doc.Table, class, label string) *table {
 func points(f *doc.Figure) *doc.Table {
 	const rows = 60
 	t := &doc.Table{Columns: []doc.Column{{Name: f.X.Title}}}
-	curves := slices.Concat(lists.Map(f.Panels, func(p doc.Panel) []doc.Curve { return p.Curves })...)
+	curves := lists.FlatMap(f.Panels, func(p doc.Panel) []doc.Curve { return p.Curves })
 	if slices.ContainsFunc(curves, func(c doc.Curve) bool { return c.Texts != nil }) {
 		return markedPoints(f)
 	}

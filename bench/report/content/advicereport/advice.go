@@ -70,7 +70,7 @@ func (t *report) table() *doc.Table {
 // shorten gives each time its own unit, because one unit for the whole row would need more digits.
 func shorten(r finding.Row, side int, cell *doc.Cell) {
 	if figure := r.Cells[side]; figure.Known {
-		cell.Text = timeOf(figure)
+		cell.Text = figure.Time()
 	}
 	if l := r.Cells[side].Line; l != nil && l.Lacks == result.LacksSamples {
 		*cell = doc.Cell{Note: l.Lacks}
@@ -136,9 +136,9 @@ func (t *report) deployment() (out doc.Facts) {
 	if alt := best.Alternative; alt != nil {
 		timers = result.AdvisedTimers{Heartbeat: alt.Heartbeat, ElectionMin: alt.ElectionMin, ElectionMax: alt.ElectionMax}
 	}
-	out = append(out, doc.Fact{Label: "Timers", Items: []string{
-		"--heartbeat " + workload.FormatDuration(time.Duration(timers.Heartbeat)) + " --election-timeout " + timeoutRange(timers.ElectionMin, timers.ElectionMax),
-	}})
+	out.Add("Timers",
+		"--heartbeat "+workload.FormatDuration(time.Duration(timers.Heartbeat))+" --election-timeout "+timeoutRange(timers.ElectionMin, timers.ElectionMax),
+	)
 	if best.Protocol == "raft" {
 		out = append(out, raftSettings(&timers, usedPreVote(best.Usual))...)
 		out = append(out, doc.Verbose.Facts(t.confirmation(best, &timers))...)
@@ -181,7 +181,7 @@ func (t *report) estimates() (out doc.Facts) {
 		s := &t.Outages.Settings[t.Timer]
 		p50, _ := values.OfSetting(s, "election.first_commit")
 		if p99, known := values.OfSetting(s, "election.first_commit.p99"); known {
-			items := []string{fmt.Sprintf("%sp50 %s, p99 %s in %s trials", whose, wording.Time(p50), wording.Time(p99), doc.Count(uint64(s.Trials)))}
+			items := []string{fmt.Sprintf("%sp50 %s, p99 %s in %s trials", whose, wording.Time(p50), wording.Time(p99), doc.Count(s.Trials))}
 			if s.Config.Crash == result.CrashRegion {
 				items[0] += " that lose the leader's region"
 			}
@@ -192,7 +192,7 @@ func (t *report) estimates() (out doc.Facts) {
 			if faster != nil {
 				items = append(items, t.Rival.Names[1]+" is faster: "+strings.Join(faster, ", "))
 			}
-			out = append(out, doc.Fact{Label: "Failover", Items: items})
+			out.Add("Failover", items...)
 		}
 	}
 	if l := t.Load; l != nil {
@@ -206,7 +206,7 @@ func (t *report) estimates() (out doc.Facts) {
 		if l.Fresh != nil {
 			seeds = fmt.Sprintf("%d of %d seeds", l.Fresh.Met, l.Fresh.Runs)
 		}
-		items := []string{fmt.Sprintf("%s%s with p99 under %s (--cost %s, %s)", whose, rate, doc.Duration(float64(l.Limit)), l.Cost, seeds)}
+		items := []string{fmt.Sprintf("%s%s with p99 under %s (--cost %s, %s)", whose, rate, doc.Duration(l.Limit), l.Cost, seeds)}
 		cfg := t.f.Options[0].Usual.Config.Value()
 		if isEven := cfg.Arrival == workload.ArrivalConstant; isEven && l.Found && l.Rate > 0 {
 			items = append(items, "arrivals were evenly spaced; "+doc.Keep("--arrival poisson")+" can give less")

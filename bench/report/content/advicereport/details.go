@@ -146,7 +146,7 @@ func (t *report) timers() (blocks []doc.Block) {
 		})
 	}
 	first := &t.Outages.Settings[0]
-	crashes := doc.Count(uint64(first.Trials)) + " " + cmp.Or(first.Config.Crash, result.CrashLeader) + " crashes"
+	crashes := doc.Count(first.Trials) + " " + cmp.Or(first.Config.Crash, result.CrashLeader) + " crashes"
 	blocks = []doc.Block{table, doc.Note("Each row summarizes " + crashes + " in an idle cluster, until the next commit " + t.refer(t.Outages.Rerun) +
 		". Needless elections were counted only for the timeouts that the advice considered. A timeout shorter than ten heartbeat intervals leaves no margin for machine or network pauses.")}
 	if main := &t.f.Options[t.f.Main]; t.f.Main != 0 && main.Protocol == "raft" {
@@ -159,8 +159,7 @@ func (t *report) timers() (blocks []doc.Block) {
 func (t *report) failures() []doc.Block {
 	table := &doc.Table{Title: "If", Columns: []doc.Column{{}, {Name: "outage"}, {Name: "p50"}, {Name: "p99"}, {Name: "rerun"}}}
 	normalGap := t.Failures[0].Values[t.f.Outage].High // the normal gap between two commands
-	for i := range t.Failures {
-		c := &t.Failures[i]
+	for _, c := range lists.Pointers(t.Failures) {
 		row := t.failureRow(c.Name, &c.AdvisedRun)
 		if v := c.Values[t.f.Outage].Average(); v.Value <= 2*normalGap && !v.AtLeast {
 			row[1] = doc.Cell{}

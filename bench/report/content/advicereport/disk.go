@@ -28,7 +28,7 @@ func (t *report) diskProblem() string {
 func (t *report) disk() doc.Facts {
 	if t.Disk.Distribution == nil {
 		if t.Disk.P99 > 0 {
-			return doc.Facts{wording.Warning("Disk", "This older result simulated only the median sync. Rerun it.")}
+			return doc.Doubt.Labeled("Disk", "This older result simulated only the median sync. Rerun it.")
 		}
 		return nil
 	}
@@ -44,7 +44,7 @@ func (t *report) disk() doc.Facts {
 }
 
 func outlasting(d *finding.EtcdDisk) string {
-	timeout := doc.Short(int64(d.Timeout))
+	timeout := doc.Short(d.Timeout)
 	if d.Outlasting == 0 {
 		return "None of these syncs outlasts the election timeout of " + timeout + "."
 	}
@@ -54,5 +54,5 @@ func outlasting(d *finding.EtcdDisk) string {
 	}
 	oneIn := stat.TwoDigits(int(math.Round(1 / d.Outlasting)))
 	return fmt.Sprintf("%s 1 in %s syncs outlasts the election timeout of %s. etcd sends no heartbeats during a sync, "+
-		"so each can cause an election that is not simulated here.", qualifier, doc.Count(uint64(oneIn)), timeout)
+		"so each can cause an election that is not simulated here.", qualifier, doc.Count(oneIn), timeout)
 }

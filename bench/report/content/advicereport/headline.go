@@ -42,7 +42,7 @@ func (t *report) headline() []doc.Block {
 		tail := other.Cell(finding.Aspect{Metric: "response.p99", Crash: true})
 		isLongestGap := l.Aspect.Metric == t.f.Outage && !t.f.HasDowntime()
 		if isLongestGap && other.Leaderless && tail.Known {
-			loss += ", whose p99 is " + timeOf(tail)
+			loss += ", whose p99 is " + tail.Time()
 		}
 		facts.Add("Worse", loss)
 	}
@@ -136,7 +136,5 @@ func (t *report) reason(r finding.Reason) string {
 
 // figures returns a text such as "p50 120ms vs 81.0ms".
 func figures(of finding.Aspect, a, b finding.Cell) string {
-	return strings.TrimPrefix(aspectName(of), "response.") + " " + doc.Keep(timeOf(a)+" vs "+timeOf(b))
+	return strings.TrimPrefix(aspectName(of), "response.") + " " + doc.Keep(a.Time()+" vs "+b.Time())
 }
-
-func timeOf(c finding.Cell) string { return doc.Bound(doc.Duration(c.Value), c.AtLeast) }

@@ -18,7 +18,7 @@ func (t *report) overview() []doc.Block {
 		for _, aspect := range aspects {
 			var cell doc.Cell
 			if figure := o.Cell(aspect); figure.Known {
-				cell.Text = timeOf(figure)
+				cell.Text = figure.Time()
 			}
 			row = append(row, cell)
 		}

@@ -240,7 +240,7 @@ func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Fac
 	}
 	out = append(out, sharedConditions(c)...)
 	if cfg := c.Sides[0].Config.Value(); cfg.Nodes > 0 && c.Sides[0].Trials == 0 {
-		out = append(out, doc.Fact{Label: "Load", Items: []string{loadOfSides(&cfg, f)}})
+		out.Add("Load", loadOfSides(&cfg, f))
 	}
 	out.Add("Leader", leaders(f))
 	named := slices.DeleteFunc(slices.Clone(f.Named), func(d result.Difference) bool {
@@ -265,7 +265,7 @@ func conditionsOfSides(c *result.Comparison, f *finding.Comparison) (out doc.Fac
 func loadOfSides(cfg *config.Config, f *finding.Comparison) string {
 	isLoad := func(c wording.Condition) bool { return c.Topic == wording.AboutLoad || c.Topic == wording.AboutTrace }
 	parts := wording.Texts(lists.Filter(wording.Headline(cfg, &result.Run{}), isLoad))
-	length := doc.Short(int64(cfg.Duration))
+	length := doc.Short(cfg.Duration)
 	if cfg.EndsWithLastResponse() {
 		length = doc.Plural(cfg.Count, "command")
 	}

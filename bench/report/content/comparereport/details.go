@@ -123,7 +123,7 @@ func sides(c *result.Comparison) (out doc.Facts) {
 		case i == 0 && cfg.Nodes > 0:
 			parts = append(parts, wording.Texts(wording.Headline(&cfg, &result.Run{Protocol: s.Protocol, Network: s.Network, Nodes: cfg.Nodes, Seed: cfg.Seed}), wording.AboutProtocol)...)
 		}
-		out = append(out, doc.Fact{Label: result.Letter(i), Items: append([]string{doc.List(parts...)}, s.Setup...)})
+		out.Add(result.Letter(i), append([]string{doc.List(parts...)}, s.Setup...)...)
 	}
 	return append(out, lists.Map(c.Differences, wording.Different)...)
 }

@@ -13,8 +13,7 @@ import (
 
 // storedNotes returns the notes of the file, except those that repeat a warning or that come from the first rules.
 func storedNotes(c *result.Comparison, f *finding.Comparison) []string {
-	wasRejudged := slices.ContainsFunc(f.Caveats, func(c finding.Caveat) bool { return c.Kind == finding.Rejudged })
-	if wasRejudged && c.Rules == 0 {
+	if f.HasCaveat(finding.Rejudged) && c.Rules == 0 {
 		return nil
 	}
 	return wording.NotesBesides(c.Notes, f.Warnings)

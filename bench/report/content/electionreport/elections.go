@@ -169,7 +169,7 @@ func missingTrials(e *result.Elections) (text string) {
 	}
 	if unfinished > 0 {
 		text = fmt.Sprintf("%s of %s of %s did not finish within the time limit.",
-			doc.Count(uint64(unfinished)), doc.Plural(trials, "trial"), wording.FirstFew(names))
+			doc.Count(unfinished), doc.Plural(trials, "trial"), wording.FirstFew(names))
 	}
 	if e.Interrupted && len(e.Settings) > 0 {
 		text = wording.Sentences(text, "The command was interrupted, so some trials are missing.")
@@ -239,7 +239,7 @@ func phases(all []result.ElectionSetting, s *result.ElectionSetting) []doc.Block
 		parts = append(parts, doc.Plural(s.Disturbed, "attempt")+" restarted because the machine stalled before the crash")
 	}
 	if s.Unfinished > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s unfinished after %s", s.Unfinished, doc.Plural(s.Trials, "trial"), doc.Short(int64(s.Config.GiveUp))))
+		parts = append(parts, fmt.Sprintf("%d of %s unfinished after %s", s.Unfinished, doc.Plural(s.Trials, "trial"), doc.Short(s.Config.GiveUp)))
 	}
 	if isLast := s == &all[len(all)-1]; isLast && !s.OnlyFirstCommit() {
 		parts = append(parts, wording.Announced)
@@ -271,7 +271,7 @@ func unfinishedCell(s *result.ElectionSetting) doc.Cell {
 	if s.Unfinished == 0 {
 		return doc.Cell{}
 	}
-	return doc.Cell{Value: float64(s.Unfinished), Unit: doc.Whole}
+	return doc.Whole.Cell(s.Unfinished)
 }
 
 // medians returns a table of the medians of all settings.
@@ -286,8 +286,7 @@ func medians(all []result.ElectionSetting) *doc.Table {
 	}, Chart: doc.Chart{
 		Kind: doc.Stages, Title: "Medians by phase", Caption: "Each segment ends at the time by which half of the trials had completed that phase.",
 	}}
-	for i := range all {
-		s := &all[i]
+	for _, s := range lists.Pointers(all) {
 		row := []doc.Cell{doc.Words(settingName(all, s))}
 		for _, phase := range phaseNames {
 			row = append(row, trialsCell(s, phase, ""))
@@ -365,7 +364,7 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 		parts = append(parts, workload.FormatRange(c.DelayMin, c.DelayMax)+" one-way delay")
 	}
 	if c.Jitter > 0 {
-		parts = append(parts, doc.Short(int64(c.Jitter))+" jitter")
+		parts = append(parts, doc.Short(c.Jitter)+" jitter")
 	}
 	if c.Loss > 0 {
 		unit := "message"
@@ -403,7 +402,7 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	switch {
 	case allOwnTimers, allSeries && c.Network == config.NetworkTCP: // The setup describes these timers.
 	case !slices.ContainsFunc(all, func(s result.ElectionSetting) bool { return s.Config.Heartbeat != c.Heartbeat }):
-		parts = append(parts, "heartbeat "+doc.Short(int64(c.Heartbeat)))
+		parts = append(parts, "heartbeat "+doc.Short(c.Heartbeat))
 	case c.Topology != "" && len(sizes(all)) > 1 && c.Heartbeat != c.ElectionMin/2:
 		parts = append(parts, "heartbeat derived from the regions of each size")
 	case c.Heartbeat == c.ElectionMin/2:
@@ -431,7 +430,7 @@ func electionConditions(all []result.ElectionSetting) doc.Facts {
 	case live > 0:
 		clock = []string{"simulated time (real time if a network is named)", from}
 	}
-	details := append(clock, "seed "+strconv.FormatUint(c.Seed, 10), "trial time limit "+doc.Short(int64(c.GiveUp)))
+	details := append(clock, "seed "+strconv.FormatUint(c.Seed, 10), "trial time limit "+doc.Short(c.GiveUp))
 	return append(out, doc.Fact{Items: []string{doc.List(details...)}})
 }
 
@@ -460,7 +459,7 @@ func trialsOf(all []result.ElectionSetting) string {
 		text += " per setting"
 	}
 	if simulated > 0 && live > 0 && simulated != live {
-		text += " (" + doc.Count(uint64(live)) + " if live)"
+		text += " (" + doc.Count(live) + " if live)"
 	}
 	return text
 }
@@ -540,12 +539,12 @@ func liveAgainstSimulated(all []result.ElectionSetting) (out doc.Facts) {
 	limit := fmt.Sprintf("within %.0f%% or %s of the simulation", 100*liveShare, doc.Short(liveTime))
 	switch {
 	case len(apart) > 0:
-		out = append(out, doc.Fact{Label: "Live", Tone: doc.Bad, Items: []string{fmt.Sprintf("%s not %s: %s", doc.Plural(len(apart), "median"), limit, strings.Join(apart, ", "))}})
+		out = append(out, doc.Bad.Fact("Live", fmt.Sprintf("%s not %s: %s", doc.Plural(len(apart), "median"), limit, strings.Join(apart, ", "))))
 	case held > 0:
-		out = append(out, doc.Fact{Label: "Live", Tone: doc.Good, Items: []string{fmt.Sprintf("all %s are %s", doc.Plural(held, "phase median"), limit)}})
+		out = append(out, doc.Good.Fact("Live", fmt.Sprintf("all %s are %s", doc.Plural(held, "phase median"), limit)))
 	}
 	if few {
-		out = append(out, doc.Fact{Label: "Live", Tone: doc.Doubt, Items: []string{fmt.Sprintf("at least %d trials are needed to compare medians with the simulation", fewTrials)}})
+		out = append(out, doc.Doubt.Fact("Live", fmt.Sprintf("at least %d trials are needed to compare medians with the simulation", fewTrials)))
 	}
 	return out
 }

@@ -42,7 +42,7 @@ func histograms(all []result.ElectionSetting) (out []doc.Block) {
 				row[0].Text = doc.Range(from, edges[i+1])
 			}
 			for _, percents := range shares {
-				row = append(row, doc.Words(strconv.Itoa(percents[i])+"%"), doc.Cell{Value: float64(percents[i]) / largest, Unit: doc.Bar})
+				row = append(row, doc.Words(strconv.Itoa(percents[i])+"%"), doc.Bar.Cell(float64(percents[i])/largest))
 			}
 			t.Rows = append(t.Rows, row)
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -17,8 +18,7 @@ func publishedTable(all []result.ElectionSetting) (out []doc.Block) {
 	var slow doc.Facts
 	var missed []string
 	source := ""
-	for i := range all {
-		s := &all[i]
+	for _, s := range lists.Pointers(all) {
 		p := s.Published
 		source = p.Source
 		name := settingName(all, s)
@@ -30,7 +30,7 @@ func publishedTable(all []result.ElectionSetting) (out []doc.Block) {
 		row := []doc.Cell{{Text: name, Tone: tone}}
 		for _, v := range []*int64{ph.Quantiles[50], wording.Rounded(ph.Mean), ph.Quantiles[90], ph.Quantiles[99]} {
 			if v == nil {
-				row = append(row, doc.Words(">"+doc.Short(int64(s.Config.GiveUp))))
+				row = append(row, doc.Words(">"+doc.Short(s.Config.GiveUp)))
 			} else {
 				row = append(row, doc.Time(v))
 			}
@@ -48,16 +48,16 @@ func publishedTable(all []result.ElectionSetting) (out []doc.Block) {
 			if s.Unfinished == s.Trials {
 				text += ". Identical timeouts never elect a leader; in the paper, the machines' timers eventually drifted apart"
 			}
-			slow = append(slow, doc.Fact{Label: "Slow", Items: []string{text}})
+			slow.Add("Slow", text)
 		}
 	}
-	verdict := doc.Fact{Label: "Held", Tone: doc.Good, Items: []string{doc.Plural(len(all), "timeout range") + " within the limits"}}
+	verdict := doc.Good.Fact("Held", doc.Plural(len(all), "timeout range")+" within the limits")
 	if len(missed) > 0 {
-		verdict = doc.Fact{Label: "Not held", Tone: doc.Bad, Items: missed}
+		verdict = doc.Bad.Fact("Not held", missed...)
 	}
 	return []doc.Block{t, doc.Note("Time without a leader, compared with " + source + ". The gap is the largest difference between the two cumulative distributions."),
 		doc.Verbose.Of(doc.Note("The p50 error is the relative difference of the medians. Published means are computed from 101 quantiles.")),
-		append(slow, doc.Fact{Label: "Limits", Items: []string{limits(all)}}, verdict)}
+		append(slow, doc.Plain.Fact("Limits", limits(all)), verdict)}
 }
 
 // publishedFigure plots the published and measured distributions together. It returns nil if there are

@@ -89,7 +89,7 @@ func gateRun(rows run) doc.Fact {
 		count := lists.Count(rows, func(r *result.GateRow) bool { return r.Outcome == outcome })
 		metrics = strconv.Itoa(count) + " of " + metrics
 	}
-	return doc.Fact{Label: " " + outcome, Tone: outcomeTones[outcome], Items: []string{RunName(rows[0]) + ": " + metrics}}
+	return outcomeTones[outcome].Fact(" "+outcome, RunName(rows[0])+": "+metrics)
 }
 
 // worstOutcome returns the worst outcome among the rows of a run.
@@ -203,7 +203,7 @@ func gateNotes(r *result.GateRow) []string {
 	} else if r.Outcome == "inconclusive" && r.Judgement == "" && (r.Note == "" || r.Visible != nil) {
 		s := "the measured pairs are not enough to decide"
 		if r.Needs > 0 {
-			s += "; about " + doc.Count(uint64(stat.TwoDigits(r.Needs))) + " pairs would detect a change as large as the threshold"
+			s += "; about " + doc.Count(stat.TwoDigits(r.Needs)) + " pairs would detect a change as large as the threshold"
 		}
 		notes = append(notes, s)
 	}
@@ -244,8 +244,7 @@ func selfTest(tests []result.GateTest) []doc.Section {
 		return nil
 	}
 	t := &doc.Table{Columns: []doc.Column{{}, {Name: "layer", Words: true, Optional: 1}, {Name: "regression", Words: true}, {Name: "metric", Words: true}, {Name: "change"}, {Name: "limit", Optional: 2}}}
-	for i := range tests {
-		k := &tests[i]
+	for _, k := range lists.Pointers(tests) {
 		outcome := doc.Cell{Text: k.Outcome(), Tone: doc.Good}
 		if !k.Caught {
 			outcome.Tone = doc.Bad
@@ -257,6 +256,6 @@ func selfTest(tests []result.GateTest) []doc.Section {
 		t.Rows = append(t.Rows, row)
 	}
 	s := doc.Section{Name: "Self-test"}
-	s.Add(doc.Facts{{Label: "Self-test", Items: []string{"the gate must fail on each injected regression and pass on the unchanged program"}}}, t)
+	s.Add(doc.Labeled("Self-test", "the gate must fail on each injected regression and pass on the unchanged program"), t)
 	return []doc.Section{s}
 }

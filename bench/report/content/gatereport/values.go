@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"strconv"
 
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -41,7 +40,7 @@ func showsShares(r *result.GateRow) bool {
 
 // percent formats a share of seeds. Only none of them is shown as 0%.
 func percent(share float64) string {
-	return fmt.Sprintf("%g%%", cmp.Or(math.Round(100*share), significant(100*share, 1)))
+	return fmt.Sprintf("%g%%", cmp.Or(math.Round(100*share), doc.Significant(100*share, 1)))
 }
 
 // Values formats the old and new values of a row in the same unit. It marks lower bounds.
@@ -65,8 +64,8 @@ func meanValues(r *result.GateRow) (before, now string) {
 		digits = max(digits, digitsOfMiss(r, b))
 	}
 	if r.Layer == result.LayerMeasured && unit == doc.PerSecond { // further digits are noise
-		a = significant(a, max(digits, 4))
-		b = significant(b, max(digits, 4))
+		a = doc.Significant(a, max(digits, 4))
+		b = doc.Significant(b, max(digits, 4))
 	}
 	before, now = unit.AlikeFrom(a, b, digits)
 	if r.Old == nil {
@@ -98,18 +97,12 @@ func changeText(r *result.GateRow) string {
 func digitsFor(a, b float64) int {
 	const most = 10 // Figures that agree in so many digits differ only by rounding errors.
 	for digits := 3; digits < most; digits++ {
-		rounded := significant(b, digits) - significant(a, digits)
+		rounded := doc.Significant(b, digits) - doc.Significant(a, digits)
 		if math.Abs(rounded-(b-a)) <= math.Abs(b-a)/10 {
 			return digits
 		}
 	}
 	return 3
-}
-
-// significant rounds x to a number of significant digits.
-func significant(x float64, digits int) float64 {
-	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', digits, 64), 64) // it parses all formatted values
-	return rounded
 }
 
 // Change returns the relative change of a row with its confidence interval. If a value is missing,
@@ -132,9 +125,9 @@ func Change(r *result.GateRow) doc.Cell {
 	case r.Change == nil, *r.Old == 0 && *r.New != 0:
 		return doc.Words("from 0")
 	case showsShares(r):
-		return doc.Cell{Value: r.NewShare/r.OldShare - 1, Unit: doc.Change}
+		return doc.Change.Cell(r.NewShare/r.OldShare - 1)
 	}
-	c := doc.Cell{Value: *r.Change, Unit: doc.Change}
+	c := doc.Change.Cell(*r.Change)
 	if text := changeText(r); !limitsValue(r) && text != c.Unit.Format(c.Value) {
 		c.Text = text
 	}

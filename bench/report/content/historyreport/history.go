@@ -50,8 +50,7 @@ func History(entries []store.Entry) *doc.Document {
 	add := func(note string, cells ...doc.Cell) {
 		t.Rows, t.Notes = append(t.Rows, cells), append(t.Notes, note)
 	}
-	for i := range entries {
-		e := &entries[i]
+	for _, e := range lists.Pointers(entries) {
 		lead := []doc.Cell{doc.Words(e.Short()), doc.Words(e.Started.Format(minute)), doc.Words(revision(e.Revision, e.Modified))}
 		path := doc.Words(e.Path)
 		if len(e.Runs) == 0 {
@@ -97,7 +96,7 @@ func medians(runs []store.Head) []doc.Cell {
 		p99 = wording.FigureCell(values.Median(tails), true)
 		p99.Note = wording.InSomeRuns(len(tails), len(runs))
 	}
-	return []doc.Cell{doc.Words(name), {Value: rate, Unit: doc.One}, p99, wording.FigureCell(values.Median(outages), true)}
+	return []doc.Cell{doc.Words(name), doc.One.Cell(rate), p99, wording.FigureCell(values.Median(outages), true)}
 }
 
 // runName returns the name of a run for a reader. The nodes of a program are processes of their own, so it does not
@@ -133,7 +132,7 @@ func WithOrigins(a, b *store.Entry, d *doc.Document) *doc.Document {
 		if len(e.Runs) == 0 {
 			parts = append(parts, string(e.Kind)+" "+e.About)
 		}
-		facts = append(facts, doc.Fact{Label: result.Letter(i), Items: []string{doc.List(parts...)}})
+		facts.Add(result.Letter(i), doc.List(parts...))
 	}
 	var parts []string
 	differ := func(name, u, v string) {

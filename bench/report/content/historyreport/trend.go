@@ -45,8 +45,7 @@ func Trends(all []trend.Series) *doc.Document {
 func trendsOpening(all []trend.Series) doc.Section {
 	var latest *trend.Series
 	var at, worse, better, followed, unsure int
-	for i := range all {
-		s := &all[i]
+	for _, s := range lists.Pointers(all) {
 		if len(s.Points) < 2 {
 			continue
 		}
@@ -119,19 +118,19 @@ func trends(name string, group []*trend.Series) doc.Section {
 	s := doc.Section{Title: name}
 	facts := doc.Labeled("Settings", longest.Settings)
 	points := longest.Points
-	results := doc.Count(uint64(len(points)))
+	results := doc.Count(len(points))
 	revisions := lists.Distinct(points, func(p trend.Point) string { return p.Result.Revision })
 	if n := lists.Count(revisions, func(r string) bool { return r != "" }); n > 0 {
 		results += " from " + doc.Plural(n, "revision")
 	}
-	facts = append(facts, doc.Fact{Label: "Results", Items: []string{results + ", " + points[0].Result.Started.Format(minute) + " to " + points[len(points)-1].Result.Started.Format(minute) + " UTC"}})
+	facts.Add("Results", results+", "+points[0].Result.Started.Format(minute)+" to "+points[len(points)-1].Result.Started.Format(minute)+" UTC")
 
 	t := &doc.Table{Title: "Metric", Columns: []doc.Column{{}, {Name: "first"}, {Name: "latest"}, {Name: "changes"}, {Name: doc.Keep("over time")}}}
 	for _, s := range group {
 		values := s.Values()
 		first, latest := doc.Unit(s.Metric.Unit).Alike(values[0], values[len(values)-1])
 		first, latest = doc.Bound(first, s.Points[0].AtLeast), doc.Bound(latest, s.Points[len(values)-1].AtLeast)
-		changes := doc.Cell{Value: float64(len(s.Changes)), Unit: doc.Whole}
+		changes := doc.Whole.Cell(len(s.Changes))
 		changes.AtLeast = slices.ContainsFunc(s.Points, func(p trend.Point) bool { return p.AtLeast }) // a lower bound can hide a change
 		if changes.AtLeast && len(s.Changes) == 0 {
 			changes = doc.Words("unknown")
@@ -161,7 +160,7 @@ func changes(group []*trend.Series) (out []doc.Block) {
 			where, before, after := changeTexts(s, i)
 			row := []doc.Cell{doc.Words(s.Metric.Name), doc.Words(where), doc.Words(at.Started.Format(minute)), doc.Words(before), doc.Words(after), {}, {}, {}}
 			if change := c.Ratio() - 1; !math.IsInf(change, 0) && !math.IsNaN(change) && !c.BeforeAtLeast && !c.AfterAtLeast {
-				row[5] = doc.Cell{Value: change, Unit: doc.Change}
+				row[5] = doc.Change.Cell(change)
 			}
 			switch {
 			case c.Better:

@@ -2,7 +2,6 @@ package runreport
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
@@ -42,7 +41,7 @@ func peakSentence(runs []namedRun) string {
 		text := throughputRange(family)
 		if own := peaks(family); doubt != "" && len(own) > 0 {
 			low, high := own[0].Range()
-			text = strings.Join(slices.Compact([]string{rate(family[0].Run, low), rate(family[0].Run, high)}), " to ")
+			text = doc.FromTo(rate(family[0].Run, low), rate(family[0].Run, high))
 		}
 		if family[0].Capacity.IsLowerBound() {
 			text = "at least " + text

@@ -56,7 +56,7 @@ func syncModel(c *config.Config, r *result.Run) doc.Facts {
 	if c.SyncDistribution != nil && r.Covers(result.AspectStorage) {
 		limits = append(limits, wording.DrawnSyncs)
 		if finding.SpreadDecides(*c) {
-			limits = append(limits, wording.SpreadSyncs+" The simulated mean is "+doc.Duration(float64(c.SyncLatency))+".")
+			limits = append(limits, wording.SpreadSyncs+" The simulated mean is "+doc.Duration(c.SyncLatency)+".")
 		}
 	}
 	return slices.Concat(wording.Like(c), wording.LabeledLines("Model", doc.Plain, limits))

@@ -19,9 +19,9 @@ func conditionsOfFiles(files []RunFile) (blocks []doc.Block) {
 		all := conditions(f)
 		main := wording.ShortTexts(all)
 		if f.config.UntilRecovered {
-			main = append(main, "at most "+doc.Short(int64(f.config.Duration)))
+			main = append(main, "at most "+doc.Short(f.config.Duration))
 		} else if f.config.Count == 0 {
-			main = append(main, doc.Short(int64(f.config.Duration)))
+			main = append(main, doc.Short(f.config.Duration))
 		}
 		blocks = append(blocks, doc.Text(nameOfFile(f, files)+doc.List(main...)))
 		blocks = append(blocks, doc.Verbose.Of(doc.Labeled("Conditions", doc.List(wording.Texts(all)...))))

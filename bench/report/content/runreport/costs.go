@@ -18,13 +18,13 @@ import (
 func costs(e *result.Environment, r *result.Run) doc.Facts {
 	switch {
 	case !r.Covers(result.AspectCommits):
-		return append(clientCPU(r.ClientCPU), doc.Fact{Label: "Setup", Items: r.Setup})
+		return append(clientCPU(r.ClientCPU), doc.Plain.Fact("Setup", r.Setup...))
 	case r.Totals.Commits == 0 && r.PerOperation == nil:
-		return slices.Concat(doc.Facts{{Label: "Per commit", Items: []string{"nothing was committed"}}}, readMessages(r), catchUp(r))
+		return slices.Concat(doc.Labeled("Per commit", "nothing was committed"), readMessages(r), catchUp(r))
 	}
-	cost := doc.Fact{Label: "Per commit", Items: perCommit(r)}
+	cost := doc.Plain.Fact("Per commit", perCommit(r)...)
 	if r.PerOperation != nil {
-		cost = doc.Fact{Label: "Per op", Items: knownCosts(r, "op", " messages of all kinds")}
+		cost = doc.Plain.Fact("Per op", knownCosts(r, "op", " messages of all kinds")...)
 	}
 	if batch, _ := values.OfRun(r, "commands/entry"); batch > 0 {
 		cost.Items = append(cost.Items, doc.Number(batch)+" commands per entry")
@@ -35,7 +35,7 @@ func costs(e *result.Environment, r *result.Run) doc.Facts {
 	out.Add("Node usage", nodeUsage(r)...)
 	out.Add("Busy", busy(r)...)
 	if r.Storage != nil {
-		out = append(out, doc.Fact{Label: "Storage", Items: storage(e, r)})
+		out.Add("Storage", storage(e, r)...)
 	}
 	if r.DataDir != "" {
 		out = append(out, keptLogs(r)...)
@@ -109,9 +109,9 @@ func readMessages(r *result.Run) doc.Facts {
 	if n == 0 {
 		return nil
 	}
-	return doc.Facts{{Label: "Read index", Items: []string{
-		doc.Plural(int(n), "message") + " in all, with " + formatBytes(float64(r.Totals.FrameBytes[kind])),
-	}}}
+	return doc.Labeled("Read index",
+		doc.Plural(n, "message")+" in all, with "+formatBytes(float64(r.Totals.FrameBytes[kind])),
+	)
 }
 
 // catchUp returns the share of catch-up messages in the bytes sent and the number of snapshots that
@@ -131,7 +131,7 @@ func catchUp(r *result.Run) doc.Facts {
 	}
 	items := []string{share + " of the " + formatBytes(float64(all)) + " sent were retransmissions or data for lagging replicas"}
 	if n := r.Totals.Installs; n > 0 {
-		items = append(items, doc.Plural(int(n), "snapshot")+" installed")
+		items = append(items, doc.Plural(n, "snapshot")+" installed")
 	}
 	return doc.Facts{{Label: "Catch-up", Items: items}}
 }
@@ -182,13 +182,13 @@ func storage(e *result.Environment, r *result.Run) []string {
 	case s.Sync.P50 != nil && s.Floor != nil && *s.Floor > 0:
 		items = append(items, againstSyncBound(float64(*s.Sync.P50), float64(*s.Floor))+" ("+beside+")")
 	case s.Sync.P50 != nil:
-		items = append(items, "sync p50 "+doc.Duration(float64(*s.Sync.P50)))
+		items = append(items, "sync p50 "+doc.Duration(*s.Sync.P50))
 	case s.Floor != nil:
-		items = append(items, "hardware lower bound "+doc.Duration(float64(*s.Floor))+" ("+beside+")")
+		items = append(items, "hardware lower bound "+doc.Duration(*s.Floor)+" ("+beside+")")
 	}
 	n := doc.Number
 	if s.Sync.Count > 0 {
-		items = append(items, fmt.Sprintf("per sync: %s commands, %s records (max %s), %sB (max %sB)", n(s.Commands), n(s.Records.Mean), doc.Count(uint64(s.Records.Max)), n(s.Bytes.Mean), n(float64(s.Bytes.Max))))
+		items = append(items, fmt.Sprintf("per sync: %s commands, %s records (max %s), %sB (max %sB)", n(s.Commands), n(s.Records.Mean), doc.Count(s.Records.Max), n(s.Bytes.Mean), n(float64(s.Bytes.Max))))
 	}
 	if took, bytes := values.Recoveries(r); took.Count > 0 {
 		text := fmt.Sprintf("%s read %sB", doc.Plural(took.Count, "recovery"), n(float64(bytes)))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/consbench/consbench/bench/report/doc"
 	"github.com/consbench/consbench/bench/result"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // endpoints returns the results for each endpoint of an external cluster, and the operations that
@@ -15,19 +16,17 @@ func endpoints(r *result.Run) []doc.Block {
 	}
 	t := &doc.Table{Title: "Endpoints", Columns: []doc.Column{{Least: 21}, {Name: "member", Words: true, Least: 10}, {Name: "attempts"}, {Name: "errors"},
 		{Name: "probes", Optional: 1}, {Name: "probe errors"}, {Name: "longest gap"}}}
-	whole := func(n uint64) doc.Cell { return doc.Cell{Value: float64(n), Unit: doc.Whole} }
 	var (
 		notes   []doc.Block
 		sum     result.Endpoint
 		reached = map[uint32]bool{}
 	)
 	add := func(e *result.Endpoint, member string) {
-		t.Rows = append(t.Rows, []doc.Cell{doc.Words(e.Address), doc.Words(member), whole(e.Attempts), whole(e.Errors), whole(e.Probes), whole(e.ProbeErrors),
+		t.Rows = append(t.Rows, []doc.Cell{doc.Words(e.Address), doc.Words(member), doc.Whole.Cell(e.Attempts), doc.Whole.Cell(e.Errors), doc.Whole.Cell(e.Probes), doc.Whole.Cell(e.ProbeErrors),
 			{Value: float64(e.Unavailable), Unit: doc.Nanoseconds, AtLeast: e.UnavailableAtLeast}})
 	}
 	unknown := false
-	for i := range r.Endpoints {
-		e := &r.Endpoints[i]
+	for _, e := range lists.Pointers(r.Endpoints) {
 		member := fmt.Sprint("n", e.Node)
 		if reached[e.Node] = true; e.Node == 0 {
 			member, unknown = "unknown", true
@@ -51,9 +50,9 @@ func endpoints(r *result.Run) []doc.Block {
 	}
 	out := append([]doc.Block{t}, notes...)
 	if s := r.Sent; s != nil {
-		out = append(out, doc.Facts{{Label: "Sent", Items: []string{
-			"load " + operations(s.Load), "probes " + operations(s.Probe), "preload " + operations(s.Preload), "in the whole run",
-		}}})
+		out = append(out, doc.Labeled("Sent",
+			"load "+operations(s.Load), "probes "+operations(s.Probe), "preload "+operations(s.Preload), "in the whole run",
+		))
 	}
 	return []doc.Block{doc.Verbose.Of(append(out, probes(r)...)...), partial}
 }
@@ -71,7 +70,7 @@ func probes(r *result.Run) []doc.Block {
 			items = append(items, fmt.Sprintf("+%.2f%% %s", 100**p.AddedRequests, p.Kind()), fmt.Sprintf("+%.2f%% bytes", 100**p.AddedBytes))
 		}
 	}
-	resolution := "outage resolution " + doc.Duration(float64(p.Resolution))
+	resolution := "outage resolution " + doc.Duration(p.Resolution)
 	if r.Reads != nil && r.Writes != nil {
 		resolution += " for " + p.Kind()
 	}
@@ -80,7 +79,7 @@ func probes(r *result.Run) []doc.Block {
 
 // operations describes the numbers of reads and writes.
 func operations(o result.Operations) string {
-	reads, writes := doc.Plural(int(o.Reads), "read"), doc.Plural(int(o.Writes), "write")
+	reads, writes := doc.Plural(o.Reads, "read"), doc.Plural(o.Writes, "write")
 	switch {
 	case o.Reads == 0:
 		return writes
@@ -94,10 +93,9 @@ func operations(o result.Operations) string {
 func generators(r *result.Run) *doc.Table {
 	t := &doc.Table{Title: "Load generators", Columns: []doc.Column{{}, {Name: "clients"}, {Name: "acknowledged"},
 		{Name: "response p50"}, {Name: "p99"}, {Name: "max", Optional: 1}, {Name: "busy"}, {Name: "max\u00a0clock error", Optional: 2}}}
-	for i := range r.Generators {
-		g := &r.Generators[i]
+	for _, g := range lists.Pointers(r.Generators) {
 		l := &g.Response
-		t.Rows = append(t.Rows, []doc.Cell{doc.Words(g.Address), {Value: float64(g.Clients), Unit: doc.Whole}, {Value: float64(g.Acknowledged), Unit: doc.Whole},
+		t.Rows = append(t.Rows, []doc.Cell{doc.Words(g.Address), doc.Whole.Cell(g.Clients), doc.Whole.Cell(g.Acknowledged),
 			latencyCell(l, "p50"), latencyCell(l, "p99"), latencyCell(l, "max"), doc.Words(fmt.Sprintf("%.0f%%", 100*g.Busy)), doc.Time(&g.Clock)})
 	}
 	return t
@@ -122,7 +120,7 @@ func machines(r *result.Run) doc.Block {
 	return doc.Facts{
 		{Label: "Nodes", Items: nodes},
 		{Label: "Clocks", Items: []string{
-			"timestamps from different machines agree to within " + doc.Duration(float64(worst)) + " (half the shortest round trip plus clock drift)",
+			"timestamps from different machines agree to within " + doc.Duration(worst) + " (half the shortest round trip plus clock drift)",
 		}},
 	}
 }

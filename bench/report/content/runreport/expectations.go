@@ -79,7 +79,7 @@ func expectations(f *RunFile) []doc.Block {
 // foundInAll returns the range of the values of some expectations, which must all have one.
 func foundInAll(all []*result.Expectation) string {
 	slices.SortFunc(all, func(a, b *result.Expectation) int { return cmp.Compare(*a.Value, *b.Value) })
-	return strings.Join(slices.Compact([]string{foundValue(nil, all[0]), foundValue(nil, all[len(all)-1])}), " to ")
+	return doc.FromTo(foundValue(nil, all[0]), foundValue(nil, all[len(all)-1]))
 }
 
 // allMet returns a sentence if the files have expectations, and valid runs have met every one of them.

@@ -121,7 +121,7 @@ func newLeader(times []electionTime) string {
 	case slices.ContainsFunc(times, func(t electionTime) bool { return 2*t.pollError > t.took }):
 		return "new leader after at most " + took + " (the status was too slow to time it)"
 	case pollError > 0:
-		return "new leader after " + took + " (polled, so up to " + doc.Duration(float64(pollError)) + " less)"
+		return "new leader after " + took + " (polled, so up to " + doc.Duration(pollError) + " less)"
 	}
 	return "new leader after " + took
 }
@@ -133,7 +133,7 @@ func newGroupLeaders(faults []*result.Fault) string {
 	if s.Count+s.Never == 0 {
 		return ""
 	}
-	return "last new leader after " + doc.Bound(doc.Duration(float64(s.Max)), s.Never > 0)
+	return "last new leader after " + doc.Bound(doc.Duration(s.Max), s.Never > 0)
 }
 
 // waitOfClients gives the longest gap that followed some faults of a family of runs.

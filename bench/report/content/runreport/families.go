@@ -252,9 +252,5 @@ func rangeOf(runs []namedRun, metric string, format func(values.Figure) string) 
 		figures = append(figures, f)
 	}
 	slices.SortFunc(figures, func(a, b values.Figure) int { return cmp.Compare(a.Value, b.Value) })
-	lowest, highest := format(figures[0]), format(figures[len(figures)-1])
-	if lowest == highest {
-		return lowest
-	}
-	return lowest + " to " + highest
+	return doc.FromTo(format(figures[0]), format(figures[len(figures)-1]))
 }

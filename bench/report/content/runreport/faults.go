@@ -143,7 +143,7 @@ func heldSyncs(faults []result.Fault) string {
 	for _, f := range counted {
 		discarded += *f.Discarded
 	}
-	return text + ", and " + doc.Count(uint64(discarded)) + " B of unsynced data were discarded in all"
+	return text + ", and " + doc.Count(discarded) + " B of unsynced data were discarded in all"
 }
 
 // unavailable returns the longest outage, or nil if there was neither an outage nor a reason for one.
@@ -233,7 +233,7 @@ func answeredInTime(c *config.Config, r *result.Run) string {
 	if !known {
 		return ""
 	}
-	return "; " + doc.Bound(doc.Fraction.Format(share.Value), share.AtLeast) + " of all commands were answered within " + doc.Short(int64(c.Timeout))
+	return "; " + doc.Bound(doc.Fraction.Format(share.Value), share.AtLeast) + " of all commands were answered within " + doc.Short(c.Timeout)
 }
 
 func hasLostAvailability(r *result.Run) bool { return r.Availability != nil && *r.Availability < 1 }
@@ -251,7 +251,7 @@ func worstServed(d *result.Downtime) string {
 
 // gapsAbove says which gaps count as downtime.
 func gapsAbove(c *config.Config, d *result.Downtime) string {
-	lowest, highest := doc.Duration(float64(d.Limit)), doc.Duration(float64(d.HighestLimit))
+	lowest, highest := doc.Duration(d.Limit), doc.Duration(d.HighestLimit)
 	text := "gaps above " + lowest
 	switch {
 	case c.OutageLimit > 0:
@@ -260,7 +260,7 @@ func gapsAbove(c *config.Config, d *result.Downtime) string {
 		text = "gaps above a limit of " + lowest + " to " + highest + " that follows the response time of the slowest clients"
 	}
 	if d.Omitted > 0 {
-		text += ", except " + doc.Duration(float64(d.Omitted)) + " of gaps below 1s without a failed request"
+		text += ", except " + doc.Duration(d.Omitted) + " of gaps below 1s without a failed request"
 	}
 	if d.BelowLimit > 0 {
 		text += ", and shorter ones without a leader or a quorum"
@@ -277,7 +277,7 @@ func longerWriteOutage(r *result.Run) (writes values.Figure, longer bool) {
 
 func livelocks(r *result.Run) (facts doc.Facts) {
 	for _, l := range finding.Livelocks(r) {
-		facts = append(facts, doc.Fact{Label: "Livelock", Tone: doc.Bad, Items: []string{livelock(&l)}})
+		facts = append(facts, doc.Bad.Fact("Livelock", livelock(&l)))
 	}
 	return facts
 }
@@ -285,9 +285,9 @@ func livelocks(r *result.Run) (facts doc.Facts) {
 func livelock(l *result.Livelock) string {
 	text := "no leader was elected"
 	if l.Elected > 0 {
-		text = "no leader lasted longer than " + doc.Duration(float64(l.Longest))
+		text = "no leader lasted longer than " + doc.Duration(l.Longest)
 	}
-	text += fmt.Sprintf(" in the %s starting at %s, although n%d could reach a quorum: ", doc.Duration(float64(l.Until-l.From)), doc.Seconds(l.From), l.Hub)
+	text += fmt.Sprintf(" in the %s starting at %s, although n%d could reach a quorum: ", doc.Duration(l.Until-l.From), doc.Seconds(l.From), l.Hub)
 	if l.Campaigns == 0 {
 		return text + doc.Plural(l.Timeouts, "timeout") + ", but no replica won a pre-vote"
 	}
@@ -317,7 +317,7 @@ func list(r *result.Run) []doc.Block {
 	for _, c := range rows[:len(rows)-more] {
 		row := make([]doc.Cell, len(t.Columns))
 		row[0].Text = "election"
-		row[1] = doc.Cell{Value: float64(c.At()), Unit: doc.Instant}
+		row[1] = doc.Instant.Cell(c.At())
 		if f := c.Fault; f != nil {
 			row[0].Text = faultName(f)
 			if f.Skipped == "" && r.Commands.Offered > 0 {
@@ -367,7 +367,7 @@ func notShown(n int) doc.Note {
 	if n == 0 {
 		return ""
 	}
-	return doc.Note(doc.Count(uint64(n)) + " more not shown; use --output to save them all")
+	return doc.Note(doc.Count(n) + " more not shown; use --output to save them all")
 }
 
 // faultName describes a fault in a row of a table.
@@ -408,7 +408,7 @@ func distributions(r *result.Run, injected int) []doc.Block {
 		if bounded { // the statistics include the unfinished cases
 			n, unfinished = n+row.s.Never, true
 		}
-		cells := []doc.Cell{doc.Words(row.name), {Value: float64(row.s.Count), Unit: doc.Whole}, {Value: float64(row.s.Never), Unit: doc.Whole}}
+		cells := []doc.Cell{doc.Words(row.name), doc.Whole.Cell(row.s.Count), doc.Whole.Cell(row.s.Never)}
 		for i, v := range []*int64{&row.s.Min, &row.s.P50, &row.s.P90, &row.s.Max, wording.Rounded(&row.s.Mean)} {
 			known := n > 0 && (i != 2 || measure.Enough(n, .9))
 			cells = append(cells, wording.FigureCell(values.Figure{Value: float64(*v), AtLeast: row.s.AtLeast(*v) || i == 4 && bounded}, known))

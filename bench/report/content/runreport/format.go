@@ -2,7 +2,6 @@ package runreport
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
@@ -46,5 +45,5 @@ func latencyCell(l *result.Latency, statistic string) doc.Cell {
 
 // timeRange formats the lowest and the highest of some times in nanoseconds, of which there must be one.
 func timeRange(times []float64) string {
-	return strings.Join(slices.Compact([]string{doc.Duration(slices.Min(times)), doc.Duration(slices.Max(times))}), " to ")
+	return doc.FromTo(doc.Duration(slices.Min(times)), doc.Duration(slices.Max(times)))
 }

@@ -12,8 +12,6 @@ import (
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
-func whole(n int) doc.Cell { return doc.Cell{Value: float64(n), Unit: doc.Whole} }
-
 // inOneGroup qualifies a statement about an outage if the run has several groups.
 func inOneGroup(r *result.Run) string {
 	if r.Groups == nil {
@@ -45,11 +43,11 @@ func groupTables(r *result.Run) []doc.Block {
 		}
 	}
 	if _, known := values.Of(r, "needless_elections"); known {
-		add("needless elections", whole(g.NeedlessElections))
+		add("needless elections", doc.Whole.Cell(g.NeedlessElections))
 	}
 	leaders := &doc.Table{Title: "Groups led", Columns: []doc.Column{{}, {Name: "start"}, {Name: "end"}}}
 	for i, led := range g.Leaders {
-		leaders.Rows = append(leaders.Rows, []doc.Cell{doc.Words(fmt.Sprintf("n%d", i+1)), whole(led.Start), whole(led.End)})
+		leaders.Rows = append(leaders.Rows, []doc.Cell{doc.Words(fmt.Sprintf("n%d", i+1)), doc.Whole.Cell(led.Start), doc.Whole.Cell(led.End)})
 	}
 	return []doc.Block{t, leaders}
 }
@@ -68,9 +66,9 @@ func groupFaults(r *result.Run) []doc.Block {
 	}
 	for _, f := range shown {
 		s := f.GroupRecovery
-		row := []doc.Cell{doc.Words(faultName(&f)), {Value: float64(f.At), Unit: doc.Instant}, {}, {}}
+		row := []doc.Cell{doc.Words(faultName(&f)), doc.Instant.Cell(f.At), {}, {}}
 		if !r.Opaque {
-			row[2], row[3] = whole(s.Count+s.Never), whole(s.Never)
+			row[2], row[3] = doc.Whole.Cell(s.Count+s.Never), doc.Whole.Cell(s.Never)
 		}
 		for _, v := range []int64{s.Min, s.P50, s.Max} {
 			row = append(row, wording.FigureCell(values.Figure{Value: float64(v), AtLeast: s.AtLeast(v)}, s.Count+s.Never > 0))

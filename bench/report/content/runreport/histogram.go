@@ -175,10 +175,10 @@ func histogram(kind histogramKind, runs []namedRun, lines int) doc.Block {
 		row := []doc.Cell{doc.Words(doc.Bound(b.label(), atLeast))}
 		for k, n := range b.counts {
 			share := doc.Words(wording.Percent(n, totals[k]))
-			bar := doc.Cell{Value: float64(n) / float64(totals[k]) / largest, Unit: doc.Bar}
+			bar := doc.Bar.Cell(float64(n) / float64(totals[k]) / largest)
 			switch {
 			case len(runs) == 1:
-				row = append(row, share, doc.Cell{Value: float64(n), Unit: doc.Whole}, bar)
+				row = append(row, share, doc.Whole.Cell(n), bar)
 			case n == 0:
 				row = append(row, doc.Cell{}, doc.Cell{})
 			default:

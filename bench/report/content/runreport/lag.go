@@ -55,7 +55,7 @@ func atRisk(r *result.Run) doc.Facts {
 }
 
 func timeAtRisk(l *result.Lag) string {
-	return doc.Bound(doc.Duration(float64(l.AtRisk)), l.AtRiskAtLeast)
+	return doc.Bound(doc.Duration(l.AtRisk), l.AtRiskAtLeast)
 }
 
 // emptySnapshots says so if a replica of some run caught up by a snapshot without values.
@@ -114,7 +114,7 @@ func timeToRecover(r *result.Run, recovery result.LagRecovery) string {
 	if !recovery.AtLeast && recovery.Took <= r.Lag.Resolution {
 		return "at most " + doc.Short(round2(r.Lag.Resolution))
 	}
-	return doc.Duration(float64(recovery.Took))
+	return doc.Duration(recovery.Took)
 }
 
 // lagTables returns a table with a row for each replica, and one of the recoveries if the notes do not list them all.
@@ -141,7 +141,7 @@ func lagTables(r *result.Run) []doc.Block {
 	}
 	t.Compact()
 	blocks := []doc.Block{t, doc.Note(fmt.Sprintf("lag has a resolution of %s; a current replica trails the quorum by at most %s",
-		doc.Duration(float64(l.Resolution)), doc.Duration(float64(l.Allowance))))}
+		doc.Duration(l.Resolution), doc.Duration(l.Allowance)))}
 	if len(l.Recoveries) <= few {
 		return blocks
 	}
@@ -150,7 +150,7 @@ func lagTables(r *result.Run) []doc.Block {
 		took := doc.Time(&recovery.Took)
 		took.AtLeast = recovery.AtLeast
 		name := fmt.Sprintf("%v, %s", smr.NodeID(recovery.Node), recovery.Cause)
-		recoveries.Rows = append(recoveries.Rows, []doc.Cell{doc.Words(name), {Value: float64(recovery.At), Unit: doc.Instant}, took})
+		recoveries.Rows = append(recoveries.Rows, []doc.Cell{doc.Words(name), doc.Instant.Cell(recovery.At), took})
 	}
 	return append(blocks, recoveries, notShown(len(l.Recoveries)-len(recoveries.Rows)))
 }

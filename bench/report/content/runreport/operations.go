@@ -71,12 +71,12 @@ func operationFigures(r *result.Run, o *result.Operation) (figures []string) {
 		figures = append(figures, doc.Plural(*o.Groups, "group"))
 	}
 	if restart := o.Restart; restart != nil && restart.Killed {
-		figures = append(figures, "killed after "+doc.Duration(float64(restart.Shutdown)))
+		figures = append(figures, "killed after "+doc.Duration(restart.Shutdown))
 	} else if restart != nil && restart.Shutdown > 0 {
-		figures = append(figures, "shutdown "+doc.Duration(float64(restart.Shutdown)))
+		figures = append(figures, "shutdown "+doc.Duration(restart.Shutdown))
 	}
 	if o.Restart != nil && o.For > 0 {
-		figures = append(figures, "down "+doc.Duration(float64(o.Restart.Down)))
+		figures = append(figures, "down "+doc.Duration(o.Restart.Down))
 	}
 	if catchUp, known := values.OfOperation(r, o, "operation.catch_up"); known {
 		text := "catch-up " + wording.Time(catchUp)
@@ -100,7 +100,7 @@ func faultDuring(r *result.Run, o *result.Operation) *result.Fault {
 func notDone(r *result.Run) (facts doc.Facts) {
 	for i := range r.Operations {
 		if o := &r.Operations[i]; o.Status != result.OperationDone && len(facts) < listed {
-			facts = append(facts, doc.Fact{Label: "Not done", Tone: doc.Bad, Items: []string{finding.OperationAt(o) + " " + finding.HowItEnded(o) + ": " + o.Reason}})
+			facts = append(facts, doc.Bad.Fact("Not done", finding.OperationAt(o)+" "+finding.HowItEnded(o)+": "+o.Reason))
 		}
 	}
 	return facts
@@ -121,7 +121,7 @@ func handovers(r *result.Run) doc.Facts {
 	if len(items) == 0 {
 		return nil
 	}
-	return doc.Facts{{Label: "Handovers", Items: append([]string{doc.Count(uint64(len(items))) + " planned"}, items[:min(len(items), listed)]...)}}
+	return doc.Facts{{Label: "Handovers", Items: append([]string{doc.Count(len(items)) + " planned"}, items[:min(len(items), listed)]...)}}
 }
 
 // finalMembers compares the first and the last membership, if the membership changed.
@@ -143,7 +143,7 @@ func finalMembers(r *result.Run) doc.Facts {
 	if len(last.Learners) > 0 {
 		end += " and learners " + names(last.Learners)
 	}
-	return doc.Facts{{Label: "Members", Items: []string{"voters " + names(initial) + " at the start", end + " at the end"}}}
+	return doc.Labeled("Members", "voters "+names(initial)+" at the start", end+" at the end")
 }
 
 // worstOperations summarizes many operations, and says what is known about the cause of their longest pause.

@@ -40,7 +40,7 @@ func latency(named namedRun) []doc.Block {
 		for _, column := range latencyColumns {
 			row = append(row, latencyCell(l, column.Name))
 		}
-		t.Rows = append(t.Rows, append(row, doc.Cell{Value: float64(l.Count), Unit: doc.Whole}))
+		t.Rows = append(t.Rows, append(row, doc.Whole.Cell(l.Count)))
 		lacksP99 = lacksP99 || level == doc.Always && !measure.Enough(l.Count, 0.99)
 		if l.Overflow > 0 {
 			notes = append(notes, doc.Note(name+": "+doc.Count(l.Overflow)+" samples exceeded the range of the histogram"))
@@ -76,7 +76,7 @@ func latency(named namedRun) []doc.Block {
 
 // unknownTimes explains how the commands whose time is unknown enter l.
 func unknownTimes(l *result.Latency) string {
-	unanswered := doc.Plural(int(l.Unanswered), "unanswered command")
+	unanswered := doc.Plural(l.Unanswered, "unanswered command")
 	if l.RankedLast == 0 { // The file has older definitions.
 		return "the latencies include " + unanswered + ", each with the time that it had waited"
 	}
@@ -85,7 +85,7 @@ func unknownTimes(l *result.Latency) string {
 		kinds = append(kinds, unanswered)
 	}
 	if waiting := l.RankedLast - l.Unanswered; waiting > 0 {
-		kinds = append(kinds, doc.Plural(int(waiting), "command")+" that waited in the unfinished outage")
+		kinds = append(kinds, doc.Plural(waiting, "command")+" that waited in the unfinished outage")
 	}
 	return "the true response time is unknown for " + doc.And(kinds)
 }

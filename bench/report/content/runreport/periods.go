@@ -30,8 +30,7 @@ func periodBlocks(named namedRun) []doc.Block {
 	t := periodTable("Periods", latencies)
 	t.Columns = append(t.Columns, doc.Column{Name: "limited by", Words: true, Optional: 1})
 	sampled := false
-	for i := range shown {
-		p := &shown[i]
+	for _, p := range lists.Pointers(shown) {
 		label, note := periodLabel(c, r, p)
 		t.Notes = append(t.Notes, note)
 		row, isSampled := periodRow(doc.Words(label), r, p, latencies)
@@ -65,7 +64,7 @@ func periodRow(name doc.Cell, r *result.Run, p *result.Period, latencies []perio
 		throughput = doc.Words(rate(r, *p.Throughput) + "/s")
 	}
 	row = []doc.Cell{
-		name, {Value: float64(p.From), Unit: doc.Instant}, doc.Words(doc.Duration(float64(p.Length))),
+		name, doc.Instant.Cell(p.From), doc.Words(doc.Duration(p.Length)),
 		throughput,
 	}
 	for _, column := range latencies {
@@ -164,7 +163,7 @@ func periodLabel(c *config.Config, r *result.Run, p *result.Period) (label, note
 		conditions = append(conditions, "the total of "+doc.Plural(p.Occurrences, "span")+", the first from "+doc.Seconds(p.From))
 	}
 	if hasBriefOutages {
-		conditions = append(conditions, "including "+doc.Duration(float64(down))+" of outages")
+		conditions = append(conditions, "including "+doc.Duration(down)+" of outages")
 	}
 	details := strings.Join(conditions, ", ")
 	label = details

@@ -21,7 +21,7 @@ func timeAway(p *result.Preference) string {
 	if p.Absences == 0 {
 		return "too short a time to measure"
 	}
-	return doc.Duration(float64(p.Away))
+	return doc.Duration(p.Away)
 }
 
 // transfersBack returns the transfers that the checks of the preference started.
@@ -56,7 +56,7 @@ func preferenceFacts(r *result.Run) doc.Facts {
 		away += " in " + doc.Plural(p.Absences, "absence")
 	}
 	if p.Leaderless > 0 {
-		away += ", including " + doc.Duration(float64(p.Leaderless)) + " without a leader"
+		away += ", including " + doc.Duration(p.Leaderless) + " without a leader"
 	}
 	if p.AwayAtEnd {
 		away += ", and still at the end"

@@ -52,7 +52,7 @@ func readsAndWrites(r *result.Run) *doc.Table {
 	}}
 	for _, k := range kindsOfRun(r) {
 		t.Rows = append(t.Rows, []doc.Cell{
-			doc.Words(k.name), {Value: float64(k.Offered), Unit: doc.Whole}, {Value: float64(k.Acknowledged), Unit: doc.Whole},
+			doc.Words(k.name), doc.Whole.Cell(k.Offered), doc.Whole.Cell(k.Acknowledged),
 			doc.Words(rate(r, k.Throughput) + "/s"), doc.Words(rate(r, k.Goodput) + "/s"), k.outageCell(),
 		})
 	}
@@ -66,7 +66,7 @@ func staleness(r *result.Run) []string {
 		return nil
 	}
 	s := r.Staleness
-	examined := doc.Plural(int(s.Age.Count), "read")
+	examined := doc.Plural(s.Age.Count, "read")
 	if s.Sampled {
 		examined = "a sample of " + examined
 	}

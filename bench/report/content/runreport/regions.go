@@ -38,10 +38,10 @@ func regions(r *result.Run) *doc.Table {
 			columns = append(columns, doc.Column{Name: name, Level: level, Optional: optional})
 			row = append(row, cell)
 		}
-		add("clients", doc.Verbose, 4, whole(g.Clients))
+		add("clients", doc.Verbose, 4, doc.Whole.Cell(g.Clients))
 		add(distanceHeading(r), doc.Verbose, 3, distance(g))
 		for _, k := range kindsOfRegion(g) {
-			add(k.name+"s", doc.Verbose, doc.WideOnly, whole(int(k.Acknowledged)))
+			add(k.name+"s", doc.Verbose, doc.WideOnly, doc.Whole.Cell(k.Acknowledged))
 			add(k.name+" p50", doc.Always, 0, latencyCell(k.latency, "p50"))
 			add(k.name+" p99", doc.Always, 1, latencyCell(k.latency, "p99"))
 			add(k.name+" mean", doc.Verbose, 5, latencyCell(k.latency, "mean"))
@@ -50,7 +50,7 @@ func regions(r *result.Run) *doc.Table {
 			}
 		}
 		if r.Reads == nil {
-			add("acknowledged", doc.Verbose, 1, whole(int(g.Acknowledged)))
+			add("acknowledged", doc.Verbose, 1, doc.Whole.Cell(g.Acknowledged))
 			add("response min", doc.Verbose, 0, latencyCell(&g.Response, "min"))
 			add("p50", doc.Always, 0, latencyCell(&g.Response, "p50"))
 			add("p99", doc.Always, 5, latencyCell(&g.Response, "p99"))

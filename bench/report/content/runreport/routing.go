@@ -42,7 +42,7 @@ func routing(r *result.Run) (out doc.Facts) {
 		if len(r.Regions) > 0 {
 			where = "clients use the nearest replica"
 		}
-		out = append(out, doc.Fact{Label: "Routing", Items: []string{where + " and fail over to the next one"}})
+		out.Add("Routing", where+" and fail over to the next one")
 	}
 	return out
 }

@@ -91,7 +91,7 @@ const (
 func (i interruptionOfService) cells(r *result.Run) []doc.Cell {
 	row := make([]doc.Cell, outageColumns)
 	row[timeOfDayColumn] = doc.Words(finding.TimeOfDay(r, i.at()))
-	row[atColumn] = doc.Cell{Value: float64(i.at()), Unit: doc.Instant}
+	row[atColumn] = doc.Instant.Cell(i.at())
 	switch g := i.gap; {
 	case g != nil:
 		row[lengthColumn] = wording.FigureCell(finding.GapLength(*g), true)

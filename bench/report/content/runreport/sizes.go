@@ -50,7 +50,7 @@ func sizeName(c result.SizeClass) string { return workload.SizeClass{Min: c.Min,
 // sizeRow returns the row of one size, given its results in one or more runs.
 func sizeRow(name string, results []result.SizeClass) []doc.Cell {
 	writes := lists.SumOf(results, func(c result.SizeClass) uint64 { return c.Response.Count })
-	row := []doc.Cell{doc.Words(name), {Value: float64(writes), Unit: doc.Whole}}
+	row := []doc.Cell{doc.Words(name), doc.Whole.Cell(writes)}
 	for _, column := range sizeColumns {
 		var figures []values.Figure
 		for i := range results {

@@ -23,8 +23,7 @@ const (
 // on the same machine with the same configuration, apart from the seed, are used. It returns nil if there are too few.
 func spread(f *RunFile) doc.Facts {
 	var items []string
-	for i := range f.Runs {
-		r := &f.Runs[i]
+	for _, r := range lists.Pointers(f.Runs) {
 		if r.Network == config.NetworkSim || r.Error != "" || slices.ContainsFunc(f.Runs, func(o result.Run) bool { return o.Protocol == r.Protocol && o.Seed != r.Seed }) {
 			continue
 		}
@@ -54,8 +53,7 @@ func matchingRuns(f *result.File, protocol string, earlier []store.Entry) (out [
 		return c.Fingerprint(protocol)
 	}
 	own := identity(f.Config)
-	for i := range earlier {
-		e := &earlier[i]
+	for _, e := range lists.Pointers(earlier) {
 		if e.Kind != store.Run || len(store.Unlike(&e.Environment, &f.Environment)) > 0 || values.RedefinedInGeneral(e.Environment.Definitions, "throughput") || identity(e.Config) != own {
 			continue
 		}

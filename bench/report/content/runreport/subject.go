@@ -64,11 +64,11 @@ func whatWasAnswered(named namedRun) string {
 	text, throughput := measuredCluster(c, r)+" answered ", rate(r, r.Throughput)
 	isClosedLoop := c.Rate == 0 && c.Clients > 0
 	clients := doc.Plural(c.WithClientsOf(r.Protocol).Clients, "client")
-	switch offered := doc.Plural(int(r.Commands.Offered), "command"); {
+	switch offered := doc.Plural(r.Commands.Offered, "command"); {
 	case answered == 0:
 		return text + "no command."
 	case c.EndsWithLastResponse() && answered == uint64(c.Count):
-		text += "all " + doc.Plural(c.Count, "command") + " in " + doc.Duration(float64(r.Measured))
+		text += "all " + doc.Plural(c.Count, "command") + " in " + doc.Duration(r.Measured)
 		text += ", or " + throughput + " per second for " + clients
 	case isClosedLoop:
 		text += throughput + " commands per second for " + clients
@@ -80,9 +80,9 @@ func whatWasAnswered(named namedRun) string {
 	if late > 0 {
 		whole := "them"
 		if isClosedLoop {
-			whole = doc.Plural(int(answered), "command")
+			whole = doc.Plural(answered, "command")
 		}
-		share, limit := doc.Count(late)+" of "+whole, doc.Short(int64(c.Timeout))
+		share, limit := doc.Count(late)+" of "+whole, doc.Short(c.Timeout)
 		if c.IsRunning() && c.ApplicationTimeout() == 0 { // No request was given up after that time.
 			text += ", and " + share + " took longer than " + limit
 		} else {

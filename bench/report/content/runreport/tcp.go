@@ -26,7 +26,7 @@ func tcpFigures(t *result.TCP) []string {
 	addWait("the send buffer", t.SendBuffer)
 	addWait("the receive window", t.ReceiveWindow)
 	if t.Abandoned > 0 {
-		items = append(items, doc.Plural(int(t.Abandoned), "reset")+" of dead connections")
+		items = append(items, doc.Plural(t.Abandoned, "reset")+" of dead connections")
 	}
 	return items
 }

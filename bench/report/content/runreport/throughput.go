@@ -110,13 +110,13 @@ func throughput(c *config.Config, r *result.Run) doc.Facts {
 	}
 	over := "over " + doc.Short(r.Measured)
 	if c.Count > 0 { // Its duration is not a round number, and may be only a limit.
-		over = "over " + doc.Duration(float64(r.Measured))
+		over = "over " + doc.Duration(r.Measured)
 	} else if r.Interrupted {
-		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration))
+		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(c.Duration)
 	} else if r.Outcome() == result.OutcomeUndecided && r.Measured > 0 && r.Measured < int64(c.Duration) {
-		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(int64(c.Duration)) + ": ended early"
+		over = "over " + doc.Short(r.Measured/1e7*1e7) + " of " + doc.Short(c.Duration) + ": ended early"
 	}
-	items := []string{got, over, "goodput " + rate(r, r.Goodput) + "/s (answered within " + doc.Short(int64(c.Timeout)) + ")"}
+	items := []string{got, over, "goodput " + rate(r, r.Goodput) + "/s (answered within " + doc.Short(c.Timeout) + ")"}
 	items = append(items, againstCopyBound(r)...)
 	return doc.Labeled("Throughput", items...)
 }
@@ -130,7 +130,7 @@ func load(named namedRun) doc.Facts {
 				k.Duplicates, "duplicates ignored", r.Totals.Overflowed, "messages dropped by full queues")...)},
 	}
 	if r.Routing().HasLeader() && r.Covers(result.AspectTimers) {
-		out = append(out, doc.Fact{Label: "Timers", Items: timers(c)})
+		out.Add("Timers", timers(c)...)
 	}
 	return slices.Concat(
 		doc.Brief.Facts(throughputs([]namedRun{named}, false)),
@@ -142,7 +142,7 @@ func load(named namedRun) doc.Facts {
 
 // timers lists the settings that determine when elections start.
 func timers(c *config.Config) []string {
-	items := []string{"heartbeat " + doc.Short(int64(c.Heartbeat)), "election timeout " + workload.FormatRange(c.ElectionMin, c.ElectionMax)}
+	items := []string{"heartbeat " + doc.Short(c.Heartbeat), "election timeout " + workload.FormatRange(c.ElectionMin, c.ElectionMax)}
 	if !c.PreVote {
 		items = append(items, "no pre-vote")
 	}

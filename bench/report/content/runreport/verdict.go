@@ -43,7 +43,7 @@ func verdict(c *config.Config, r *result.Run) doc.Facts {
 	}
 	out := doc.Facts{f}
 	add := func(label string, tone doc.Tone, items ...string) {
-		out = append(out, doc.Fact{Label: label, Tone: tone, Items: items})
+		out = append(out, tone.Fact(label, items...))
 	}
 	for _, k := range v.Checks {
 		text := strings.TrimSuffix(v.TitleOf(k)+": "+k.Detail, ": ")
@@ -116,7 +116,7 @@ func correct(runs []namedRun) doc.Facts {
 		}
 		return append(titles, lists.Map(checks, r.Verdict.TitleOf)...)
 	})
-	fact := doc.Fact{Label: runs[0].Verdict.Word(), Tone: doc.Good, Items: []string{strings.Join(passed, "; ")}}
+	fact := doc.Good.Fact(runs[0].Verdict.Word(), strings.Join(passed, "; "))
 	if slices.ContainsFunc(runs, func(r namedRun) bool { return !r.file.config.Durable() }) {
 		fact.Items[0] += ", " + doc.Keep("but NOT DURABLE")
 	}
@@ -128,7 +128,7 @@ func correct(runs []namedRun) doc.Facts {
 }
 
 // butLost qualifies the verdict CORRECT of runs with --allow-lost-writes.
-func butLost(writes uint64) string { return "apart from " + doc.Plural(int(writes), "LOST write") }
+func butLost(writes uint64) string { return "apart from " + doc.Plural(writes, "LOST write") }
 
 // omissions names the checks that were skipped or sampled.
 func omissions(runs []namedRun) (out doc.Facts) {

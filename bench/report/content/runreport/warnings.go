@@ -82,7 +82,7 @@ func differences(files []RunFile) doc.Facts {
 	if len(parts) == 0 {
 		return nil
 	}
-	return doc.Facts{wording.Warning("Different", "the runs used different settings: "+doc.And(parts))}
+	return doc.Doubt.Labeled("Different", "the runs used different settings: "+doc.And(parts))
 }
 
 // machineDifferences returns warnings if live runs were measured on different machines.

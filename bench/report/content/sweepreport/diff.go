@@ -89,7 +89,7 @@ func DiffOfFiles(d *result.SweepDiff, paths [2]string) *doc.Document {
 // sweep has.
 func curveRemarks(c *result.SweepCurveDiff) (out doc.Facts) {
 	pair := func(label string, v [2]string) {
-		out = append(out, doc.Fact{Label: label, Items: []string{c.Curve + ": A " + cmp.Or(v[0], "none") + ", B " + cmp.Or(v[1], "none")}})
+		out.Add(label, c.Curve+": A "+cmp.Or(v[0], "none")+", B "+cmp.Or(v[1], "none"))
 	}
 	if c.Found != nil {
 		pair("Found", *c.Found)
@@ -101,7 +101,7 @@ func curveRemarks(c *result.SweepCurveDiff) (out doc.Facts) {
 	}
 	for k, values := range c.Only {
 		if len(values) > 0 {
-			out = append(out, doc.Fact{Label: "Only in " + result.Letter(k), Items: []string{c.Curve + ": " + doc.List(values...)}})
+			out.Add("Only in "+result.Letter(k), c.Curve+": "+doc.List(values...))
 		}
 	}
 	return out

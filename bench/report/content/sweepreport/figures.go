@@ -384,10 +384,10 @@ func (s plotter) pointText(p *result.SweepPoint, metric string) string {
 		text += ": " + doc.Number(doc.FourDigits(v.Value)) + "/s"
 	}
 	if v := s.answer.Figure(p, "response.p99"); v.Known {
-		text += ", p99 " + doc.Bound(doc.Duration(v.Value), v.AtLeast)
+		text += ", p99 " + v.Time()
 	}
 	if v := s.cell(p, metric); metric != "throughput" && metric != "response.p99" {
-		text += ", " + metric + " " + doc.Bound(v.Unit.Format(v.Value), v.AtLeast)
+		text += ", " + metric + " " + v.Format()
 	}
 	if p.Short {
 		text += ", short run"

@@ -38,8 +38,7 @@ func overloads(s *result.Sweep, f *finding.Sweep) doc.Facts {
 func sweepFindings(s *result.Sweep) (out doc.Facts) {
 	var knees, explained []string
 	var invalid, unhealthy doc.Facts
-	for i := range s.Curves {
-		c := &s.Curves[i]
+	for _, c := range lists.Pointers(s.Curves) {
 		name := finding.CurveName(s, c)
 		if c.Found != nil {
 			tone, label, text := foundText(s, c)
@@ -63,7 +62,7 @@ func sweepFindings(s *result.Sweep) (out doc.Facts) {
 			if k := slices.IndexFunc(p.Samples, func(s result.SweepSample) bool { return s.Status != result.Good }); k >= 0 {
 				word, reason := wording.SampleProblem(&p.Samples[k].Sample)
 				text := fmt.Sprintf("%s %s=%s, seed %d: %s", name, s.Over[0].Setting, p.Value, p.Samples[k].Seed, reason)
-				invalid = append(invalid, doc.Fact{Label: word, Tone: doc.Bad, Items: []string{text}})
+				invalid = append(invalid, doc.Bad.Fact(word, text))
 			}
 			for _, sample := range p.Samples {
 				if unhealthy == nil {
@@ -75,7 +74,7 @@ func sweepFindings(s *result.Sweep) (out doc.Facts) {
 	out = slices.Concat(out, bottlenecks(s), doc.Labeled("Knee", knees...).OrVerbose(doc.Labeled("Knee", explained...)),
 		invalid.Abbreviated(wording.MaxNamed, "invalid point"), unhealthy)
 	if s.Interrupted {
-		out = append(out, doc.Fact{Label: "Interrupted", Tone: doc.Doubt, Items: []string{"the results cover only the runs that finished before the interruption"}})
+		out = append(out, doc.Doubt.Fact("Interrupted", "the results cover only the runs that finished before the interruption"))
 	}
 	return out
 }

@@ -51,8 +51,7 @@ func movements(s *result.Sweep) (text string) {
 func movement(m measure.Metric, points []*result.SweepPoint, live bool) string {
 	figure := func(p *result.SweepPoint) finding.Cell { return finding.CellOf(p.Average(m.Name)) }
 	format := func(p *result.SweepPoint) string {
-		cell := wording.FigureOf(m, figure(p), live)
-		text := doc.Bound(cell.Unit.Format(cell.Value), cell.AtLeast)
+		text := wording.FigureOf(m, figure(p), live).Format()
 		if m.IsLatency() && p.State.Unsteady() { // The figure depends on the length of the run.
 			text += " (" + p.Unsteadiness() + ")"
 		}

@@ -83,8 +83,7 @@ func isAlone(f *finding.Sweep) bool { return f.Along && f.Judged == 0 }
 // storedNotes returns the notes of the file that repeat neither a warning nor a caveat.
 func storedNotes(s *result.Sweep, f *finding.Sweep) []string {
 	notes := wording.NotesBesides(s.Notes, s.CountWarnings(false))
-	lacksCPUTime := func(c finding.Caveat) bool { return c.Kind == finding.FreeWork || c.Kind == finding.FreeGroupWork }
-	if slices.ContainsFunc(f.Caveats, lacksCPUTime) {
+	if f.HasCaveat(finding.FreeWork, finding.FreeGroupWork) {
 		notes = slices.DeleteFunc(notes, func(note string) bool { return note == result.NoteNoCostModel })
 	}
 	if i := slices.Index(notes, result.NoteNoCostModel); i >= 0 {
@@ -117,7 +116,7 @@ func curveMetrics(s *result.Sweep) []measure.Metric {
 
 // allPoints returns the points of all curves.
 func allPoints(s *result.Sweep) []*result.SweepPoint {
-	return slices.Concat(lists.Map(s.Curves, func(c result.SweepCurve) []*result.SweepPoint { return lists.Pointers(c.Points) })...)
+	return lists.FlatMap(s.Curves, func(c result.SweepCurve) []*result.SweepPoint { return lists.Pointers(c.Points) })
 }
 
 // sweepConditions describes the swept settings, the settings that all points share, the leaders, and what
@@ -150,10 +149,8 @@ func sweepConditions(s *result.Sweep, f *finding.Sweep) doc.Facts {
 		omit = append(omit, wording.AboutLoad) // even if only one load was measured
 	}
 	common := wording.Texts(sharedHeadline(s), omit...)
-	if d := f.Durations; d[0] < d[1] {
-		common = append(common, doc.Short(int64(d[0]))+" to "+doc.Short(int64(d[1]))+" per run")
-	} else if d[0] > 0 {
-		common = append(common, doc.Short(int64(d[0]))+" per run")
+	if d := f.Durations; d[1] > 0 {
+		common = append(common, doc.FromTo(doc.Short(d[0]), doc.Short(d[1]))+" per run")
 	}
 	out := doc.Facts{{Label: "Sweep", Items: []string{what}}, {Items: []string{doc.List(common...)}}}
 	out.Add("Schedule", wording.Schedule(&base)...)
@@ -161,7 +158,7 @@ func sweepConditions(s *result.Sweep, f *finding.Sweep) doc.Facts {
 		if f.DefaultLeader {
 			text += " (the default; another --leader can change the answer)"
 		}
-		out = append(out, doc.Fact{Label: "Leader", Items: []string{text}})
+		out.Add("Leader", text)
 	}
 	var derived []string
 	for _, d := range f.Derived {
@@ -210,7 +207,7 @@ func sweepCurve(s *result.Sweep, c *result.SweepCurve, metrics []measure.Metric)
 				row = append(row, doc.Cell{})
 			}
 		}
-		add(p.Offered != nil && axis != "rate", func() doc.Cell { return doc.Cell{Value: doc.FourDigits(*p.Offered), Unit: doc.PerSecond} })
+		add(p.Offered != nil && axis != "rate", func() doc.Cell { return doc.PerSecond.Cell(doc.FourDigits(*p.Offered)) })
 		for _, m := range metrics {
 			if finding.LacksSamples(p, m.Name) {
 				row = append(row, doc.Words(fewSamplesMark))
@@ -221,7 +218,7 @@ func sweepCurve(s *result.Sweep, c *result.SweepCurve, metrics []measure.Metric)
 		}
 		v := p.Values[noisy]
 		add(v.Count > 1 && v.Median != 0 && !s.Exact, func() doc.Cell { return doc.Words(wording.Share((v.Q3 - v.Q1) / 2 / v.Median)) })
-		add(p.Backlog != nil && p.Offered != nil, func() doc.Cell { return doc.Cell{Value: *p.Backlog, Unit: doc.Whole} })
+		add(p.Backlog != nil && p.Offered != nil, func() doc.Cell { return doc.Whole.Cell(*p.Backlog) })
 		add(p.Busy > 0, func() doc.Cell { return doc.Words(wording.Share(p.Busy)) }) // 0 without a cost model
 		add(p.Power != nil && best > 0, func() doc.Cell { return doc.Words(wording.Share(*p.Power / best)) })
 		t.Rows = append(t.Rows, row)

@@ -137,8 +137,7 @@ func newPlot(f *doc.Figure, c *canvas) *plot {
 	p := &plot{Figure: f, legend: c.printed}
 	most := maxPoints(len(f.Panels), c.narrow)
 	mostEvents, combined := most/2, false
-	for i := range f.Panels {
-		d := &f.Panels[i]
+	for _, d := range lists.Pointers(f.Panels) {
 		n := panel{Panel: d, height: panelHeight(f)}
 		if c.printed && len(f.Panels) == 1 {
 			n.height = fullHeight
@@ -209,7 +208,7 @@ func (p *plot) names() []name {
 
 // curvesOf returns the curves of all panels.
 func curvesOf(panels []panel) []curve {
-	return slices.Concat(lists.Map(panels, func(p panel) []curve { return p.curves })...)
+	return lists.FlatMap(panels, func(p panel) []curve { return p.curves })
 }
 
 // longestName is the maximum number of letters in the label of a curve.

@@ -148,9 +148,3 @@ func duration(ns float64) string {
 	}
 	return workload.FormatDuration(time.Duration(math.Round(ns)))
 }
-
-// round3 keeps three digits.
-func round3(v float64) float64 {
-	s, _ := strconv.ParseFloat(strconv.FormatFloat(v, 'g', 3, 64), 64)
-	return s
-}

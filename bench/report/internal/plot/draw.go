@@ -147,9 +147,9 @@ func (d *drawing) panel(f *doc.Figure, p *doc.Panel) []string {
 	labels := y.beside(rows)
 	if rows == lowRows {
 		labels = make([]string, rows)
-		labels[0], labels[rows-1] = y.name(round3(up.most)), "0"
+		labels[0], labels[rows-1] = y.name(doc.Significant(up.most, 3)), "0"
 		if up.least > 0 && y.Kind == doc.Log {
-			labels[rows-1] = y.name(round3(up.least))
+			labels[rows-1] = y.name(doc.Significant(up.least, 3))
 		}
 	}
 	content := d.content(p, &y, up.most, rows)

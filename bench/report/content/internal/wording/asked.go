@@ -37,7 +37,7 @@ func askedSentence(f *finding.Comparison, m measure.Metric, live bool) string {
 				continue
 			}
 			cell := JudgedFigure(m, c, live)
-			text := doc.Bound(cell.Unit.Format(cell.Value), cell.AtLeast) + " for " + f.Sides[side].Name
+			text := cell.Format() + " for " + f.Sides[side].Name
 			if len(rows) > 1 {
 				text += " at " + r.Setting
 			}

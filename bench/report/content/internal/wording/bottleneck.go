@@ -160,7 +160,7 @@ func when(b *result.Bottleneck) string {
 	case b.Until == 0:
 		return ""
 	case heldSeveralTimes(b):
-		return fmt.Sprintf(" for %s in all between %s and %s", doc.Duration(float64(b.Length)), doc.Seconds(b.From), doc.Seconds(b.Until))
+		return fmt.Sprintf(" for %s in all between %s and %s", doc.Duration(b.Length), doc.Seconds(b.From), doc.Seconds(b.Until))
 	}
 	return fmt.Sprintf(" from %s to %s", doc.Seconds(b.From), doc.Seconds(b.Until))
 }

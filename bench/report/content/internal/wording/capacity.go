@@ -112,9 +112,9 @@ func (all Peaks) Table() doc.Block {
 		}
 		t.Rows = append(t.Rows, []doc.Cell{
 			doc.Words(p.Name),
-			{Value: float64(p.Search.Clients), Unit: doc.Whole},
-			{Value: response, Unit: doc.Nanoseconds},
-			{Value: p.Search.Probes[0].Response, Unit: doc.Nanoseconds},
+			doc.Whole.Cell(p.Search.Clients),
+			doc.Nanoseconds.Cell(response),
+			doc.Nanoseconds.Cell(p.Search.Probes[0].Response),
 		})
 	}
 	return t

@@ -113,7 +113,7 @@ func changedFigures(c *finding.Change) string {
 	figure := func(f finding.Cell) string {
 		f.Known = true
 		cell := FigureOf(c.Metric, f, c.Line.MeanA == nil)
-		return cmp.Or(cell.Text, doc.Bound(cell.Unit.Format(cell.Value), f.AtLeast))
+		return cmp.Or(cell.Text, cell.Format())
 	}
 	return figure(c.Base) + " to " + figure(c.Side)
 }
@@ -190,7 +190,6 @@ func DifferentGuarantees(sides []finding.Side) doc.Facts {
 // LeaderHits says in how many runs of each side a fault hit the leader. If it did so only in some, the outage of
 // each kind of run follows.
 func LeaderHits(sides []finding.Side) doc.Facts {
-	outage := func(c finding.Cell) string { return doc.Bound(doc.Duration(c.Value), c.AtLeast) }
 	facts := perSide("Leader hit", sides, func(s finding.Side) string {
 		h := s.LeaderHits
 		if h.Runs == 0 {
@@ -198,7 +197,7 @@ func LeaderHits(sides []finding.Side) doc.Facts {
 		}
 		text := fmt.Sprintf("a fault hit or deposed the leader in %d of %s", h.Hits, doc.Plural(h.Runs, "run"))
 		if h.Mixed() {
-			text += fmt.Sprintf(" (mean outage %s, otherwise %s)", outage(h.HitOutage), outage(h.OtherOutage))
+			text += fmt.Sprintf(" (mean outage %s, otherwise %s)", h.HitOutage.Time(), h.OtherOutage.Time())
 		}
 		return text
 	})

@@ -62,8 +62,7 @@ func boundsCaption(all []Distribution) string {
 func PercentileFigure(title, y, from string, all []Distribution) *doc.Figure {
 	const perDecade = 24
 	p := doc.Panel{Y: doc.Axis{Title: y, Unit: doc.Nanoseconds, Scale: doc.Log}}
-	for i := range all {
-		d := &all[i]
+	for _, d := range lists.Pointers(all) {
 		sure, rest := d.Curve, d.Curve
 		rest.Faint = true
 		for k := 0.0; math.Pow(10, k) <= float64(d.TotalCount())*(1+1e-9); k += 1. / perDecade {
@@ -102,8 +101,7 @@ func PercentileFigure(title, y, from string, all []Distribution) *doc.Figure {
 // describeDistributions returns the text alternative of a distribution figure.
 func describeDistributions(all []Distribution) string {
 	var parts []string
-	for i := range all {
-		d := &all[i]
+	for _, d := range lists.Pointers(all) {
 		part := d.Curve.Name + ": median " + Time(d.figure(.5))
 		if d.known(.99) {
 			part += ", 99th percentile " + Time(d.figure(.99))
@@ -121,7 +119,7 @@ func quantilesOf(all []Distribution) *doc.Table {
 	}
 	for _, q := range []float64{0, .01, .05, .1, .25, .5, .75, .9, .95, .99, .995, .999, .9995, .9999, .99999, 1} {
 		cell := func(d Distribution) doc.Cell { return FigureCell(d.figure(q), d.known(q) || q == 0 || q == 1) }
-		t.AddKnown(doc.Cell{Value: q, Unit: doc.Quantile}, lists.Map(all, cell))
+		t.AddKnown(doc.Quantile.Cell(q), lists.Map(all, cell))
 	}
 	return t
 }

@@ -12,7 +12,7 @@ import (
 // downtime. The other arguments are the fields of the same names in a sample of a comparison.
 func Understated(subject string, longestUncounted int64, loadHidOutage bool) (text string) {
 	if longestUncounted > 0 {
-		text = subject + " leaves out gaps of up to " + doc.Duration(float64(longestUncounted)) + " in which clients got no " +
+		text = subject + " leaves out gaps of up to " + doc.Duration(longestUncounted) + " in which clients got no " +
 			"response, because its limit follows the response time. To count them, set a lower --outage-limit."
 	}
 	if loadHidOutage {
@@ -36,7 +36,7 @@ func understatedDowntimes(f *finding.Comparison) doc.Facts {
 	if text == "" {
 		return nil
 	}
-	return doc.Facts{Warning("Downtime", text)}
+	return doc.Doubt.Labeled("Downtime", text)
 }
 
 // whoseDowntime keeps a reader from taking the outage of some clients for one of all. It returns "" if they all had the same.

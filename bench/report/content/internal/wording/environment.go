@@ -10,11 +10,7 @@ import (
 
 // Environment describes the machine and gives the rerun command, if there is one.
 func Environment(e *result.Environment, rerun []string) doc.Facts {
-	facts := Machine(e)
-	if len(rerun) > 0 {
-		facts = append(facts, doc.Fact{Label: "Rerun", Items: rerun, Command: true})
-	}
-	return facts
+	return append(Machine(e), doc.Command("Rerun", rerun)...)
 }
 
 // Machine describes the build, the hardware and its lower bounds on latency.
@@ -45,7 +41,7 @@ func Machine(e *result.Environment) doc.Facts {
 	var floors []string
 	floor := func(name string, ns *int64) {
 		if ns != nil {
-			floors = append(floors, name+" "+doc.Duration(float64(*ns)))
+			floors = append(floors, name+" "+doc.Duration(*ns))
 		}
 	}
 	floor("clock resolution", e.Floors.Clock)
@@ -54,7 +50,7 @@ func Machine(e *result.Environment) doc.Facts {
 	floor(result.SyncCall(e.OS), e.Floors.Fdatasync)
 	out := doc.Facts{{Label: "Machine", Items: []string{doc.List(parts...)}}}
 	if len(floors) > 0 {
-		out = append(out, doc.Fact{Label: "Floors", Items: append([]string{"hardware lower bounds:"}, floors...)})
+		out.Add("Floors", append([]string{"hardware lower bounds:"}, floors...)...)
 	}
 	return out
 }

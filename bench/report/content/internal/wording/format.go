@@ -17,7 +17,7 @@ func Cell(m measure.Metric, v float64, live bool) doc.Cell {
 		v = doc.FourDigits(v)
 	}
 	if m.Unit == measure.Count && m.IsShare() {
-		return doc.Cell{Value: v, Unit: doc.Share}
+		return doc.Share.Cell(v)
 	}
 	return doc.Cell{Value: v, Unit: doc.Unit(m.Unit)}
 }

@@ -10,7 +10,7 @@ import (
 func groupsOf(c *config.Config, r *result.Run) string {
 	text := doc.Plural(c.Groups, "group")
 	if active := c.Grouping(1).Active; active < c.Groups {
-		text += " (" + doc.Count(uint64(active)) + " active)"
+		text += " (" + doc.Count(active) + " active)"
 	}
 	if r.Groups != nil { // The default depends on the machine.
 		text += " on " + doc.Plural(r.Groups.Loops, "loop")

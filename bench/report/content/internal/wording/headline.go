@@ -48,7 +48,7 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	if c.Topology != "" {
 		network += " " + c.Topology
 		if c.Jitter > 0 {
-			network += " ±" + doc.Short(int64(c.Jitter))
+			network += " ±" + doc.Short(c.Jitter)
 		}
 	} else if c.Delay > 0 {
 		network += " with " + doc.PlusMinus(int64(c.Delay), int64(c.Jitter)) + " delay"
@@ -57,7 +57,7 @@ func Headline(c *config.Config, r *result.Run) (parts []Condition) {
 	}
 	parts = append(parts, Condition{Topic: AboutNetwork, Text: network, Short: network, kind: kind})
 	if r.Network == config.NetworkSim {
-		shorten(cmp.Or(c.Topology, doc.Short(int64(c.Delay))+" delay"))
+		shorten(cmp.Or(c.Topology, doc.Short(c.Delay)+" delay"))
 		if c.Topology == "" && c.Delay > 0 && c.ClientDelay == nil { // Readers expect a delay to include the clients.
 			add(aboutOther, "no client delay")
 			shorten("")

@@ -44,9 +44,9 @@ func PartsTable(rows []NamedParts) []doc.Block {
 		}
 		cells := []doc.Cell{doc.Words(name)}
 		for _, time := range r.Parts.Times() {
-			cells = append(cells, doc.Cell{Value: math.Round(time), Unit: doc.Nanoseconds})
+			cells = append(cells, doc.Nanoseconds.Cell(math.Round(time)))
 		}
-		t.Rows = append(t.Rows, append(cells, doc.Cell{Value: r.Parts.Total(), Unit: doc.Nanoseconds}))
+		t.Rows = append(t.Rows, append(cells, doc.Nanoseconds.Cell(r.Parts.Total())))
 	}
 	blocks := []doc.Block{t}
 	if slices.ContainsFunc(rows, func(r NamedParts) bool { return r.Parts.QueueInRest }) {

@@ -49,7 +49,7 @@ func RoundTrips(configs []*config.Config) (out []doc.Block) {
 			for k, from := range used {
 				row := []doc.Cell{doc.Words(strconv.Itoa(k+1) + " " + m.Regions[from])}
 				for _, to := range columns {
-					row = append(row, doc.Cell{Value: float64(m.OneWay(from, to)+m.OneWay(to, from)) / 1e6, Unit: doc.One})
+					row = append(row, doc.One.Cell(float64(m.OneWay(from, to)+m.OneWay(to, from))/1e6))
 				}
 				t.Rows = append(t.Rows, row)
 			}

@@ -35,7 +35,7 @@ func SeriousWarnings(all []result.CountedWarning) (facts doc.Facts) {
 	var qualifying doc.Facts
 	for _, w := range all {
 		if invalidates(w) {
-			facts = append(facts, doc.Fact{Label: "Invalid", Tone: doc.Bad, Items: []string{CountedText(w)}})
+			facts = append(facts, doc.Bad.Fact("Invalid", CountedText(w)))
 		} else if w.Serious() {
 			qualifying = append(qualifying, Warning("Warning", CountedText(w)))
 		}
@@ -70,7 +70,7 @@ func invalidRuns(f *finding.Comparison) doc.Facts {
 
 // Qualifications returns the serious warnings of a comparison that [Limits] does not state.
 func Qualifications(f *finding.Comparison) doc.Facts {
-	noConflicts := slices.ContainsFunc(f.Caveats, func(c finding.Caveat) bool { return c.Kind == finding.NoConflicts })
+	noConflicts := f.HasCaveat(finding.NoConflicts)
 	warnings := SeriousWarnings(lists.Filter(f.Warnings, func(w result.CountedWarning) bool {
 		stated := invalidates(w) || noConflicts && w.Code == result.WarnNoConflicts
 		return !stated

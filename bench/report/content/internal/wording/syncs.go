@@ -18,10 +18,10 @@ const SpreadSyncs = "Sync latencies are spread evenly between percentiles that a
 func Syncs(d *synctime.Distribution) string {
 	switch {
 	case d.Fixed():
-		return doc.Short(int64(d.Longest()))
+		return doc.Short(d.Longest())
 	case d.IsRange():
 		return d.String()
 	}
-	at := func(percent float64) string { return doc.Duration(float64(d.Percentile(percent))) }
+	at := func(percent float64) string { return doc.Duration(d.Percentile(percent)) }
 	return fmt.Sprintf("p50 %s p99 %s max %s", at(50), at(99), doc.Bound(at(100), d.Unbounded() > 0))
 }

@@ -59,7 +59,7 @@ func Omitted(list []result.Omission) (out doc.Facts) {
 		if o.Extent == result.OmissionSampled {
 			label = " sampled"
 		}
-		out = append(out, doc.Fact{Label: label, Items: []string{o.Title() + ": " + o.Reason}})
+		out.Add(label, o.Title()+": "+o.Reason)
 	}
 	return out
 }
@@ -79,12 +79,12 @@ func Different(d result.Difference) doc.Fact {
 	for i, v := range d.Values {
 		items = append(items, result.Letter(i)+" "+cmp.Or(v, "none"))
 	}
-	return doc.Fact{Label: "Different", Items: items}
+	return doc.Plain.Fact("Different", items...)
 }
 
 // Warning returns a fact in the tone of a warning.
 func Warning(label, text string) doc.Fact {
-	return doc.Fact{Label: label, Tone: doc.Doubt, Items: []string{text}}
+	return doc.Doubt.Fact(label, text)
 }
 
 // Interrupted returns the warning for an interrupted result, or nil.
@@ -92,5 +92,5 @@ func Interrupted(is bool) doc.Block {
 	if !is {
 		return nil
 	}
-	return doc.Facts{Warning("Interrupted", "the results cover only the time before the interruption")}
+	return doc.Doubt.Labeled("Interrupted", "the results cover only the time before the interruption")
 }
