@@ -114,13 +114,10 @@ func (r *runner) start(ctx context.Context, abort context.CancelCauseFunc) (err 
 		return err
 	}
 	r.clients = r.system.Workload()
-	r.faults, err = inject.New(r.system, inject.Options{
+	r.faults = inject.New(r.system, inject.Options{
 		Config: r.cfg.Config, Schedule: r.schedule, Note: r.note,
 		Leaderless: r.protocol.Leaderless, Nearest: r.protocol.Nearest,
 	})
-	if err != nil {
-		return err
-	}
 	r.operator, err = operate.New(r.system, r.operatorOptions())
 	return err
 }

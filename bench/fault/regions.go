@@ -141,7 +141,7 @@ func (c *chooser) sides(f *Fault) (sides []side, _ error) {
 			s = side{nodes: without(c.view.Members(), named.nodes), clients: without(c.clients, named.clients), text: "the rest"}
 		default:
 			s.nodes, err = c.chooseOutside(t, named.nodes, taken)
-			s.text = set(s.nodes)
+			s.text = Names(s.nodes)
 		}
 		if err != nil {
 			return nil, err

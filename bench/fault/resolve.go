@@ -85,7 +85,7 @@ func (a *Action) Resolve(v View) (Effect, error) {
 	case f.Verb.Operation() && f.Verb != Drain && !f.InTurn() && !f.Verb.RunsCommand():
 		e.Nodes, err = c.operand(f.Target)
 		if err == nil {
-			e.Text = set(e.Nodes)
+			e.Text = Names(e.Nodes)
 		}
 	case f.Verb.takesGroups():
 		err = c.partition(f.Groups, &e)
@@ -94,7 +94,7 @@ func (a *Action) Resolve(v View) (Effect, error) {
 	default:
 		e.Nodes, err = c.choose(f.Target, nil)
 		if err == nil {
-			e.Text = set(e.Nodes)
+			e.Text = Names(e.Nodes)
 			if f.Verb.Subject() == OnLinks {
 				touches := func(l Link) bool { return slices.Contains(e.Nodes, l.From) || slices.Contains(e.Nodes, l.To) }
 				e.Links = lists.Filter(links(v.Members(), v.Members()), touches)
@@ -248,7 +248,7 @@ func (c *chooser) partition(targets []Target, e *Effect) error {
 		e.Groups = append(e.Groups, g)
 	}
 	if len(e.Groups) == 1 {
-		rest := lists.Filter(c.view.Members(), func(id smr.NodeID) bool { return !slices.Contains(taken, id) })
+		rest := without(c.view.Members(), taken)
 		if len(rest) == 0 {
 			return errors.New("no replica is on the other side of the partition")
 		}
@@ -260,7 +260,7 @@ func (c *chooser) partition(targets []Target, e *Effect) error {
 			e.Links = append(e.Links, links(g, other)...)
 		}
 	}
-	e.Text = strings.Join(lists.Map(e.Groups, set), " | ")
+	e.Text = strings.Join(lists.Map(e.Groups, Names), " | ")
 	return nil
 }
 
@@ -271,16 +271,12 @@ func (c *chooser) link(f *Fault, e *Effect) error {
 		return err
 	}
 	for _, forward := range links(near, far) {
-		directions := []Link{forward}
+		e.Links = append(e.Links, forward)
 		if f.Arrow == BothWays {
-			directions = append(directions, Link{forward.To, forward.From})
-		}
-		for _, l := range directions {
-			if !slices.Contains(e.Links, l) {
-				e.Links = append(e.Links, l)
-			}
+			e.Links = append(e.Links, Link{forward.To, forward.From})
 		}
 	}
+	e.Links = lists.Unique(e.Links)
 	if len(e.Links) == 0 {
 		return errSameEnds
 	}
@@ -289,7 +285,7 @@ func (c *chooser) link(f *Fault, e *Effect) error {
 		return func(id smr.NodeID) bool { return len(others) == 1 && others[0] == id }
 	}
 	e.Nodes = slices.DeleteFunc(slices.Clone(near), alone(far))
-	e.Text = set(e.Nodes) + " " + f.Arrow.String() + " " + set(slices.DeleteFunc(far, alone(near)))
+	e.Text = Names(e.Nodes) + " " + f.Arrow.String() + " " + Names(slices.DeleteFunc(far, alone(near)))
 	return nil
 }
 
@@ -325,7 +321,8 @@ func links(sources, destinations []smr.NodeID) (all []Link) {
 	return all
 }
 
-func set(ids []smr.NodeID) string {
+// Names returns the names of replicas as in [Effect.Text].
+func Names(ids []smr.NodeID) string {
 	if len(ids) == 1 {
 		return ids[0].String()
 	}

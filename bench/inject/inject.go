@@ -67,9 +67,8 @@ type Options struct {
 	Note func(at smr.Time, format string, args ...any)
 }
 
-// New returns an Injector for s. The error is always nil: [config.Config.Validate] refuses the faults that a
-// backend does not support, and a fault that s fails to inject is recorded as skipped.
-func New(s cluster.System, o Options) (*Injector, error) {
+// New returns an Injector for s. A fault that s fails to inject is recorded as skipped.
+func New(s cluster.System, o Options) *Injector {
 	longest := smr.Time(0)
 	for i := range o.Schedule {
 		f := &o.Schedule[i]
@@ -98,7 +97,7 @@ func New(s cluster.System, o Options) (*Injector, error) {
 		down:  map[cluster.FaultKind]map[smr.NodeID]int{cluster.ReplicaCrash: {}, cluster.ReplicaPause: {}},
 		disks: newDisks(), longest: longest,
 		keepsCrashes: slices.ContainsFunc(o.Schedule, func(f fault.Fault) bool { return f.Verb.RunsCommand() }),
-	}, nil
+	}
 }
 
 // Leader returns the replica that the target "leader" names. If all replicas have the same role, that
@@ -380,20 +379,6 @@ func (j *Injector) endCrash(id smr.NodeID) {
 	}
 }
 
-// Cycle stops a replica and starts it again at once, for an orderly restart. It calls whileDown in between.
-// If a fault keeps the replica down, the end of that fault starts it.
-func (j *Injector) Cycle(id smr.NodeID, whileDown func()) error {
-	if j.down[cluster.ReplicaCrash][id] > 0 {
-		return nil
-	}
-	if err := j.StopReplica(id); err != nil {
-		return err
-	}
-	whileDown()
-	j.StartReplica(id)
-	return nil
-}
-
 // StopReplica stops a replica for an orderly restart. It stays down until [Injector.StartReplica],
 // even if a fault ends meanwhile.
 func (j *Injector) StopReplica(id smr.NodeID) error {
@@ -422,13 +407,8 @@ func (j *Injector) restart(id smr.NodeID) {
 func (j *Injector) setSlowdown(a *Applied, id smr.NodeID) {
 	factor := 1.0
 	for _, f := range j.active {
-		if f.Action.Fault.Verb.Subject() != fault.OnProcessor {
-			continue
-		}
-		for _, slowed := range f.Effect.Nodes {
-			if slowed == id {
-				factor *= f.Action.Fault.Amount.Factor
-			}
+		if f.Action.Fault.Verb.Subject() == fault.OnProcessor && slices.Contains(f.Effect.Nodes, id) {
+			factor *= f.Action.Fault.Amount.Factor
 		}
 	}
 	j.try(a, cluster.Fault{Kind: cluster.SlowProcessor, Node: id, Slowdown: min(factor, fault.MaxFactor)})

@@ -102,10 +102,7 @@ func play(t *testing.T, n *notebook, faults ...string) (*Injector, error) {
 		t.Fatal(err)
 	}
 	n.clients = cluster.Idle()
-	j, err := New(n, Options{Config: &c, Schedule: schedule})
-	if err != nil {
-		return nil, err
-	}
+	j := New(n, Options{Config: &c, Schedule: schedule})
 	for at := j.Next(); max(at, n.clients.Now()) < 1000*ms; at = j.Next() {
 		if _, err := n.clients.Await(context.Background(), at, nil); err != nil {
 			t.Fatal(err)
@@ -194,10 +191,7 @@ func TestLeaderAmongEqualReplicas(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		j, err := New(&notebook{clients: cluster.Idle()}, Options{Config: &c, Schedule: schedule, Leaderless: true, Nearest: true})
-		if err != nil {
-			t.Fatal(err)
-		}
+		j := New(&notebook{clients: cluster.Idle()}, Options{Config: &c, Schedule: schedule, Leaderless: true, Nearest: true})
 		for len(j.all) < len(c.Faults) {
 			if _, err := j.clients.Await(context.Background(), j.Next(), nil); err != nil {
 				t.Fatal(err)

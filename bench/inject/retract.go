@@ -1,11 +1,10 @@
 package inject
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/fault"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -20,14 +19,9 @@ func (j *Injector) Retract(all []cluster.Ineffective) {
 				continue
 			}
 			r.Nodes = slices.DeleteFunc(r.Nodes, func(id uint32) bool { return id == uint32(in.Node) })
-			switch len(r.Nodes) {
-			case 0:
+			r.Target = fault.Names(lists.Map(r.Nodes, func(id uint32) smr.NodeID { return smr.NodeID(id) }))
+			if len(r.Nodes) == 0 {
 				r.Skipped, r.Target = "it had no effect: "+in.Why, ""
-			case 1:
-				r.Target = smr.NodeID(r.Nodes[0]).String()
-			default:
-				names := lists.Map(r.Nodes, func(id uint32) string { return smr.NodeID(id).String() })
-				r.Target = fmt.Sprintf("{%s}", strings.Join(names, " "))
 			}
 			break
 		}

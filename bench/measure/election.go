@@ -36,14 +36,11 @@ func (l *EventLog) Add(events []smr.Event) {
 type ElectionLog struct {
 	Start, End smr.Time // the measured period; times in the result are relative to Start
 	Members    []smr.NodeID
-	Q1, Q2     int      // sizes of the election and replication quorums
 	Timeout    smr.Time // the maximum election timeout
 	Logs       []*EventLog
-	Faults     []Fault // in the order in which they were injected
-	// Voters is the history of the voters, in order of time, and replaces Q1 and Q2. If it is nil, all
-	// Members vote throughout.
-	Voters    []Voters
-	Handovers []Handover // in order of time
+	Faults     []Fault    // in the order in which they were injected
+	Voters     []Voters   // in order of time; must not be empty
+	Handovers  []Handover // in order of time
 	// FirstAcks maps each term or ballot to the time at which a client first received an
 	// acknowledgement for a command that its leader proposed.
 	FirstAcks map[uint64]smr.Time

@@ -55,19 +55,12 @@ func newService(l *ElectionLog) *service {
 		f := &l.Faults[i]
 		waiting, changes = append(waiting, f), append(changes, f.At, f.end())
 	}
-	history := l.Voters
-	if history == nil {
-		history = []Voters{{Q1: l.Q1, Q2: l.Q2}}
-		for _, id := range l.Members {
-			history[0].Set.Add(int(id) - 1)
-		}
-	}
-	for _, v := range history[1:] {
+	for _, v := range l.Voters[1:] {
 		changes = append(changes, v.From)
 	}
 	slices.SortStableFunc(waiting, func(a, b *Fault) int { return cmp.Compare(a.At, b.At) })
 	slices.Sort(changes)
-	s := &service{log: l, spans: []span{{from: -smr.Never, voters: &history[0]}}}
+	s := &service{log: l, spans: []span{{from: -smr.Never, voters: &l.Voters[0]}}}
 	var active []*Fault
 	for _, t := range slices.Compact(changes) {
 		if t == smr.Never {
@@ -78,7 +71,7 @@ func newService(l *ElectionLog) *service {
 			active = append(active, waiting[0])
 		}
 		active = slices.DeleteFunc(active, func(f *Fault) bool { return f.end() <= t })
-		s.spans = append(s.spans, span{from: t, voters: VotersAt(history, t), faults: active})
+		s.spans = append(s.spans, span{from: t, voters: VotersAt(l.Voters, t), faults: active})
 	}
 	return s
 }

@@ -14,11 +14,13 @@ import (
 // ends at 5000.
 func script(t *testing.T, members int, text string) *ElectionLog {
 	t.Helper()
-	l := &ElectionLog{End: 5000 * ms, Q1: members/2 + 1, Q2: members/2 + 1, Timeout: 300 * ms, FirstAcks: map[uint64]smr.Time{}}
+	l := &ElectionLog{End: 5000 * ms, Timeout: 300 * ms, FirstAcks: map[uint64]smr.Time{}}
+	l.Voters = []Voters{{Q1: members/2 + 1, Q2: members/2 + 1}}
 	logs := map[smr.NodeID]*EventLog{}
 	for i := range members {
 		id := smr.NodeID(i + 1)
 		l.Members = append(l.Members, id)
+		l.Voters[0].Set.Add(i)
 		logs[id] = &EventLog{Node: id}
 		l.Logs = append(l.Logs, logs[id])
 	}

@@ -233,56 +233,16 @@ func ValueAt(h Decoded, q float64) int64 {
 	return h.ValueAtPercentile(100 * rankOf(q, n) / n)
 }
 
-// Bucket is one bar of a displayed histogram.
-type Bucket struct {
-	From, To smr.Time // [From, To)
-	Count    uint64
-	Share    float64 // fraction of all samples
-}
-
-// Buckets returns the distribution in buckets whose edges are unit times a power of two, so that
-// they print well in that unit. The first and last buckets are not empty. A value that equals an
-// edge to 3 digits may be counted on the wrong side of it. A value exactly on an edge is counted
-// above it.
-func (h *Histogram) Buckets(unit smr.Time) []Bucket {
-	if h.count == 0 || unit <= 0 {
-		return nil
+// CountBelow returns the number of latencies below limit. One that equals limit to 3 digits may be left out.
+func (h *Histogram) CountBelow(limit smr.Time) (count uint64) {
+	if h.max < limit || h.count == 0 {
+		return h.count
 	}
-	var out []Bucket
-	var to smr.Time = -1
 	for i, n := range h.hdr.all() {
-		v := min(max(smr.Time(bucketEnd(i)), h.min), h.max)
-		for v >= to { // the first value finds its bucket, later ones add empty ones between
-			if len(out) == 0 {
-				to = v
-			}
-			var from smr.Time
-			from, to = edges(to, unit)
-			out = append(out, Bucket{From: from, To: to})
+		if smr.Time(bucketEnd(i)) >= limit {
+			break
 		}
-		out[len(out)-1].Count += uint64(n)
+		count += uint64(n)
 	}
-	for i := range out {
-		out[i].Share = float64(out[i].Count) / float64(h.count)
-	}
-	return out
-}
-
-// edges returns the bucket that v falls into.
-func edges(v, unit smr.Time) (from, to smr.Time) {
-	if v >= unit {
-		from = unit << (bits.Len64(uint64(v/unit)) - 1)
-		if from > math.MaxInt64/2 {
-			return from, smr.Never
-		}
-		return from, 2 * from
-	}
-	to = unit
-	for to > 1 && v < to/2 {
-		to /= 2
-	}
-	if to <= 1 {
-		return 0, 1
-	}
-	return to / 2, to
+	return count
 }

@@ -162,41 +162,19 @@ func TestEncoding(t *testing.T) {
 	}
 }
 
-func TestBuckets(t *testing.T) {
-	h := NewHistogram()
-	h.RecordN(1500*us, 90)
-	h.RecordN(2*ms, 5) // just on an edge: above it
+func TestCountBelow(t *testing.T) {
+	h := NewLazyHistogram()
+	if n := h.CountBelow(ms); n != 0 {
+		t.Errorf("an empty histogram has %d values", n)
+	}
 	h.RecordN(400*us, 1)
+	h.RecordN(1500*us, 90)
+	h.RecordN(2*ms, 5)
 	h.RecordN(20*ms, 4)
-	want := []Bucket{
-		{250 * us, 500 * us, 1, .01},
-		{500 * us, 1 * ms, 0, 0},
-		{1 * ms, 2 * ms, 90, .9},
-		{2 * ms, 4 * ms, 5, .05},
-		{4 * ms, 8 * ms, 0, 0},
-		{8 * ms, 16 * ms, 0, 0},
-		{16 * ms, 32 * ms, 4, .04},
-	}
-	if got := h.Buckets(ms); !slices.Equal(got, want) {
-		t.Errorf("got  %v\nwant %v", got, want)
-	}
-	if NewHistogram().Buckets(ms) != nil {
-		t.Error("an empty histogram has buckets")
-	}
-	h.Record(0)
-	h.Record(1)
-	h.Record(2 * Highest)
-	var n uint64
-	last := smr.Time(0)
-	for _, b := range h.Buckets(ms) {
-		if b.From != last || b.To <= b.From {
-			t.Errorf("bucket %v after %v", b, last)
+	for limit, want := range map[smr.Time]uint64{250 * us: 0, ms: 1, 2 * ms: 91, 4 * ms: 96, 20 * ms: 96, 20*ms + 1: 100} {
+		if got := h.CountBelow(limit); got != want {
+			t.Errorf("%d values are below %v, want %d", got, limit, want)
 		}
-		last = b.To
-		n += b.Count
-	}
-	if n != h.Count() || len(h.Buckets(ms)) > 60 {
-		t.Errorf("%d values in %d buckets, want %d", n, len(h.Buckets(ms)), h.Count())
 	}
 }
 

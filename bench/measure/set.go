@@ -16,7 +16,7 @@ const (
 // CounterID identifies a counter of a [Set].
 type CounterID uint8
 
-// The counters that a replica records. Each has a row in [Counters].
+// The counters that a replica records.
 const (
 	DecidedEntries CounterID = iota
 	DecidedCommands
@@ -76,7 +76,7 @@ type Definition struct {
 	// Doc defines the metrics of that name, and there are none if it is empty. It has complete sentences in
 	// Markdown, like the definition of an [Entry]. After a change, run make reference.
 	Doc string
-	// Dedicated is set if results and a node's metrics have a dedicated place for it. Otherwise they
+	// Dedicated is set if results and a node's metrics have a dedicated place for a histogram. Otherwise they
 	// list it under its name.
 	Dedicated bool
 
@@ -106,50 +106,8 @@ var Histograms = [numHistograms]Definition{
 	SyncBytes:   {Name: "sync_bytes", Dedicated: true},
 }
 
-// Counters defines the counters.
-var Counters = [numCounters]Definition{
-	DecidedEntries:  {Name: "decided_entries", Dedicated: true},
-	DecidedCommands: {Name: "decided_commands", Dedicated: true},
-	FastCommands:    {Name: "fast_commands", Dedicated: true},
-	SlowCommands:    {Name: "slow_commands", Dedicated: true},
-	Bundles:         {Name: "bundles", Dedicated: true},
-	IdleMessages:    {Name: "idle_messages", Dedicated: true},
-	IdleBytes:       {Name: "idle_bytes", Dedicated: true},
-	BundledMessages: {Name: "bundled_messages", Dedicated: true},
-
-	ProbingMicroseconds: {Name: "probing_microseconds", Dedicated: true},
-
-	ForwardedCommands: {Name: "forwarded_commands", Dedicated: true},
-
-	WindowWait:        {Name: "window_wait", Dedicated: true},
-	LinkWait:          {Name: "link_wait", Dedicated: true},
-	ApplyWait:         {Name: "apply_wait", Dedicated: true},
-	BusiestLink:       {Name: "busiest_link", Dedicated: true},
-	QuorumLink:        {Name: "quorum_link", Dedicated: true},
-	ProposerCPU:       {Name: "proposer_cpu", Dedicated: true},
-	ProposerInterface: {Name: "proposer_interface", Dedicated: true},
-	LoopBusy:          {Name: "loop_busy", Dedicated: true},
-	DiskWriting:       {Name: "disk_writing", Dedicated: true},
-
-	TimeWaiting:    {Name: "time_waiting", Dedicated: true},
-	TimeCommitting: {Name: "time_committing", Dedicated: true},
-	TimeExecuting:  {Name: "time_executing", Dedicated: true},
-	TimeInPipeline: {Name: "time_in_pipeline", Dedicated: true},
-
-	ExpiredBatches: {Name: "expired_batches", Dedicated: true},
-	BatchLateness:  {Name: "batch_lateness", Dedicated: true},
-
-	TCPSegments:      {Name: "tcp_segments", Dedicated: true},
-	TCPRetransmitted: {Name: "tcp_retransmitted", Dedicated: true},
-	TCPAbandoned:     {Name: "tcp_abandoned", Dedicated: true},
-	TCPCongestion:    {Name: "tcp_congestion", Dedicated: true},
-	TCPSendBuffer:    {Name: "tcp_send_buffer", Dedicated: true},
-	TCPReceiveWindow: {Name: "tcp_receive_window", Dedicated: true},
-
-	SlowestCongestion:    {Name: "slowest_congestion", Dedicated: true},
-	SlowestSendBuffer:    {Name: "slowest_send_buffer", Dedicated: true},
-	SlowestReceiveWindow: {Name: "slowest_receive_window", Dedicated: true},
-}
+// Counters defines the counters that are listed by name. The others need no row.
+var Counters = [numCounters]Definition{}
 
 // Set holds the counters and histograms that replicas record in the measured period. It is not safe
 // for concurrent use.

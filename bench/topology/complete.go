@@ -91,7 +91,7 @@ func (p *parser) named() (*Matrix, error) {
 	m, labels := &Matrix{}, []string(nil)
 	for _, name := range []func(string) string{shortName, oneWord} {
 		m.Regions = lists.Map(p.regions, func(c cell) string { return name(c.Text) })
-		if sorted := slices.Sorted(slices.Values(m.Regions)); len(slices.Compact(sorted)) == len(m.Regions) {
+		if len(lists.Unique(m.Regions)) == len(m.Regions) {
 			break // or else several have the same code
 		}
 	}

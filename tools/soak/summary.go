@@ -195,7 +195,7 @@ func summarize(out io.Writer, parts []part, shards []*shard) error {
 		fmt.Fprintln(out, "The soak is complete, and has applied all checks of its parts.")
 	}
 	if incomplete > 0 {
-		finished := len(lists.Filter(shards, (*shard).finished))
+		finished := lists.Count(shards, (*shard).finished)
 		fmt.Fprintf(out, "\n%d of %d parts are incomplete, and %d of %d shards have run.\nRun the same command to continue.\n",
 			incomplete, len(parts), finished, len(shards))
 	}

@@ -121,9 +121,8 @@ func TestReportCarriesMeasurements(t *testing.T) {
 	}
 	m.Look(func(_ bool, known *Reported) {
 		for id, n := range known.Recorded.Counters {
-			name := measure.Counters[id].Name
-			if want := 2 * uint64(id+300); n != want || name == "" {
-				t.Errorf("counter %d, %q, is %d, want a name and %d", id, name, n, want)
+			if want := 2 * uint64(id+300); n != want {
+				t.Errorf("counter %d is %d, want %d", id, n, want)
 			}
 		}
 		for id, h := range known.Recorded.Histograms {

@@ -123,7 +123,7 @@ func (x *exactLayer) limitMean(ctx context.Context, c *changedRun, k *check) err
 		now := c.now.samples[:min(len(c.old.samples), len(c.now.samples))]
 		j = paired.NewJudgement(seriesOf(k.metric, c.old.samples, now), earlyConfidence)
 		ratio, err := stat.MeanRatio(j.Old, j.New, earlyConfidence)
-		if err == nil && onWholeInterval.Evaluate(ratio, stat.DefaultPower) != stat.Inconclusive {
+		if err == nil && onWholeInterval.Evaluate(ratio) != stat.Inconclusive {
 			break
 		}
 	}

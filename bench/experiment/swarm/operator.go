@@ -142,7 +142,7 @@ func (o *operator) choose(suits func(smr.NodeID) bool) smr.NodeID {
 	if len(ids) == 0 {
 		return smr.None
 	}
-	return ids[o.run.rng.IntN(len(ids))]
+	return pick(o.run.rng, ids...)
 }
 
 // direct sends an operation to every replica that believes that it is the leader. Before the

@@ -35,27 +35,26 @@ const unevenEvery = 7
 // drawStorage draws the storage settings for c, whose other fields must be final.
 func drawStorage(c *Case) Storage {
 	rng := rand.New(rand.NewPCG(c.Seed, 0xd15c))
-	oneOf := func(values ...int) int { return values[rng.IntN(len(values))] }
 	s := Storage{Separate: c.Groups > 1 && rng.IntN(4) == 0}
 	s.Uneven = c.Sync > 0 && c.Bandwidth == 0 && c.Seed%unevenEvery == 0
 	if !c.Files {
 		return s
 	}
-	s.Limits.ReadChunk = oneOf(0, 13, 100, 1000)
+	s.Limits.ReadChunk = pick(rng, 0, 13, 100, 1000)
 	s.Crashes = wal.Crashes{
-		Killed:   float64(oneOf(0, 30, 60)) / 100,
-		Torn:     float64(oneOf(0, 50, 100)) / 100,
-		Repeated: float64(oneOf(0, 50)) / 100,
+		Killed:   float64(pick(rng, 0, 30, 60)) / 100,
+		Torn:     float64(pick(rng, 0, 50, 100)) / 100,
+		Repeated: float64(pick(rng, 0, 50)) / 100,
 	}
 	if c.Bandwidth > 0 { // The load of a recovery case assumes one sync for each batch.
 		return s
 	}
 	s.Jitter = rng.IntN(2) == 0
-	s.Segment = oneOf(0, 256, 1<<10, 4<<10, 16<<10)
-	s.Limits.StreamBuffer = oneOf(0, 1, 256)
-	s.Limits.StreamSync = oneOf(0, 64, 1<<10)
-	s.Limits.CopyStep = oneOf(0, 64, 256, 2<<10)
-	s.Limits.Reclaim = oneOf(0, 25, 100)
+	s.Segment = pick(rng, 0, 256, 1<<10, 4<<10, 16<<10)
+	s.Limits.StreamBuffer = pick(rng, 0, 1, 256)
+	s.Limits.StreamSync = pick(rng, 0, 64, 1<<10)
+	s.Limits.CopyStep = pick(rng, 0, 64, 256, 2<<10)
+	s.Limits.Reclaim = pick(rng, 0, 25, 100)
 	s.SyncEach = rng.IntN(8) == 0
 
 	// Small sizes multiply the number of syncs. A slow device would then need longer than an election

@@ -45,14 +45,9 @@ const steps = 25
 func (p *Page) Distribution(name, help string, h *measure.Histogram) {
 	p.Family(name, "histogram", help)
 	const unit = smr.Time(1000)
-	buckets, sum := h.Buckets(unit), uint64(0)
 	for i := range steps {
 		edge := unit << i
-		for len(buckets) > 0 && buckets[0].To <= edge {
-			sum += buckets[0].Count
-			buckets = buckets[1:]
-		}
-		p.Labelled(name+"_bucket", float64(sum), "le", strconv.FormatFloat(float64(edge)/1e9, 'g', -1, 64))
+		p.Labelled(name+"_bucket", float64(h.CountBelow(edge)), "le", strconv.FormatFloat(float64(edge)/1e9, 'g', -1, 64))
 	}
 	p.Labelled(name+"_bucket", float64(h.Count()), "le", "+Inf")
 	p.sample(name+"_sum", h.Mean()*float64(h.Count())/1e9)

@@ -17,7 +17,7 @@ func MeanDifference(a, b []float64, confidence float64) Difference {
 		return Difference{HalfWidth: math.Inf(1), P: 1}
 	}
 	differences := residuals(a, b, 1)
-	standardError := deviation(differences) / math.Sqrt(float64(n))
+	standardError := Deviation(differences) / math.Sqrt(float64(n))
 	return testDifference(Mean(differences), standardError, n-1, confidence)
 }
 
@@ -30,7 +30,7 @@ func UnpairedDifference(a, b []float64, confidence float64) Difference {
 		return Difference{HalfWidth: math.Inf(1), P: 1}
 	}
 	sizeA, sizeB := float64(len(a)), float64(len(b))
-	varianceA, varianceB := math.Pow(deviation(a), 2), math.Pow(deviation(b), 2)
+	varianceA, varianceB := math.Pow(Deviation(a), 2), math.Pow(Deviation(b), 2)
 	pooled := (float64((sizeA-1)*varianceA) + float64((sizeB-1)*varianceB)) / (sizeA + sizeB - 2)
 	standardError := math.Sqrt(max(varianceA/sizeA+varianceB/sizeB, pooled/sizeA+pooled/sizeB))
 	return testDifference(Mean(b)-Mean(a), standardError, n-1, confidence)
@@ -39,7 +39,7 @@ func UnpairedDifference(a, b []float64, confidence float64) Difference {
 // WelchHalfWidth returns the half width of the interval of [UnpairedDifference] with Welch's standard error alone. Each
 // sample must have at least two values.
 func WelchHalfWidth(a, b []float64, confidence float64) float64 {
-	variance := math.Pow(deviation(a), 2)/float64(len(a)) + math.Pow(deviation(b), 2)/float64(len(b))
+	variance := math.Pow(Deviation(a), 2)/float64(len(a)) + math.Pow(Deviation(b), 2)/float64(len(b))
 	return math.Sqrt(variance) * studentQuantile((1+confidence)/2, min(len(a), len(b))-1)
 }
 
@@ -50,12 +50,4 @@ func testDifference(mean, standardError float64, freedom int, confidence float64
 		d.P = studentP(math.Abs(mean)/standardError, freedom)
 	}
 	return d
-}
-
-// Deviation returns the sample standard deviation, or 0 for fewer than two values.
-func Deviation(values []float64) float64 {
-	if len(values) < 2 {
-		return 0
-	}
-	return deviation(values)
 }

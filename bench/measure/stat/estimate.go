@@ -107,7 +107,7 @@ func Unpaired(a, b []float64, confidence float64) (Estimate, error) {
 	slices.Sort(lb)
 	d := differences{la, lb}
 	n, m := float64(len(a)), float64(len(b))
-	sa, sb := deviation(la), deviation(lb)
+	sa, sb := Deviation(la), Deviation(lb)
 	e := Estimate{
 		Value: math.Exp((d.at((d.len()-1)/2) + d.at(d.len()/2)) / 2), High: math.Inf(1), Confidence: confidence, Pairs: min(len(a), len(b)),
 		// Two values differ by the noise of both.
@@ -189,12 +189,12 @@ func estimate(logs []float64, confidence float64) Estimate {
 	l := SignedRank(logs, confidence)
 	return Estimate{
 		Value: math.Exp(l.Center), Low: math.Exp(l.Low), High: math.Exp(l.High),
-		Confidence: confidence, Pairs: len(logs), Spread: deviation(logs), P: l.P,
+		Confidence: confidence, Pairs: len(logs), Spread: Deviation(logs), P: l.P,
 	}
 }
 
-// deviation is the standard deviation of a sample, 0 of a single value.
-func deviation(x []float64) float64 {
+// Deviation returns the sample standard deviation, or 0 for fewer than two values.
+func Deviation(x []float64) float64 {
 	if len(x) < 2 {
 		return 0
 	}

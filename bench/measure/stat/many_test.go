@@ -172,7 +172,7 @@ func TestRule(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		return e, limit.Evaluate(e, DefaultPower) == Fail
+		return e, limit.Evaluate(e) == Fail
 	}
 	alarms, single, caught := 0, 0, 0
 	for seed := range uint64(trials) {

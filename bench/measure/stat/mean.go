@@ -48,18 +48,18 @@ func meanRatio(a, b []float64, confidence float64) Estimate {
 		return e
 	}
 	if meanA != meanB {
-		standardError := deviation(residuals(a, b, 1)) / math.Sqrt(float64(n))
+		standardError := Deviation(residuals(a, b, 1)) / math.Sqrt(float64(n))
 		e.P = studentP(math.Abs(meanB-meanA)/standardError, n-1)
 	}
 	switch {
 	case meanA > 0:
 		// This approximates the deviation of the logarithms, and does not depend on which side is the larger.
-		e.Spread = deviation(residuals(a, b, 1)) / max(meanA, meanB)
+		e.Spread = Deviation(residuals(a, b, 1)) / max(meanA, meanB)
 		e.Low, e.High = fieller(a, b, confidence)
 	case meanB == 0 || e.P <= 1-confidence:
 		e.Low, e.High = e.Value, e.Value
 	default:
-		e.Spread = deviation(b) / meanB
+		e.Spread = Deviation(b) / meanB
 	}
 	return e
 }

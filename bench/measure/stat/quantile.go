@@ -56,7 +56,7 @@ func QuantileRatio(groups [][2][]float64, q, confidence float64) (Estimate, erro
 		}
 		ratios[i] = logRatio()
 	}
-	se := deviation(ratios)
+	se := Deviation(ratios)
 	half := normalQuantile((1+confidence)/2) * se
 	e.Low, e.High, e.Spread = math.Exp(center-half), math.Exp(center+half), se*math.Sqrt(float64(n))
 	if center != 0 {

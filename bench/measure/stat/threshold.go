@@ -272,14 +272,14 @@ func (t Threshold) Widen(precision float64) Threshold {
 }
 
 // Evaluate checks an estimate against the threshold. e is a ratio if the threshold is relative,
-// and otherwise the value of one side. power is as in [Estimate.Visible].
+// and otherwise the value of one side.
 //
 // A relative limit that an unchanged metric meets, such as p99<=+5%, fails only if the change is
 // significant and the estimate exceeds the limit. It passes if the whole confidence interval meets
 // the limit, or if the estimate does and a change as large as the limit would have been detected.
 // Any other limit passes if the whole interval meets it and fails if the whole interval exceeds
 // it. All other cases are inconclusive.
-func (t Threshold) Evaluate(e Estimate, power float64) Outcome {
+func (t Threshold) Evaluate(e Estimate) Outcome {
 	worst, best := e.High, e.Low
 	if t.AtLeast {
 		worst, best = best, worst
@@ -305,7 +305,7 @@ func (t Threshold) Evaluate(e Estimate, power float64) Outcome {
 			return Fail
 		}
 		return Inconclusive
-	case e.Visible(power) <= math.Abs(math.Expm1(math.Abs(math.Log(t.Limit))))*(1+slack):
+	case e.Visible(DefaultPower) <= math.Abs(math.Expm1(math.Abs(math.Log(t.Limit))))*(1+slack):
 		return Pass
 	}
 	return Inconclusive

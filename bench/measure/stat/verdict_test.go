@@ -170,7 +170,7 @@ func TestEvaluate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := th.Evaluate(c.e, DefaultPower); got != c.want {
+		if got := th.Evaluate(c.e); got != c.want {
 			t.Errorf("%s: %s of %+v is %v, want %v", c.name, th, c.e, got, c.want)
 		}
 	}

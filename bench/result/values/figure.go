@@ -27,7 +27,7 @@ func (f Figure) Meets(t stat.Threshold) bool {
 	if f.AtLeast && !t.AtLeast {
 		return false
 	}
-	return t.Widen(f.Precision).Evaluate(stat.ExactValue(f.Value), stat.DefaultPower) == stat.Pass
+	return t.Widen(f.Precision).Evaluate(stat.ExactValue(f.Value)) == stat.Pass
 }
 
 // MeetsAgainst is like [Figure.Meets], but t may also be relative to base. If base is a lower
@@ -39,7 +39,7 @@ func (f Figure) MeetsAgainst(base Figure, t stat.Threshold) bool {
 	case f.AtLeast && !t.AtLeast, base.AtLeast && t.AtLeast:
 		return false
 	}
-	return t.Widen(max(f.Precision, base.Precision)).Evaluate(stat.Exact(base.Value, f.Value), stat.DefaultPower) == stat.Pass
+	return t.Widen(max(f.Precision, base.Precision)).Evaluate(stat.Exact(base.Value, f.Value)) == stat.Pass
 }
 
 // Median returns the median of figures, which must not be empty. For an even number it is the mean

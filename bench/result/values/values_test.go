@@ -112,7 +112,9 @@ func TestRunsHaveEachMetric(t *testing.T) {
 		}
 	}
 	for _, d := range measure.Counters {
-		r.Counters[d.Name] = u()
+		if d.Name != "" {
+			r.Counters[d.Name] = u()
+		}
 	}
 	r.Groups = &result.Groups{Count: 9, Active: 2, NeedlessElections: 3, Messages: u(), Frames: u(), IdleMessages: u(), IdleBytes: u(), Slowest: result.SlowestGroup{Offered: 1, Mean: float64(u())}}
 	r.Totals.Recoveries[0].CatchUp = 987_654_321

@@ -195,7 +195,7 @@ func (t *Table) read(lines []string, maxCells int, limit string) error {
 		if err == io.EOF {
 			break
 		}
-		if e := (*csv.ParseError)(nil); errors.As(err, &e) {
+		if e, ok := errors.AsType[*csv.ParseError](err); ok {
 			return Cell{Line: e.Line, Column: e.Column}.Errorf("%v", e.Err)
 		}
 		row := make([]Cell, 0, min(width, len(fields)))

@@ -96,7 +96,7 @@ func (e *metricsPage) recorded(s *measure.Set) {
 		}
 	}
 	for id, d := range measure.Counters {
-		if !d.Dedicated {
+		if d.Name != "" {
 			e.Single("replica_"+d.Name+"_total", "counter", markdown.Plain(d.Doc), float64(s.Counters[id]))
 		}
 	}

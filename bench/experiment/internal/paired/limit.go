@@ -75,7 +75,7 @@ func (l Limit) Judge(s *Series, confidence float64) (r Ruling, err error) {
 	includesLimit := estimate.Low <= threshold.Limit && threshold.Limit <= estimate.High
 	r.IsDisturbed = l.Disturbed && includesLimit && !isPooled
 
-	outcome := threshold.Evaluate(estimate, stat.DefaultPower)
+	outcome := threshold.Evaluate(estimate)
 	bounds := Bounds{l.Relative && r.Figures[0].AtLeast, r.Figures[1].AtLeast}
 	isHigher := (outcome == stat.Pass) == l.AtLeast
 	if !r.IsDisturbed && bounds.Allow(isHigher) {

@@ -27,9 +27,6 @@ type Staleness struct {
 // NewStaleness returns a Staleness without reads.
 func NewStaleness() *Staleness { return &Staleness{Age: measure.NewLazyHistogram()} }
 
-// Share returns the fraction of the examined reads that were stale, or 0 if there were none.
-func (s *Staleness) Share() float64 { return float64(s.Stale) / float64(max(s.Reads, 1)) }
-
 // Record adds a read that started at call. replaced is when the write that replaced its version
 // was acknowledged, or negative if there is no such acknowledgement.
 func (s *Staleness) Record(call, replaced int64) {

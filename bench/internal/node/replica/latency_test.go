@@ -44,7 +44,7 @@ func TestCommitEndsAtTheDecisionAndExecutionAtApply(t *testing.T) {
 
 	for id, want := range map[measure.CounterID]uint64{measure.DecidedEntries: 3, measure.DecidedCommands: 6, measure.FastCommands: 4, measure.SlowCommands: 2} {
 		if got := r.Recorded.Counters[id]; got != want {
-			t.Errorf("%s is %d, want %d", measure.Counters[id].Name, got, want)
+			t.Errorf("counter %d is %d, want %d", id, got, want)
 		}
 	}
 	if h := r.Recorded.Histograms[measure.CommitLatency]; h.Count() != 6 || h.Min() != 70 || h.Max() != 480 || h.Mean() != (3*90+70+2*480)/6.0 {

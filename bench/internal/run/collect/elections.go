@@ -171,11 +171,8 @@ func (r *Run) distributions(elections []measure.Election, run *result.Run) *resu
 	}
 	p := measure.NewPhases(elections)
 	return &result.Distributions{
-		Detected: spread(p.Detected), Elected: spread(p.Elected), Announced: spread(p.Announced),
-		FirstCommit: spread(p.FirstCommit), Unavailable: spread(measure.SpreadOf(gaps, waits)),
+		Detected: result.Spread(p.Detected), Elected: result.Spread(p.Elected),
+		Announced: result.Spread(p.Announced), FirstCommit: result.Spread(p.FirstCommit),
+		Unavailable: result.Spread(measure.SpreadOf(gaps, waits)),
 	}
-}
-
-func spread(s measure.Spread) result.Spread {
-	return result.Spread{Count: s.Count, Never: s.Never, Min: s.Min, P50: s.P50, P90: s.P90, Max: s.Max, Mean: s.Mean, ShortestWait: s.ShortestWait}
 }

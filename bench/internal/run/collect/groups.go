@@ -86,7 +86,7 @@ func (r *Run) addGroupElections(run *result.Run) {
 	}
 	leaderless.fill(run.Series)
 	for id, elections := range byFault {
-		run.Faults[id].GroupRecovery = spread(measure.NewPhases(elections).FirstCommit)
+		run.Faults[id].GroupRecovery = result.Spread(measure.NewPhases(elections).FirstCommit)
 	}
 }
 

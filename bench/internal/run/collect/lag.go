@@ -62,7 +62,7 @@ func (r *Run) analyzeLag() *lag.Analysis {
 	if !capability.Commits.On(r.Backend) && !r.Progress.AllReported() {
 		return nil
 	}
-	core := smr.Config{Peers: make([]smr.NodeID, r.Config.Nodes), Q1: r.Config.Q1, Q2: r.Config.Q2}
+	core := r.quorumConfig()
 	o := lag.Options{Length: r.To - r.From, Allowance: r.lagAllowance(), Quorums: core.QuorumSizes, Faults: r.faultsOverTime()}
 	for _, w := range r.Outcome.Witnesses {
 		o.Witnesses.Add(int(w.Node) - 1)

@@ -88,30 +88,31 @@ func (r *Run) observedLimit(run *result.Run, periods *divider) *result.Bottlenec
 // diagnosisOfRun collects the evidence of the whole measured period.
 func (r *Run) diagnosisOfRun(run *result.Run) *diagnosis {
 	d := &diagnosis{
-		Run: r, run: run, serving: float64(run.Measured) - float64(r.outageTime(run)),
-		counts: &activity.Reading{Hosts: make([]activity.Counts, len(r.Outcome.Hosts))},
-		spins:  r.spinsForTimers(), modelled: run.Bottleneck(), leader: r.onlyLeader(),
+		Run: r, run: run, serving: float64(run.Measured) - float64(r.outageTime(run)), counts: r.totalActivity(),
+		spins: r.spinsForTimers(), modelled: run.Bottleneck(), leader: r.onlyLeader(),
 		writeTime: meanWriteTime(run.Latency), outstanding: r.inFlight,
 	}
 	d.stretch = float64(run.Measured) / max(d.serving, 1)
 	d.keptUp = overload.KeptUp(run.Throughput*d.stretch, overload.OfferedRate(run))
-	writeRate := run.Throughput
-	if run.Reads != nil {
-		writeRate -= run.Reads.Throughput
-	}
-	d.writes = writeRate * time.Duration(run.Measured).Seconds()
-	for i, h := range r.Outcome.Hosts {
-		d.counts.Hosts[i].SetRecorded(h.Recorded)
-	}
-	for _, w := range r.Outcome.ClientWork {
-		d.counts.Clients = append(d.counts.Clients, activity.Counts{activity.CPU: float64(w.Busy)})
-	}
+	d.writes = writeThroughput(run) * time.Duration(run.Measured).Seconds()
 	generators := lists.Map(r.load, func(g result.Generator) cluster.Loop { return cluster.Loop{Clients: true, Busy: g.Busy} })
 	for _, l := range slices.Concat(r.Outcome.Loops, generators) {
 		l.Busy = d.stretched(l.Busy)
 		d.loops = append(d.loops, l)
 	}
 	return d
+}
+
+// totalActivity returns the counts of the hosts and the clients in the whole measured period.
+func (r *Run) totalActivity() *activity.Reading {
+	total := &activity.Reading{Hosts: make([]activity.Counts, len(r.Outcome.Hosts))}
+	for i, h := range r.Outcome.Hosts {
+		total.Hosts[i].SetRecorded(h.Recorded)
+	}
+	for _, w := range r.Outcome.ClientWork {
+		total.Clients = append(total.Clients, activity.Counts{activity.CPU: float64(w.Busy)})
+	}
+	return total
 }
 
 // meanWriteTime returns the mean response time of writes in nanoseconds, or 0 if there were none.

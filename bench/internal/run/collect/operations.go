@@ -262,10 +262,7 @@ func shutdownWarnings(run *result.Run) []string {
 	first := &killed[0]
 	text := fmt.Sprintf("n%d had not exited %v after SIGTERM and was killed, so its restart was not orderly",
 		first.Node, rounded(smr.Time(first.Restart.Shutdown)))
-	if len(killed) > 1 {
-		text += fmt.Sprintf(" (and %d more)", len(killed)-1)
-	}
-	return []string{text + "; a longer --timeout allows more time, as does stop-timeout in a server config"}
+	return []string{text + andMore(len(killed)-1) + "; a longer --timeout allows more time, as does stop-timeout in a server config"}
 }
 
 // operationWarnings warns if operations are not done.
@@ -274,10 +271,7 @@ func operationWarnings(run *result.Run) []string {
 	if i < 0 {
 		return nil
 	}
-	others := ""
-	if n := run.OperationsNotDone(); n > 1 {
-		others = fmt.Sprintf(" (and %d more)", n-1)
-	}
+	others := andMore(run.OperationsNotDone() - 1)
 	op := &run.Operations[i]
 	return []string{fmt.Sprintf("the operation %q that was due at %v did not complete%s, so the operation metrics are lower bounds", op.Name(), rounded(smr.Time(op.Intended)), others)}
 }

@@ -143,7 +143,7 @@ func (r *Run) faultSince(t smr.Time) bool {
 
 // injected returns the faults that were not skipped.
 func (r *Run) injected() []*inject.Applied {
-	return slices.DeleteFunc(slices.Clone(r.Faults), func(f *inject.Applied) bool { return f.Record.Skipped != "" })
+	return lists.Filter(r.Faults, func(f *inject.Applied) bool { return f.Record.Skipped == "" })
 }
 
 // faultRecords returns the faults, each with the longest gap of any clients between it and the next injected fault. Faults

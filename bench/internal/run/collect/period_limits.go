@@ -202,12 +202,7 @@ func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottl
 		closest := slices.MaxFunc(periods, func(a, b result.Period) int { return cmp.Compare(a.Limit.Busy, b.Limit.Busy) }).Limit
 		worst.Busiest, worst.Busy, worst.Batches = closest.Busiest, closest.Busy, closest.Batches
 	}
-	if worst.Is(result.ResourceOutage) {
-		extendOutage(&worst, periods)
-	}
-	if worst.Saturated {
-		extendSaturation(&worst, periods)
-	}
+	extend(&worst, periods)
 	differs := func(p result.Period) bool {
 		return !p.Limit.Is(worst.Resource) || p.PartlyLimited() || worst.SyncBound && !p.Limit.SyncBound
 	}
@@ -225,17 +220,22 @@ func limitOfPeriods(periods []result.Period, load result.Resource) *result.Bottl
 	})
 	if worst.Saturated && len(incidents) > 0 {
 		worst.AtOtherTimes = new(*mostHarmful(incidents, periods).Limit)
-		if worst.AtOtherTimes.Is(result.ResourceOutage) {
-			extendOutage(worst.AtOtherTimes, periods)
-		} else if worst.AtOtherTimes.Saturated {
-			extendSaturation(worst.AtOtherTimes, periods)
-		}
+		extend(worst.AtOtherTimes, periods)
 	}
 	return &worst
 }
 
 // leastIncident is the precision of the times in a report. A shorter period of outage is the rest of an earlier one.
 const leastIncident = 10 * time.Millisecond
+
+// extend extends the limit of one period over the others that had it too.
+func extend(b *result.Bottleneck, periods []result.Period) {
+	if b.Is(result.ResourceOutage) {
+		extendOutage(b, periods)
+	} else if b.Saturated {
+		extendSaturation(b, periods)
+	}
+}
 
 // extendSaturation extends b over all periods that its resource limited, because a backlog outlasts the phase or the
 // fault that caused it. The evidence becomes the mean over those that have the same kind of evidence.

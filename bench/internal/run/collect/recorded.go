@@ -26,7 +26,7 @@ func addRecorded(run *result.Run, s *measure.Set) {
 		}
 	}
 	for id, d := range measure.Counters {
-		if !d.Dedicated {
+		if d.Name != "" {
 			put(&run.Counters, d.Name, s.Counters[id])
 		}
 	}

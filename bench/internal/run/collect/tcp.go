@@ -2,7 +2,6 @@ package collect
 
 import (
 	"github.com/consbench/consbench/bench/cluster"
-	"github.com/consbench/consbench/bench/internal/observe/activity"
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -16,11 +15,7 @@ func (r *Run) tcpFigures(run *result.Run) *result.TCP {
 	if !crossedNetwork || all == nil || all.Counters[measure.TCPSegments] == 0 || run.Measured <= 0 {
 		return nil
 	}
-	whole := &diagnosis{Run: r, serving: float64(run.Measured)}
-	whole.counts = &activity.Reading{Hosts: make([]activity.Counts, len(r.Outcome.Hosts))}
-	for i, h := range r.Outcome.Hosts {
-		whole.counts.Hosts[i].SetRecorded(h.Recorded)
-	}
+	whole := &diagnosis{Run: r, serving: float64(run.Measured), counts: r.totalActivity()}
 	t, _ := whole.tcpWaits()
 	t.Segments = all.Counters[measure.TCPSegments]
 	t.Retransmitted = all.Counters[measure.TCPRetransmitted]

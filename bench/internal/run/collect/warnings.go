@@ -262,12 +262,16 @@ func (r *Run) lateFaults() string {
 	if n == 0 {
 		return ""
 	}
-	others := ""
-	if n > 1 {
-		others = fmt.Sprintf(" (and %d more)", n-1)
-	}
 	return fmt.Sprintf("the %s that was due at %v was injected %v late%s: fault injection waits for restarting replicas to read their logs, and for a free processor",
-		worst.Record.Action, rounded(smr.Time(worst.Record.Intended)), rounded(most), others)
+		worst.Record.Action, rounded(smr.Time(worst.Record.Intended)), rounded(most), andMore(n-1))
+}
+
+// andMore returns a remark on the number of further cases, or "" if there are none.
+func andMore(n int) string {
+	if n <= 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (and %d more)", n)
 }
 
 // suspensions returns warnings about times in which this program or the process of a replica did not
