@@ -5,6 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/consbench/consbench/bench/cluster/driver"
+	"github.com/consbench/consbench/bench/cluster/remote/control"
 	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 )
@@ -16,7 +18,7 @@ func (r *Cluster) Request(id smr.NodeID, q replica.Request) error {
 	if !r.opts.Replica.Operations {
 		return errors.New("the replicas were started without replica.Options.Operations")
 	}
-	r.member(id).host.Ask(msgRequest, encode(q))
+	r.member(id).host.Ask(msgRequest, control.Encode(q))
 	return nil
 }
 
@@ -38,9 +40,9 @@ const progressReportEvery = smr.Time(time.Millisecond)
 // changeWatch decides when an operation needs a report before the next periodic one. It belongs to
 // the event loop.
 type changeWatch struct {
-	due  chan struct{} // holds an element while a report is due
-	seen replica.View  // the status when a report last became due
-	at   smr.Time      // when that was
+	due  driver.WakeChannel // holds an element while a report is due
+	seen replica.View       // the status when a report last became due
+	at   smr.Time           // when that was
 }
 
 // check examines the status of replica id after an iteration. It returns when it must be called
@@ -56,10 +58,7 @@ func (w *changeWatch) check(now smr.Time, id smr.NodeID, v replica.View) (wake s
 		return w.at + progressReportEvery
 	}
 	w.seen, w.at = v, now
-	select {
-	case w.due <- struct{}{}:
-	default: // the report that is already due will include this change
-	}
+	w.due.Wake() // A report that is already due will include this change.
 	return smr.Never
 }
 

@@ -168,7 +168,7 @@ func (r *Cluster) send(m *member, kind control.Kind, v any) {
 	if !m.up {
 		return
 	}
-	body := encode(v)
+	body := control.Encode(v)
 	wait := func(p control.Pending) {
 		if _, err := p.Wait(); err != nil && m.host.alive() {
 			r.Failed(m.id, err)

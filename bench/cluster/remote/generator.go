@@ -133,7 +133,7 @@ func (g *generator) latest() loadStatus {
 // send sends a control request to all generators and waits for their replies. Failures are reported
 // later by err.
 func (all generators) send(kind control.Kind, v any) {
-	body, open := encode(v), make([]control.Pending, len(all))
+	body, open := control.Encode(v), make([]control.Pending, len(all))
 	for i, g := range all {
 		open[i] = g.Ask(kind, body)
 	}

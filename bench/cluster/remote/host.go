@@ -111,7 +111,7 @@ func portOf(addr string) int {
 // generator is empty.
 func (h *host) start(configuration any, loading time.Duration) (ready nodeReady, err error) {
 	h.exit.Store(nil)
-	body, err := h.Ask(control.Start, encode(configuration)).WaitLonger(loading)
+	body, err := h.Ask(control.Start, control.Encode(configuration)).WaitLonger(loading)
 	if err == nil && len(body) > 0 {
 		err = json.Unmarshal(body, &ready)
 	}

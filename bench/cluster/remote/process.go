@@ -53,7 +53,7 @@ func (p *process) serve(as role, configuration any, env string, in io.Reader, ou
 	}
 	reply, err := as.open()
 	defer p.close()
-	if err := errors.Join(err, p.write(control.Answer(first, encode(reply), err))); err != nil {
+	if err := errors.Join(err, p.write(control.Answer(first, control.Encode(reply), err))); err != nil {
 		return err
 	}
 	return p.serveRequests(as, in)
@@ -140,19 +140,6 @@ func readRequests(r io.Reader, requests chan<- request) {
 			return
 		}
 	}
-}
-
-// encode returns the body of a control request: nothing for nil, a byte slice as it is, and
-// anything else as JSON.
-func encode(v any) []byte {
-	if body, ok := v.([]byte); ok || v == nil {
-		return body
-	}
-	body, err := json.Marshal(v)
-	if err != nil {
-		panic(err) // our own types always marshal
-	}
-	return body
 }
 
 // keepReporting calls report periodically until done is closed. It also returns if report fails,

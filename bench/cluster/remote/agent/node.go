@@ -10,7 +10,6 @@ package agent
 import (
 	"context"
 	"crypto/tls"
-	"encoding/json"
 	"fmt"
 	"io"
 	"log/slog"
@@ -162,14 +161,10 @@ func (s *Server) session(h control.Hello, stream io.ReadWriteCloser, place remot
 			log.Info("replica ended", "pid", e.PID, "state", e.State)
 		}
 	}
-	environment, err := json.Marshal(place)
-	if err != nil {
-		panic(err) // our own types always marshal
-	}
 	s.run.Store(&h.Run)
 	s.served.Add(1)
 	log.Info("run begins")
-	host.Env = []string{name + "=" + string(environment)}
+	host.Env = []string{name + "=" + string(control.Encode(place))}
 	host.Serve(stream)
 	s.run.Store(nil)
 	if err := remove(); err != nil {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -86,21 +85,10 @@ func sendHeartbeats(done <-chan struct{}, send func(Message)) {
 // WithHeartbeats sends heartbeats to w, the output of a [Host]'s process, until stop is called. The
 // process must send its own messages to the returned writer, each in a single call.
 func WithHeartbeats(w io.Writer) (shared io.Writer, stop func()) {
-	shared, done := &lockedWriter{w: w}, make(chan struct{})
+	shared, done := &async.Writer{To: w}, make(chan struct{})
 	// If the host is gone, the process finds out from the end of its input.
 	go sendHeartbeats(done, func(m Message) { _ = Write(shared, m) })
 	return shared, func() { close(done) }
-}
-
-type lockedWriter struct {
-	mu sync.Mutex
-	w  io.Writer
-}
-
-func (l *lockedWriter) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.w.Write(b)
 }
 
 // watchedReader detects a sender that has gone silent.

@@ -3,7 +3,6 @@ package control
 import (
 	"bufio"
 	"encoding/binary"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -42,7 +41,7 @@ type session struct {
 	tasks sync.WaitGroup // goroutines that run scheduled requests, stop the process or wait for its exit
 	over  chan struct{}  // closed when the connection has ended
 
-	out lockedWriter
+	out async.Writer
 
 	mu      sync.Mutex
 	process *process            // the most recent process, or nil
@@ -51,7 +50,7 @@ type session struct {
 
 // Serve handles requests from stream until it ends, and then stops the process.
 func (h *Host) Serve(stream io.ReadWriteCloser) {
-	s := &session{host: h, out: lockedWriter{w: stream}, over: make(chan struct{}), pending: make(map[uint32]struct{})}
+	s := &session{host: h, out: async.Writer{To: stream}, over: make(chan struct{}), pending: make(map[uint32]struct{})}
 	go sendHeartbeats(s.over, func(m Message) {
 		if !s.isProcessSilent() {
 			s.write(m)
@@ -208,20 +207,12 @@ func (s *session) reportExit(p *process) {
 	p.close()
 	s.mu.Unlock()
 	if !asked { // first, so that the run knows why its requests fail
-		s.write(Message{0, Exited, p.exit.json()})
+		s.write(Message{0, Exited, Encode(p.exit)})
 	}
 	for id := range pending {
 		s.fail(id, &p.exit)
 	}
 	close(p.reported)
-}
-
-func (e *Exit) json() []byte {
-	b, err := json.Marshal(e)
-	if err != nil {
-		panic(err) // an Exit can always be marshaled
-	}
-	return b
 }
 
 // stop stops the process, if there is one, and waits for it to exit.
@@ -243,6 +234,6 @@ func (s *session) stopFor(m Message) {
 	if p := s.stop(m.Kind == Kill); p == nil {
 		s.fail(m.ID, errNone)
 	} else {
-		s.write(Message{m.ID, Done, p.exit.json()})
+		s.write(Message{m.ID, Done, Encode(p.exit)})
 	}
 }

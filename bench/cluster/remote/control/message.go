@@ -3,6 +3,7 @@ package control
 import (
 	"bufio"
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -58,6 +59,18 @@ func Answer(id uint32, body []byte, err error) Message {
 		return Message{id, Failed, []byte(err.Error())}
 	}
 	return Message{id, Done, body}
+}
+
+// Encode returns the body of a message: nothing for nil, a byte slice as it is, and anything else as JSON.
+func Encode(v any) []byte {
+	if body, ok := v.([]byte); ok || v == nil {
+		return body
+	}
+	body, err := json.Marshal(v)
+	if err != nil {
+		panic(err) // our own types always marshal
+	}
+	return body
 }
 
 const (

@@ -119,10 +119,7 @@ func (s *Server) serveConn(ctx context.Context, c net.Conn) {
 		return
 	}
 	defer func() { <-s.busy }()
-	body, err := json.Marshal(s.Welcome)
-	if err == nil {
-		err = Write(stream, Message{id, Done, body})
-	}
+	err = Write(stream, Message{id, Done, Encode(s.Welcome)})
 	if err == nil {
 		err = c.SetDeadline(time.Time{})
 	}
@@ -192,10 +189,7 @@ func Dial(ctx context.Context, addr string, secure *tls.Config, h Hello, onMessa
 	}
 	c := NewConn(stream, onMessage)
 	h.Version = withProtocol(h.Version)
-	body, err := json.Marshal(h)
-	if err == nil {
-		body, err = c.Call(hello, body)
-	}
+	body, err := c.Call(hello, Encode(h))
 	if err == nil {
 		err = json.Unmarshal(body, &w)
 	}
@@ -214,15 +208,12 @@ var errHangUp = errors.New("the other end closed the connection")
 
 // explain adds the likely cause to the error of a failed handshake.
 func explain(err error, secured bool) error {
-	var alert tls.AlertError
 	hungUp := errors.Is(err, errHangUp) || errors.Is(err, ErrMessage) || sockerr.Is(err, syscall.ECONNRESET) || errors.As(err, new(tls.RecordHeaderError))
 	switch {
 	case hungUp && secured:
 		return fmt.Errorf("%w; this connection used TLS, so check that the server was started with --certs", err)
 	case hungUp:
 		return fmt.Errorf("%w; the server may require TLS, so try --certs", err)
-	case errors.As(err, &alert):
-		return fmt.Errorf("the server rejected this certificate: %w", err)
 	}
 	return err
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/consbench/consbench/bench/machine"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -91,7 +92,7 @@ func start(ctx context.Context, local Local, known []smr.Protocol, stderr io.Wri
 		return nil, nil
 	}
 	p := &Pool{
-		size: int(size), local: local, protocols: coreNames(known), stderr: &lockedWriter{w: stderr},
+		size: int(size), local: local, protocols: coreNames(known), stderr: &async.Writer{To: stderr},
 		memory: memory, slots: semaphore.NewWeighted(size),
 	}
 	first, err := p.startWorker(ctx, memory.share(p.size))
@@ -255,15 +256,3 @@ func combine(cfg *bench.Config, parts []part) (*result.File, error) {
 
 // lost returns the error of a run whose worker has stopped for the given reason.
 func lost(reason error) error { return fmt.Errorf("%w: %w", ErrLost, reason) }
-
-// lockedWriter lets several workers print to one writer.
-type lockedWriter struct {
-	mu sync.Mutex
-	w  io.Writer
-}
-
-func (l *lockedWriter) Write(data []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.w.Write(data)
-}
