@@ -73,9 +73,6 @@ type etcdConn struct {
 
 // connectEtcd returns at once. The connections are established in the background.
 func connectEtcd(c smr.ServiceConfig) (smr.Service, error) {
-	if len(c.Endpoints) == 0 {
-		return nil, errors.New("etcd needs at least one address in --endpoints")
-	}
 	if c.Credentials != "" {
 		return nil, errors.New("etcd has no credentials files: use --user, or --cert and --key")
 	}

@@ -45,19 +45,19 @@ func etcdFailure(err error, sent bool) error {
 	}
 	switch {
 	case !sent:
-		return fmt.Errorf("%w: %w", smr.ErrNotApplied, err)
+		return notApplied(err)
 	case message == rpctypes.ErrorDesc(rpctypes.ErrGRPCNotSupportedForLearner):
-		return fmt.Errorf("%w: %w", smr.ErrNotApplied, errEtcdLearner)
+		return notApplied(errEtcdLearner)
 	case errors.Is(err, rpctypes.ErrUserEmpty):
 		return fmt.Errorf("%w: %w (the cluster requires --user)", smr.ErrRefused, err)
 	case message == "raft proposal dropped", message == rpctypes.ErrorDesc(rpctypes.ErrGRPCRequestTooManyRequests),
 		errors.Is(err, rpctypes.ErrNotCapable), etcdNeedsToken(err): // these conditions are temporary
-		return fmt.Errorf("%w: %w", smr.ErrNotApplied, err)
+		return notApplied(err)
 	case errors.Is(err, rpctypes.ErrRequestTooLarge), code == codes.ResourceExhausted && strings.Contains(message, "received message larger than max"):
 		return fmt.Errorf("%w: %w; the limit is the server's --max-request-bytes", smr.ErrTooLarge, err)
 	case code == codes.InvalidArgument, code == codes.PermissionDenied, code == codes.Unauthenticated,
 		code == codes.FailedPrecondition, code == codes.Unimplemented, errors.Is(err, rpctypes.ErrCorrupt):
-		return fmt.Errorf("%w: %w", smr.ErrRefused, err)
+		return refused(err)
 	}
 	return err
 }

@@ -61,9 +61,6 @@ var (
 )
 
 func connectNATS(config smr.ServiceConfig) (smr.Service, error) {
-	if len(config.Endpoints) == 0 {
-		return nil, errors.New("--endpoints must list at least one NATS server")
-	}
 	c := &natsClient{config: config}
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	for i, endpoint := range config.Endpoints {
@@ -194,7 +191,7 @@ func decodeNATS(data []byte, result any) error {
 		default:
 			return e
 		}
-		return fmt.Errorf("%w: %w", smr.ErrRefused, e)
+		return refused(e)
 	}
 	if result == nil {
 		return nil

@@ -189,7 +189,7 @@ func (l *natsLink) maintain(ctx context.Context, o nats.Options) {
 		}
 		pause := natsRedial
 		if natsRejected(err) {
-			err, pause = fmt.Errorf("%w: %w", smr.ErrRefused, err), natsRefusedPause
+			err, pause = refused(err), natsRefusedPause
 		}
 		l.state.Store(&natsLinkState{err: fmt.Errorf("%v: %w", l.address, err), server: server})
 		tried()
@@ -472,7 +472,7 @@ func (c *natsConn) denied(err error) {
 	subject, _, _ = strings.Cut(subject, `"`)
 	for _, r := range c.pending {
 		if r.msg.Subject == subject {
-			r.finish(nil, fmt.Errorf("%w: %w", smr.ErrRefused, err))
+			r.finish(nil, refused(err))
 		}
 	}
 }

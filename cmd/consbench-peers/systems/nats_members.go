@@ -168,8 +168,8 @@ func (c *natsClient) Survey(ctx context.Context) ([]smr.Member, error) {
 	links := c.discover(ctx)
 	reached, info := c.status(ctx, links)
 	if !slices.ContainsFunc(reached, func(m smr.Member) bool { return m.Err == nil }) {
-		refused := slices.IndexFunc(reached, func(m smr.Member) bool { return errors.Is(m.Err, smr.ErrRefused) })
-		return nil, reached[max(0, refused)].Err
+		first := slices.IndexFunc(reached, func(m smr.Member) bool { return errors.Is(m.Err, smr.ErrRefused) })
+		return nil, reached[max(0, first)].Err
 	}
 	var members []smr.Member
 	find := func(name string) int {

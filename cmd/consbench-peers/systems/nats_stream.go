@@ -212,7 +212,7 @@ func (p natsPlan) reduce(config *jetstream.StreamConfig, refusal error) error {
 			return nil
 		}
 		if config.Replicas <= p.leastReplicas {
-			return fmt.Errorf("%w: %w", smr.ErrRefused, &e)
+			return refused(&e)
 		}
 		config.Replicas--
 	case e.ErrorCode == natsNotClustered && config.Replicas > 1:

@@ -49,6 +49,9 @@ func notApplied(err error) error {
 	return fmt.Errorf("%w: %w", smr.ErrNotApplied, err)
 }
 
+// refused marks the error of an operation that no retry can make succeed.
+func refused(err error) error { return fmt.Errorf("%w: %w", smr.ErrRefused, err) }
+
 // surveyStep limits one step of a survey to at most half of the remaining time, so that a frozen
 // server leaves time for the next step.
 func surveyStep(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {

@@ -61,9 +61,6 @@ func connectZooKeeper(c smr.ServiceConfig) (smr.Service, error) {
 	if c.Credentials != "" {
 		return nil, errors.New("ZooKeeper has no credentials files; use --user, or --cert and --key")
 	}
-	if len(c.Endpoints) == 0 {
-		return nil, errors.New("--endpoints must list at least one ZooKeeper server")
-	}
 	e := &ensemble{endpoints: c.Endpoints, pinned: c.Pinned, limit: c.StorageLimit, ids: map[string]uint64{}}
 	e.valueSize, e.outstanding = c.ValueSize, min(max(c.Inflight, zkMinOutstanding), zkMaxOutstanding)
 	e.secure = c.CA != "" || c.Cert != "" || c.Key != "" || c.SkipVerify

@@ -91,9 +91,9 @@ func (c *zkClient) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		s, err := openZKSession(ctx, c)
 		if err != nil {
-			refused := errors.Is(err, smr.ErrRefused)
-			c.publish(nil, err, refused)
-			if refused {
+			isRefused := errors.Is(err, smr.ErrRefused)
+			c.publish(nil, err, isRefused)
+			if isRefused {
 				async.Sleep(ctx, zkSilence)
 			}
 			continue

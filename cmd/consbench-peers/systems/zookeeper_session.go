@@ -241,7 +241,7 @@ func zkError(err error) error {
 		return fmt.Errorf("%w: %w: an ACL denies permission; check --user and the key prefix", smr.ErrRefused, err)
 	case errors.Is(err, zk.ErrAuthFailed), errors.Is(err, zk.ErrInvalidACL), errors.Is(err, zk.ErrBadArguments),
 		errors.Is(err, zk.ErrInvalidPath), errors.Is(err, zk.ErrNoChildrenForEphemerals), errors.Is(err, zk.ErrShortBuffer):
-		return fmt.Errorf("%w: %w", smr.ErrRefused, err)
+		return refused(err)
 	}
 	switch err.Error() { // the library has no values for the codes of newer servers
 	case "unknown error: -124":
