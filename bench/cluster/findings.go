@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/consbench/consbench/bench/internal/node/consistency"
@@ -76,5 +77,5 @@ func (f *Findings) Digests() *consistency.Digests { return f.digests }
 func (f *Findings) Problems() []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return append([]string(nil), f.problems...)
+	return slices.Clone(f.problems)
 }

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"slices"
+
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/netsim"
 )
@@ -76,11 +78,8 @@ func (l *Links) Impair(from, to smr.NodeID, f LinkFault) {
 // Repair undoes one call of Impair with the same arguments.
 func (l *Links) Repair(from, to smr.NodeID, f LinkFault) {
 	k := linkKey{from, to}
-	for i, g := range l.faults[k] {
-		if f == g {
-			l.faults[k] = append(l.faults[k][:i], l.faults[k][i+1:]...)
-			break
-		}
+	if i := slices.Index(l.faults[k], f); i >= 0 {
+		l.faults[k] = slices.Delete(l.faults[k], i, i+1)
 	}
 	l.apply(k)
 }

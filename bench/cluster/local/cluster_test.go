@@ -82,8 +82,9 @@ func TestADisturbedClockHidesNoDeath(t *testing.T) {
 	c.Jump(leader, -ms)
 	_ = c.Inject(cluster.Fault{Kind: cluster.ClockDrift, Node: leader, Drift: 0.1})
 	c.Await(ctx, c.Now()+1000*ms, func() bool { return !c.Up(leader) && c.Leader() != smr.None })
-	if c.Armed(leader) || c.Up(leader) || c.Leader() == smr.None || c.Leader() == leader {
-		t.Fatalf("%v has come to its crash point: %v; it is up: %v; %v leads", leader, !c.Armed(leader), c.Up(leader), c.Leader())
+	crashes := c.Crashes()[replica.TurnBegins]
+	if crashes != 1 || c.Up(leader) || c.Leader() == smr.None || c.Leader() == leader {
+		t.Fatalf("%v has crashed at its crash point %d times; it is up: %v; %v leads", leader, crashes, c.Up(leader), c.Leader())
 	}
 }
 

@@ -24,9 +24,6 @@ func (c *Cluster) CrashAt(id smr.NodeID, p CrashPoint) {
 	c.arm(n)
 }
 
-// Armed reports whether replica id has an armed crash point.
-func (c *Cluster) Armed(id smr.NodeID) bool { return c.nodes[id-1].point.Nth > 0 }
-
 // Crashes returns the number of crashes at crash points, by boundary.
 func (c *Cluster) Crashes() [replica.Boundaries]uint64 { return c.crashes }
 

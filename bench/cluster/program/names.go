@@ -29,15 +29,11 @@ type (
 
 // The extensions; see docs/your-system/node-protocol.md.
 const (
-	DataDir     = extension.DataDir
-	Status      = extension.Status
-	Timers      = extension.Timers
-	Transport   = extension.Transport
-	Proxy       = extension.Proxy
-	Simulation  = extension.Simulation
-	Reuse       = extension.Reuse
-	SizedValues = extension.SizedValues
-	Progress    = extension.Progress
+	DataDir    = extension.DataDir
+	Timers     = extension.Timers
+	Proxy      = extension.Proxy
+	Simulation = extension.Simulation
+	Reuse      = extension.Reuse
 )
 
 // SettleElections is the time, in maximum election timeouts, for which a node may still return old values after it

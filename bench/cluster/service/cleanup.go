@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/async"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -27,19 +27,15 @@ func (c *Cluster) flush() []string {
 		return nil
 	}
 	warnings := make([]string, len(c.endpoints))
-	var flushing sync.WaitGroup
-	for i, e := range c.endpoints {
+	async.Each(c.endpoints, func(i int, e *endpoint) {
 		if !e.unanswered {
-			continue
+			return
 		}
-		flushing.Go(func() {
-			if err := c.flushEndpoint(e.address, fmt.Sprint(c.opts.Prefix, "flush", i)); err != nil {
-				warnings[i] = fmt.Sprintf("%s may still hold unanswered writes, so keys with the prefix %s may appear later: %v",
-					e.address, c.opts.Prefix, err)
-			}
-		})
-	}
-	flushing.Wait()
+		if err := c.flushEndpoint(e.address, fmt.Sprint(c.opts.Prefix, "flush", i)); err != nil {
+			warnings[i] = fmt.Sprintf("%s may still hold unanswered writes, so keys with the prefix %s may appear later: %v",
+				e.address, c.opts.Prefix, err)
+		}
+	})
 	return lists.Filter(warnings, func(text string) bool { return text != "" })
 }
 

@@ -4,6 +4,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/hooks"
 	"github.com/consbench/consbench/bench/cluster/internal/disks"
+	"github.com/consbench/consbench/bench/cluster/nodelog"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -23,32 +24,34 @@ type startedServers interface {
 	cluster.Terminator
 	Disks() *disks.Set
 	Listens(smr.NodeID) bool
+	Logs() []*nodelog.Log
+	Now() smr.Time // by the clock of the logs
 	Report(*cluster.Outcome)
 	Usage() *cluster.NodeUsage
 }
 
 // disks returns the disks of the servers, or nil if the run does not control them.
 func (c *Cluster) disks() *disks.Set {
-	if started, ok := c.opts.Servers.(startedServers); ok {
-		return started.Disks()
+	if c.started != nil {
+		return c.started.Disks()
 	}
 	return nil
 }
 
 // ReleaseData implements [cluster.DataHolder].
 func (c *Cluster) ReleaseData() []string {
-	if started, ok := c.opts.Servers.(startedServers); ok {
-		return started.ReleaseData()
+	if c.started != nil {
+		return c.started.ReleaseData()
 	}
 	return nil
 }
 
 // Terminate implements [cluster.Terminator]. The servers must have been started for the run.
-func (c *Cluster) Terminate(id smr.NodeID) { c.opts.Servers.(startedServers).Terminate(id) }
+func (c *Cluster) Terminate(id smr.NodeID) { c.started.Terminate(id) }
 
 // Terminating implements [cluster.Terminator].
 func (c *Cluster) Terminating(id smr.NodeID) bool {
-	return c.opts.Servers.(startedServers).Terminating(id)
+	return c.started.Terminating(id)
 }
 
 // SyncHold implements [cluster.SyncHolder].

@@ -392,9 +392,7 @@ func (c *Cluster) Replicas() []cluster.ReplicaStatus {
 		case shouldAnswer && m.missed > 1:
 			r.Contact = cluster.Silent
 		}
-		if servers, started := c.opts.Servers.(startedServers); started {
-			r.Stopping = servers.Terminating(id)
-		}
+		r.Stopping = c.started != nil && c.Terminating(id)
 		if m.Leader {
 			r.View.Role, r.View.Serving = smr.Leader, m.leading
 		}

@@ -69,7 +69,8 @@ const (
 // keys. It then preloads the keys of a key-value workload. It must be called before any load.
 func (c *Cluster) Preflight(ctx context.Context) error {
 	checks := []func(context.Context) error{c.checkMembers, c.checkQuota, c.checkPermissions}
-	if _, ok := c.opts.Service.(smr.Preparer); ok {
+	_, prepares := c.opts.Service.(smr.Preparer)
+	if prepares {
 		checks = append(checks, c.checkPrepared)
 	}
 	if c.opts.Leader != smr.None {
@@ -84,7 +85,7 @@ func (c *Cluster) Preflight(ctx context.Context) error {
 	}
 	if !c.opts.Safety.Starting {
 		c.findBalancers(ctx)
-		if _, ok := c.opts.Service.(smr.Preparer); ok {
+		if prepares {
 			c.findHidden(ctx)
 		}
 	}

@@ -65,10 +65,11 @@ func (o *Options) sessions() int { return max(o.Clients.Sessions, o.Replica.Sess
 // [cluster.System].
 type Cluster struct {
 	cluster.Clients
-	opts   Options
-	driver *driver.Live
-	shared bool      // the clients share keys
-	kv     *keyValue // nil unless the workload is a key-value workload
+	opts    Options
+	started startedServers // the same as opts.Servers; nil for a cluster that was already running
+	driver  *driver.Live
+	shared  bool      // the clients share keys
+	kv      *keyValue // nil unless the workload is a key-value workload
 
 	calls    dispatcher
 	timeouts deadlines         // of the attempts in ctx
@@ -153,6 +154,7 @@ func New(o Options) (*Cluster, error) {
 	if err := c.connect(); err != nil {
 		return nil, err
 	}
+	c.started, _ = o.Servers.(startedServers)
 	c.faults = hooks.NewLedger(o.Servers, c)
 	c.members, c.trials = newMembership(o.Roster), time.NewTicker(trialEvery)
 	c.recovered.Store(new(make(chan struct{})))
@@ -330,8 +332,8 @@ func (c *Cluster) Freeze() bool {
 // Stats implements [cluster.System]. The work of servers that were not started for the run is unknown.
 func (c *Cluster) Stats() cluster.Stats {
 	s := cluster.Stats{Usage: measure.ReadUsage()}
-	if started, ok := c.opts.Servers.(startedServers); ok {
-		s.Fsyncs, s.Servers = started.Disks().Syncs(), started.Usage()
+	if c.started != nil {
+		s.Fsyncs, s.Servers = c.disks().Syncs(), c.started.Usage()
 	}
 	return s
 }
@@ -375,8 +377,8 @@ func (c *Cluster) Stop() *cluster.Outcome {
 		o.Warn(result.WarnExternalCluster, (*err).Error())
 	}
 	o.Warn(result.WarnExternalCluster, c.memberWarnings()...)
-	if started, ok := c.opts.Servers.(startedServers); ok {
-		started.Report(o)
+	if c.started != nil {
+		c.started.Report(o)
 	}
 	c.findSilent()
 	c.outcome = o
@@ -400,20 +402,13 @@ func (c *Cluster) Stop() *cluster.Outcome {
 	return o
 }
 
-// loggingServers are [Servers] that keep the output of their processes, with times from a clock of their own.
-type loggingServers interface {
-	Logs() []*nodelog.Log
-	Now() smr.Time
-}
-
 // SaveLogs implements [nodelog.Source].
 func (c *Cluster) SaveLogs(origin smr.Time, save nodelog.SaveFunc) ([]string, error) {
-	servers, ok := c.opts.Servers.(loggingServers)
-	if !ok {
+	if c.started == nil {
 		return nil, nil
 	}
-	offset := servers.Now() - c.Now()
-	return nodelog.SaveAll(servers.Logs(), origin+offset, save)
+	offset := c.started.Now() - c.Now()
+	return nodelog.SaveAll(c.started.Logs(), origin+offset, save)
 }
 
 // Abandon implements [cluster.Abandoner].

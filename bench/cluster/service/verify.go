@@ -18,8 +18,8 @@ const shortestSilence = smr.Time(2 * memberEvery)
 // WatchFault implements [hooks.Cluster]. The polls of the members run in any case.
 func (c *Cluster) WatchFault(f hooks.Fault) func(hooks.Span) hooks.Effect {
 	return func(s hooks.Span) hooks.Effect {
-		if servers, started := c.opts.Servers.(startedServers); started {
-			c.verifySignal(servers, f)
+		if c.started != nil {
+			c.verifySignal(f)
 			return hooks.Verified
 		}
 		m := c.members.list()[f.Node-1]
@@ -32,8 +32,8 @@ func (c *Cluster) WatchFault(f hooks.Fault) func(hooks.Span) hooks.Effect {
 }
 
 // verifySignal ends the run if a server that was started for it has survived a fault that is about to end.
-func (c *Cluster) verifySignal(servers startedServers, f hooks.Fault) {
-	if f.Kind == cluster.ReplicaCrash && servers.Listens(f.Node) { // An orderly restart leaves no time for a poll.
+func (c *Cluster) verifySignal(f hooks.Fault) {
+	if f.Kind == cluster.ReplicaCrash && c.started.Listens(f.Node) { // An orderly restart leaves no time for a poll.
 		ctx, cancel := context.WithTimeout(c.ctx, memberLimit)
 		defer cancel()
 		if c.opts.Service.Members(ctx)[f.Node-1].Err == nil {

@@ -128,10 +128,7 @@ func (d *decoder) decodeAccess(top map[string]*yaml.Node) {
 	}
 	d.portLogins = map[*protocol.Protocol]portLogin{}
 	for _, p := range withLoginSection() {
-		var keys map[string]*yaml.Node
-		if n := top[p.Key]; n != nil {
-			keys = d.fields(n, p.Key, loginSectionKeys(p))
-		}
+		keys := d.fields(top[p.Key], p.Key, loginSectionKeys(p))
 		d.portLogins[p] = portLogin{d.sectionLogin(keys, p.Key, p == clients), d.portNames(keys["ports"], p.Key+".ports")}
 		d.decodeTokenLogin(p, keys[loginSection])
 	}
@@ -140,7 +137,7 @@ func (d *decoder) decodeAccess(top map[string]*yaml.Node) {
 // portNames reads one name of a port or a list of them. It returns nil if n is nil.
 func (d *decoder) portNames(n *yaml.Node, path string) (names []string) {
 	d.items(n, path, func(n *yaml.Node, path string) {
-		names = append(names, d.choice(n, path, slices.Concat(d.Ports, d.PeerPorts)...))
+		names = append(names, d.choice(n, path, d.AllPorts()...))
 	})
 	return names
 }

@@ -18,11 +18,8 @@ import (
 
 // decodeNamedCommands reads the section commands. section is nil if it is missing.
 func (d *decoder) decodeNamedCommands(section *yaml.Node) {
-	if section == nil {
-		return
-	}
 	d.server.commands = map[string][]*request{}
-	d.Fields(section, "commands", nil, func(name string, n *yaml.Node, path string) {
+	d.entries(section, "commands", nil, func(name string, n *yaml.Node, path string) {
 		if !fault.IsCommandName(name) {
 			d.At(n, path, "%q is not a name in lower case, such as failover or promote-standby", strictyaml.Clip(name))
 		}

@@ -113,10 +113,17 @@ func newDecoder(path string, text []byte, l *Layout, id smr.NodeID) *decoder {
 	return d
 }
 
-// fields returns the values of a mapping by their keys.
+// entries calls read for each key of a mapping. n is nil if the mapping is missing, and names is nil if any key is allowed.
+func (d *decoder) entries(n *yaml.Node, path string, names []string, read func(key string, n *yaml.Node, path string)) {
+	if n != nil {
+		d.Fields(n, path, names, read)
+	}
+}
+
+// fields returns the values of a mapping by their keys. n is nil if the mapping is missing.
 func (d *decoder) fields(n *yaml.Node, path string, names []string) map[string]*yaml.Node {
 	values := map[string]*yaml.Node{}
-	d.Fields(n, path, names, func(key string, value *yaml.Node, _ string) { values[key] = value })
+	d.entries(n, path, names, func(key string, value *yaml.Node, _ string) { values[key] = value })
 	return values
 }
 
@@ -169,17 +176,12 @@ func (d *decoder) decode() {
 	d.items(top["ports"], "ports", func(n *yaml.Node, path string) { d.addPort(&d.Ports, n, path) })
 	d.items(top["peer-ports"], "peer-ports", func(n *yaml.Node, path string) { d.addPort(&d.PeerPorts, n, path) })
 	witnesses := d.declareWitnesses(top["witnesses"])
-	if n := top["lists"]; n != nil {
-		d.Fields(n, "lists", nil, d.addList)
-	}
+	d.entries(top["lists"], "lists", nil, d.addList)
 	d.server.Files = d.files(top["files"], "files")
 	d.items(top["unset"], "unset", d.addUnset)
 	d.StartTimeout = d.timeout(top["start-timeout"], "start-timeout")
 	d.StopTimeout = d.timeout(top["stop-timeout"], "stop-timeout")
-	var operations map[string]*yaml.Node
-	if n := top["operations"]; n != nil {
-		operations = d.fields(n, "operations", operationKeys)
-	}
+	operations := d.fields(top["operations"], "operations", operationKeys)
 	d.decodeCommands(top, operations["start"])
 	d.decodeAccess(top)
 	d.decodeRequests(top)
@@ -263,10 +265,7 @@ func (d *decoder) choice(n *yaml.Node, path string, words ...string) string {
 // files returns the contents of configuration files by their names. n is nil if the key is missing.
 func (d *decoder) files(n *yaml.Node, path string) map[string]string {
 	files := map[string]string{}
-	if n == nil {
-		return files
-	}
-	d.Fields(n, path, nil, func(name string, n *yaml.Node, path string) {
+	d.entries(n, path, nil, func(name string, n *yaml.Node, path string) {
 		if !filepath.IsLocal(name) || name != filepath.Base(name) || name == "." {
 			d.At(n, path, "the file is written to {dir}, so give only a name, such as server.conf")
 		}
@@ -412,7 +411,7 @@ func (d *decoder) decodeMessage(r *request, keys map[string]*yaml.Node, path str
 		return
 	}
 	variablesBefore := d.variablesUsed
-	port := d.choice(keys["port"], path+".port", slices.Concat(d.Ports, d.PeerPorts)...)
+	port := d.choice(keys["port"], path+".port", d.AllPorts()...)
 	source := protocol.Source{Values: values, Reads: r.section == "read", NeedsMatch: r.section == "cas" && keys["mismatch"] == nil}
 	if p.IsSQL {
 		port = cmp.Or(port, d.sqlPort)

@@ -186,6 +186,9 @@ func (s *Server) Repeats(old *Server) bool {
 	return sameCommands && maps.Equal(s.Files, old.Files) && !slices.ContainsFunc(words, namesOtherFile)
 }
 
+// AllPorts returns the names of all ports of a node.
+func (d *Description) AllPorts() []string { return slices.Concat(d.Ports, d.PeerPorts) }
+
 // Text returns the contents of the file.
 func (d *Description) Text() string { return string(d.text) }
 
@@ -261,7 +264,7 @@ func (d *Description) ownPlaceholders(l *Layout, id smr.NodeID) map[string]strin
 		values[name] = address
 		_, values[name+".port"], _ = net.SplitHostPort(address) // consbench has chosen it.
 	}
-	for _, port := range slices.Concat(d.Ports, d.PeerPorts) {
+	for _, port := range d.AllPorts() {
 		addAddress(port, l.Listen(id, port))
 	}
 	for _, port := range d.PeerPorts {

@@ -29,7 +29,6 @@ type Failure struct {
 	Rejected bool // the server of a built-in description has replied with an error, which says more than What
 	Starting bool // the servers had not yet acknowledged a write
 	Late     bool // the step was not repeated because [Patience.Deadline] had passed
-	OldData  bool // the servers have data from an earlier run
 
 	// Lasted is how long ago the node first failed the current step of the start in this way.
 	Lasted time.Duration

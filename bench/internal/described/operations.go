@@ -32,7 +32,7 @@ type operations struct {
 	retry   selectors
 }
 
-// decodeOperations reads the section n, which has the given keys. Both are nil if it is missing.
+// decodeOperations reads the section n, which has the given keys. n is nil if it is missing.
 func (d *decoder) decodeOperations(n *yaml.Node, keys map[string]*yaml.Node) {
 	o := &d.server.operations
 	o.steps, o.retry = map[Step][]*request{}, d.selectors(keys["retry"], "operations.retry")

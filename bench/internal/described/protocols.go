@@ -33,7 +33,7 @@ func keysOf(p *protocol.Protocol) []string {
 }
 
 // protocolKeys returns the keys that define the requests of any protocol.
-func protocolKeys() []string { return slices.Concat(lists.Map(protocols, keysOf)...) }
+func protocolKeys() []string { return lists.FlatMap(protocols, keysOf) }
 
 // withLoginSection returns the protocols whose login is in a section that is named after them.
 func withLoginSection() []*protocol.Protocol {

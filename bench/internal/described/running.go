@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/consbench/consbench/bench/internal/encoding/strictyaml"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
@@ -67,12 +65,7 @@ func (d *decoder) decodeRunning(top map[string]*yaml.Node, sqlConnections int) {
 		s.cleanup = append(s.cleanup, d.request(n, "cleanup", path, operandNames[:1]))
 	})
 	d.Connections = cmp.Or(sqlConnections, defaultRunningConnections)
-	if text := d.scalar(top["connections"], "connections"); text != "" {
-		d.Connections, _ = strconv.Atoi(text) // The result of an error is out of range.
-		if d.Connections < 1 || d.Connections > maxConnections {
-			d.At(top["connections"], "connections", "%q is not a number from 1 to %d", strictyaml.Clip(text), maxConnections)
-		}
-	}
+	d.decodeConnections(top["connections"], "connections")
 	if d.Err() != nil {
 		return
 	}

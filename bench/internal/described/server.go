@@ -132,6 +132,9 @@ type Answer struct {
 // Text returns the reply, or the reason why there is none, without the secrets that [Server.Redact] removes.
 func (a *Answer) Text() string { return a.request.secrets.RedactKnown(a.rawText()) }
 
+// HasFailed reports whether the request was refused, or has an unknown outcome.
+func (a *Answer) HasFailed() bool { return a.Outcome == Refused || a.Outcome == Unknown }
+
 // IsSilent reports whether the server gave no reply, because the connection failed or timed out.
 func (a *Answer) IsSilent() bool { return a.err != nil }
 
@@ -182,7 +185,7 @@ type Caller struct {
 func (c *Caller) Do(ctx context.Context, deadline time.Time, s *Server, op command.Op, o Operands) Answer {
 	c.call = protocol.Call{Context: ctx, Deadline: deadline, Operands: o, Buffer: protocol.Recycle(c.call.Buffer)}
 	a := s.sendAndClassify(s.requestFor(op, o), &c.call)
-	if hasFailed := a.Outcome == Refused || a.Outcome == Unknown; hasFailed && c.KeepsRefusing {
+	if a.HasFailed() && c.KeepsRefusing {
 		a.Kept = s.keep(a.conn)
 	}
 	return s.record(a, &c.call)

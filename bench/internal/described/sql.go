@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -36,22 +35,21 @@ const (
 
 // decodeSQL reads the section sql. n is nil if it is missing.
 func (d *decoder) decodeSQL(n *yaml.Node, isOfClients bool) {
-	var keys map[string]*yaml.Node
-	if n != nil {
-		keys = d.fields(n, "sql", sqlKeys)
-	}
+	keys := d.fields(n, "sql", sqlKeys)
 	d.login = d.sectionLogin(keys, "sql", isOfClients)
-	d.sqlPort = d.choice(keys["port"], "sql.port", slices.Concat(d.Ports, d.PeerPorts)...)
-	if settings := keys["settings"]; settings != nil {
-		d.Fields(settings, "sql.settings", nil, d.addSetting)
-	}
+	d.sqlPort = d.choice(keys["port"], "sql.port", d.AllPorts()...)
+	d.entries(keys["settings"], "sql.settings", nil, d.addSetting)
 	d.sqlUnknown = d.selectors(keys["unknown"], "sql.unknown")
 	d.sqlWritable = strings.TrimSpace(d.fixed(keys["writable"], "sql.writable", protocol.Verbatim))
-	const path = "sql.connections"
-	if text := d.scalar(keys["connections"], path); text != "" {
+	d.decodeConnections(keys["connections"], "sql.connections")
+}
+
+// decodeConnections sets [Description.Connections], unless n is nil.
+func (d *decoder) decodeConnections(n *yaml.Node, path string) {
+	if text := d.scalar(n, path); text != "" {
 		d.Connections, _ = strconv.Atoi(text) // The result of an error is out of range.
 		if d.Connections < 1 || d.Connections > maxConnections {
-			d.At(keys["connections"], path, "%q is not a number from 1 to %d", strictyaml.Clip(text), maxConnections)
+			d.At(n, path, "%q is not a number from 1 to %d", strictyaml.Clip(text), maxConnections)
 		}
 	}
 }

@@ -23,7 +23,7 @@ func (s *Server) AwaitListening(ctx context.Context, p Patience) error {
 
 func (s *Server) checkListening(ctx context.Context) error {
 	if err := s.write.pool.knock(ctx); err != nil {
-		a := Answer{request: s.write, operands: trialOperands(0), err: fmt.Errorf("%w: %w", protocol.ErrNotSent, err)}
+		a := Answer{request: s.write, operands: trialOperands(0), err: protocol.NotSent(err)}
 		return s.failure(&a, "does not listen on its port")
 	}
 	return nil
@@ -301,7 +301,7 @@ func (s *Server) sharded(a *Answer) *Failure {
 func (t *trial) askLeader(ctx context.Context, op command.Op, o Operands) (*Server, Answer, error) {
 	s := t.leader
 	a := s.Do(ctx, op, o)
-	if t.FindsLeader && (a.Outcome == Refused || a.Outcome == Unknown) {
+	if t.FindsLeader && a.HasFailed() {
 		if leaders, err := t.findLeader(ctx); err == nil {
 			t.leader = leaders[0]
 		}
@@ -346,7 +346,7 @@ func (t *trial) readAbsent(ctx context.Context) error {
 }
 
 func (s *Server) expectAbsent(a Answer) error {
-	if a.Outcome == Refused && a.err == nil {
+	if a.isRefusal() {
 		return s.failure(&a, "refused to read a key without a value, although it served another key; "+
 			"refused must not match that reply; if the key belongs to another shard: "+oneGroup)
 	}
@@ -381,7 +381,7 @@ func (s *Server) oldData(a *Answer) *Failure {
 		fix = "the server config does not use {dir}, which is the directory in which a node must keep its data"
 	}
 	f := s.failure(a, "has data from an earlier run; "+fix)
-	f.OldData, f.Final = true, true
+	f.Final = true
 	return f
 }
 
@@ -391,7 +391,7 @@ func (t *trial) readAt(ctx context.Context, s *Server) error {
 	switch {
 	case a.Outcome == Done && string(a.Value) == t.written.Value:
 		return nil
-	case a.Outcome == Refused && a.err == nil:
+	case a.isRefusal():
 		t.refusals++
 		return nil
 	case a.Outcome == Absent:

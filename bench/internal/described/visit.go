@@ -107,7 +107,7 @@ func (v *Visit) note(s *Server, a Answer) {
 	// The address may lead to another server by now, while the open connections stay with a demoted primary.
 	// With an address for each node, a refusal is normal at a follower, whose connections may serve stale reads.
 	isAtFollower := len(v.Endpoints) > 1 && a.isRefusal()
-	if hasFailed := a.Outcome == Refused || a.Outcome == Unknown; hasFailed && !isAtFollower && r.pool != nil {
+	if a.HasFailed() && !isAtFollower && r.pool != nil {
 		r.pool.close()
 		s.closeWatch()
 	}
@@ -219,7 +219,7 @@ func (s *Server) existingData(a *Answer) *Failure {
 	f := s.failure(a, "has a value before the first write, so the run stops without a write and without its cleanup; "+
 		"put {run_id} into the key or the name of the table, or correct the keys value and absent")
 	f.Reply = "(not shown, because it may be your data)"
-	f.OldData, f.Final = true, true
+	f.Final = true
 	return f
 }
 

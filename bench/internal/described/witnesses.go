@@ -69,10 +69,7 @@ func (d *Description) witnessPlaceholders(l *Layout) map[string]string {
 // declareWitnesses reads the part of the section witnesses that defines placeholders, and returns the keys of each
 // witness. section is nil if it is missing.
 func (d *decoder) declareWitnesses(section *yaml.Node) (all []map[string]*yaml.Node) {
-	if section == nil {
-		return nil
-	}
-	d.Fields(section, "witnesses", nil, func(name string, n *yaml.Node, path string) {
+	d.entries(section, "witnesses", nil, func(name string, n *yaml.Node, path string) {
 		switch {
 		case slices.Contains(witnessKeys, name):
 			d.At(n, path, "give the witness a name first, as in witnesses: {arbiter: {%s: ...}}", name)
@@ -114,7 +111,7 @@ func (d *decoder) decodeWitnesses(all []map[string]*yaml.Node) {
 		}
 		maps.Copy(s.Files, files)
 		s.joined, s.status = joined, nil
-		for _, port := range slices.Concat(d.Ports, d.PeerPorts) {
+		for _, port := range d.AllPorts() {
 			s.addresses = append(s.addresses, d.layout.Listen(s.ID, port))
 		}
 	}

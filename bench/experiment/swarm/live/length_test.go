@@ -135,7 +135,7 @@ func TestShortCasesReplaceTheLeader(t *testing.T) {
 func TestOldDataEndsTheSearchWithoutAVerdict(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := serverSearch(t, 0, time.Second)
-		first, oldData := s.execute, &described.Failure{OldData: true, Final: true}
+		first, oldData := s.execute, &described.Failure{Final: true}
 		s.execute = func(ctx context.Context, c *Case, o bench.Options) (*result.Run, error) {
 			if s.attempts.Load() > 1 {
 				return nil, oldData

@@ -68,11 +68,11 @@ func (t *Contest) summary() string {
 	others := lists.Filter(t.rivals, func(n smr.NodeID) bool { return !slices.Contains(t.updated, n) })
 	switch {
 	case len(updated) < 2:
-		return fmt.Sprintf("%s did not acknowledge a last write, which does not prove that no client can write there", namesOf(others))
+		return fmt.Sprintf("%s did not acknowledge a last write, which does not prove that no client can write there", phrase.Nodes(others))
 	case t.seed != 0:
-		return namesOf(updated) + " each acknowledged a compare-and-set from the same value"
+		return phrase.Nodes(updated) + " each acknowledged a compare-and-set from the same value"
 	}
-	return namesOf(updated) + " each acknowledged a write of the same key"
+	return phrase.Nodes(updated) + " each acknowledged a write of the same key"
 }
 
 // Seed returns the value that the key got before the faults, or 0 if it has none.
@@ -80,5 +80,3 @@ func (t *Contest) Seed() uint64 { return t.seed }
 
 // Rivals returns the nodes of the contest, or nil if it has not begun.
 func (t *Contest) Rivals() []smr.NodeID { return t.rivals }
-
-func namesOf(nodes []smr.NodeID) string { return phrase.AndList(lists.Map(nodes, smr.NodeID.String)) }

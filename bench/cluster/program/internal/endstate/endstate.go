@@ -173,7 +173,7 @@ func (w *Watch) Advance() (left smr.Time, done bool) {
 		w.stage, w.state = concluded, w.describe(now)
 		if rivals != nil {
 			w.stage = contesting
-			w.opts.Record("%s still claim to lead", namesOf(rivals))
+			w.opts.Record("%s still claim to lead", phrase.Nodes(rivals))
 			w.contest.begin(now, rivals)
 		}
 	case contesting:

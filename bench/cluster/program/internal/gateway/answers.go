@@ -119,7 +119,7 @@ func (n *Node) giveUp(r *Request) {
 		return
 	}
 	n.observe(r)
-	if r.ticket != (ticket{}) {
+	if r.IsFromClient() {
 		n.finish(r, command.Unknown)
 	}
 }
@@ -166,7 +166,7 @@ func (n *Node) acknowledge(r *Request) {
 		n.servedStaleGet(r)
 		return
 	}
-	if r.ticket != (ticket{}) {
+	if r.IsFromClient() {
 		c.progress = r.Return
 		c.countIfTooLate(r)
 		if r.Op == command.Read && c.Opts.Measured.Has(r.Call) {
@@ -194,7 +194,7 @@ func (c *Gateway) probed(now smr.Time, n *Node) {
 			f(now, n)
 		}
 	}
-	if n == c.CurrentLeader && n.Status.Role == smr.Leader {
+	if n == c.CurrentLeader && n.ClaimsToLead() {
 		c.announcedAt = now
 	}
 	if c.CurrentLeader == nil || c.stalled(now) && now-c.announcedAt > c.Opts.Clients.RetryAfter { // The traffic shows no better node.

@@ -32,7 +32,7 @@ func (c *Gateway) explore(now smr.Time, n *Node, key uint32) {
 		c.markers.readIn = c.Term
 		c.deposedReads = 0
 		for _, other := range c.Nodes {
-			if other != n && other.Status.Role == smr.Leader { // It does not know yet that it has been deposed.
+			if other != n && other.ClaimsToLead() { // It does not know yet that it has been deposed.
 				other.Suspect()
 			}
 		}
@@ -48,7 +48,7 @@ func (c *Gateway) explore(now smr.Time, n *Node, key uint32) {
 // go through the log, such a node ends up with a longer log than its successor, and must still lose the next election.
 func (c *Gateway) readAtDeposed(now smr.Time, key uint32) {
 	for _, n := range c.Nodes {
-		isDeposed := n != c.CurrentLeader && n.Status.Role == smr.Leader
+		isDeposed := n != c.CurrentLeader && n.ClaimsToLead()
 		if !isDeposed || n.Hindered() || !n.takesRequests() || c.deposedReads >= maxDeposedReads {
 			continue
 		}
@@ -63,7 +63,7 @@ func (c *Gateway) readAtDeposed(now smr.Time, key uint32) {
 // deposed or resumed leader may acknowledge the write without a quorum, or compare with a value that is out of date.
 func (n *Node) sendAimedUpdate(now smr.Time) {
 	c := n.cluster
-	if n.Status.Role == smr.Leader || !c.Uses(extension.Status) {
+	if n.ClaimsToLead() || !c.Uses(extension.Status) {
 		op := [...]command.Op{command.Write, command.CompareAndSwap}[n.aim.left%2]
 		n.ask(now, op, c.written)
 	}

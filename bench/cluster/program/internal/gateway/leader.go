@@ -35,7 +35,7 @@ type leadership struct {
 // SetRole processes a status that has no term.
 func (n *Node) SetRole(role smr.Role, leader smr.NodeID) {
 	c := n.cluster
-	isNewClaim := role == smr.Leader && !n.claims()
+	isNewClaim := role == smr.Leader && !n.ClaimsToLead()
 	if role != n.Status.Role {
 		c.Record("%v is a %v", n.ID, role)
 	}
@@ -56,18 +56,18 @@ func (n *Node) SetRole(role smr.Role, leader smr.NodeID) {
 	}
 }
 
-// claims reports whether a node claims to lead. n may be nil.
-func (n *Node) claims() bool { return n != nil && n.Status.Role == smr.Leader }
+// ClaimsToLead reports whether the status of a node is that of a leader. n may be nil.
+func (n *Node) ClaimsToLead() bool { return n != nil && n.Status.Role == smr.Leader }
 
 // chooseLeader moves the clients to the newest claim of another node, if their own node no longer claims to lead or
 // no longer serves them.
 func (c *Gateway) chooseLeader() {
 	var successor *Node
 	for _, n := range c.Nodes {
-		if n == c.CurrentLeader || !n.claims() || c.MayMoveTo != nil && !c.MayMoveTo(n) {
+		if n == c.CurrentLeader || !n.ClaimsToLead() || c.MayMoveTo != nil && !c.MayMoveTo(n) {
 			continue
 		}
-		isWanted := !c.CurrentLeader.claims() || c.traits.ClientsStay && c.leavesFor(n)
+		isWanted := !c.CurrentLeader.ClaimsToLead() || c.traits.ClientsStay && c.leavesFor(n)
 		if isWanted && (successor == nil || n.ClaimedAt > successor.ClaimedAt) {
 			successor = n
 		}
@@ -107,7 +107,7 @@ func (c *Gateway) Announce(n *Node, term uint64) {
 
 // Presume takes a node for the leader, unless the nodes report their status.
 func (c *Gateway) Presume(n *Node) {
-	if !c.Uses(extension.Status) && (c.CurrentLeader != n || n.Status.Role != smr.Leader) {
+	if !c.Uses(extension.Status) && (c.CurrentLeader != n || !n.ClaimsToLead()) {
 		c.appoint(n)
 	}
 }

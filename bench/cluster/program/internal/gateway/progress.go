@@ -6,7 +6,6 @@ import (
 	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/extension"
 	"github.com/consbench/consbench/bench/internal/node/replica"
-	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/support/lists"
 )
 
@@ -34,7 +33,7 @@ func (n *Node) reportedApplied() uint64 {
 func (n *Node) ReplicaStatus() cluster.ReplicaStatus {
 	c := n.cluster
 	view := replica.View{Status: n.Status, Applied: n.reportedApplied()}
-	if n.Status.Role == smr.Leader {
+	if n.ClaimsToLead() {
 		view.Serving = n.servesSince
 	}
 	if c.Opts.Replica.Core.Reconfigures {

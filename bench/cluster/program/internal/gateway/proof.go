@@ -104,7 +104,7 @@ func (n *Node) sendFinal(now smr.Time) {
 	}
 	f.retryAt = now + c.Opts.Clients.RetryAfter
 	if !c.proof.Written {
-		if n.Status.Role == smr.Leader || !c.Uses(extension.Status) {
+		if n.ClaimsToLead() || !c.Uses(extension.Status) {
 			f.waiting = 1
 			n.ask(now, command.Write, c.finalKey())
 		}

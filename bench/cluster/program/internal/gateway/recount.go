@@ -115,7 +115,7 @@ func (k *newKeys) finalLeaders() []*Node {
 			return !k.recount.refusesWrites(n, c.Now())
 		}
 		// The gateway takes a claim with an old term for that of a follower, but the node's clients may not.
-		return n.Status.Role == smr.Leader || slices.Contains(rivals, n.ID)
+		return n.ClaimsToLead() || slices.Contains(rivals, n.ID)
 	})
 }
 

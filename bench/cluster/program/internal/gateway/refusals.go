@@ -24,7 +24,7 @@ func (n *Node) reject(now smr.Time, r *Request, a *Answer) {
 	case !c.Uses(extension.Status):
 		r.to.respond(r, command.Deferred)
 		c.searchIfDue(now, r)
-	case r.to.Status.Role == smr.Leader:
+	case r.to.ClaimsToLead():
 		r.to.respond(r, command.Deferred)
 	default:
 		r.to.rejected = true
@@ -36,7 +36,7 @@ func (n *Node) reject(now smr.Time, r *Request, a *Answer) {
 
 // ReportRejections makes the clients resend the commands that the node has rejected.
 func (n *Node) ReportRejections() {
-	if n.rejected && n.Status.Role == smr.Leader && n.cluster.Uses(extension.Status) {
+	if n.rejected && n.ClaimsToLead() && n.cluster.Uses(extension.Status) {
 		n.notify(command.Answer{Status: command.Lost}) // They should stay with it.
 	} else if n.rejected {
 		n.notify(command.Answer{Status: command.NotLeader, Node: uint32(n.Status.Leader)})
@@ -89,7 +89,7 @@ func (n *Node) endSearch(r *Request) {
 	if isProbe && (n != s.refuser || n != c.CurrentLeader) {
 		c.appoint(n)
 	}
-	if isProbe || r.ticket != (ticket{}) {
+	if isProbe || r.IsFromClient() {
 		*s = search{}
 	}
 }

@@ -42,7 +42,7 @@ func shortestTrip(o *options.Options) smr.Time {
 
 // timeWrite is called for each write that took effect.
 func (c *Gateway) timeWrite(r *Request) {
-	if n := r.to; n.ledWriteAt == 0 && n.Status.Role == smr.Leader {
+	if n := r.to; n.ledWriteAt == 0 && n.ClaimsToLead() {
 		n.ledWriteAt = r.Return
 	}
 	if !c.Opts.Measured.Has(r.Call) {

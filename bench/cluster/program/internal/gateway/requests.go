@@ -112,7 +112,7 @@ func (n *Node) Serve(now smr.Time) smr.Time {
 	}
 	// Clients look for a working node by resending a command, which does not work for writes here.
 	lost := !c.Uses(extension.Status) && c.stalled(now)
-	if !c.probing && !lost || c.Uses(extension.Status) && n.Status.Role != smr.Leader {
+	if !c.probing && !lost || c.Uses(extension.Status) && !n.ClaimsToLead() {
 		return smr.Never
 	}
 	if now >= n.probeAt {

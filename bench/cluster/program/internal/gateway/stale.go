@@ -37,7 +37,7 @@ func (n *Node) servedStaleGet(r *Request) {
 // rejectStaleGet sends the readers to the next node, unless this one has replied, and leads or has recently served them.
 func (n *Node) rejectStaleGet(now smr.Time, r *Request, a *Answer) {
 	c := n.cluster
-	leads := n.Status.Role == smr.Leader && (c.Uses(extension.Status) || c.Inferred)
+	leads := n.ClaimsToLead() && (c.Uses(extension.Status) || c.Inferred)
 	mayServeOthers := !a.IsSilent && (leads || now < n.readsUntil)
 	if mayServeOthers || len(c.DataNodes()) == 1 {
 		n.respond(r, command.Deferred)

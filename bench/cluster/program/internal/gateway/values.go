@@ -91,7 +91,7 @@ func (c *Gateway) valueSizes(r *Request) (written, seen int) {
 	if c.isClientKey(r.Key) {
 		seen = c.Sized.lengths[r.Key]
 	}
-	if r.ticket == (ticket{}) { // The gateway's own writes should add little load.
+	if !r.IsFromClient() { // The gateway's own writes should add little load.
 		return c.Sized.smallest, seen
 	}
 	return c.Opts.Clients.SizeOf(r.ticket.id), seen

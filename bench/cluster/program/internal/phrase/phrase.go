@@ -7,6 +7,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/workload"
 )
 
@@ -48,6 +50,9 @@ func AndList(words []string) string {
 	}
 	return strings.Join(words[:last], ", ") + " and " + words[last]
 }
+
+// Nodes joins the names of at least one node, as in "n1, n2 and n3".
+func Nodes(ids []smr.NodeID) string { return AndList(lists.Map(ids, smr.NodeID.String)) }
 
 // InSeconds formats a duration that is rounded to whole seconds.
 func InSeconds(d time.Duration) string { return workload.FormatDuration(d.Round(time.Second)) }

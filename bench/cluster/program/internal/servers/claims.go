@@ -3,8 +3,8 @@ package servers
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/program/internal/endstate"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -28,7 +28,7 @@ func (c *Cluster) compareClaims() {
 	if r.excused {
 		return
 	}
-	claimants := lists.Filter(c.nodes, func(n *node) bool { return n.Status.Role == smr.Leader })
+	claimants := lists.Filter(c.nodes, (*node).ClaimsToLead)
 	isUnconfirmed := func(n *node) bool { return n.ReportedAt < r.since+endstate.RivalLimit }
 	switch {
 	case len(claimants) < 2:
@@ -36,7 +36,7 @@ func (c *Cluster) compareClaims() {
 	case r.since == 0:
 		r.since = c.Now()
 	case !slices.ContainsFunc(claimants, isUnconfirmed):
-		r.rivalled = strings.Join(lists.Map(claimants, func(n *node) string { return n.ID.String() }), ", ")
+		r.rivalled = cluster.NodeList(idsOf(claimants))
 	}
 }
 
@@ -45,12 +45,12 @@ func (c *Cluster) compareClaims() {
 func (n *node) timeSecondClaim() {
 	c := n.cluster
 	leader := c.CurrentLeader
-	if n.Status.Role != smr.Leader || n.Node == leader {
+	if !n.ClaimsToLead() || n.Node == leader {
 		return
 	}
 	from := max(n.ClaimedAt, leader.ReplicaStatus().View.Serving)
 	until := min(n.ReportedAt, c.ServedUntil())
-	if leader.Status.Role == smr.Leader && int64(until-from) > c.claims.longest.Length() {
+	if leader.ClaimsToLead() && int64(until-from) > c.claims.longest.Length() {
 		start := c.Opts.Measured.From()
 		c.claims.longest = result.SecondLeader{
 			Node: uint32(n.ID), Serving: uint32(leader.ID), From: int64(from - start), Until: int64(until - start),

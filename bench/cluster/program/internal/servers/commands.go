@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -47,14 +48,12 @@ func (c *Cluster) RunCommand(name string, id smr.NodeID) <-chan cluster.CommandE
 // other one, because such a command is meant to make n follow.
 func (n *node) leaderForCommand() smr.NodeID {
 	c := n.cluster
-	leads := func(other *node) bool { return other.Up() && other.Status.Role == smr.Leader }
-	if current := c.CurrentLeader; current != nil && current != n.Node && leads(c.nodes[current.ID-1]) {
-		return current.ID
+	for _, other := range slices.Concat([]*gateway.Node{c.CurrentLeader}, c.Nodes) {
+		if other != n.Node && other.ClaimsToLead() {
+			return other.ID
+		}
 	}
-	if i := slices.IndexFunc(c.nodes, func(other *node) bool { return other != n && leads(other) }); i >= 0 {
-		return c.nodes[i].ID
-	}
-	if leads(n) {
+	if n.ClaimsToLead() {
 		return n.ID
 	}
 	return smr.None
@@ -99,7 +98,7 @@ func (n *node) checkAddresses(name, text string) {
 	}
 	direct := d.Ports
 	if c.Opts.Packets == "" {
-		direct = slices.Concat(d.Ports, d.PeerPorts)
+		direct = d.AllPorts()
 	}
 	numbers := regexp.MustCompile(`\d+`).FindAllString(text, -1)
 	c.commands.mu.Lock()

@@ -3,6 +3,7 @@ package servers
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
@@ -31,7 +32,7 @@ type disruptionLog struct {
 	mu              sync.Mutex
 	failures        []measure.Gap // in the order of their ends
 	changes         []serverChange
-	disturbedWarmup bool // a request of the warm-up has failed or waited for long
+	disturbedWarmup atomic.Bool // a request of the warm-up has failed or waited for long
 }
 
 // addFailure takes the time of a request that has failed. It joins failures that are too close for an outage between them.
@@ -51,12 +52,6 @@ func (l *disruptionLog) addChange(change serverChange) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.changes = append(l.changes, change)
-}
-
-func (l *disruptionLog) noteDisturbedWarmup() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.disturbedWarmup = true
 }
 
 // since returns the disruptions of a measured period that began at start.
@@ -87,7 +82,7 @@ func (l *disruptionLog) report(start smr.Time) (changes []result.LeaderChange, i
 			Former: c.former, Successor: c.successor, InWarmup: c.precedes(start),
 		})
 	}
-	return changes, l.disturbedWarmup || slices.ContainsFunc(changes, func(c result.LeaderChange) bool { return c.InWarmup })
+	return changes, l.disturbedWarmup.Load() || slices.ContainsFunc(changes, func(c result.LeaderChange) bool { return c.InWarmup })
 }
 
 // Disruptions implements [cluster.DisruptionWatcher].
@@ -103,7 +98,7 @@ func (c *Running) noteRequest(j *job, took time.Duration, hasFailed bool) {
 	}
 	isOfWarmup := j.due < c.Opts.Measured.From()
 	if isOfWarmup && (hasFailed || c.Now()-j.due >= smr.Time(outage.BusyPause)) {
-		c.disruptions.noteDisturbedWarmup()
+		c.disruptions.disturbedWarmup.Store(true)
 	}
 }
 

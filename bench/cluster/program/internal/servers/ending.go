@@ -26,7 +26,7 @@ func (w watched) Node(id smr.NodeID) endstate.Node {
 	facts := endstate.Node{
 		Up: n.Up(), Absent: n.Absent(),
 		Crashed: n.HasFault(cluster.ReplicaCrash), Paused: n.HasFault(cluster.ReplicaPause),
-		Failed: hasFailed && failure.Node == id, Leads: n.Status.Role == smr.Leader, ChecksJoining: n.server.ChecksJoining(),
+		Failed: hasFailed && failure.Node == id, Leads: n.ClaimsToLead(), ChecksJoining: n.server.ChecksJoining(),
 	}
 	if n.IsWitness() {
 		facts.Witness = n.server.Witness.Name

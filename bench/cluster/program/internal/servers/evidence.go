@@ -46,7 +46,7 @@ func (c *Started) reportSetup(o *cluster.Outcome) {
 		if n.IsWitness() {
 			fmt.Fprintf(&nodes, "witness: %s\n", n.server.Witness.Name)
 		}
-		for _, port := range slices.Concat(d.Ports, d.PeerPorts) {
+		for _, port := range d.AllPorts() {
 			address := n.layout.Listen(n.ID, port)
 			fmt.Fprintf(&nodes, "port %s: %s", port, address)
 			if slices.Contains(d.PeerPorts, port) && n.layout.Advertised(n.ID, port) != address {

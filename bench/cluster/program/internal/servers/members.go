@@ -89,7 +89,7 @@ func (n *startedNode) administer(now smr.Time) {
 	for len(s.finished) > 0 && n.session == s { // A result may show that the server itself has been removed.
 		(<-s.finished)()
 	}
-	if n.Node != c.CurrentLeader || n.Status.Role != smr.Leader {
+	if n.Node != c.CurrentLeader || !n.ClaimsToLead() {
 		return
 	}
 	interval, _ := c.pollIntervals()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/driver"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/smr"
@@ -38,8 +39,8 @@ type connectTarget struct {
 
 // recovery tells the probe when an outage of the clients has ended.
 type recovery struct {
-	isPending atomic.Bool   // the latest request of the clients has failed
-	signal    chan struct{} // has room for one
+	isPending atomic.Bool // the latest request of the clients has failed
+	signal    driver.WakeChannel
 }
 
 // note takes the outcome of a client's request. One that succeeds slowly has waited for the end of an outage.
@@ -49,10 +50,7 @@ func (r *recovery) note(hasFailed, wasSlow bool) {
 		r.isPending.Store(hasFailed)
 	}
 	if !hasFailed && (hadFailed || wasSlow) {
-		select {
-		case r.signal <- struct{}{}:
-		default:
-		}
+		r.signal.Wake()
 	}
 }
 

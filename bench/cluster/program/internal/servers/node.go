@@ -9,6 +9,7 @@ import (
 	"github.com/consbench/consbench/bench/cluster/program/internal/gateway"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/support/lists"
 )
 
 // node is the state of a server across its incarnations. It has the methods of [gateway.Adapter] that its kinds share.
@@ -52,6 +53,10 @@ func (n *node) Greet() {}
 
 // HasRoom implements [gateway.Adapter]. Requests wait for a connection in the session.
 func (n *node) HasRoom() bool { return true }
+
+func idsOf(nodes []*node) []smr.NodeID {
+	return lists.Map(nodes, func(n *node) smr.NodeID { return n.ID })
+}
 
 // formsCluster reports whether the incarnation is one of those that the cluster starts with.
 func (n *node) formsCluster() bool { return n.Life == 1 && !n.layout.Adds }

@@ -69,7 +69,7 @@ func (n *node) askStatus(ctx context.Context) poll {
 
 // awaitsLeader reports whether the leader is gone or leaving, or has served nothing for so long that it may soon be replaced.
 func (c *Cluster) awaitsLeader(now smr.Time) bool {
-	isGone := c.CurrentLeader == nil || c.CurrentLeader.Status.Role != smr.Leader || c.CurrentLeader.Paused()
+	isGone := !c.CurrentLeader.ClaimsToLead() || c.CurrentLeader.Paused()
 	isLeaving := !isGone && (c.CurrentLeader.Adapter.Terminating() || c.order != nil && c.order.step == described.Transfer)
 	return isGone || isLeaving || c.WaitedSinceProgress(now) > c.Opts.Replica.Core.ElectionMin/4
 }
@@ -96,8 +96,7 @@ func (n *node) polled(p poll) {
 		c.ending.NoteClaim()
 	}
 	n.hasClaimed, n.isNamed = claims, p.isNamed
-	isOutdated := c.CurrentLeader != nil && c.CurrentLeader != n.Node && c.CurrentLeader.Status.Role == smr.Leader &&
-		p.Term < c.CurrentLeader.PolledTerm
+	isOutdated := c.CurrentLeader != n.Node && c.CurrentLeader.ClaimsToLead() && p.Term < c.CurrentLeader.PolledTerm
 	role := smr.Follower
 	if claims && !isOutdated {
 		role = smr.Leader

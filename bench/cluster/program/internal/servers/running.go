@@ -168,7 +168,7 @@ func (c *Running) clientsMoved(from, to *gateway.Node) {
 }
 
 // notify tells the user of a problem at once, unless text is empty.
-func (c *Running) notify(text string) {
+func (c *Cluster) notify(text string) {
 	if text != "" && c.Opts.Notify != nil {
 		c.Opts.Notify(text)
 	}
@@ -213,7 +213,7 @@ func (n runningNode) perform(s *session, w *worker, j *job) gateway.Answer {
 	began := time.Now()
 	a := n.call(s, w, j)
 	took := time.Since(began)
-	hasFailed := a.Outcome == described.Refused || a.Outcome == described.Unknown
+	hasFailed := a.HasFailed()
 	if !hasFailed {
 		c.noteService(j, true)
 	}
@@ -330,7 +330,7 @@ func (c *Running) keptData() string {
 	if len(c.Keepers) == 0 {
 		return ""
 	}
-	names := phrase.AndList(lists.Map(c.Keepers, smr.NodeID.String))
+	names := phrase.Nodes(c.Keepers)
 	return fmt.Sprintf("the data of run ID %s is still on %s, because replication has not brought the cleanup there; "+
 		"let each such node follow the leader, or send it:\n%s", c.RunID, names, c.cleanupRequests())
 }
@@ -401,8 +401,7 @@ func (c *Running) reportRunning(o *cluster.Outcome) {
 		o.Setup = append(o.Setup, "the data of run ID "+c.RunID+" was removed")
 	}
 	if away := lists.Filter(c.nodes, func(n *node) bool { return n.Unreachable() }); len(away) > 0 && c.leftover == "" {
-		names := phrase.AndList(lists.Map(away, func(n *node) string { return n.ID.String() }))
-		o.Warn(result.WarnExternalCluster, "the cleanup did not reach "+names+
+		o.Warn(result.WarnExternalCluster, "the cleanup did not reach "+phrase.Nodes(idsOf(away))+
 			", which may keep the data of run ID "+c.RunID+" unless it rejoins as a follower")
 	}
 	c.warnOfFormerServer(o)

@@ -62,8 +62,8 @@ func (c *Cluster) noteHoldUp(f *described.Failure) {
 
 // warnOfHoldUp tells a user who has interrupted the start what it was waiting for.
 func (c *Cluster) warnOfHoldUp() {
-	if f := c.holdUp.Load(); f != nil && c.Opts.Notify != nil {
-		c.Opts.Notify(fmt.Sprintf("%v%s\nThe start was interrupted while it waited for this. A slow start can look the same.",
+	if f := c.holdUp.Load(); f != nil {
+		c.notify(fmt.Sprintf("%v%s\nThe start was interrupted while it waited for this. A slow start can look the same.",
 			f, c.exchange(f)))
 	}
 }

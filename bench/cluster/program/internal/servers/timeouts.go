@@ -82,7 +82,7 @@ func (n runningNode) call(s *session, w *worker, j *job) described.Answer {
 		how = endTimedOut
 	case a.IsSilent() && (isLate || ctx.Err() != nil):
 		how = endAbandoned
-	case a.Outcome == described.Refused || a.Outcome == described.Unknown:
+	case a.HasFailed():
 		how = endFailed
 	}
 	c.hangs.end(sent, c.Now(), how)

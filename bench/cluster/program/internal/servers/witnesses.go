@@ -55,7 +55,7 @@ func blameWitnesses(f *described.Failure, suspects []*node) *described.Failure {
 
 // Witnesses implements [cluster.Witnessed].
 func (c *Cluster) Witnesses() []smr.NodeID {
-	return lists.Map(c.witnesses(), func(n *node) smr.NodeID { return n.ID })
+	return idsOf(c.witnesses())
 }
 
 // membersWithWitnesses returns the present members. A witness without a vote counts as a learner.

@@ -24,7 +24,7 @@ const timeToStore = smr.Time(500 * time.Millisecond)
 func (n *node) confirmTerm(now smr.Time) {
 	t := &n.terms
 	hadTime := !n.Hindered() && now-t.since >= timeToStore+2*n.cluster.Opts.SyncLatency
-	stored := n.Status.Role == smr.Leader || hadTime && n.Status.Role != smr.PreCandidate
+	stored := n.ClaimsToLead() || hadTime && n.Status.Role != smr.PreCandidate
 	if stored && n.Status.Term > t.stored {
 		t.stored, t.storedIn = n.Status.Term, n.Life
 	}

@@ -108,7 +108,7 @@ func (c *Cluster) AskOnceMore() {
 	}
 	c.hasAskedOnceMore = true
 	for _, n := range c.nodes {
-		if n.pipes != nil && n.Status.Role != smr.Leader {
+		if n.pipes != nil && !n.ClaimsToLead() {
 			n.AskOnceMore()
 		}
 	}
