@@ -9,7 +9,6 @@ import (
 	"github.com/consbench/consbench/bench/report/content"
 	"github.com/consbench/consbench/bench/report/content/internal/wording"
 	"github.com/consbench/consbench/bench/report/doc"
-	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/result/store"
 	"github.com/consbench/consbench/bench/support/lists"
@@ -66,7 +65,7 @@ func describe(files []RunFile, runs []namedRun) *doc.Document {
 	if len(files) > 1 && len(files) <= wording.MaxNamed {
 		d.Title += ": " + doc.And(lists.Map(files, func(f RunFile) string { return f.Name }))
 	}
-	d.Problems = sentences(runs, func(f finding.Finding) bool { return isProblem(f) && f.Code.IsFinding() })
+	d.Problems = sentences(runs, isProblem)
 	for _, f := range lists.Pointers(files) {
 		d.Conditions = append(d.Conditions, nameOfFile(f, files)+doc.List(wording.Texts(conditions(f), wording.AboutProtocol)...))
 		d.Conditions = append(d.Conditions, wording.Schedule(&f.config)...)
