@@ -189,7 +189,8 @@ func (c *CPU) Applied(commands, bytes int) {
 }
 
 // Served charges for reads that bypass the log, and for the bytes of their responses. A read is
-// accepted like any other command, and costs as much to execute as a command costs to apply.
+// accepted like any other command, and costs as much to execute as a command costs to apply. Only the replica that
+// answers such a read pays for it, and the bytes cost the same as applied ones.
 func (c *CPU) Served(reads, bytes int) {
 	c.Proposed(reads, 0)
 	c.charge(c.price[8], c.price[9], reads, bytes)

@@ -76,7 +76,8 @@ const (
 	AfterJoining RecoveryCause = "joining"
 )
 
-// LagRecovery says how long a replica took to become current.
+// LagRecovery says how long a replica took to become current. Unlike in the metric restart.catch_up, a restarted
+// replica must also apply the commands that arrive meanwhile.
 type LagRecovery struct {
 	Node     uint32        `json:"node"`
 	Cause    RecoveryCause `json:"cause"`

@@ -176,6 +176,9 @@ func emptied[T any](s []T) []T {
 }
 
 // EventType identifies a step of an election, as seen by one replica.
+//
+// The clients learn of a new leader at [Elected], and send their writes to it from then on. That saves a round trip
+// compared with waiting for [Serving].
 type EventType uint8
 
 // The event types. Term and Node refer to the fields of [Event].

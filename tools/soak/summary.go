@@ -13,7 +13,8 @@ import (
 )
 
 // defaultLevel is the level of the binomial test of each share in the default soak. It judges under 100 shares, so
-// chance fails at most 1% of the soaks, even if the true rate of every share is at its limit.
+// chance fails at most 1% of the soaks, even if the true rate of every share is at its limit. A share with a limit of
+// 1% and 200 seeds fails about nine times in ten if its true rate is 7%. The long soak tests at a level of 1% instead.
 const defaultLevel = 0.0001
 
 // total adds up the finished shards of one part.

@@ -29,6 +29,9 @@ func CheckSockets() error {
 }
 
 // Callers attributes connections to nodes by the processes that own their sockets. It is safe for concurrent use.
+//
+// The proxy must know the calling node to choose the link of a connection. Linux tells which process owns a socket
+// without any privileges.
 type Callers struct {
 	pids        processIDs
 	linksDiffer bool

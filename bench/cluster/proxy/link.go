@@ -10,7 +10,8 @@ import (
 	"github.com/consbench/consbench/netsim"
 )
 
-// link is a directed link, which all connections between two nodes share.
+// link is a directed link, which all connections between two nodes share. They share its bandwidth too. During a cut, a
+// close or a reset waits for the link to heal, as bytes do.
 type link struct {
 	mu     sync.Mutex
 	line   *netsim.Line  // has only the delay and the bandwidth, so it drops nothing

@@ -74,6 +74,9 @@ func (a *advisor) alternatives() {
 
 // plan chooses the cluster size, the regions and the timers for p, and returns the settings of its
 // runs. The cluster tolerates at least as many failures as the one with a leader.
+//
+// The heartbeat interval follows from the cluster's own round trips and disk. The election timeout is the same multiple
+// of it as for the main protocol, and is not tested for needless elections.
 func (a *advisor) plan(p *smr.Protocol) (alt result.AdvisedAlternative, own []string, err error) {
 	least := a.recommended().Nodes
 	alt = result.AdvisedAlternative{Protocol: p.Name, Nodes: least}
@@ -145,6 +148,9 @@ func (a *advisor) chooseProtocol() {
 
 // verdict compares alt with the runs of a protocol that has a leader, without faults and with a crash
 // of that leader. A gain counts only if alt.Versus, its comparison with faultFree, finds it significant.
+//
+// To be better, alt must lower the median or the p99, and must not raise the other one. After a crash, neither its
+// median nor its outage may be worse. If only faultFree is overloaded, just the crash is compared.
 func verdict(alt *result.AdvisedAlternative, faultFree, crash *result.AdvisedRun) result.AdvisedVerdict {
 	const outage = outageMetric
 	// Outages vary widely, so a longer one counts only if it is significant or beyond the leader's whole range.

@@ -24,7 +24,9 @@ const (
 // configAt returns the configuration of the search at a rate.
 type configAt = func(rate sweep.Value) (bench.Config, error)
 
-// load searches for the load at which the 99th percentile is twice that of the placement, or a voter falls behind.
+// load searches for the load at which the 99th percentile is twice that of the placement, or a voter falls behind. It
+// skips the search if the placement is already overloaded, if its responses take no time, or if the disk needs runs
+// longer than longestProbe.
 func (a *advisor) load() error {
 	place := a.recommended()
 	p99 := place.Values["response.p99"].Average()

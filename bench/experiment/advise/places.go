@@ -28,7 +28,8 @@ const median, tail = "response.p50", "response.p99"
 
 var latencies = []string{"response.p50", "response.p99", "read.p50", "read.p99", "write.p50", "write.p99", "stale_reads", "fast_path"}
 
-// places ranks the places for each number of nodes and runs the best few.
+// places ranks the places for each number of nodes and runs the best few. With regions, those are the best two of each
+// size by the predicted response times, and the best compact layout, such as 2+2+1, if there is one.
 func (a *advisor) places() error {
 	add := func(p result.AdvisedPlace, s []string) {
 		a.advice.Places = append(a.advice.Places, p)

@@ -24,7 +24,8 @@ type change struct {
 	removes string
 }
 
-// changes lists what a diagnosis tries. No change weakens durability or consistency, or lowers the load.
+// changes lists what a diagnosis tries. No change weakens durability or consistency, or lowers the load. If the run
+// sets --pipeline, --batch-wait or --forward always, the diagnosis also tries it without each of them.
 var changes = []change{
 	{limit: "link bandwidth", resource: result.ResourceLink, apply: func(c *config.Config, factor int) {
 		c.Bandwidth *= int64(factor)

@@ -34,6 +34,7 @@ func (g *ledger) notePossibleHarm(c check, j *paired.Judgement) {
 }
 
 // intervalOfDifference returns the interval that j has compared with its margin, as a change. c has the figures of j.
+// It is the interval of the difference between the means, divided by the old mean.
 func (c *check) intervalOfDifference(j *paired.Judgement) interval {
 	low, high := max(0, c.new.Value-j.Change.HalfWidth), c.new.Value+j.Change.HalfWidth
 	return interval{relative(low / c.old.Value), relative(high / c.old.Value), j.Confidence}

@@ -249,7 +249,7 @@ type source interface{ IntN(int) int }
 func pick[T any](s source, of ...T) T { return of[s.IntN(len(of))] }
 
 // limit draws a value whose first choice is the extreme one. By chance alone, several extremes would
-// rarely meet, so some cases prefer all of them.
+// rarely meet, so some cases prefer all of them. That is so in one case in five.
 func limit[T any](d *drawer, of ...T) T {
 	if d.stress && !oneIn(d, 3) {
 		return of[0]

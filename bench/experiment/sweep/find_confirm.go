@@ -25,7 +25,8 @@ const (
 // errNoFigures means that the long run can neither confirm nor refute an answer.
 var errNoFigures = errors.New("the long run has no valid result")
 
-// longRun is a much longer run of a value, as a point of its own. Its Why is empty if the value held.
+// longRun is a much longer run of a value, as a point of its own. Its Why is empty if the value held. It lasts from
+// leastFactor to mostFactor times as long as the other runs of the search.
 type longRun struct {
 	point
 	isGrowing bool

@@ -20,6 +20,9 @@ type schedule struct {
 
 // schedules are those of which one may be the fastest on so many processors. The way in which a live run
 // schedules its replicas must be among them, or that run could beat its floor.
+//
+// The bound is the result of the fastest one. Each replica can have goroutines of its own. With logs in memory, the
+// clients' goroutine can instead do all the work, or over TCP the replicas can poll their sockets.
 func (o *Options) schedules(processors int) []schedule {
 	all := []schedule{{name: "sleeping", start: (*cluster).startSleeping, burst: 256}}
 	if o.Dir == "" && o.exceedsCache() {

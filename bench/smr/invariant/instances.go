@@ -164,7 +164,8 @@ func grown[T any, N smr.Instance | uint64](s *[]T, id N) *T {
 
 func (p *instances) owner(in *instance) *node { return p.nodes[in.id.Owner(len(p.nodes))] }
 
-// proposal checks that the data and the initial dependencies of an instance come from its owner.
+// proposal checks that the data and the initial dependencies of an instance come from its owner. The owner must log
+// both before any other replica does. Its first pre-accepted record of the instance defines the initial dependencies.
 func (p *instances) proposal(n *node, in *instance, s *smr.InstanceState, a *attributes) {
 	owner, preAccepted := p.owner(in), s.Phase == smr.InstancePreAccepted
 	if n == owner && !n.lost && !in.fixed && in.life < n.life && (preAccepted || len(s.Data) > 0 && valueOf(s.Data) != in.data) {

@@ -24,6 +24,11 @@ const (
 
 // tracker knows the durable contents of the files of one incarnation of a node. Where it does not know them, a power
 // loss keeps all that preceded the stall, so an error never discards too much. It is not safe for concurrent use.
+//
+// A synced file has no copy if it exceeds the limits above, if it was synced outside the data directory and then moved
+// there, or if it was overwritten while it was being copied. A file that is not small also has none if its node became
+// the target only after the stall was announced. A copy includes the file's extended attributes, so a power loss
+// discards unsynced changes to those too.
 type tracker struct {
 	dir       string // without symbolic links
 	files     map[fileID]*trackedFile

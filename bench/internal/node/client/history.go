@@ -192,6 +192,9 @@ func (h *History) addOpen(o Operation) {
 
 // thin forgets half of the keys or of the time. It reports false if the first slice alone
 // fills the history.
+//
+// It drops keys first, which keeps all operations on the remaining ones. If the hot keys have most of the operations,
+// or no more keys can be dropped, it keeps time slices that are spread over the run instead.
 func (h *History) thin() bool {
 	if h.Sample.Slices >= mostSlices {
 		return false

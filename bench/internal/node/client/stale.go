@@ -59,7 +59,8 @@ type StaleLog struct {
 }
 
 // newStaleLog returns an empty log that takes less than three times the memory of a history of
-// limit operations.
+// limit operations. With the usual limit of 200,000, it keeps a uniform sample of up to about 100,000 Gets, and up to
+// 800,000 writes before it selects keys.
 func newStaleLog(keys, limit int, hot HotKeys) *StaleLog {
 	return &StaleLog{
 		Sample: StaleSample{Until: smr.Never, Hot: hot}, keys: keys,

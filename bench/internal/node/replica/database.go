@@ -136,6 +136,9 @@ func (d *Database) pausedUntil(now smr.Time) smr.Time {
 
 // hangs reports whether a commit has stalled. If the log is idle, the core cannot see this, and would stay the
 // leader without answering any client.
+//
+// Each sync of the commit may take [timer.Hung], so the limit is twenty times the maximum election timeout. The replica
+// then stops sending messages, so that another one takes over.
 func (d *Database) hangs(now smr.Time, cfg *smr.Config) bool {
 	return d.committing() && now-d.began >= syncsPerCommit*timer.Hung(cfg)
 }

@@ -182,7 +182,8 @@ const mailPerClockRead = 4
 
 // receive passes inbound messages to their groups, and reports whether more may be queued. It stops
 // after about half a heartbeat interval. Replies are sent only at the end of an iteration, so a
-// replica with a slow CPU and a backlog would otherwise be silent for so long that it seems dead.
+// replica with a slow CPU and a backlog would otherwise be silent for so long that it seems dead. A leader whose quorum
+// needs that replica stays in place as long as the replies arrive within the election timeout.
 func (h *Host) receive() (more bool) {
 	port := h.devices.Port
 	first := h.Groups[0]

@@ -50,6 +50,9 @@ func (p *partial) find(session uint32, seq uint64) (i int, found bool) {
 // A retry is a second instance with the same command. It does not matter which copy a replica
 // executes first: the copies of a write conflict, and the copies of a read can change places only if
 // no write lies between them.
+//
+// Executing the same instance twice is an error, which is detected here only while the instance is still in
+// partial.recent. That covers about the latest 4,096 instance numbers.
 func (s *State) applyPartial(e *smr.Entry, want bool, answers []byte) ([]byte, error) {
 	if e.Instance == 0 {
 		return answers, fmt.Errorf("entry %d has no instance, although the protocol has a partial order", e.Index)

@@ -42,7 +42,7 @@ func (d *diagnosis) batchWait() result.Bottleneck {
 }
 
 // clientsWaitForBatches reports whether the batch wait explains much of the time that the clients of a closed loop
-// needed per command, including their pauses.
+// needed per command, including their pauses. That is so if they spent at least a fifth of their time in it.
 func (d *diagnosis) clientsWaitForBatches() bool {
 	commands := float64(d.Config.Clients * d.Config.Inflight)
 	return d.ofAllHosts(measure.ExpiredBatches) > 0 && d.commandsInBatchWait() >= batchWaitShare*commands

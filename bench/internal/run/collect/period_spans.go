@@ -26,6 +26,10 @@ type disturbance struct {
 }
 
 // span is the time between two consecutive boundaries. A period consists of one span, or of several equal ones.
+//
+// A boundary lies at the start of each phase of the load, at the start and the end of each fault or operation, and at
+// the end of a long outage. An overload of a recorded load is a span too, which lasts until its queue has cleared. The
+// repetitions of a fault are pooled into the same periods.
 type span struct {
 	measure.Gap
 	phase      int

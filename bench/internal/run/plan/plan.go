@@ -172,6 +172,9 @@ func (c Plan) Payloads() *workload.Payloads {
 // everything stays in one processor's cache, a burst fills one message, or several if each holds
 // few commands. It is larger if a message costs a system call, as long as the leader still finds it in
 // the cache. It is largest if many commands should share one sync.
+//
+// With logs in memory, a live burst has at most 512 KiB, or 256 KiB on the in-process network. A single command may
+// exceed that.
 func (c Plan) burst() int {
 	cachedMessages := 8
 	if c.Network == config.NetworkInproc {

@@ -17,6 +17,8 @@ const (
 // short one, the other commands wait at their clients. Clients refill the queue only when they get a response, so it
 // is short only if nothing but the processors can delay a response.
 // Libraries with their own event loops keep the long queue, because a short one lowers their throughput.
+//
+// In effect, the queue holds only 1 MiB in a closed loop over TCP with commands from 8 KiB to just under 256 KiB.
 func (c Plan) QueueBytes(p *smr.Protocol) int {
 	external := c.Processes || len(c.Cluster) > 0 || c.Exec != "" || p.Service != nil || p.Library != nil
 	polled := c.Pollers() > 0 && !external // On the in-process network, no queue builds up.

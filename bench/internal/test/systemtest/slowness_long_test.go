@@ -34,7 +34,8 @@ const closedFormMultiple = 3
 type slownessCase struct{ *flowCase }
 
 // eachSlownessCase runs test for each protocol and seed. Two syncs and a round trip take at most the
-// given share of the shortest election timeout, which is at most longest.
+// given share of the shortest election timeout, which is at most longest. There are two syncs because a write may have
+// to wait for the sync in progress before its own starts.
 func eachSlownessCase(t *testing.T, of []smr.Protocol, share float64, longest time.Duration, test func(*slownessCase)) {
 	eachSeed(t, of, 30, func(base *flowCase, seed uint64) {
 		c := &slownessCase{base}

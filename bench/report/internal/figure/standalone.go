@@ -21,7 +21,8 @@ type Texts struct {
 // mostLines limits each kind of text, so that a chart fits on a slide.
 const mostLines = 4
 
-// Standalone returns the wide drawing with its title and texts.
+// Standalone returns the wide drawing with its title and texts. Long texts are shortened to fit, whereas the <desc>
+// element of the SVG file has texts.Description in full.
 func (d Drawing) Standalone(texts Texts) template.HTML {
 	const margin, titleScale, footerScale = 16, 1.5, .84
 	printed := wideSize

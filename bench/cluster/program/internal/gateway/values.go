@@ -82,7 +82,8 @@ func (s *Values) parse(text []byte) (id uint64, intact bool) {
 	return id, id != 0 && bytes.Equal(text, s.expected)
 }
 
-// valueSizes returns the size of the value that r writes, and of the last one that its key was seen to have.
+// valueSizes returns the size of the value that r writes, and of the last one that its key was seen to have. The
+// gateway's own writes have the smallest size of the run.
 func (c *Gateway) valueSizes(r *Request) (written, seen int) {
 	if c.Sized == nil {
 		return 0, 0

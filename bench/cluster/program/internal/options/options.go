@@ -52,7 +52,8 @@ type Options struct {
 	MaxNewKeys      int     // the run fails if it needs more of those keys; 0 means no limit
 	ReadBackRate    float64 // the most requests per second, at all nodes together, that read them back; 0 means no limit
 
-	// WantsProgress offers the nodes the extension [extension.Progress]. Without it, their Applied stays 0.
+	// WantsProgress offers the nodes the extension [extension.Progress]. Without it, their Applied stays 0. Ordinary
+	// runs set it, but the simulations of check and elections do not.
 	WantsProgress bool
 
 	// The cluster fails if the run needs something that its nodes cannot provide.

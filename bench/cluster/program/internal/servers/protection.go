@@ -84,7 +84,8 @@ func (c *Running) checkRoom(ctx context.Context, s *described.Server) error {
 	return c.checkSessions(ctx, s)
 }
 
-// checkSessions returns an error if the connections of the run would leave none for the other users of a server.
+// checkSessions returns an error if the connections of the run would leave none for the other users of a server. Each
+// pair of sessions and max-sessions in the section room must leave enough connections for the run.
 func (c *Running) checkSessions(ctx context.Context, s *described.Server) error {
 	need := uint64(c.description.Connections + otherConnections)
 	if free, limit := s.FreeSessions(ctx); limit > 0 && free < need {
