@@ -28,7 +28,7 @@ func (k *comparing) runTable(ctx context.Context, ex *execution, c *invocation, 
 			row.skip(stopped)
 		}
 		if row.canRun() {
-			if unsized := compare.UnsizedPrograms(ctx, row.sides, c.protocols); unsized != nil {
+			if unsized := compare.UnsizedPrograms(ctx, row.sides, row.call.protocols); unsized != nil {
 				*row = *k.planRow(c, row.source, unsized)
 			}
 		}
