@@ -53,6 +53,9 @@ func (r *runner) sampler(label func(pair int) string) *paired.Sampler {
 	for i, side := range r.sides {
 		source := paired.Source(func(ctx context.Context, cfg bench.Config) (*result.File, error) {
 			return r.o.Run(ctx, cfg, func(u bench.Update) {
+				if r.c.Exact && r.o.CountsAllocations && u.Phase == bench.Measuring {
+					return // The allocations of a report would count as those of the run.
+				}
 				reporting.Lock()
 				defer reporting.Unlock()
 				u.Protocol = label(int(cfg.Seed-side.Config.Seed)) + ", " + side.Name

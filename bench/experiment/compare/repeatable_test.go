@@ -53,3 +53,20 @@ func TestRaceAdjustedPValuesDependOnlyOnTheSeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestProgressDoesNotAddAllocations(t *testing.T) {
+	run := func(ctx context.Context, cfg bench.Config, progress bench.Progress) (*result.File, error) {
+		progress(bench.Update{Phase: bench.Measuring})
+		return allocating(func(*bench.Config) float64 { return 1 })(ctx, cfg, progress)
+	}
+	for _, counts := range []bool{false, true} {
+		reported := false
+		o := Options{Pairs: 1, Jobs: 1, CountsAllocations: counts, Run: run, Progress: func(bench.Update) { reported = true }}
+		if _, err := Run(t.Context(), tableSides(), o); err != nil {
+			t.Fatal(err)
+		}
+		if reported == counts {
+			t.Errorf("allocations are counted: %v, and progress is reported in the measured period: %v", counts, reported)
+		}
+	}
+}
