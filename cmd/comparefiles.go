@@ -10,11 +10,35 @@ import (
 	"slices"
 
 	"github.com/consbench/consbench/bench/config"
+	"github.com/consbench/consbench/bench/cost"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/experiment/swarm"
 	"github.com/consbench/consbench/bench/experiment/sweep"
 	"github.com/consbench/consbench/bench/report/content/sweepreport"
 	"github.com/consbench/consbench/bench/result"
 )
+
+// notASide returns an error that names the command that reads a saved file, if the file is of a
+// kind that cannot be compared with runs. Otherwise it returns nil.
+func notASide(path string) error {
+	file, schema := config.Quote(path), result.SchemaOf(path)
+	if result.IsCaseSchema(schema) {
+		schema = swarm.Schema
+	}
+	what, known := map[string]string{
+		result.SweepSchema:      "a sweep, which can be compared only with one other sweep: consbench compare " + file + " other.json",
+		result.SweepDiffSchema:  "the difference of two sweeps: give the two sweeps to consbench compare",
+		result.ComparisonSchema: "already a comparison: show it with consbench report " + file,
+		result.GateSchema:       "the verdict of a gate, which cannot be compared: show it with consbench report " + file,
+		result.AdviceSchema:     "a result of advise, which cannot be compared: show it with consbench report " + file,
+		cost.Schema:             "a cost model: compare runs that use it, as in consbench compare raft multipaxos --cost " + file,
+		swarm.Schema:            "a case of check, which cannot be compared: run it with consbench check --replay " + file,
+	}[schema]
+	if !known {
+		return nil
+	}
+	return fmt.Errorf("%s: is %s", path, what)
+}
 
 // areSweeps reports whether the arguments are two saved sweeps.
 func areSweeps(args []string) bool {

@@ -75,23 +75,21 @@ func readGateFile(path string) (*gate.Source, error) {
 	}
 	file, err := result.Load(path)
 	if err != nil {
-		return nil, cmp.Or(notARun(path, "the gate compares only results of consbench run"), err)
+		return nil, cmp.Or(notARun(path), err)
 	}
 	overload.Upgrade(file)
 	cfg := file.Config.Value()
 	return &gate.Source{Name: path, File: file, Config: cfg}, nil
 }
 
-// notARun returns an error if path is the result of another command than run, and otherwise nil. accepted says what
-// the command takes instead.
-func notARun(path, accepted string) error {
+// notARun returns an error if path is the result of another command than run, and otherwise nil.
+func notARun(path string) error {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() { // A pipe cannot be read again.
 		return nil
 	}
-	schema := result.SchemaOf(path)
-	if schema == "" || schema == result.Schema || result.OtherFile(schema) != nil {
-		return nil
+	if schema := result.SchemaOf(path); schema != "" && schema != result.Schema {
+		return fmt.Errorf("%s: has the schema %q, but the gate compares only results of consbench run", path, schema)
 	}
-	return fmt.Errorf("%s: has the schema %q, but %s", path, schema, accepted)
+	return nil
 }

@@ -66,6 +66,12 @@ func (p program) historyCommand() command {
 			settings: config.Settings{dir, protocol, network, {
 				Name: "limit", FlagOnly: true, Help: "list only this many of the newest results", Example: "20", Var: &h.limit,
 			}, format, color},
+			checkArgs: func(args []string) error {
+				if len(args) > 0 {
+					return fmt.Errorf("history ls: unexpected argument %q; to name the directory, use --store %s", args[0], config.Quote(args[0]))
+				}
+				return nil
+			},
 			run: h.list,
 		},
 		{

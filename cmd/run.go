@@ -167,8 +167,10 @@ func checkTranscript(in *invocation, path string, out *output) error {
 		wrong = "needs a file name, such as run.txt, or - for standard output"
 	case refusal != "":
 		wrong = refusal
-	case path == "-" && (out.path == "-" || out.format == "json" || out.exports()):
-		wrong = "the transcript and the result cannot both go to standard output; name a file, such as run.txt"
+	case path == "-" && (out.path == "-" || out.format == "json"):
+		wrong = "the transcript and the JSON result cannot both go to standard output; name a file, such as run.txt"
+	case path == "-" && out.exports():
+		wrong = "the transcript and --format " + out.format + " cannot both go to standard output; name a file, such as run.txt"
 	case path == "-" && out.html == "-":
 		wrong = "the transcript and the HTML report cannot both go to standard output; name a file, such as run.txt"
 	case path != "-" && path == out.path:

@@ -27,14 +27,18 @@ func checkEndpointSource(settings *config.Input, given *config.Config) error {
 
 // missingDescription returns the error for a value of --server or --upgrade-to that names no description.
 func missingDescription(settings *config.Input, flag, name string) error {
-	isBuiltin := flag == "server" && nodes.Builtin(name) != nil
+	builtin := strings.TrimSuffix(name, ".yaml")
+	isNearBuiltin := flag == "server" && nodes.Builtin(builtin) != nil
 	fix := "give a server config such as examples/servers/etcd.yaml"
 	switch {
-	case isBuiltin && !takesEndpoints(settings):
+	case isNearBuiltin && name == builtin && !takesEndpoints(settings):
 		return refuseRunning("server")
-	case isBuiltin:
+	case isNearBuiltin && name == builtin:
 		return wrongFlag("endpoints", "is required, because the built-in server config %s is for a running cluster; "+
 			"give its address (see docs/guides/running.md)", name)
+	case isNearBuiltin && settings.IsSet("endpoints"):
+		fix = fmt.Sprintf("use the built-in server config with --server %s, or save that with: %s scenario server %[1]s > %[3]s",
+			builtin, config.Program(), name)
 	case settings.IsSet("endpoints"):
 		fix = "give one, or use --server " + strings.Join(nodes.BuiltinNames(), "|")
 	}

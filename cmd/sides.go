@@ -367,9 +367,7 @@ func readSide(arg string, protocols []smr.Protocol) (compare.Side, error) {
 	}
 	file, err := result.Load(path)
 	if err != nil {
-		const accepted = "compare takes results of run, results of elections, or exactly two sweeps; " +
-			"to see another result, use consbench report"
-		return compare.Side{}, cmp.Or(notARun(path, accepted), withSideAdvice(path, err))
+		return compare.Side{}, cmp.Or(notASide(path), withSideAdvice(path, err))
 	}
 	overload.Upgrade(file)
 	cfg := file.Config.Value()

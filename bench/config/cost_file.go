@@ -28,6 +28,9 @@ func LoadCost(name string) (*cost.Model, error) {
 		names := append(cost.Names(), "none")
 		return nil, fmt.Errorf("%q is not %s or a file%s", name, strings.Join(names, ", "), suggest.Hint(filepath.Base(name), names))
 	}
+	if info, statErr := os.Stat(name); statErr == nil && info.IsDir() {
+		return nil, fmt.Errorf("%s is a directory, not a cost model; create one with consbench calibrate -o cost.json", name)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

@@ -149,12 +149,16 @@ func (c *Config) ValidateRegions() (errs []error) {
 		errs = append(errs, c.validateNames(m, "replica-regions", c.ReplicaRegions)...)
 	}
 	if c.Leader != "" && c.FirstLeader() == smr.None && c.Nodes > 0 {
-		if m == nil {
+		here := c.NodeRegions()
+		n, err := strconv.Atoi(c.Leader)
+		namesLaterNode := err == nil && n > c.Nodes && n <= len(here)
+		namesLaterRegion := m != nil && slices.Contains(here, m.Name(c.Leader))
+		if namesLaterNode || namesLaterRegion {
+			errs = append(errs, wrong("leader", "%q is not a member at the start; choose one of the first %d nodes, and move the leader with --fault 'transfer to ...'", c.Leader, c.Nodes))
+		} else if m == nil {
 			errs = append(errs, wrong("leader", "%q is not a node from 1 to %d; a region name needs --topology", c.Leader, c.Nodes))
 		} else {
-			hint := suggest.TypoHint(c.Leader, c.NodeRegions()[:c.Nodes])
-			errs = append(errs, wrong("leader", "%q is neither a node from 1 to %d nor a region with one of them%s",
-				c.Leader, c.Nodes, hint))
+			errs = append(errs, wrong("leader", "%q is neither a node from 1 to %d nor a region with a node%s", c.Leader, c.Nodes, suggest.TypoHint(c.Leader, here)))
 		}
 	}
 	return errs

@@ -38,7 +38,7 @@ func TestCompareSavedFiles(t *testing.T) {
 	expectOutput(t, 0, []string{"compare", a, b, "--format", "json"}, "consbench.sweepdiff/v1")
 	expectOutput(t, 2, []string{"compare", a, b, "-o", path("diff")}, "--format json")
 	expectOutput(t, 2, []string{"compare", a, b, "--nodes", "5"}, "does not apply to saved sweeps")
-	expectOutput(t, 2, []string{"compare", a, "raft"}, "exactly two sweeps")
+	expectOutput(t, 2, []string{"compare", a, "raft"}, "only with one other sweep")
 	for kind, want := range map[string]string{
 		"comparison": "consbench report", "gate": "consbench report", "advice": "consbench report",
 		"cost": "--cost", "case": "consbench check --replay", "sweepdiff": "give the two sweeps",

@@ -141,7 +141,7 @@ func TestIntegrationFailedStartNamesTheWitness(t *testing.T) {
 	const witness = "witnesses: {arbiter: {start: echo wrong group; sleep 600}}\ncommands:"
 	servers := describePrimary(t, "", "commands:", witness, "GET /joined", "GET /missing")
 	_, err := run(servers, "nodes=2")
-	wantText(t, err, "The cause may also be n3 (arbiter)", "n3.log", "| wrong group")
+	wantText(t, err, "the cause may be n3 (arbiter)", "n3.log", "| wrong group")
 }
 
 func TestIntegrationOperatorsCommand(t *testing.T) {

@@ -73,7 +73,7 @@ func TestShellCommands(t *testing.T) {
 		"export STATUS=7; ./my-node": "exit status 7",
 		"my-node -v":                 "write ./my-node",
 		"./plain":                    "chmod +x ./plain",
-		"./cached":                   "put its interpreter before it",
+		"./cached":                   "--exec '/bin/sh ./cached'",
 		"./absent":                   "that it has been built",
 	} {
 		_, err := run(command)

@@ -2,7 +2,9 @@
 
 package program_test
 
-import "testing"
+import (
+	"testing"
+)
 
 // TestIntegrationBadNodes covers the nodes that take up to the whole time limit to be noticed.
 func TestIntegrationBadNodes(t *testing.T) {
@@ -20,12 +22,12 @@ func TestIntegrationBadNodes(t *testing.T) {
 func TestLongBadNodes(t *testing.T) {
 	badNodes{
 		{"exits", live, "n3 ended by itself (exit status 7)"},
-		{"logs", live, "under a lock if there are threads): hello"},
+		{"logs", live, "n3 printed a line that is not JSON (logs belong on stderr): hello"},
 		{"service", live, "n3 printed a message whose dest is not a node or a client"},
 		{"endless", live, "n3 printed a line of more than 16MiB"},
 		{"hoards", live, "n3 printed more than 32MiB of messages to itself"},
-		{"joins", live, "n3 printed a line that is not one JSON object"},
-		{"indents", live, "n3 printed a line that is not one JSON object"},
+		{"joins", live, "n3 printed several JSON objects on one line"},
+		{"indents", live, "n3 printed an incomplete JSON object (turn off indentation"},
 		{"unwilling", live, "an error in answer to init"},
 		{"unwilling", sim, "an error in answer to init"},
 		{"strict", live, "add --maelstrom"},
@@ -35,7 +37,7 @@ func TestLongBadNodes(t *testing.T) {
 		{"+simulation n1+data_dir n3+data_dir", sim + ";fault=crash leader at 0s for 1ms", "a restart would lose its log"},
 		{"+statsu", live, "extensions that are not"},
 		{"+simulation exits", sim, "n3 ended by itself (exit status 7)"},
-		{"+simulation logs", sim, "n3 printed a line that is not one JSON object"},
+		{"+simulation logs", sim, "n3 printed a line that is not JSON"},
 		{"+simulation random", sim, "n1 is not deterministic"},
 		{"+simulation restless", sim, "keeps waking without time passing"},
 		{"stock", sim, "cannot be simulated"},

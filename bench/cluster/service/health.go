@@ -78,8 +78,7 @@ func (c *Cluster) watchWarmUp() {
 // members could not be listed afterwards, err says why.
 func compareMembers(before, after []smr.Member, err error) result.Health {
 	health := make(result.Health, len(before))
-	// The error of a survey names the addresses, so it is reported once: for the first member that responded before.
-	first := max(0, slices.IndexFunc(before, func(m smr.Member) bool { return m.Err == nil }))
+	reasons := reasonsByMember(before, err)
 	for i, was := range before {
 		h := &health[i]
 		h.Name = memberName(i, was)
@@ -89,13 +88,12 @@ func compareMembers(before, after []smr.Member, err error) result.Health {
 		}
 		switch {
 		case err != nil || k >= 0 && after[k].Err != nil:
-			h.Problem = "does not respond"
 			if err == nil {
-				h.Problem += ": " + after[k].Err.Error()
-			} else if i == first {
-				h.Problem += ": " + err.Error()
+				reasons[i] = []string{after[k].Err.Error()}
 			}
-			h.Problem = strings.ReplaceAll(h.Problem, "\n", "; ")
+			if h.Problem = "does not respond"; len(reasons[i]) > 0 {
+				h.Problem += ": " + strings.ReplaceAll(strings.Join(reasons[i], "; "), "\n", "; ")
+			}
 			h.Repair = []string{"start, resume or reconnect the server " + h.Name + ", and check its log"}
 		case k < 0:
 			h.Problem = "is no longer a member of the cluster"
@@ -110,4 +108,27 @@ func compareMembers(before, after []smr.Member, err error) result.Health {
 		h.Before = h.Problem != "" && was.Err != nil && (err != nil || k < 0 || after[k].Err != nil)
 	}
 	return health
+}
+
+// reasonsByMember divides the error of a survey among the members, so that each part is reported
+// once. A part that begins with the address of a member belongs to it, and any other to the first
+// member that responded before the run.
+func reasonsByMember(members []smr.Member, err error) [][]string {
+	reasons := make([][]string, len(members))
+	if err == nil || len(members) == 0 {
+		return reasons
+	}
+	parts := []error{err}
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		parts = joined.Unwrap()
+	}
+	for _, part := range parts {
+		address, reason, _ := strings.Cut(part.Error(), ": ")
+		i := slices.IndexFunc(members, func(m smr.Member) bool { return sameAddress(m.Endpoint, address) })
+		if i < 0 {
+			i, reason = max(0, slices.IndexFunc(members, func(m smr.Member) bool { return m.Err == nil })), part.Error()
+		}
+		reasons[i] = append(reasons[i], reason)
+	}
+	return reasons
 }

@@ -150,10 +150,12 @@ func (r *Roster) CheckTargets(faults []fault.Fault) error {
 				return fmt.Errorf("--fault: the cluster has no %v, because only %d of its %d members can vote; name a node instead", t, voters, r.Size())
 			}
 		}
-		makesLeader := f.Verb == fault.Transfer || f.Verb == fault.Prefer
 		for _, id := range f.Target.Nodes {
-			if makesLeader && r.members[id-1].nonVoter {
-				return fmt.Errorf("--fault: node %d (%s) cannot vote, so it cannot lead; choose a voter instead", id, r.members[id-1].name)
+			if f.Verb == fault.Transfer && r.members[id-1].nonVoter {
+				return fmt.Errorf("--fault: node %d (%s) cannot vote, so it cannot lead; transfer to a follower instead", id, r.members[id-1].name)
+			}
+			if f.Verb == fault.Prefer && r.members[id-1].nonVoter {
+				return fmt.Errorf("--fault: node %d (%s) cannot vote, so it cannot lead; prefer a voter instead", id, r.members[id-1].name)
 			}
 		}
 	}

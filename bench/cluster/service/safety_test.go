@@ -159,14 +159,15 @@ func TestCheckMembers(t *testing.T) {
 	}
 }
 
-// TestSurveyErrorIsReportedOnce checks that the error of a failed survey appears for one member, on one line.
-func TestSurveyErrorIsReportedOnce(t *testing.T) {
+// TestSurveyErrorIsDivided checks that each member is reported with its own part of a failed survey,
+// on one line.
+func TestSurveyErrorIsDivided(t *testing.T) {
 	before := []smr.Member{{Endpoint: "http://a:1"}, {Endpoint: "b:1"}, {Endpoint: "c:1"}}
 	var got []string
 	for _, h := range compareMembers(before, nil, errors.Join(errors.New("b:1: refused"), errors.New("a:1: timeout"), errors.New("proxy:1: x\ny"))) {
 		got = append(got, h.Problem)
 	}
-	if want := "does not respond: b:1: refused; a:1: timeout; proxy:1: x; y | does not respond | does not respond"; strings.Join(got, " | ") != want {
+	if want := "does not respond: timeout; proxy:1: x; y | does not respond: refused | does not respond"; strings.Join(got, " | ") != want {
 		t.Errorf("got %q, want %s", got, want)
 	}
 }

@@ -55,13 +55,27 @@ func syntaxError(data []byte, e *jsontext.SyntacticError) error {
 		}
 	}
 	offset := int(e.ByteOffset)
-	switch {
+	switch word := wordAt(data, offset); {
 	case errors.Is(e, io.ErrUnexpectedEOF):
 		return errorAt(data, len(data), "", "truncated: it ends in the middle of a value")
 	case errors.Is(e, jsontext.ErrDuplicateName):
 		return errorAt(data, offset, e.JSONPointer, "duplicate field")
+	case notNumbers[strings.ToLower(strings.TrimLeft(word, "+-"))]:
+		return errorAt(data, offset, e.JSONPointer, word+" is not a valid JSON number")
+	case strings.HasSuffix(e.Err.Error(), "after top-level value"):
+		return errorAt(data, offset, "", "unexpected data after the end of the JSON value")
 	}
 	return errorAt(data, offset, "", "not JSON: "+e.Err.Error())
+}
+
+// notNumbers lists the special float values that other languages write but JSON does not allow.
+var notNumbers = map[string]bool{"nan": true, "inf": true, "infinity": true}
+
+// wordAt returns the word that contains data[i].
+func wordAt(data []byte, i int) string {
+	inWord := func(r rune) bool { return r == '+' || r == '-' || r|0x20 >= 'a' && r|0x20 <= 'z' }
+	before, after := bytes.TrimRightFunc(data[:i], inWord), bytes.TrimLeftFunc(data[i:], inWord)
+	return string(data[len(before) : len(data)-len(after)])
 }
 
 // valueError explains why a JSON value does not fit its Go type.

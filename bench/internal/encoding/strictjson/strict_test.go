@@ -34,6 +34,7 @@ func TestErrorsHaveTheirFieldAndLine(t *testing.T) {
 		`{"wait": 1, "wait": 2}`:     "rows[1].wait: duplicate field",
 		`{"wait": null}`:             "rows[1].wait: found null but expected a number",
 		`{"wait": "1s"}`:             "rows[1].wait: found a string but expected a number",
+		`{"wait": NaN}`:              "rows[1].wait: NaN is not a valid JSON number",
 		`{"wait": 0.5}`:              "rows[1].wait: found 0.5 but expected a whole number",
 		`{"wait": 1, "other": null}`: "rows[1].other: found null but expected an object",
 		`{"wait": 1, "maybe": []}`:   "rows[1].maybe: found a list but expected an object",

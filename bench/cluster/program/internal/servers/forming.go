@@ -171,8 +171,9 @@ func (c *Started) explainStart(f *described.Failure) error {
 	if f.Passing { // The server itself may explain the failure.
 		text += process.DescribeLog(c.started[f.Node-1].Log)
 	}
-	for _, witness := range c.suspectedWitnesses(f) {
-		text += witness.describeSuspect()
+	if suspects := c.suspectedWitnesses(f); len(suspects) > 0 {
+		f = blameWitnesses(f, suspects)
+		text += strings.Join(lists.Map(suspects, (*node).witnessOutput), "")
 	}
 	mayBeSlow := !f.Final && (f.Late || f.Starting)
 	if !c.description.UsesDir && mayBeSlow {

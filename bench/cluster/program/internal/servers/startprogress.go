@@ -21,11 +21,25 @@ func (c *Started) StartProgress() string {
 		stage := s.Stage()
 		nodes[stage] = append(nodes[stage], s.ID.String())
 	}
+	var unknown []string
+	for _, n := range c.witnesses() {
+		switch {
+		case n.isConfirmedWitness.Load():
+			nodes[described.Joined] = append(nodes[described.Joined], n.witnessName())
+		case n.mayStart.Load():
+			unknown = append(unknown, n.witnessName())
+		default:
+			nodes[described.Starting] = append(nodes[described.Starting], n.witnessName())
+		}
+	}
 	var groups []string
 	for stage := described.Joined; stage >= described.Starting; stage-- {
 		if len(nodes[stage]) > 0 {
 			groups = append(groups, stageNames[stage]+": "+strings.Join(nodes[stage], ", "))
 		}
+	}
+	if len(unknown) > 0 {
+		groups = append(groups, "not known to have joined: "+strings.Join(unknown, ", "))
 	}
 	text := strings.Join(groups, "; ")
 	if f := c.holdUp.Load(); f != nil {

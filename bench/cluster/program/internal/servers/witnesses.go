@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/consbench/consbench/bench/cluster"
+	"github.com/consbench/consbench/bench/cluster/program/internal/phrase"
 	"github.com/consbench/consbench/bench/cluster/program/internal/process"
 	"github.com/consbench/consbench/bench/internal/described"
 	"github.com/consbench/consbench/bench/result"
@@ -24,11 +25,9 @@ func (n *node) witnessName() string {
 	return result.NodeState{Node: uint32(n.ID), Witness: n.server.Witness.Name}.Name()
 }
 
-// describeSuspect returns the lines of an error that name a witness as a possible cause, and show the end of its log.
-func (n *node) describeSuspect() string {
-	text := fmt.Sprintf("\nThe cause may also be %s, whose membership is unknown. Its log is %v.log in the evidence.",
-		n.witnessName(), n.ID)
-	return text + process.DescribeLog(n.cluster.Runners[n.ID-1].Log)
+// witnessOutput returns the lines of an error that show the end of a witness's log.
+func (n *node) witnessOutput() string {
+	return fmt.Sprintf("\nThe log of %s is %v.log in the evidence.", n.witnessName(), n.ID) + process.DescribeLog(n.cluster.Runners[n.ID-1].Log)
 }
 
 // suspectedWitnesses returns the witnesses that may explain a failed start. If no node with data passes joined, those
@@ -39,6 +38,19 @@ func (c *Cluster) suspectedWitnesses(f *described.Failure) []*node {
 		return nil
 	}
 	return lists.Filter(c.witnesses(), func(n *node) bool { return !n.isConfirmedWitness.Load() })
+}
+
+// blameWitnesses returns a copy of f that names the suspected witnesses before its own advice.
+func blameWitnesses(f *described.Failure, suspects []*node) *described.Failure {
+	names := phrase.AndList(lists.Map(suspects, (*node).witnessName))
+	_, advice, hasAdvice := strings.Cut(f.What, ";")
+	blamed := *f
+	blamed.What = fmt.Sprintf("does not pass joined, and neither does any other node with data; "+
+		"the cause may be %s, whose membership is unknown, so read that log below", names)
+	if hasAdvice {
+		blamed.What += "; otherwise" + advice
+	}
+	return &blamed
 }
 
 // Witnesses implements [cluster.Witnessed].

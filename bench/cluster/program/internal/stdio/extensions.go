@@ -37,9 +37,17 @@ func (c *Cluster) declare(id smr.NodeID, body []byte) error {
 		c.CheckTransport()
 	case o.Packets != "" && !o.Simulated:
 		c.Refuse("--packets: a node declares neither %q nor %q (see docs/your-system/node-protocol.md), so it has no TCP connections "+
-			"of its own; remove the flag, or add --network sim if the nodes can be simulated", extension.Transport, extension.Proxy)
+			"of its own; remove the flag%s", extension.Transport, extension.Proxy, c.orSimulate())
 	}
 	return nil
+}
+
+// orSimulate returns the alternative to a live run with --packets, or "" if the nodes cannot be simulated.
+func (c *Cluster) orSimulate() string {
+	if !c.Uses(extension.Simulation) {
+		return ""
+	}
+	return ", or use --network sim --packets cubic"
 }
 
 // dispensable lists the extensions that consbench can ignore in a node that declares them. The others

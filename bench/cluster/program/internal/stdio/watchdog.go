@@ -59,12 +59,20 @@ func (n *node) supervise(now smr.Time) error {
 	case n.unread > checks:
 		return fmt.Errorf("has not read its stdin for %v", patience)
 	case n.silent > checks && !n.Serving():
-		return fmt.Errorf("did not print init_ok within %v; it may start too slowly on this machine; otherwise, %s",
-			patience, flushAdvice)
+		return fmt.Errorf("did not print init_ok within %v; %s", patience, n.cluster.whySilentAtStart())
 	case n.silent > checks:
 		return fmt.Errorf("hangs: it has printed nothing for %v since a request, although no fault is active", patience)
 	}
 	return nil
+}
+
+// whySilentAtStart returns the likely reasons why a node in real time has not answered init.
+func (c *Cluster) whySilentAtStart() string {
+	const slow = "it may start too slowly on this machine"
+	if c.declaredBy != smr.None { // Another node has answered.
+		return slow
+	}
+	return slow + "; otherwise, " + flushAdvice
 }
 
 // countStep returns an error if a simulated node keeps running while time stands still, or nearly so.

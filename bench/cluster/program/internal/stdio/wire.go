@@ -1,9 +1,11 @@
 package stdio
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"strconv"
 
@@ -24,7 +26,7 @@ type message struct {
 // parse decodes the envelope of a line. It does not allocate unless it fails.
 func parse(line []byte) (m message, err error) {
 	if !json.Valid(line) {
-		return m, errNotJSON
+		return m, whyInvalid(line)
 	}
 	err = jsonparser.ObjectEach(line, func(key, value []byte, t jsonparser.ValueType, _ int) error {
 		switch {
@@ -49,9 +51,25 @@ func parse(line []byte) (m message, err error) {
 	return m, nil
 }
 
-// errNotJSON is the error of a line that is not one JSON value.
-var errNotJSON = errors.New("a line that is not one JSON object (logs belong on stderr; print each message without " +
-	"indentation, and in one write with its newline, under a lock if there are threads)")
+// The errors for a line that is not one JSON value.
+var (
+	errNotJSON = errors.New("a line that is not JSON (logs belong on stderr)")
+	errFraming = errors.New("print each message and its newline in one write, under a lock if there are threads")
+)
+
+// whyInvalid describes a line that is not one JSON value.
+func whyInvalid(line []byte) error {
+	startsObject := func(text []byte) bool { return bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) }
+	decoder := json.NewDecoder(bytes.NewReader(line))
+	switch err := decoder.Decode(new(json.RawMessage)); {
+	case !startsObject(line):
+	case err == nil && startsObject(line[decoder.InputOffset():]):
+		return fmt.Errorf("several JSON objects on one line (%w)", errFraming)
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		return fmt.Errorf("an incomplete JSON object (turn off indentation, and %w)", errFraming)
+	}
+	return errNotJSON
+}
 
 // named returns the value below end that has the given name, or end if there is none.
 func named[T interface {
