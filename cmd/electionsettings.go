@@ -181,7 +181,8 @@ func (k *electing) onNetworks(c *invocation, one elections.Config) []elections.C
 	if k.servers != nil && one.Protocol == k.servers.Name {
 		return []elections.Config{k.onServers(c, one)}
 	}
-	if p := config.Find(c.protocols, one.Protocol); p != nil && p.Service != nil { // Its check asks for --start.
+	if p := config.Find(c.protocols, one.Protocol); p != nil && p.Service != nil {
+		one.Cluster.Network = bench.NetworkSim // Its check then asks for --start.
 		return []elections.Config{one}
 	}
 	return lists.Map(k.networks, func(network string) elections.Config {
