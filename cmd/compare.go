@@ -25,7 +25,6 @@ import (
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
 	"github.com/consbench/consbench/bench/support/lists"
-	"github.com/consbench/consbench/bench/workload"
 )
 
 // Defaults of comparisons.
@@ -132,7 +131,7 @@ func (k *comparing) runSettings() config.Settings {
 			s.Help, s.DefaultHelp = "comma-separated protocols to run a scenario with", "from the scenario"
 		case "duration":
 			s.DefaultLive(pairDuration, hasSchedule)
-			s.DefaultHelp = "5s in simulation, or longer if a metric needs that; " + workload.FormatDuration(pairDuration) + " in live runs, or longer for slow links, a light load or slow servers"
+			s.DefaultHelp += "; longer if a metric needs that, and for slow links, a light load or slow servers"
 		case "warmup":
 			s.DefaultLive(pairWarmup, hasSchedule)
 		}
@@ -179,9 +178,9 @@ workload. If your settings give them different workloads, nothing is ranked.
 
 One run of each side makes a pair. Simulated pairs have different seeds. Live
 runs alternate between the sides after a warm-up. The report is a table with each
-side's values, their change and a verdict: "better", "worse", "same" or "cannot
-tell". Runs that are not CORRECT are left out, and the report says how many there
-were.`
+side's values, their change and a verdict: "better", "worse", "same" or
+"inconclusive". Runs that are not CORRECT are left out, and the report says how
+many there were.`
 
 const compareExamples = `  consbench compare raft multipaxos paxos
   consbench compare raft multipaxos --scenarios standard

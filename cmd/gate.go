@@ -148,10 +148,10 @@ func (k *gating) runSettings() config.Settings {
 			s.Default = bench.NetworkInproc
 		case "duration":
 			s.DefaultLive(pairDuration, hasSchedule)
-			s.DefaultHelp = "500ms"
+			s.DefaultHelp = "500ms, or 5s with faults"
 		case "warmup":
 			s.DefaultLive(pairWarmup, hasSchedule)
-			s.DefaultHelp = "200ms"
+			s.DefaultHelp = "200ms, or 1s with faults"
 		case "retain":
 			s.DefaultHelp, s.Derive = "1MiB", func(c *config.Config, _ config.IsSet) {
 				if c.Network != bench.NetworkSim && c.Exec == "" {

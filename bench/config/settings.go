@@ -145,9 +145,9 @@ func (t Settings) Names() []string {
 }
 
 // DefaultLive gives a duration setting a different default in live runs, except in those for which
-// needsUsual returns true.
+// needsUsual returns true, which must include those with faults.
 func (s *Setting) DefaultLive(live time.Duration, needsUsual func(*Config) bool) {
-	s.DefaultHelp = s.Default + " in simulation, " + workload.FormatDuration(live) + " in live runs"
+	s.DefaultHelp = s.Default + " in simulation or with faults, " + workload.FormatDuration(live) + " in other live runs"
 	derive := s.Derive
 	s.Derive = func(c *Config, isSet IsSet) {
 		if c.Network != NetworkSim && !needsUsual(c) {

@@ -20,8 +20,7 @@ var entries = slices.Concat(
 				"replicas that only copy, acknowledge and apply commands, with the network, disk, replica count, "+
 				"clients and payloads of the live run. It is the faster of two short measurements, one before and one "+
 				"after the run. It is not measured with `--rate`, faults, delays, reads or several groups, for runs "+
-				"shorter than a second, or in "+
-				"[some other cases](../contributing/profiles.md#the-copy-only-upper-bound)."),
+				"shorter than a second, or with other settings that such replicas cannot reproduce."),
 		define("throughput/floor", Count, Higher, Other, Detail, OfRate|sideBySide|inexact,
 			"The throughput as a fraction of the copy-only upper bound. It shows how much of the machine's capacity "+
 				"remains after the overhead of the protocol and its implementation."),
