@@ -27,8 +27,7 @@ const metricsAbout = `Print the definitions of all metrics, or of those whose na
 
 In a run with a topology, a metric can be restricted to the clients in one
 region, as in response.p99@eu-west-1. This works for response.*, service.*,
-read.*, write.*, offered and acknowledged. It works for unavailable if clients
-use the nearest replica, as in mencius and epaxos.
+read.*, write.*, offered, acknowledged, unavailable, downtime and availability.
 
 In a run with faults, operations or phases, a metric can be restricted to a
 period, as in response.p50@after. The periods are before (until the first fault
