@@ -448,7 +448,8 @@ var warningRows = []Explanation{
 		Meaning: "A server of `--server` was not in the cluster after the faults. It ran when the cluster had had [its " +
 			"time to settle](../your-system/server-config.md#the-end-state), but had not joined the cluster or " +
 			"did not answer.",
-		Advice: "Read its reply under END STATE. If it only needs longer, raise `start-timeout`.",
+		Advice: "Read its reply under END STATE. If you stopped it, start it again. If it only needs longer, raise " +
+			"`start-timeout`.",
 	},
 	{
 		Code: WarnCommandOutput, Category: CategoryOwnSystem, Severity: SeverityQualifies,
