@@ -252,11 +252,11 @@ func (u Unit) Between(low, high float64) string {
 	return u.Format(low) + "-" + u.Format(high)
 }
 
-// fraction formats a share as a percentage, with at least two digits of its distance from 100%. It rounds down, so that
-// a value just below a limit such as 99.9% does not seem to meet it.
+// fraction formats a share as a percentage, with three significant digits, and at least two digits of its distance from
+// 100%. It rounds down, so that a value just below a limit such as 99.9% does not seem to meet it.
 func fraction(v float64) string {
 	scale := 1e3
-	for missing := 1 - v; missing > 0 && missing*scale < 10 && scale < 1e9; {
+	for v > 0 && v < 1 && scale < 1e9 && (v*scale < 100 || (1-v)*scale < 10) {
 		scale *= 10
 	}
 	const roundingError = 1e-6

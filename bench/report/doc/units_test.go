@@ -34,6 +34,16 @@ func TestChange(t *testing.T) {
 	}
 }
 
+func TestFraction(t *testing.T) {
+	for share, want := range map[float64]string{
+		0: "0%", 0.000475: "0.0475%", 0.07493: "7.49%", 0.5: "50%", 0.99899: "99.89%", 0.9999951: "99.99951%", 1: "100%",
+	} {
+		if got := Fraction.Format(share); got != want {
+			t.Errorf("%v: %s, want %s", share, got, want)
+		}
+	}
+}
+
 // TestQuantile: shares have the digits that tell them from none and from all.
 func TestQuantile(t *testing.T) {
 	for q, want := range map[float64]string{
