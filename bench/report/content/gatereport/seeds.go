@@ -15,7 +15,8 @@ import (
 // outcomeCell shows the judgement of a row if further seeds or --accept gave it one, and otherwise its outcome.
 func outcomeCell(r *result.GateRow) doc.Cell {
 	cell := doc.Cell{Text: strings.ToUpper(r.Outcome), Tone: outcomeTones[r.Outcome]}
-	if r.Seeds > 0 || r.Judgement == result.JudgedAccepted || r.Judgement == result.JudgedMinor {
+	isJudgedOnSeeds := r.Seeds > 0 && r.Judgement != "" // A threshold uses the seeds too, but has only an outcome.
+	if isJudgedOnSeeds || r.Judgement == result.JudgedAccepted || r.Judgement == result.JudgedMinor {
 		cell.Text = strings.ToUpper(r.Judgement)
 	}
 	if r.Judgement == result.JudgedBetter || r.Judgement == result.JudgedEqual {
