@@ -114,7 +114,7 @@ func largestDoubt(sides []finding.Side) string {
 	side := slices.MinFunc(doubted, func(a, b finding.Side) int { return finding.ByImportance(a.Doubt, b.Doubt) })
 	text := " in " + changeInWords(side.Doubt)
 	if len(sides) > 1 {
-		text += " for " + side.Name
+		text = ", above all " + side.Name + text
 	}
 	needed := side.Doubt.Line.Needed
 	if needed == 0 {

@@ -33,7 +33,7 @@ func TestFirstSentence(t *testing.T) {
 		"b may differ in median response time (10× higher), but a verdict needs about 8 pairs.": {
 			{tenfold},
 		},
-		"b and c may differ in median response time (4.0× lower) for c, but these runs cannot confirm that.": {
+		"b and c may differ, above all c in median response time (4.0× lower), but these runs cannot confirm that.": {
 			{open("response.p50", 0.3)}, {line("response.p50", 8, 2, "cannot tell")},
 		},
 		"b showed no significant difference for clients, and even the least certain of the main metrics (median response time) is within 16%.": {
