@@ -230,7 +230,7 @@ func (d *decoder) addPort(ports *[]string, n *yaml.Node, path string) {
 	name := d.scalar(n, path)
 	switch {
 	case len(*ports) == maxPorts:
-		d.At(n, path, "a node can have at most %d such ports", maxPorts)
+		d.At(n, path, "a node can have at most %d such ports, including %s", maxPorts, (*ports)[0])
 	case name != "" && d.isFree(name, n, path):
 		*ports = append(*ports, name)
 	}
