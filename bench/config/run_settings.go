@@ -185,7 +185,7 @@ var RunSettings = slices.Concat(Settings{describedSetting, execSetting, upgradeS
 		Name: "loops", Group: "Cluster", Key: "cluster.loops",
 		Help: "number of worker loops that run the groups of each node; there is at most one per group",
 		Min:  1, Max: maxLoops, Example: "2",
-		DefaultHelp: "one per CPU; 1 in simulation, and with a bandwidth limit, --listen, --processes or --cluster",
+		DefaultHelp: "one per CPU; 1 in simulation, and with a bandwidth limit or nodes in other processes",
 		Field:       func(c *Config) any { return positive{&c.Loops, 0, maxLoops} },
 		Needs:       needsNothing,
 		Unused:      withoutGroups,
