@@ -348,7 +348,6 @@ func TestStageKeys(t *testing.T) {
 
 // TestReportLinks clicks an outage in a report, then a figure: the stage shows that instant.
 func TestReportLinks(t *testing.T) {
-	b := open(t)
 	result, html := filepath.Join(pages(t), "linked.json"), filepath.Join(pages(t), "linked.html")
 	consbench(t, 0, "run", "-d", "2s", "--clients", "2", "--fault", "crash leader at 1s for 500ms", "-o", result, "--quiet")
 	report := exec.Command("go", "run", "./cmd/consbench", "report", result, "--html", html, "--play")
@@ -356,6 +355,7 @@ func TestReportLinks(t *testing.T) {
 	if out, err := report.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %v\n%s", report, err, out)
 	}
+	b := open(t) // Its time limit does not include the builds.
 	// Where the browser would go is caught, and then gone to: a tab that leaves a page answers nobody.
 	// Sections are laid out at once, or what is clicked would move as it comes into view.
 	listen := func(width int) {
@@ -450,7 +450,6 @@ func TestStageOpens(t *testing.T) {
 // TestStageViolation opens the page that consbench check writes of a deliberate bug: it stands before
 // the step in which the invariant broke, can be gone through both ways, and offers no changes.
 func TestStageViolation(t *testing.T) {
-	b := open(t)
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
@@ -469,6 +468,7 @@ func TestStageViolation(t *testing.T) {
 	if !strings.Contains(string(out), path) {
 		t.Fatalf("%v names no page:\n%s", check, out)
 	}
+	b := open(t) // Its time limit does not include the builds.
 	for _, width := range []int{400, 1280} {
 		b.at(path, "", width, "light")
 		before := b.text(picture)

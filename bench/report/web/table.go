@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"html/template"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -86,19 +87,46 @@ func points(f *doc.Figure) *doc.Table {
 	if slices.ContainsFunc(curves, func(c doc.Curve) bool { return c.Texts != nil }) {
 		return markedPoints(f)
 	}
+	if repeatsCurves(f.Panels) {
+		return pointsByPanel(f)
+	}
+	rowAt := map[float64][]doc.Cell{}
 	for _, p := range f.Panels {
 		for _, c := range p.Curves {
 			t.Columns = append(t.Columns, doc.Column{Name: cmp.Or(c.Name, p.Title, p.Y.Title)})
 			figure.Reduce(&c, rows)
-			for i := range c.X {
-				if i == len(t.Rows) {
-					t.Rows = append(t.Rows, make([]doc.Cell, 1+len(curves)))
-					t.Rows[i][0] = doc.Cell{Value: c.X[i], Unit: cmp.Or(f.X.Unit, doc.One)}
+			for i, x := range c.X {
+				if rowAt[x] == nil {
+					rowAt[x] = make([]doc.Cell, 1+len(curves))
+					rowAt[x][0] = doc.Cell{Value: x, Unit: cmp.Or(f.X.Unit, doc.One)}
 				}
 				if !math.IsNaN(c.Y[i]) {
-					t.Rows[i][len(t.Columns)-1] = doc.Cell{Value: c.Y[i], Unit: cmp.Or(p.Y.Unit, doc.One)}
+					rowAt[x][len(t.Columns)-1] = doc.Cell{Value: c.Y[i], Unit: cmp.Or(p.Y.Unit, doc.One)}
 				}
 			}
+		}
+	}
+	for _, x := range slices.Sorted(maps.Keys(rowAt)) {
+		t.Rows = append(t.Rows, rowAt[x])
+	}
+	return t
+}
+
+// repeatsCurves reports whether there are several panels with titles, and all have several curves with the same names.
+func repeatsCurves(panels []doc.Panel) bool {
+	sameName := func(a, b doc.Curve) bool { return a.Name == b.Name }
+	differs := func(p doc.Panel) bool { return p.Title == "" || !slices.EqualFunc(p.Curves, panels[0].Curves, sameName) }
+	return len(panels) > 1 && len(panels[0].Curves) > 1 && !slices.ContainsFunc(panels, differs)
+}
+
+// pointsByPanel returns the [points] of each panel below each other, because their columns have the same names.
+func pointsByPanel(f *doc.Figure) *doc.Table {
+	t := &doc.Table{}
+	for _, p := range f.Panels {
+		part := points(&doc.Figure{X: f.X, Panels: []doc.Panel{p}})
+		t.Columns = slices.Insert(part.Columns, 0, doc.Column{Name: "run"})
+		for _, row := range part.Rows {
+			t.Rows = append(t.Rows, slices.Insert(row, 0, doc.Words(p.Title)))
 		}
 	}
 	return t

@@ -1,6 +1,7 @@
 package runreport
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -98,11 +99,13 @@ func regionFigures(runs []namedRun) (figures []doc.Block) {
 				distributions = append(distributions, wording.Distribution{Histogram: h, Latency: &g.Response, Curve: curve})
 			}
 			for k, median := range g.Medians[:min(len(g.Medians), len(r.Series))] {
+				y := math.NaN()
 				if median != nil {
-					curve.X, curve.Y = append(curve.X, float64(r.Series[k].T)), append(curve.Y, float64(*median))
+					y = float64(*median)
 				}
+				curve.X, curve.Y = append(curve.X, float64(r.Series[k].T)), append(curve.Y, y)
 			}
-			if len(curve.X) > 1 {
+			if lists.Count(curve.Y, func(y float64) bool { return !math.IsNaN(y) }) > 1 {
 				panel.Curves = append(panel.Curves, curve)
 			}
 		}
