@@ -26,6 +26,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 	}
 	var loads []doc.Panel
 	hasMedians, hasBounds := false, false
+	hasManyRepetitions := isRepeated(runs) && len(runs) > mostPanels // Their medians would make the page heavy.
 	for _, r := range lists.Pointers(runs) {
 		f := timeline(r.Run)
 		if r.Error != "" || f == nil {
@@ -44,7 +45,7 @@ func timeFigures(runs []namedRun) (out []doc.Block) {
 			figure := byAxis[p.Y.Title]
 			figure.X = doc.Axis{Title: f.X.Title, Unit: doc.Instant, To: max(figure.X.To, f.X.To)}
 			p.Title, p.Lanes, p.Curves[0].Style = r.name, f.Lanes, r.style
-			if figure == latency {
+			if figure == latency && !hasManyRepetitions {
 				hasMedians = addMedians(&p, r) || hasMedians
 			}
 			if r.file.Play != nil {
