@@ -115,7 +115,9 @@ func points(f *doc.Figure) *doc.Table {
 // repeatsCurves reports whether there are several panels with titles, and all have several curves with the same names.
 func repeatsCurves(panels []doc.Panel) bool {
 	sameName := func(a, b doc.Curve) bool { return a.Name == b.Name }
-	differs := func(p doc.Panel) bool { return p.Title == "" || !slices.EqualFunc(p.Curves, panels[0].Curves, sameName) }
+	differs := func(p doc.Panel) bool {
+		return p.Title == "" || !slices.EqualFunc(p.Curves, panels[0].Curves, sameName)
+	}
 	return len(panels) > 1 && len(panels[0].Curves) > 1 && !slices.ContainsFunc(panels, differs)
 }
 
