@@ -96,7 +96,7 @@ var behaviourChanges = []change{
 		pairs: replace("raft/transfer.go", "h.endAt = now + c.cfg.ElectionMax", "h.endAt = now + c.cfg.ElectionMax; h.sendAt = now + 10e6"),
 	},
 	{
-		name: "slow-catch-up", area: raftArea, kind: roundTrip, harm: slowerAnswers + `|catch.up`,
+		name: "slow-catch-up", area: raftArea, kind: roundTrip, harm: slowerAnswers + `|catch.up|no longer settles`,
 		what: "a follower that is behind gets 4 KiB per round trip",
 		pairs: replace("raft/replicate.go", "if inFlight >= limit {", "if inFlight >= limit || p.next <= p.backlog && inFlight > 0 {") +
 			replace("raft/replicate.go", "run, next := c.log.w.Run(", "if lo <= p.backlog { limit = min(limit, 4096) }; run, next := c.log.w.Run("),
