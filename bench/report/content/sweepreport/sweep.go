@@ -183,10 +183,7 @@ func sweepCurve(s *result.Sweep, c *result.SweepCurve, metrics []measure.Metric)
 	for _, m := range metrics {
 		column(strings.TrimPrefix(m.Name, "response."), spare[m.Name])
 	}
-	noisy := "response.p99"
-	if len(s.Objective) > 0 {
-		noisy = s.ObjectiveMetrics()[0]
-	}
+	noisy := spreadMetric(s, metrics)
 	column(strings.TrimPrefix(noisy, "response.")+" ±", 4)
 	t.Columns = append(t.Columns, doc.Column{Name: "backlog", Optional: 6, Level: doc.Verbose},
 		doc.Column{Name: "busy", Optional: 2}, doc.Column{Name: "power", Level: doc.Verbose})
@@ -225,6 +222,19 @@ func sweepCurve(s *result.Sweep, c *result.SweepCurve, metrics []measure.Metric)
 	}
 	t.Compact()
 	return []doc.Block{t, note}
+}
+
+// spreadMetric returns the metric whose spread between the runs the table of a curve shows. That is the metric of a
+// search, or else the p99 if it is among the metrics of the table, or else the first of those.
+func spreadMetric(s *result.Sweep, metrics []measure.Metric) string {
+	const tail = "response.p99"
+	if len(s.Objective) > 0 {
+		return s.ObjectiveMetrics()[0]
+	}
+	if slices.ContainsFunc(metrics, func(m measure.Metric) bool { return m.Name == tail }) {
+		return tail
+	}
+	return metrics[0].Name
 }
 
 // curvesNote explains the tables of the curves.

@@ -92,6 +92,22 @@ func TestSweepGolden(t *testing.T) {
 	}
 }
 
+// TestSpreadMetric checks that a table does not give the spread of a metric that it leaves out.
+func TestSpreadMetric(t *testing.T) {
+	for _, c := range []struct {
+		objective, shown []string
+		want             string
+	}{
+		{nil, swept, "response.p99"},
+		{nil, []string{"throughput", "response.p50"}, "throughput"},
+		{[]string{"response.p50<=1ms"}, swept, "response.p50"},
+	} {
+		if got := spreadMetric(&result.Sweep{Objective: c.objective}, finding.MetricsNamed(c.shown...)); got != c.want {
+			t.Errorf("with the objective %q and the metrics %q: got %s, want %s", c.objective, c.shown, got, c.want)
+		}
+	}
+}
+
 // TestKneeText checks that the text mentions throughput beyond the knee only if it is much higher.
 func TestKneeText(t *testing.T) {
 	s := &result.Sweep{Exact: true, Over: []result.SweepAxis{{Setting: "rate"}}}
