@@ -159,6 +159,8 @@ func timeExperiment(ctx context.Context, sides [2]timer, e experiment) (*timings
 		if t.outcome() != stat.Inconclusive {
 			break
 		}
+		fmt.Fprintf(os.Stderr, "%s has a ratio of %.2f to %.2f after %d pairs, so it gets %d\n",
+			e.name, t.low, t.high, len(t.ratios), pairs)
 		if err := t.extend(ctx, sides, e, pairs); err != nil {
 			return nil, err
 		}

@@ -94,21 +94,28 @@ func run(ctx context.Context, against string, selected selection, budget time.Du
 			return err
 		}
 	}
+	// The live runs come first, because no budget limits the time that the CPU times take.
 	var slower error
-	if len(selected.simulated) > 0 {
-		slower = compareCPU(ctx, os.Stdout, [2]timer{timerOf(old), timerOf(now)}, selected.simulated)
+	if len(selected.live) > 0 {
+		slower = compareThroughput(ctx, against, old, now, selected.live, budget)
 	}
-	if len(selected.live) == 0 || ctx.Err() != nil {
+	if len(selected.simulated) == 0 || ctx.Err() != nil {
 		return slower
 	}
-	if last := &selected.live[len(selected.live)-1]; last.IsDescribed() {
+	return errors.Join(slower, compareCPU(ctx, os.Stdout, [2]timer{timerOf(old), timerOf(now)}, selected.simulated))
+}
+
+// compareThroughput compares two builds in live runs of each workload. old is the build of the revision against.
+func compareThroughput(ctx context.Context, against string, old, now *revision.Binary, live []bench.Config,
+	budget time.Duration) (err error) {
+	if last := &live[len(live)-1]; last.IsDescribed() {
 		if last.Exec, err = describeLightServer(ctx, now); err != nil {
-			return errors.Join(slower, err)
+			return err
 		}
 	}
 	named := []string{"protocol", "network", "duration", "warmup"}
 	trial := gate.Trial{Source: against, Old: withCurrentDefinitions(old.Program(named...)), New: now.Program(named...), Now: time.Now}
-	return errors.Join(slower, measure(ctx, os.Stdout, trial, selected.live, budget))
+	return measure(ctx, os.Stdout, trial, live, budget)
 }
 
 // withCurrentDefinitions gives the results of a program the current metric definitions. The budget applies to the throughput that users
