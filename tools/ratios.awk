@@ -1,5 +1,5 @@
 # Prints the table of results/peers.md from the CSV export of several comparisons: a row for each file, with the
-# throughput of its first side, and its ratio to that of each other side. Bold marks a side that is significantly faster.
+# throughput of its first side, and its ratio to that of each other side. Bold marks a ratio whose whole interval is below 1.
 BEGIN { FS = "," }
 
 NR == 1 {
@@ -25,7 +25,7 @@ $column["metric"] == "throughput" {
 		failed = 1
 		exit
 	}
-	bold = $column["verdict"] == "better" ? "**" : ""
+	bold = $column["low"] > 1 ? "**" : ""
 	interval = sprintf("(%.2f to %.2f)", 1 / $column["high"], 1 / $column["low"])
 	cells[file] = cells[file] sprintf(" %s%.2f%s %s |", bold, 1 / $column["ratio"], bold, interval)
 }
