@@ -204,7 +204,7 @@ func (r *run) drains() error {
 	r.cluster.Unload()
 	limit := r.untilServed()
 	done := func() bool { r.revive(); return r.cluster.Open() == 0 }
-	drained, err := r.whileProgressing(r.act, r.cluster.Now(), limit, done)
+	drained, err := r.whileDraining(r.act, limit, done)
 	if err == nil && !drained {
 		r.fail(invariant.Progress, smr.None, "not every command was acknowledged within %v, although a quorum was healthy: %d commands in flight, %s",
 			limit, r.cluster.Open(), cluster.Describe(r.cluster.Replicas()))

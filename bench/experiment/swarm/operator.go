@@ -271,7 +271,7 @@ func (r *run) readmit() error {
 	r.cluster.Unload()
 	deadline := smr.Never // for accepting the change
 	for asked := false; ; asked = true {
-		ok, err := r.whileProgressing(r.await, r.cluster.Now(), r.patience(), func() bool { r.revive(); return r.cluster.Open() == 0 && r.cluster.Settled() })
+		ok, err := r.whileDraining(r.await, r.patience(), func() bool { r.revive(); return r.cluster.Open() == 0 && r.cluster.Settled() })
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,10 @@
 package swarm
 
-import "github.com/consbench/consbench/bench/smr"
+import (
+	"math"
+
+	"github.com/consbench/consbench/bench/smr"
+)
 
 // progressSamples is how often the backlog is measured within one limit on progress.
 const progressSamples = 16
@@ -12,6 +16,23 @@ type runner func(until smr.Time, done func() bool) (bool, error)
 // shrunk for the time limit, which first counts from since. A limit therefore needs no allowance for
 // the size of the backlog.
 func (r *run) whileProgressing(advance runner, since, limit smr.Time, done func() bool) (bool, error) {
+	return whileShrinking(r.newBacklog, advance, since, limit, done)
+}
+
+// whileDraining is like [run.whileProgressing] for a cluster whose load has stopped. Each acknowledgement counts as
+// progress, because the clients of an open loop do not know how many arrivals still wait, and no more are added.
+func (r *run) whileDraining(advance runner, limit smr.Time, done func() bool) (bool, error) {
+	ofAllCommands := func() *backlog {
+		b := r.newBacklog()
+		b.acknowledged = math.MaxUint64
+		b.commands, _ = b.remaining()
+		return b
+	}
+	return whileShrinking(ofAllCommands, advance, r.cluster.Now(), limit, done)
+}
+
+// whileShrinking implements [run.whileProgressing] for the backlog that newBacklog returns.
+func whileShrinking(newBacklog func() *backlog, advance runner, since, limit smr.Time, done func() bool) (bool, error) {
 	var b *backlog
 	for at := since; at < since+limit; {
 		at = min(at+limit/progressSamples+1, since+limit)
@@ -19,7 +40,7 @@ func (r *run) whileProgressing(advance runner, since, limit smr.Time, done func(
 			return ok, err
 		}
 		if b == nil { // Most waits end before the first sample.
-			b = r.newBacklog()
+			b = newBacklog()
 		}
 		if b.shrank() {
 			since = at

@@ -8,6 +8,7 @@ import (
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/smr/invariant"
 	"github.com/consbench/consbench/paxos"
+	"github.com/consbench/consbench/paxos/epaxos"
 	"github.com/consbench/consbench/raft"
 )
 
@@ -77,6 +78,27 @@ func TestShrinkingBacklogPasses(t *testing.T) {
 	}
 	if out.Time < 3*smr.Time(c.Patience) {
 		t.Errorf("the case took only %v, so it did not need the limit to restart", out.Time)
+	}
+}
+
+// In this open loop, arrivals wait for the only client long after the load has stopped.
+func TestWaitingArrivalsPass(t *testing.T) {
+	for name, test := range map[string]struct {
+		protocol smr.Protocol
+		lasting  []Fault
+	}{
+		"at the end":            {protocol: raft.Protocol},
+		"under a lasting fault": {epaxos.Protocol, []Fault{{Kind: Crash, Node: 3, For: maxSpan}}},
+	} {
+		c := patientCase(test.lasting...)
+		c.Sessions, c.Open, c.Keys, c.Sync = 1, 1, 1, 100*ms
+		c.Rate, c.Load, c.Span = 10_000, 100*ms, 100*ms
+		out, err := Run(t.Context(), test.protocol, c)
+		if err != nil || out.Violation != nil {
+			t.Errorf("%s: got error %v and %+v", name, err, out)
+		} else if out.Time < smr.Time(3*time.Minute) {
+			t.Errorf("%s: the case took only %v, so it did not need the limit to restart", name, out.Time)
+		}
 	}
 }
 

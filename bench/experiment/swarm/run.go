@@ -442,8 +442,8 @@ func (r *run) settle() error { return r.quiesce(r.cluster.Freeze) }
 // quiesce stops the load, and requires that all requests get a response and that settled returns true.
 func (r *run) quiesce(settled func() bool) error {
 	r.cluster.Unload()
-	start, events := r.cluster.Now(), uint64(0)
-	ok, err := r.whileProgressing(r.await, start, r.patience(), func() bool {
+	var events uint64
+	ok, err := r.whileDraining(r.await, r.patience(), func() bool {
 		r.revive()
 		before := events
 		events = r.cluster.Simulated() // Asking all replicas is expensive, and only an event can change the result.
