@@ -20,6 +20,7 @@ import (
 	"github.com/consbench/consbench/bench"
 	"github.com/consbench/consbench/bench/config"
 	"github.com/consbench/consbench/bench/experiment/compare"
+	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/measure/stat"
 	"github.com/consbench/consbench/bench/report/finding"
 	"github.com/consbench/consbench/bench/result"
@@ -142,6 +143,7 @@ func TestLongPinnedComparisons(t *testing.T) {
 		return append(drawComparison(rand.New(rand.NewPCG(seed, 46))), "--seed", fmt.Sprint(1000*seed))
 	}
 	t.Run("a crash without syncs", func(t *testing.T) { checkCrashWithoutSync(t, argsOf(5)) })
+	t.Run("a crash without syncs that loses nothing", func(t *testing.T) { checkCrashWithoutSync(t, argsOf(86486600005)) })
 	for name, seed := range map[string]uint64{"an overload with a late failover": 10, "a long headline": 46} {
 		t.Run(name, func(t *testing.T) {
 			c, text := comparisonOf(t, withSyncs(argsOf(seed))...)
@@ -161,8 +163,8 @@ func checkCrashWithoutSync(t *testing.T, args []string) {
 	t.Chdir(t.TempDir())
 	t.Setenv("COLUMNS", "80")
 	var out strings.Builder
-	status := cmd.Main(protocols(), slices.Concat(compareCommand, args), &out, io.Discard)
-	c, text := savedComparison(t), out.String()
+	status := cmd.Main(protocols(), slices.Concat(compareCommand, args, []string{"--verbose"}), &out, io.Discard)
+	c, text := savedComparison(t), answerOf(out.String())
 	allValid := true
 	for _, s := range c.Sides {
 		if s.Good == len(s.Samples) {
@@ -210,9 +212,15 @@ var compareCommand = []string{"compare", "--quiet", "-o", "c.json"}
 func comparisonOf(t *testing.T, args ...string) (*result.Comparison, string) {
 	t.Helper()
 	t.Setenv("COLUMNS", "80")
-	answer, details, _ := strings.Cut(outputOf(t, slices.Concat(compareCommand, args, []string{"--verbose"})...), "\n\nA  ")
+	report := outputOf(t, slices.Concat(compareCommand, args, []string{"--verbose"})...)
+	return savedComparison(t), answerOf(report)
+}
+
+// answerOf removes the sections with details from the verbose report of a comparison.
+func answerOf(report string) string {
+	answer, details, _ := strings.Cut(report, "\n\nA  ")
 	_, rerun, _ := strings.Cut(details, "\nRERUN")
-	return savedComparison(t), answer + "\nRERUN" + rerun
+	return answer + "\nRERUN" + rerun
 }
 
 // savedComparison reads the result of compareCommand.
@@ -369,6 +377,7 @@ func checkLossesShown(t *testing.T, c *result.Comparison, text string) {
 		kind, _, _ := strings.Cut(metric, ".")
 		marked := slices.ContainsFunc(rows, func(r tableRow) bool {
 			isRow := r.region == region && (r.metric == metric || region != "" && r.metric == kind+".p50") || r.metric+"."+r.region == metric
+			isRow = isRow || r.metric == measure.InRegion(metric, region) && r.region == ""
 			return isRow && side < len(r.cells) && strings.Contains(r.cells[side], "worse")
 		})
 		own := alsoWorse

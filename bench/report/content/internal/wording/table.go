@@ -24,22 +24,29 @@ type Layout struct {
 }
 
 // Table returns a table with a column for each side, in which each figure is followed by its verdict. The rows
-// of regions are indented below the row of their metric.
+// of regions are indented below the row of their metric. If that row is missing, they name the metric themselves.
 func (l Layout) Table(sides []finding.Side, rows []finding.Row) *doc.Table {
 	t := &doc.Table{ByRow: true, Columns: SideColumns(l.Heading, sides, true)}
-	previous := "" // the latest heading, or the latest row without one
+	previous := ""        // the latest heading, or the latest row without one
+	var above finding.Row // the latest row that is not indented as a region
 	for _, r := range rows {
 		heading, name := l.Name(r)
+		isBelowItsMetric := r.Region != "" && above.Region == "" && above.Metric.Name == r.Metric.Name
+		if !isBelowItsMetric {
+			above = r
+		}
 		switch {
-		case r.Region != "":
+		case isBelowItsMetric:
 			name = r.Region
+		case r.Region != "":
+			name = measure.InRegion(r.Metric.Name, r.Region)
 		case heading == "":
 			previous = name
 		case heading != previous:
 			previous = heading
 			t.Rows = append(t.Rows, append([]doc.Cell{doc.Words(heading)}, make([]doc.Cell, len(sides))...))
 		}
-		row := []doc.Cell{{Text: name, Nested: heading != "" || r.Region != ""}}
+		row := []doc.Cell{{Text: name, Nested: heading != "" || isBelowItsMetric}}
 		if r.IsDetail {
 			row[0].Level = doc.Verbose
 		}
