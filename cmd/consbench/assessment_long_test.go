@@ -121,6 +121,17 @@ func TestLongAssessmentsAreConsistent(t *testing.T) {
 	}
 }
 
+// Few seeds draw a slow disk that lasts long enough to raise the limit of outages.
+func TestLongAssessmentOfSlowDisks(t *testing.T) {
+	t.Chdir(t.TempDir())
+	d := drawnRun{flags: "run -n 5 -d 3s --delay 1ms --clients 8 --leader 1", faults: []string{"disk_slow_400ms_all_at_1s"}}
+	a := d.run(t, "")
+	if a.Downtime.Outages != 1 || !a.Limit.SyncBound {
+		t.Errorf("want one outage, and the syncs as the bottleneck: %s", a.report)
+	}
+	checkAgreement(t, a)
+}
+
 // checkDowntime checks the gaps against the stated limit.
 func checkDowntime(t *testing.T, a assessed) {
 	worstServed := cmp.Or(a.Downtime.Clients, new(result.Clients))
@@ -230,10 +241,12 @@ func checkAgreement(t *testing.T, a assessed) {
 	}
 	explains := func(b *result.Bottleneck) bool { return b.Is(result.ResourceOutage) || b != nil && b.Saturated }
 	gaps := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind.Interrupts() })
-	// The stall at the start of a delay belongs to the slow period that follows it.
+	// The first gap of a fault that slows all responses belongs to the slow period, unless it exceeds even the limit of that.
 	isStop := func(g result.Gap) bool {
 		f := a.FaultOf(g)
-		return f == nil || f.Action != "delay" || g.From > f.At+a.OrdinaryGap
+		slowsResponses := f != nil && (f.Action == "delay" || f.Action == "disk slow")
+		exceedsEveryLimit := min(g.Until, a.Measured)-g.From > a.Downtime.HighestLimit
+		return !slowsResponses || g.From > f.At+a.OrdinaryGap || exceedsEveryLimit
 	}
 	outages := outage.Joined(lists.Map(lists.Filter(gaps, isStop), outage.TimeOf)) // Those of reads and of writes may overlap.
 	outages = lists.Filter(outages, func(g measure.Gap) bool { return int64(g.From+g.Length()/2) < a.Measured })
