@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/consbench/consbench/bench/support/child"
@@ -209,7 +210,9 @@ func command(ctx context.Context, dir, name string, args ...string) *exec.Cmd {
 		return strings.HasPrefix(v, "CONSBENCH_") || strings.HasPrefix(v, "GIT_")
 	})
 	cmd.Env = append(cmd.Env, "CONSBENCH_CASES=0")
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // lets the gate remove its files
+	// A shell does not pass a signal on to the gate, so the whole group gets it. SIGINT lets the gate remove its files.
+	cmd.SysProcAttr = child.OwnGroup()
+	cmd.Cancel = func() error { return child.SignalGroup(cmd.Process, syscall.SIGINT) }
 	cmd.WaitDelay = 10 * time.Second
 	return cmd
 }
