@@ -143,7 +143,7 @@ pages: ## other: build the lessons as a static site in pages/
 	$(GO) run ./cmd/consbench explain --pages pages
 
 # These pages of results/ have live tables. The most important come first.
-RESULTS := capacity peers failover etcd groups
+RESULTS := capacity peers failover etcd groups slow-hardware
 
 results: program ## results: measure the live tables in results/ (18 minutes on a quiet machine; ONLY='peers etcd' selects pages)
 	$(GO) build -C cmd/consbench-peers -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
