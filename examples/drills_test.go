@@ -70,10 +70,12 @@ PATH=$PATH:/usr/sbin exec haproxy -db -f $DIR/haproxy.cfg`
 	return u.newServer(t).start(fmt.Sprintf(script, s.address), ready)
 }
 
+// rejectedWrites requires a replica that does not exist. A lower maxmemory would make consbench abort the run.
 func rejectedWrites(t *testing.T, u *ordinaryUser) drill {
 	s := u.newServer(t).start(startRedis, redisCLI+" PING")
 	return drill{server: "redis", endpoints: []*ownServer{s}, flags: []string{"--rate=20/s"}, fault: func() {
-		s.mustRun(redisCLI + " CONFIG SET maxmemory 1; sleep 5; " + redisCLI + " CONFIG SET maxmemory 0")
+		const requireReplicas = redisCLI + " CONFIG SET min-replicas-to-write "
+		s.mustRun(requireReplicas + "1; sleep 5; " + requireReplicas + "0")
 	}}
 }
 
