@@ -145,7 +145,7 @@ pages: ## other: build the lessons as a static site in pages/
 # These pages of results/ have live tables. The most important come first.
 RESULTS := capacity peers failover etcd groups slow-hardware
 
-results: program ## results: measure the live tables in results/ (18 minutes on a quiet machine; ONLY='peers etcd' selects pages)
+results: program ## results: measure the live tables in results/ (23 minutes on a quiet machine; ONLY='peers etcd' selects pages)
 	$(GO) build -C cmd/consbench-peers -ldflags '$(LDFLAGS)' -o ../../bin/consbench-peers .
 	PATH="$(CURDIR)/bin:$$PATH" $(GO) test -vet=off -tags long -count=1 -timeout 1h -v ./bench/support/repotest \
 	  -run TestMeasureResults -results '$(or $(strip $(ONLY)),$(RESULTS))'
