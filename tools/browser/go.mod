@@ -6,7 +6,7 @@ replace github.com/consbench/consbench => ../..
 
 require (
 	github.com/chromedp/cdproto v0.162.7
-	github.com/chromedp/chromedp v0.25.2
+	github.com/chromedp/chromedp v0.25.3
 	github.com/consbench/consbench v0.0.0-00010101000000-000000000000
 )
 
