@@ -97,6 +97,7 @@ func TestDatabaseOptionalTLSPostgres(t *testing.T) {
 func TestDatabaseClearTextMariaDB(t *testing.T) {
 	t.Parallel()
 	server := shellword.QuotePOSIX(findProgram(t, "mariadbd", "/usr/sbin/mariadbd"))
+	findProgram(t, "auth_pam_v1.so", "/usr/lib/mysql/plugin/auth_pam_v1.so") // The server does not start without it.
 	s := startSecured(t, "mysql", `options="--no-defaults --datadir=$DIR/data --tmpdir=$DIR --innodb-log-file-size=4M"
 		mariadb-install-db $options --innodb-flush-method=nosync
 		cat >users.sql <<-END
