@@ -374,7 +374,8 @@ func TestReportLinks(t *testing.T) {
 		return since
 	}
 	listen(1280)
-	b.do(chromedp.Click(`//a[starts-with(text(), "crash n")]`))
+	const outageInSummary = `//a[contains(@href, ".play.html")][not(ancestor::details)]`
+	b.do(chromedp.Click(outageInSummary))
 	if since := shown(); math.Abs(since-1e9) > 1 {
 		t.Errorf("shown is %.9f s, not the crash at 1 s", since/1e9)
 	}
