@@ -102,7 +102,7 @@ func (r *recording) endsInOutage(kinds ...bool) bool {
 		concernsKinds := v.reads && slices.Contains(kinds, true) || v.writes && slices.Contains(kinds, false)
 		// Only the result can tell whether a possible interruption was one.
 		wasInterruption := r.run.Downtime != nil && r.run.Downtime.AtLeast
-		if v.reads && v.writes && r.hasReads && len(kinds) == 1 { // The other kind alone can make the downtime a bound.
+		if r.hasReads && len(kinds) == 1 { // The other kind alone can make the downtime a bound.
 			own := r.run.Latency.Write
 			if kinds[0] {
 				own = r.run.Latency.Read

@@ -61,7 +61,9 @@ func TestGroupMeasurements(t *testing.T) {
 	const closeEnds = 35123400295   // The outages of two groups end within a millisecond, and the shorter one ends last.
 	const neverServed = 97251600212 // Some clients of a group that lost its leader get no response in the period.
 	const onlyReads = 98584400442   // The run ends while the reads of one region wait, and its writes do not.
-	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), earlyOutage, nestedGaps, closeEnds, neverServed, onlyReads) {
+	const slowWrites = 11926500049  // Likewise, but the region's writes have a long gap in a group that kept its leader.
+	rare := []uint64{earlyOutage, nestedGaps, closeEnds, neverServed, onlyReads, slowWrites}
+	for _, seed := range append(seeds.Seeds(seeds.Size(4, 60)), rare...) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			flags := drawGroups(seed)
 			cfg, err := configure(flags)
