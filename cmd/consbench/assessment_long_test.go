@@ -132,6 +132,21 @@ func TestLongAssessmentOfSlowDisks(t *testing.T) {
 	checkAgreement(t, a)
 }
 
+// The first long gap of some clients can come well after the fault that slows them.
+func TestLongAssessmentOfLateSlowService(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, seed := range []uint64{11926500012, 11926500051} { // They draw a loss and a slow disk.
+		a := drawRun(rand.New(rand.NewPCG(seed, 2))).run(t, "")
+		isLateStart := func(g result.Gap) bool {
+			return g.Kind.Interrupts() && a.mayStartSlowService(g) && g.From > a.FaultOf(g).At+a.OrdinaryGap
+		}
+		if !slices.ContainsFunc(a.Gaps, isLateStart) {
+			t.Errorf("the seed %d no longer draws such a gap: %+v", seed, a.Gaps)
+		}
+		checkAgreement(t, a)
+	}
+}
+
 // checkDowntime checks the gaps against the stated limit.
 func checkDowntime(t *testing.T, a assessed) {
 	worstServed := cmp.Or(a.Downtime.Clients, new(result.Clients))
@@ -233,6 +248,20 @@ func TestLongSlowClustersHaveNoDowntime(t *testing.T) {
 	}
 }
 
+// mayStartSlowService reports whether the outage g may be the one with which a fault began to slow its clients. The
+// opening has such an outage, but the periods and the bottleneck count it as a part of the slow service.
+func (a assessed) mayStartSlowService(g result.Gap) bool {
+	f := a.FaultOf(g)
+	if f == nil || !slices.Contains([]string{"delay", "disk slow", "loss", "slow"}, f.Action) {
+		return false
+	}
+	isFirst := !slices.ContainsFunc(a.Gaps, func(other result.Gap) bool {
+		return other.Kind.Interrupts() && other.Clients() == g.Clients() && a.FaultOf(other) == f && other.From < g.From
+	})
+	limit := a.Downtime.HighestLimit
+	return isFirst && g.From < f.At+limit && min(g.Until, a.Measured)-g.From <= limit
+}
+
 // checkAgreement checks that the opening, the bottleneck and the periods have the same outages. An exhausted resource
 // may stand for an outage that it caused.
 func checkAgreement(t *testing.T, a assessed) {
@@ -241,16 +270,12 @@ func checkAgreement(t *testing.T, a assessed) {
 	}
 	explains := func(b *result.Bottleneck) bool { return b.Is(result.ResourceOutage) || b != nil && b.Saturated }
 	gaps := lists.Filter(a.Gaps, func(g result.Gap) bool { return g.Kind.Interrupts() })
-	// The first gap of a fault that slows all responses belongs to the slow period, unless it exceeds even the limit of that.
-	isStop := func(g result.Gap) bool {
-		f := a.FaultOf(g)
-		slowsResponses := f != nil && (f.Action == "delay" || f.Action == "disk slow")
-		exceedsEveryLimit := min(g.Until, a.Measured)-g.From > a.Downtime.HighestLimit
-		return !slowsResponses || g.From > f.At+a.OrdinaryGap || exceedsEveryLimit
+	joined := func(gaps []result.Gap) []measure.Gap { // Those of reads and of writes may overlap.
+		all := outage.Joined(lists.Map(gaps, outage.TimeOf))
+		return lists.Filter(all, func(g measure.Gap) bool { return int64(g.From+g.Length()/2) < a.Measured })
 	}
-	outages := outage.Joined(lists.Map(lists.Filter(gaps, isStop), outage.TimeOf)) // Those of reads and of writes may overlap.
-	outages = lists.Filter(outages, func(g measure.Gap) bool { return int64(g.From+g.Length()/2) < a.Measured })
-	for _, g := range outages {
+	stops := lists.Filter(gaps, func(g result.Gap) bool { return !a.mayStartSlowService(g) })
+	for _, g := range joined(stops) {
 		inPeriod := slices.ContainsFunc(a.Periods, func(p result.Period) bool {
 			return p.From < int64(g.To) && int64(g.From) < p.Until && explains(p.Limit)
 		})
@@ -263,7 +288,7 @@ func checkAgreement(t *testing.T, a assessed) {
 	}
 	inOpening := a.finding(result.FindingOutage, result.FindingUnscheduledOutage, result.FindingUnrecovered) != nil
 	inBottleneck := a.Limit.Is(result.ResourceOutage)
-	afterFault := slices.ContainsFunc(outages, func(g measure.Gap) bool { return int64(g.To) > a.Faults[0].At })
+	afterFault := slices.ContainsFunc(joined(gaps), func(g measure.Gap) bool { return int64(g.To) > a.Faults[0].At })
 	if (inBottleneck || afterFault) && !inOpening {
 		t.Errorf("the opening lacks the outage: %s", a.report)
 	}
