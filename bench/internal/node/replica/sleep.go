@@ -24,6 +24,7 @@ type sleep struct {
 
 	offerer    int    // the node of the last offer that this replica made or accepted; -1 if there was none
 	offerRound uint64 // the round of that offer
+	hasOffered bool   // followers may still sleep under it, even if it has accepted another leader's offer since
 }
 
 // activity is the state of a replica whose change wakes it.
@@ -186,6 +187,7 @@ func (s *sleep) review(now smr.Time, ticked bool) {
 func (s *sleep) offer(now smr.Time) {
 	s.offerer = s.self
 	s.offerRound = s.round
+	s.hasOffered = true
 	s.sendAt = now + s.cfg.Heartbeat
 	for i := range s.nodes {
 		if i != s.self && !s.agreed.Has(i) {
@@ -199,7 +201,7 @@ func (s *sleep) offer(now smr.Time) {
 func (s *sleep) alarm(now smr.Time) {
 	s.sendAt = now + s.cfg.Heartbeat
 	for i, n := range s.nodes {
-		formerFollower := s.offerer == s.self && i != s.self // It may hear this node even if it is silent.
+		formerFollower := s.hasOffered && i != s.self // It may hear this node even if it is silent.
 		formerLeader := s.offerer == i && n.alive
 		if formerFollower || formerLeader {
 			s.send(i, sleepAlarm, s.round)

@@ -150,6 +150,26 @@ func TestFormerLeaderWakesItsFollowers(t *testing.T) {
 	})
 }
 
+// Node 3 misses the transfer to node 2, and keeps sleeping under node 1. It would refuse every vote.
+func TestFormerLeaderWakesItsFollowersAfterItsSuccessorFails(t *testing.T) {
+	eachSleepingCluster(t, func(c *sleepingCluster) {
+		c.isolate(3)
+		c.replica(1).Request(Request{Transfer: 2})
+		c.hosts[0].mux.wake(0)
+		c.run(20)
+		c.drops = func(from, to smr.NodeID) bool { return from == 2 && to == 3 }
+		c.run(1000)
+		if !c.replica(1).sleep.sleepsUnder(1) || !c.replica(3).sleep.sleepsUnder(0) {
+			c.Fatal("want node 1 to sleep under node 2, and node 3 under node 1")
+		}
+		c.isolate(2)
+		c.run(1000)
+		if leader := c.replica(1).Status().Leader; leader != 1 && leader != 3 {
+			c.Errorf("the leader is %v", leader)
+		}
+	})
+}
+
 // Compare tikv#14547.
 func TestLateOfferOfDeadLeader(t *testing.T) {
 	eachSleepingCluster(t, func(c *sleepingCluster) {
