@@ -98,7 +98,7 @@ fuzz: ## slow: run every fuzz target for FUZZTIME (60s; ONLY=wal selects some)
 bench: ## results: run the Go benchmarks ten times each, for benchstat
 	$(GO) test -run '^$$' -bench . -benchmem -count 10 ./...
 
-soak: ## slow: run the randomized tests on many seeds (30 minutes; 5 hours with SOAK=-long)
+soak: ## slow: run the randomized tests on many seeds (45 minutes; 5 hours with SOAK=-long)
 	$(GO) run -C tools ./soak $(if $(strip $(TIME)),-time $(TIME)) $(SOAK)
 
 speed: ## compare the speed with the last release (on a quiet machine)

@@ -1,6 +1,6 @@
 // Command soak runs the randomized tests on many more seeds than CI does.
 //
-//	make soak                                # about half an hour on two CPUs
+//	make soak                                # about 45 minutes on two CPUs
 //	make soak SOAK=-long TIME=1h             # continue the long soak for an hour
 //	make soak SOAK='-only flow -first 5001'  # some of the parts, on other seeds
 //

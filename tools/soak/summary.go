@@ -207,8 +207,7 @@ func summarize(out io.Writer, parts []part, shards []*shard) error {
 	return fmt.Errorf("these parts failed: %s", strings.Join(failedParts, ", "))
 }
 
-// mostCPU is the CPU time that the default soak may use. It should take half an hour on two CPUs, and a slow machine
-// takes twice as long.
+// mostCPU is the CPU time that the default soak may use. It takes about 80 minutes, and more on a slow machine.
 const mostCPU = 2 * time.Hour
 
 // checkCost returns an error if the finished shards of the default soak have used more than mostCPU.
