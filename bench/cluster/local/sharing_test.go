@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"github.com/consbench/consbench/bench/builtin"
+	"github.com/consbench/consbench/bench/cluster"
 	"github.com/consbench/consbench/bench/cluster/local"
+	"github.com/consbench/consbench/bench/internal/encoding/command"
 	"github.com/consbench/consbench/bench/internal/node/replica"
 	"github.com/consbench/consbench/bench/smr"
 	"github.com/consbench/consbench/bench/workload"
@@ -50,13 +52,19 @@ func checkAgreement(t *testing.T, c *local.Cluster) {
 	c.Load(c.Now(), c.Now())
 	c.Await(t.Context(), c.Now()+30_000*ms, c.Freeze)
 	outcome := c.Stop()
-	if len(outcome.Problems) > 0 || len(outcome.States) != 3 {
-		t.Fatalf("%d replicas are up, and the problems are %q", len(outcome.States), outcome.Problems)
+	groups := outcome.Groups
+	if groups == nil {
+		groups = []cluster.Group{{States: outcome.States}}
 	}
-	for i, s := range outcome.States {
-		if first := outcome.States[0]; s.Commands == 0 || s.Commands != first.Commands || s.Digest != first.Digest {
-			t.Errorf("%s has %d commands and the digest %x, and %s has %d and %x",
-				outcome.Names[i], s.Commands, s.Digest, outcome.Names[0], first.Commands, first.Digest)
+	for number, g := range groups {
+		if len(outcome.Problems) > 0 || len(g.States) != 3 {
+			t.Fatalf("%d replicas are up, and the problems are %q", len(g.States), outcome.Problems)
+		}
+		for i, s := range g.States {
+			if first := g.States[0]; s.Commands == 0 || s.Commands != first.Commands || s.Digest != first.Digest {
+				t.Errorf("group %d: %s has %d commands and the digest %x, and %s has %d and %x",
+					number, outcome.Names[i], s.Commands, s.Digest, outcome.Names[0], first.Commands, first.Digest)
+			}
 		}
 	}
 }
@@ -89,6 +97,19 @@ func TestSharedEntriesSurviveFaults(t *testing.T) {
 			})
 		}
 	}
+}
+
+// TestGroupsShareTheOfferOfTheirHost has more load than the window admits, so that cores refuse offered proposals.
+func TestGroupsShareTheOfferOfTheirHost(t *testing.T) {
+	o := sharing(raft.Protocol, false)
+	o.Replica.Groups = command.Groups{Count: 8, Active: 8, Loops: 1}
+	o.Clients.Groups = o.Replica.Groups
+	o.Clients.Inflight = 8
+	o.Replica.Sessions, _ = o.Clients.PerGroup()
+	o.SyncLatency = ms
+	c := simulate(t, o, 1)
+	crashInTurn(t, c, 1, 120*ms)
+	checkAgreement(t, c)
 }
 
 // TestRaceSharedEntries gives each replica its own goroutine, for the race detector.

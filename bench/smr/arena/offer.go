@@ -3,7 +3,7 @@ package arena
 // Offer lets a core keep the memory of its current input instead of copying it. The replica describes the input
 // before it calls the core, and package window consults the offer when it decodes or encodes an entry.
 //
-// An Offer belongs to one replica, and is not safe for concurrent use. A nil Offer offers nothing.
+// An Offer belongs to one event loop, and is not safe for concurrent use. A nil Offer offers nothing.
 type Offer struct {
 	// Proposal is the data that is being proposed. [Offer.Claim] clears it.
 	Proposal []byte

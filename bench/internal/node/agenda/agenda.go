@@ -47,6 +47,9 @@ func (a *Agenda) Expire(now smr.Time) int {
 	return a.ready.Len()
 }
 
+// Peek returns the task that Pop would remove.
+func (a *Agenda) Peek() int { return *a.ready.Front() }
+
 // Pop removes the task that has been ready for the longest time.
 func (a *Agenda) Pop() int {
 	task := a.ready.Pop()

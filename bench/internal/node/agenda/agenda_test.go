@@ -19,7 +19,11 @@ func TestAgainstAList(t *testing.T) {
 				t.Fatalf("%d tasks, at %d: the next timer is at %d, want %d", n, now, a.Next(now), slices.Min(timers))
 			}
 			for range a.Expire(now) {
-				if task = a.Pop(); timers[task] != now {
+				next := a.Peek()
+				if task = a.Pop(); task != next {
+					t.Fatalf("%d tasks: Peek returned %d, but Pop returned %d", n, next, task)
+				}
+				if timers[task] != now {
 					t.Fatalf("%d tasks: the timer for %d expired at %d", n, timers[task], now)
 				}
 				timers[task] = smr.Never

@@ -137,6 +137,10 @@ func (m *mux) unbundle(frame *netsim.Mail) bool {
 			at := smr.Time(binary.LittleEndian.Uint64(mail.Data[4:]))
 			l.Echoed(m.now, flow.Echo{Number: uint16(index), Received: binary.LittleEndian.Uint32(mail.Data), At: at})
 		case index < len(m.Groups):
+			if len(data) >= bundleHeader {
+				nextIndex := int(binary.LittleEndian.Uint16(data))
+				m.prefetcher.load(nextIndex)
+			}
 			g := m.Groups[index]
 			if g.rd.Leader == smr.None || g.rd.Leader == mail.From {
 				g.heardAt = m.now

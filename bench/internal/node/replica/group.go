@@ -139,6 +139,7 @@ type Group struct {
 	wait       wait         // since when it has had none
 	gets       int          // the Gets in pending proposals; an underestimate after a proposal was lost
 	proposed   smr.Account  // the bytes of pending proposals if there are several groups; an underestimate like gets
+	share      smr.Share    // the target of Core.Share if there are several groups
 	tags       tagRing      // the proposals that are neither applied nor lost
 	retries    *retryFilter // the commands that were queued, so that their retries are not proposed
 	reader     *reader      // nil unless Gets bypass the log
@@ -177,8 +178,9 @@ func (g *Group) open(incarnation int) (wal.Recovery, error) {
 	g.sorted = make([][]byte, len(g.Clients))
 	g.entries = consistency.NewEntries(o.Sample, o.verifiers(), o.Core.Seed)
 	g.entries.AllowUnchecked = o.Sharing.Unchecked
-	if g.offer = newOfferer(o); g.offer != nil {
-		o.Core.Offer = &g.offer.Offer
+	if o.Sharing.Blocks {
+		o.Core.Offer = &g.host.offer
+		g.offer = newOfferer(o)
 	}
 	var err error
 	g.core, err = o.Protocol.New(g.Core)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/consbench/consbench/bench/measure"
 	"github.com/consbench/consbench/bench/smr"
+	"github.com/consbench/consbench/bench/smr/arena"
 	"github.com/consbench/consbench/bench/smr/probe"
 	"github.com/consbench/consbench/bench/support/lists"
 	"github.com/consbench/consbench/bench/wal"
@@ -38,6 +39,7 @@ type Host struct {
 	peerChanged func(id smr.NodeID, up bool) // the port's callback; it is stored so that iterations do not allocate
 	nextMail    func() *netsim.Mail          // see [netsim.Reader]
 	lender      netsim.Lender                // the port, or nil if it is not a Lender
+	offer       arena.Offer                  // the input of the core that is being called; see [Sharing]
 	usage       usage
 	syncing     []*Group // with Devices.Blocking, the groups whose syncs the host waits for
 	blocked     bool     // the last iteration has only waited for them
@@ -98,6 +100,7 @@ func (h *Host) Start(now smr.Time) {
 		g.start(now)
 	}
 	if h.mux != nil {
+		h.mux.prefetcher = newPrefetcher(h.Groups)
 		h.mux.publish()
 	}
 }

@@ -25,6 +25,9 @@ type mux struct {
 	wake   func(index int) // agenda.Wake
 	ran    []*Group        // scratch; the groups of this iteration
 
+	prefetcher prefetcher
+	sharing    Sharing // the same for all groups
+
 	queues []commandQueue // the commands that each group has not taken yet, by index
 	queued int            // the bytes in all queues, including each group's last Swap
 
@@ -48,7 +51,7 @@ func newMux(h *Host, o *Options, p Parts, b *Board) *mux {
 	m := &mux{
 		Host: h, parts: p, board: b, agenda: agenda.New(n), queues: make([]commandQueue, n),
 		bundles: make([][]byte, len(o.Core.Peers)+1), maxFrame: min(o.Core.MaxFrame, o.Limits.Bundle),
-		limits: o.Limits, probes: o.Core.Probes,
+		limits: o.Limits, sharing: o.Sharing, probes: o.Core.Probes,
 		pacing: newPacing(&o.Core, n, o.Groups.FreeLinks), memory: newMemoryBudgets(o),
 	}
 	m.wake = m.agenda.Wake
@@ -125,6 +128,9 @@ func (m *mux) runGroups() {
 	until := m.parts.Clock() + m.heartbeat/8
 	for n := m.agenda.Expire(m.now); n > 0 && m.err == nil; n-- {
 		g := m.Groups[m.agenda.Pop()]
+		if n > 1 {
+			m.prefetcher.load(m.agenda.Peek())
+		}
 		if m.evictor != nil {
 			m.evictor.visit(g)
 		}
@@ -204,7 +210,7 @@ func (m *mux) sortCommands() (blocked bool) {
 		arrived := arrivalOf(m.parts.Commands, m.now)
 		for len(data) > 0 {
 			index, commands, rest := command.CutGroup(data, command.Len)
-			m.queues[index].in = m.Groups[index].Sharing.AppendCommands(m.queues[index].in, commands)
+			m.queues[index].in = m.sharing.AppendCommands(m.queues[index].in, commands)
 			m.queues[index].arrivals.Add(arrived, len(commands))
 			data = rest
 			m.agenda.Wake(index)

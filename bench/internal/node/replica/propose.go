@@ -73,16 +73,14 @@ func (g *Group) propose(now smr.Time) {
 		// Commit latency runs from when the commands left the mailbox, also if the
 		// core had no room for them then.
 		tag := g.tags.add(g.stagesOfInbound(now), commands)
-		data := g.inbound[:n]
+		var err error
 		if g.offer != nil {
-			data = g.offer.propose(g.inbound, n)
+			err = g.offer.propose(g.core, now, tag, g.inbound, n)
+		} else {
+			err = g.core.Propose(now, tag, g.inbound[:n])
 		}
-		err := g.core.Propose(now, tag, data)
 		switch {
 		case err == nil:
-			if g.Sharing.Unchecked {
-				g.offer.sample.Advance(now, n)
-			}
 			if g.wait.active {
 				g.endWait(now)
 			}

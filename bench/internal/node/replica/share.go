@@ -67,7 +67,8 @@ func (m *mux) share(g *Group) {
 	}
 	g.proposed = smr.Account{Free: &m.memory.window, Least: window, Most: core.Inflight}
 	retained := smr.Account{Free: &m.memory.retain, Least: core.Retain, Most: core.Retain + core.Inflight - window}
-	core.Share = &smr.Share{Group: g.Number, Links: m.budgets, Window: window, Retained: retained}
+	g.share = smr.Share{Group: g.Number, Links: m.budgets, Window: window, Retained: retained}
+	core.Share = &g.share
 }
 
 // releaseWindow records that proposals of the given size are no longer pending.

@@ -76,8 +76,8 @@ func (g *Group) step(now smr.Time, m *netsim.Mail) error {
 	if g.offer == nil || m.Place.Block == nil {
 		return smr.Step(g.core, now, m.From, m.Data, m.Body)
 	}
-	g.offer.Begin(m.Place, len(m.Body))
-	defer g.offer.End()
+	g.host.offer.Begin(m.Place, len(m.Body))
+	defer g.host.offer.End()
 	return smr.Step(g.core, now, m.From, m.Data, m.Body)
 }
 
