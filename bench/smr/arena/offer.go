@@ -19,8 +19,8 @@ type Offer struct {
 }
 
 // MaxOverhead limits the memory that small messages can keep alive. A message is offered only if its block is at most
-// this many times as large.
-const MaxOverhead = 32
+// this many times as large. That admits 4 KiB in the largest block, the least that the in-process network lends.
+const MaxOverhead = 64
 
 // Begin offers the message of the given size at p, which may be zero. Its sender must have written these very
 // bytes, because they are not verified. The caller must hold the block until it calls End.

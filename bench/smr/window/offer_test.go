@@ -29,10 +29,7 @@ func accepting() *Window[int] {
 
 func TestSmallEntryDoesNotKeepLargeBlock(t *testing.T) {
 	var pool arena.Pool
-	pool.Prefault(1)
-	block := pool.Get(1)
-	least := len(block.Bytes) / arena.MaxOverhead
-	block.Release()
+	const least = 4 << 10 // The in-process network lends bodies from this size, and Prefault adds the largest blocks.
 	for size, keeps := range map[int]bool{HeaderSize + 8: false, least - 8: false, least: true} {
 		pool.Prefault(1)
 		block := pool.Get(1)
